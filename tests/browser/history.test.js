@@ -128,6 +128,22 @@ test("the playground survives a reload, and has undo", THOROUGH, async (context)
   await hasPods(student, "web");
 });
 
+test("each shape of the playground keeps its own cluster", THOROUGH, async (context) => {
+  const student = await newStudent(context);
+  await student.start(`${site.url}en/playground.html?shape=ha`);
+  await student.run("kubectl run old --image=nginx");
+  await waitUntilStored(student.page, /kubectl run old/);
+  await student.choose("Stop");
+  await student.page.locator(".lab-start select").selectOption("basic");
+  await student.press("Start the cluster");
+  await student.waitForPrompt();
+  await student.run("kubectl get nodes -o name | xargs");
+  await student.reads(/node\/controlplane node\/node01/);
+  await student.page.goto(`${site.url}en/playground.html?shape=ha`);
+  await student.waitForPrompt();
+  await hasPods(student, "old");
+});
+
 test("on a phone, the Korean history is accessible and works with the keyboard", THOROUGH, async (context) => {
   const student = await newStudent(context, { width: 360, height: 700 });
   const { page } = student;

@@ -27,6 +27,7 @@ pub fn config(etcd: impl EtcdClient + 'static) -> ServerConfig {
         audit: AuditConfig::default(),
         refusals: Default::default(),
         encryption: None,
+        version: labkit_api::KUBERNETES_VERSION.to_owned(),
     }
 }
 

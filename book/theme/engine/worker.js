@@ -34,12 +34,13 @@ self.onmessage = ({ data: first }) => {
 /** @param {string} first The page's first message. */
 async function run(first) {
   const { type, lab, storageKey } = JSON.parse(first);
-  const loaded = await Promise.all([loading, loadFiles(type === "start" ? lab : null)]).catch((error) => {
+  const loaded = await Promise.all([loading, loadFiles(lab ?? null)]).catch((error) => {
     end(error instanceof WebAssembly.CompileError ? "unsupported" : "download", error);
   });
   if (!loaded) return;
   const [module, { paths, files }] = loaded;
-  if (type === "work") return answerQuestions(module, first);
+  if (type === "work") return answerOnce(module, "answer", [first]);
+  if (type === "question") return answerOnce(module, "grade_question", [first, ...files]);
   // Each path contains the hash of its file.
   const owner = JSON.stringify([(await edition).module?.path, paths, storageKey]);
   const storage = storageKey ? { store: browserStore, owner } : undefined;
@@ -64,10 +65,13 @@ async function runLab(lab, start) {
   }
 }
 
-/** Answers questions about saved work, which need no lab. @param {WebAssembly.Module} module @param {string} first */
-async function answerQuestions(module, first) {
+/**
+ * Answers a message about saved work, which needs no running lab.
+ * @param {WebAssembly.Module} module @param {string} name The exported function. @param {string[]} input
+ */
+async function answerOnce(module, name, input) {
   const instance = await instantiate(module, (message) => send({ message }));
-  instance.call("answer", [first]);
+  instance.call(name, input);
 }
 
 /** Waits for a message, or until the time has passed. @param {number} milliseconds @returns {Promise<void>} */

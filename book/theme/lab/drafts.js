@@ -36,7 +36,7 @@ export class Drafts {
   constructor(session, notices) {
     this.#session = session;
     this.#notices = notices;
-    this.#key = `${keyOf(session.lab)}:drafts`;
+    this.#key = `${keyOf(session.workName)}:drafts`;
     this.#drafts = new Map(JSON.parse(stored(this.#key) ?? "[]"));
     session.on("started", () => {
       for (const path of this.#drafts.keys()) this.release(path);

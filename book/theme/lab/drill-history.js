@@ -8,17 +8,18 @@ import { isDone, progressOf } from "../book/progress.js";
  * @property {string} name
  * @property {string} title
  * @property {string[]} topics The topic of each cause.
+ * @property {string[]} titles The title of each cause.
  * @property {number[][]} drills For each number from 1: the level, and then the indexes of the causes.
  *
- * @typedef {{topic: string, result: "repaired" | "failed" | "unseen", changed: number}} Cause Its latest result.
+ * @typedef {{topic: string, title: string, result: "repaired" | "failed" | "unseen", changed: number}} Cause Its latest result.
  * @typedef {{id: string, application: string, level: number, causes: Cause[], isTried: boolean}} Drill
  */
 
 /** @param {Application[]} applications @returns {{causes: Cause[], drills: Drill[]}} */
 export function readHistory(applications) {
-  const histories = applications.map(({ name, topics, drills: rows }) => {
+  const histories = applications.map(({ name, topics, titles, drills: rows }) => {
     /** @type {Cause[]} */
-    const all = topics.map((topic) => ({ topic, result: "unseen", changed: 0 }));
+    const all = topics.map((topic, index) => ({ topic, title: titles[index], result: "unseen", changed: 0 }));
     const drills = rows.map(([level, ...indexes], index) => {
       const id = name === "main" ? `${index + 1}` : `${name}-${index + 1}`;
       const [causes, progress] = [indexes.map((own) => all[own]), progressOf(`drill-${id}`)];

@@ -74,7 +74,10 @@ export class ExamClock {
       this.#dialog?.close();
       submit();
     };
-    this.advice = element("p", {}, button(t("Submit your work"), handIn, "primary", "download"));
+    const next = session.practice
+      ? element("a", { class: "button primary", href: "?exam=report" }, t("Show the report"))
+      : button(t("Submit your work"), handIn, "primary", "download");
+    this.advice = element("p", {}, next);
     // The next start reports the time again.
     session.on("halted", () => clearTimeout(this.#timer));
   }

@@ -13,6 +13,11 @@ export async function findHost() {
   // The server would connect a copy to the reader's own lab.
   if (!isCopy && (await isServedByLabkit()))
     return { isNative: true, downloadBytes: 0, canRun: () => true, connect: openSocket };
+  return findWorkerHost();
+}
+
+/** @returns {Promise<import("./connection").WorkerHost | null>} */
+export async function findWorkerHost() {
   const engine = await findEngine();
   if (!engine) return null;
   return {

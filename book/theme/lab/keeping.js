@@ -4,6 +4,7 @@ import { t } from "../book/messages.js";
 import { bookUrl, element, siteUrl, store, stored } from "../book/page.js";
 import { progressOf } from "../book/progress.js";
 import { findHost } from "./host.js";
+import { shapeOfWork } from "./shapes.js";
 import { hasWork, keyOf, readHead } from "./storage.js";
 
 const isInFrame = self !== top;
@@ -20,7 +21,7 @@ const myWork = (label) => element("a", { href: new URL("students/my-work.html", 
 export async function stateOfWork(lab, host) {
   const isStarted = progressOf(lab) !== null;
   // The browser stores the playground even under `labkit book serve`.
-  const head = host?.isNative && lab ? null : await readHead(keyOf(lab)).catch(() => null);
+  const head = host?.isNative && !shapeOfWork(lab) ? null : await readHead(keyOf(lab)).catch(() => null);
   if (head && hasWork(head)) return "saved";
   if (!isStarted) return "none";
   host ??= await findHost();

@@ -8,6 +8,7 @@ import { enableCommands } from "./commands.js";
 import { button } from "./controls.js";
 import { findHost } from "./host.js";
 import { goneNotice, stateOfWork } from "./keeping.js";
+import { offerShapes, workNameOf } from "./shapes.js";
 import { studentField } from "./student.js";
 
 /** @import { Host } from "./connection" */
@@ -63,7 +64,10 @@ function opener(start, options) {
 /** @param {HTMLElement} place @param {Host} host */
 async function offerStart(place, host) {
   const lab = place.dataset.lab ?? null;
-  let state = await stateOfWork(lab ?? "", host);
+  const shapes = lab ? null : place.querySelector("select");
+  const chosenShape = shapes ? await offerShapes(shapes) : () => undefined;
+  let shape = chosenShape();
+  let state = await stateOfWork(workNameOf(lab, shape), host);
   if (state === "gone" && !member) place.before(goneNotice());
   const label = () => {
     if (!lab) return state === "saved" ? t("Continue with your cluster") : t("Start the cluster");
@@ -76,10 +80,19 @@ async function offerStart(place, host) {
     start.lastElementChild?.replaceChildren(label());
     start.focus({ preventScroll: true });
   };
-  const openWorkbench = opener(start, { host, lab, onClose });
+  shapes?.addEventListener("change", async () => {
+    state = await stateOfWork(workNameOf(lab, chosenShape()), host);
+    start.lastElementChild?.replaceChildren(label());
+  });
+  /** @type {ReturnType<typeof opener> | undefined} */
+  let openWorkbench;
   const open = async (command = "") => {
     if (place.querySelector("input")?.reportValidity() === false) return;
     inSession((storage) => storage.setItem(OPEN, lab ?? ""));
+    // A page has one workbench. After the reload, it opens with the new shape.
+    if (openWorkbench && shape !== chosenShape()) return location.reload();
+    shape = chosenShape();
+    openWorkbench ??= opener(start, { host, lab, shape, onClose });
     await openWorkbench(command);
   };
   place.prepend(start, element("p", { class: "where" }, describe(host)));
@@ -98,6 +111,17 @@ async function startCopy(place, host, lab) {
   const open = opener(start, { host, lab, copy, onClose: () => start.focus({ preventScroll: true }) });
   place.replaceChildren(start, copyMark(copy));
   enableCommands(open);
+  open();
+}
+
+/**
+ * Starts a question of a practice exam at once, because its time is running.
+ * @param {HTMLElement} place @param {Host} host @param {string} lab @param {import("./practice-paper.js").Place} practice
+ */
+export function startQuestion(place, host, lab, practice) {
+  const start = button(t("Continue the lab"), () => open(), "primary", "play");
+  const open = opener(start, { host, lab, practice, onClose: () => start.focus({ preventScroll: true }) });
+  place.replaceChildren(start);
   open();
 }
 

@@ -238,6 +238,8 @@ export type FromPage = {
   type: "start";
   /** `None` for the playground. */
   lab?: string | null;
+  /** The nodes of a playground. Saved work is replayed in its shape, so a released shape must not change. */
+  shape?: "basic" | "upgrade" | "ha" | null;
   language: string;
   student?: string | null;
   /** Whether the page sends the work to a class server. */

@@ -8,7 +8,9 @@ import { isDrill } from "../engine/edition.js";
 import { WorkError } from "./ask-engine.js";
 import { messageOf } from "./controls.js";
 import { ForbiddenSources } from "./forbidden.js";
+import { workNameOfQuestion } from "./practice-paper.js";
 import { drawComputerId, SavedWork } from "./saved-work.js";
+import { workNameOf } from "./shapes.js";
 import { hasWork, keyOf, textOf } from "./storage.js";
 import { rememberStudent, studentId } from "./student.js";
 
@@ -50,6 +52,7 @@ export class Session {
    * @type {(release: string) => Promise<Halt | undefined>}
    */
   beforeStart = async () => undefined;
+  #shape;
   #host;
   #notices;
   /** @type {Connection | undefined} */
@@ -65,17 +68,20 @@ export class Session {
   #requests = new Map();
 
   /** @param {import("./workbench.js").Options} options @param {Notices} notices */
-  constructor({ host, lab, container, copy }, notices) {
+  constructor({ host, lab, shape, container, copy, practice }, notices) {
     this.lab = lab;
+    this.practice = practice;
+    this.workName = practice ? workNameOfQuestion(practice.number) : workNameOf(lab, shape);
+    this.#shape = shape;
     this.isCopy = copy !== undefined;
     this.#linked = copy?.text;
     this.#host = host;
     this.#notices = notices;
-    this.#forbidden = new ForbiddenSources(lab);
+    this.#forbidden = new ForbiddenSources(this.workName);
     this.work =
       (host.isNative && lab) || container || copy
         ? null
-        : new SavedWork(lab, {
+        : new SavedWork(this.workName, {
             onTaken: () => this.#connection && this.#halt({ reason: "taken", message: "" }),
             onSaved: () => this.#emit({ type: "stored" }),
             onFailed: (error) => this.#emit({ type: "stored", error }),
@@ -86,7 +92,7 @@ export class Session {
 
   /** Whether the work goes to a class server. */
   get isInClass() {
-    return Boolean(member && this.work && this.lab && !isDrill(this.lab));
+    return Boolean(member && this.work && this.lab && !isDrill(this.lab) && !this.practice);
   }
 
   /**
@@ -106,7 +112,7 @@ export class Session {
     this.#interrupt();
     const halt = await this.#prepareWork(startsOver).catch(haltOf);
     if (halt) return this.#halt(halt);
-    if (this.lab && this.work && !hasWork(this.work)) holdProgress(this.lab);
+    if (this.lab && this.work && !this.practice && !hasWork(this.work)) holdProgress(this.lab);
     this.#hasStarted = false;
     this.#connection = this.#host.connect({
       onMessage: (message) => this.#receive(message),
@@ -116,12 +122,14 @@ export class Session {
     this.#connection.send({
       type: "start",
       lab: this.lab,
+      shape: this.#shape,
+      practice: this.practice,
       language,
       student: this.isCopy ? null : studentId(this.#host),
       isInClass: this.isInClass,
       work: this.#lines() || this.#linked,
       computer: this.work?.computer ?? drawComputerId(),
-      storageKey: this.work ? keyOf(this.lab) : null,
+      storageKey: this.work ? keyOf(this.workName) : null,
       startsOver,
       forbidden: this.#forbidden.list(),
     });

@@ -23,7 +23,7 @@ export class Submit {
   constructor(session, notices) {
     this.#session = session;
     this.#notices = notices;
-    this.button.hidden = session.isCopy || session.isInClass;
+    this.button.hidden = session.isCopy || session.isInClass || Boolean(session.practice);
     session.on("grading", (progress) => this.#showProgress(progress));
   }
 

@@ -1,4 +1,5 @@
-// Replaces the placeholders of variants in the page's text, such as `PORT`, with the values of the running lab.
+// Replaces the placeholders of variants in the page's text, such as `PORT`, with the values of the running lab. The
+// questions of a practice exam have `${port}` instead.
 
 /** The text of each node as the book has it. After a reset with another ID, the values are different. */
 const originals = new WeakMap();
@@ -12,11 +13,12 @@ export function showVariants(session) {
 /** @param {Record<string, string>} values */
 function fillIn(values) {
   const main = document.querySelector("main");
+  main?.classList.add("has-variants");
   if (!main || Object.keys(values).length === 0) return;
   /** @param {Node} node @param {string} text */
   const filled = (node, text) => {
     if (!originals.has(node)) originals.set(node, text);
-    return String(originals.get(node)).replace(/[A-Z][A-Z\d_]*/g, (word) => values[word] ?? word);
+    return String(originals.get(node)).replace(/\$\{[\w-]+\}|[A-Z][A-Z\d_]*/g, (word) => values[word] ?? word);
   };
   const walker = document.createTreeWalker(main, NodeFilter.SHOW_TEXT);
   for (let node = walker.nextNode(); node; node = walker.nextNode()) {

@@ -18,7 +18,7 @@ const IMPORT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Downloads the work. If the lab is not running, this is the last saved work. @param {Session} session */
 export async function exportWork(session) {
-  const name = `${session.lab ?? "playground"}.labkit.json`;
+  const name = `${session.workName || "playground"}.labkit.json`;
   if (session.isRunning) return download(name, await session.request({ verb: "export" }));
   const copies = session.work ? copiesOf(session.work) : [];
   try {

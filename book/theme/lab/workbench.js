@@ -28,8 +28,10 @@ import { watchStorage, workItems } from "./work.js";
  * @typedef {object} Options
  * @property {import("./connection").Host} host
  * @property {string | null} lab `null` for the playground.
+ * @property {import("./shapes.js").Shape} [shape] That of the playground.
  * @property {HTMLElement} [container] Without one, the workbench is beside the text.
  * @property {import("./copy.js").Copy} [copy] The work in a link, which replaces the reader's own.
+ * @property {import("./practice-paper.js").Place} [practice] Runs the lab as a question of a practice exam.
  * @property {() => void} onClose
  */
 

@@ -10,6 +10,7 @@ import { askEngine } from "../lab/ask-engine.js";
 import { button, download, messageOf, prose, redraw } from "../lab/controls.js";
 import { findHost } from "../lab/host.js";
 import { askToKeep } from "../lab/keeping.js";
+import { shapeOfWork } from "../lab/shapes.js";
 import { listWork } from "../lab/storage.js";
 import { rememberStudent, studentId, studentInput } from "../lab/student.js";
 import { unavailableNotice } from "../lab/unavailable.js";
@@ -216,6 +217,7 @@ const drillTitle = (drill) => t("Drill {number}", { number: drill.replace("drill
 /** @param {string} lab @param {Host} host */
 function titleOf(lab, host) {
   if (!lab) return t("Playground");
+  if (shapeOfWork(lab)) return `${t("Playground")} (${shapeOfWork(lab)})`;
   if (isDrill(lab) && host.canRun(lab)) return drillTitle(lab);
   return courseLinks()
     .find((link) => labOfLink(link) === lab)

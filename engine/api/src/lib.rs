@@ -22,7 +22,8 @@
 //! - [`names`]: generated names and pod template hashes.
 //! - [`validation`]: validation of names, labels and ports, with upstream's messages.
 //! - [`merge_keys`]: `<<` in YAML. [`yaml_scalar`]: unquoted scalars in YAML 1.1. [`yaml_events()`]: YAML with positions.
-//! - [`go_json`]: Go's JSON syntax errors. [`json_path`]: JSONPath in the dialect of kubectl.
+//! - [`go_json`]: Go's JSON syntax errors. [`go_yaml`]: YAML as Go writes it.
+//! - [`json_path`]: JSONPath in the dialect of kubectl.
 //! - [`json`]: reads and compares the fields of JSON values. [`json_text`]: compact JSON of objects.
 //! - [`version`]: the Kubernetes version of the control plane.
 
@@ -32,6 +33,7 @@ pub mod cron_schedule;
 pub mod duration;
 mod flag_error;
 pub mod go_json;
+pub mod go_yaml;
 pub mod int_or_string;
 pub mod json;
 pub mod json_path;

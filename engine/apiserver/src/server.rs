@@ -63,6 +63,8 @@ pub struct ServerConfig {
     /// `--encryption-provider-config`. With `None`, the server skips encrypted values. With an empty configuration,
     /// requests for them fail.
     pub encryption: Option<EncryptionConfig>,
+    /// The version that `/version` reports, such as `v1.35.4`. It changes nothing else.
+    pub version: String,
 }
 
 /// Why the server could not start.
@@ -140,6 +142,7 @@ impl Server {
                     extensions,
                     kubelets: config.kubelets,
                     refusals: config.refusals,
+                    version: config.version,
                 }),
                 auditor,
                 on_demand: OnDemand::new(

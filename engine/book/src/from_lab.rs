@@ -72,8 +72,10 @@ pub(crate) fn contents(
         let title = numbered(title, &labs);
         sessions.push(SessionPage { id: session.id.clone(), title, labs, chapter, lecturer });
     }
-    let drills =
-        labkit_lab::load_drills(input.files).ok().flatten().map(|drills| DrillsPage::new(&drills, language));
+    let drills = labkit_lab::load_drills(input.files)
+        .ok()
+        .flatten()
+        .map(|drills| DrillsPage::new(&drills, course, input.files, language));
     let course = CoursePage { title: course.course.title.in_language(language), sessions, drills };
     let pages = input.pages.map(|pages| {
         let written = pages.iter().filter_map(|page| {

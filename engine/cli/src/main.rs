@@ -56,6 +56,9 @@ fn main() -> ExitCode {
     if let Some(arguments) = arguments_of("kubectl", &command_line) {
         commands::kubectl::run(arguments);
     }
+    if let Some(arguments) = arguments_of("helm", &command_line) {
+        commands::helm::run(arguments);
+    }
     if let Some(arguments) = arguments_of("etcdctl", &command_line) {
         commands::etcdctl::run(arguments);
     }

@@ -128,6 +128,11 @@ impl State {
         self.data().join("drill-exam")
     }
 
+    /// The folder of the practice exam that has ended last.
+    pub fn ended_drill_exam(&self) -> PathBuf {
+        self.data().join("drill-exam-ended")
+    }
+
     pub fn demonstrations(&self) -> PathBuf {
         self.data().join("demonstrations")
     }

@@ -5,31 +5,44 @@ use labkit_api::{Object, Resource, Scope};
 use labkit_client::{Client, Error, Informer, ListParams};
 use serde_json::{Value, json};
 
-/// Returns the default storage class, whose volumes the controller manager creates.
-pub(crate) fn storage_class() -> Value {
-    json!({
+use crate::spec::ClusterSpec;
+
+/// Returns the storage classes whose volumes the controller manager creates.
+pub(crate) fn storage_classes(spec: &ClusterSpec) -> Vec<Value> {
+    let mut classes = vec![json!({
         "apiVersion": "storage.k8s.io/v1",
         "kind": "StorageClass",
         "metadata": {"name": "standard", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}},
         "provisioner": "kubernetes.io/host-path",
         "allowVolumeExpansion": true,
-    })
+    })];
+    // Released work was recorded in clusters that have neither a version nor this class.
+    if spec.has_packages() {
+        classes.push(json!({
+            "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": {"name": "local-path"},
+            "provisioner": "rancher.io/local-path", "volumeBindingMode": "WaitForFirstConsumer",
+        }));
+    }
+    classes
 }
 
 /// Creates the objects that do not exist yet.
 pub(crate) async fn create(client: &Client, manifests: Vec<Value>) -> Result<(), Error> {
     for manifest in manifests {
         let object = Object::from_value(manifest).expect("the manifests are constants");
-        let gvk = object.gvk();
-        let scope = if object.metadata.namespace.is_empty() { Scope::Cluster } else { Scope::Namespaced };
-        let ending = if gvk.kind.ends_with('s') { "es" } else { "s" };
-        let resource = Resource { plural: gvk.kind.to_lowercase() + ending, gvk, scope };
-        match client.create(&resource, &object).await {
+        match client.create(&resource(&object), &object).await {
             Err(error) if !error.is_already_exists() => return Err(error),
             _ => {}
         }
     }
     Ok(())
+}
+
+pub(crate) fn resource(object: &Object) -> Resource {
+    let gvk = object.gvk();
+    let scope = if object.metadata.namespace.is_empty() { Scope::Cluster } else { Scope::Namespaced };
+    let ending = if gvk.kind.ends_with('s') { "es" } else { "s" };
+    Resource { plural: gvk.kind.to_lowercase() + ending, gvk, scope }
 }
 
 /// Waits until a service has a ready endpoint.

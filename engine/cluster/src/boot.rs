@@ -31,7 +31,7 @@ use crate::pod_network::PodNetwork;
 use crate::pod_stores::PodStores;
 use crate::spec::{ClusterSpec, SpecProblem};
 use crate::target::Target;
-use crate::{add_on, cloud, dns, ingress, metrics_server, node_plugins, policy_agent, process};
+use crate::{add_on, cloud, dns, gateway, ingress, metrics_server, node_plugins, policy_agent, process};
 
 /// How long a copy waits for its pods.
 const COPY_READY_MAX: Duration = Duration::from_secs(120);
@@ -55,8 +55,13 @@ impl Cluster {
             if !problems.is_empty() {
                 return Err(BootError::Spec(problems));
             }
+            let spec = &spec.with_bootstrap_flags();
             let cluster = Cluster::create(world, spec, None).await;
             for target in &cluster.inner.booted {
+                // Its pod starts it when the machine has joined.
+                if matches!(target, Target::KubeProxy(node) if spec.unjoined().contains(node)) {
+                    continue;
+                }
                 if spec.control_plane.is_some() && matches!(target, Target::Etcd(_)) {
                     let certificates = &cluster.inner.control_plane.certificates;
                     certificates.read(&cluster.inner, target).map_err(BootError::Certificates)?;
@@ -81,9 +86,9 @@ impl Cluster {
                 cluster
                     .install("the control plane's pods", async |client| {
                         control_plane::wait_for_pods(client, spec).await?;
-                        kubeadm::upload_config(client, spec).await?;
+                        kubeadm::upload_config(client, &cluster.inner).await?;
                         if let Some(network) = &spec.network {
-                            control_plane::install_kube_proxy(client, network).await
+                            control_plane::install_kube_proxy(client, network, spec.version()).await
                         } else {
                             Ok(())
                         }
@@ -112,6 +117,11 @@ impl Cluster {
             if spec.ingress_controller.is_some() {
                 cluster
                     .install("the ingress controller", async |client| ingress::install(client, spec).await)
+                    .await?;
+            }
+            if spec.gateway_controller.is_some() {
+                cluster
+                    .install("the gateway controller", async |client| gateway::install(client, spec).await)
                     .await?;
             }
             if spec.metrics_server.is_some() {
@@ -238,10 +248,10 @@ impl Cluster {
         }
     }
 
-    /// Creates the default storage class. It needs the controller manager's flag `enable-hostpath-provisioner`.
+    /// Creates the storage classes. They need the controller manager's flag `enable-hostpath-provisioner`.
     pub fn install_storage_class(&self) -> BoxFuture<'_, Result<(), BootError>> {
         Box::pin(self.install("the storage class", async |client| {
-            add_on::create(client, vec![add_on::storage_class()]).await
+            add_on::create(client, add_on::storage_classes(self.spec())).await
         }))
     }
 
@@ -273,7 +283,7 @@ impl Cluster {
                 let nodes = Informer::<Node>::start(&client, ListParams::default());
                 let mut changes = nodes.subscribe();
                 let mut ready = BTreeSet::new();
-                while ready.len() < self.inner.machines.len() {
+                while ready.len() < self.inner.machines.len() - self.spec().unjoined().len() {
                     let change = changes.recv().await.expect("the informer lives as long as its handle");
                     if change.new.is_some_and(|node| self.is_node_ready(&node)) {
                         ready.insert(change.key)

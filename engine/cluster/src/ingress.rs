@@ -11,21 +11,24 @@ const RBAC: &str = "rbac.authorization.k8s.io";
 
 /// Creates the objects, and waits until the controller is ready.
 pub(crate) async fn install(client: &Client, spec: &ClusterSpec) -> Result<(), Error> {
-    let has_balancers =
-        spec.cloud.is_some() || spec.network.as_ref().is_some_and(|network| network.load_balancers);
-    add_on::create(client, manifests(if has_balancers { "LoadBalancer" } else { "NodePort" })).await?;
+    add_on::create(client, manifests(spec, spec.exposed_service_type())).await?;
     add_on::wait_for_endpoint(client, NAMESPACE, NAME).await;
     Ok(())
 }
 
-fn manifests(service_type: &str) -> Vec<Value> {
+pub(crate) fn manifests(spec: &ClusterSpec, service_type: &str) -> Vec<Value> {
     let labels = json!({"app.kubernetes.io/name": NAMESPACE, "app.kubernetes.io/component": "controller"});
     let own = json!({"name": NAME, "namespace": NAMESPACE, "labels": labels});
     let read = ["list", "watch"];
+    let mut ports = vec![json!({"name": "http", "containerPort": 80, "hostPort": 80})];
+    // Without a load balancer, the address of an Ingress is that of the node.
+    if !spec.has_load_balancers() {
+        ports.push(json!({"name": "https", "containerPort": 443, "hostPort": 443}));
+    }
     let container = json!({
         "name": "controller", "image": "labkit/ingress-controller",
         "env": [{"name": "HOST_IP", "valueFrom": {"fieldRef": {"fieldPath": "status.hostIP"}}}],
-        "ports": [{"name": "http", "containerPort": 80, "hostPort": 80}],
+        "ports": ports,
         "readinessProbe": {"httpGet": {"path": "/healthz", "port": 10254}},
     });
     vec![
@@ -34,7 +37,7 @@ fn manifests(service_type: &str) -> Vec<Value> {
         json!({
             "apiVersion": format!("{RBAC}/v1"), "kind": "ClusterRole", "metadata": {"name": NAME},
             "rules": [
-                {"apiGroups": [""], "resources": ["services"], "verbs": read},
+                {"apiGroups": [""], "resources": ["secrets", "services"], "verbs": read},
                 {"apiGroups": [""], "resources": ["events"], "verbs": ["create", "patch"]},
                 {"apiGroups": ["discovery.k8s.io"], "resources": ["endpointslices"], "verbs": read},
                 {"apiGroups": ["networking.k8s.io"], "resources": ["ingresses", "ingressclasses"], "verbs": read},
@@ -52,7 +55,10 @@ fn manifests(service_type: &str) -> Vec<Value> {
         }),
         json!({
             "apiVersion": "v1", "kind": "Service", "metadata": own,
-            "spec": {"type": service_type, "selector": labels, "ports": [{"name": "http", "port": 80}]},
+            "spec": {
+                "type": service_type, "selector": labels,
+                "ports": [{"name": "http", "port": 80}, {"name": "https", "port": 443}],
+            },
         }),
         json!({
             "apiVersion": "apps/v1", "kind": "Deployment", "metadata": own,

@@ -37,8 +37,8 @@ impl ClusterSpec {
 
     /// Returns the names of all nodes: those of the control plane, then the workers.
     pub fn node_names(&self) -> Vec<String> {
-        let workers = 1..=self.nodes.as_ref().map_or(0, |nodes| nodes.count);
-        let workers = workers.map(|number| format!("worker{number}"));
+        let workers =
+            self.nodes.iter().flat_map(|nodes| (1..=nodes.count).map(|number| nodes.name_of(number)));
         control_plane_nodes(self).into_iter().chain(workers).collect()
     }
 }
@@ -69,16 +69,15 @@ impl SystemComponent {
 /// Returns the names of the control-plane nodes: `master`, or `master1`, `master2` and so on. The component with the
 /// most replicas determines their number.
 pub(crate) fn control_plane_nodes(spec: &ClusterSpec) -> Vec<String> {
-    if spec.control_plane.is_none() {
-        return Vec::new();
-    }
+    let Some(control_plane) = &spec.control_plane else { return Vec::new() };
+    let name = control_plane.name.as_deref().unwrap_or("master");
     let members = spec.etcd.as_ref().filter(|etcd| etcd.external.is_none()).map(|etcd| etcd.members);
     let servers = spec.api_server.as_ref().map(|spec| spec.replicas);
     let managers = spec.controller_manager.as_ref().map(|spec| spec.replicas);
     let schedulers = spec.scheduler.as_ref().map(|spec| spec.replicas);
     match [members, servers, managers, schedulers].into_iter().flatten().max() {
-        None | Some(0 | 1) => vec!["master".to_owned()],
-        Some(count) => (1..=count).map(|number| format!("master{number}")).collect(),
+        None | Some(0 | 1) => vec![name.to_owned()],
+        Some(count) => (1..=count).map(|number| format!("{name}{number}")).collect(),
     }
 }
 
@@ -162,6 +161,8 @@ pub(crate) fn node_configs(spec: &ClusterSpec) -> impl Iterator<Item = NodeConfi
     let workers =
         spec.nodes.iter().flat_map(|nodes| (1..=nodes.count).map(|number| worker_config(nodes, number)));
     masters.chain(workers).map(|mut config| {
+        config.version = spec.version();
+        config.has_packages = spec.has_packages();
         if spec.cloud.is_some() {
             let (key, value) = (labkit_network::cloud::UNINITIALIZED.to_owned(), Some("true".to_owned()));
             config.taints.push(Taint { key, value, effect: "NoSchedule".to_owned(), ..Taint::default() });
@@ -180,7 +181,7 @@ fn worker_config(nodes: &NodesSpec, number: u16) -> NodeConfig {
     let canonical =
         |text: &str| Quantity::parse(text).expect("a spec without problems has quantities").to_string();
     NodeConfig {
-        name: format!("worker{number}"),
+        name: nodes.name_of(number),
         cpu: canonical(&nodes.cpu),
         memory: canonical(&nodes.memory),
         internal_ip: Ipv4Addr::new(10, 0, block, host),

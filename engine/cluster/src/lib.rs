@@ -16,7 +16,8 @@
 //! - `metrics_server`: creates the objects of the metrics server for `metricsServer: {}`.
 //! - `dns`: creates the objects of CoreDNS for `network: {}`. `add_on`: creates the objects of a manifest.
 //! - `cloud`: starts the cloud controller manager for `cloud: {}`.
-//! - `ingress`: creates the objects of the ingress controller.
+//! - `ingress`, `gateway`: create the objects of the controllers for Ingresses and Gateways.
+//! - `shelf`: serves the manifests of add-ons at their usual URLs.
 //! - `control_plane`: nodes whose kubelets run the control plane as static pods.
 //! - [`balancer`]: the load balancer in front of the API servers.
 //! - [`faults`]: [`Fault`] and [`InjectedFault`], one file per fault. `link_faults`: selects the requests that faults hit.
@@ -47,6 +48,7 @@ mod dns;
 mod explain;
 pub mod faults;
 mod gaps;
+mod gateway;
 pub mod image;
 mod ingress;
 mod kubeconfig;
@@ -66,6 +68,7 @@ mod preview;
 pub mod process;
 #[cfg(feature = "edge")]
 pub mod serve;
+mod shelf;
 mod sleep;
 pub mod slow_motion;
 pub mod spec;
@@ -82,6 +85,7 @@ pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
 pub use faults::{Fault, FaultError, InjectedFault};
 pub use gaps::ObjectGap;
+pub use gateway::DEFINITIONS as GATEWAY_DEFINITIONS;
 pub use image::ClusterImage;
 pub use kubeconfig::renew_kubeconfig;
 pub use kubelet_ports::SessionObserver;

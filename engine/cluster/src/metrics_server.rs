@@ -14,7 +14,7 @@ pub(crate) async fn install(client: &Client) -> Result<(), Error> {
     add_on::create(client, manifests()).await
 }
 
-fn manifests() -> Vec<Value> {
+pub(crate) fn manifests() -> Vec<Value> {
     let labels = json!({"k8s-app": NAME});
     let own = json!({"name": NAME, "namespace": NAMESPACE, "labels": labels});
     let role = |name: &str, labels: Value, rules: Value| {

@@ -9,7 +9,7 @@ use futures::future::BoxFuture;
 use labkit_apiserver::Backends;
 use labkit_client::{Request, Response};
 use labkit_network::{ConnectError, Message, Reply, Sender};
-use labkit_node::{ClusterAccess, ComponentLocation, ContainerInfo, Machine};
+use labkit_node::{ClusterAccess, ComponentLocation, ContainerInfo, Machine, Plugin};
 use labkit_shell::Program;
 use labkit_sim::ComponentState;
 use tokio::sync::oneshot;
@@ -32,6 +32,27 @@ pub(crate) struct PodNetwork {
 }
 
 impl PodNetwork {
+    /// Starts a service of a machine.
+    fn start(&self, target: Target) -> BoxFuture<'static, ()> {
+        let cluster = self.cluster.upgrade();
+        Box::pin(async move {
+            if let Some(inner) = cluster {
+                process::start(&Cluster { inner }, &target)
+                    .await
+                    .expect("a service starts without conditions");
+            }
+        })
+    }
+
+    fn stop(&self, target: Target) -> BoxFuture<'static, ()> {
+        let cluster = self.cluster.upgrade();
+        Box::pin(async move {
+            if let Some(inner) = cluster {
+                process::end(&Cluster { inner }, &target).await;
+            }
+        })
+    }
+
     /// Runs `respond` on the machine of the pod with this address, and returns the result over the simulated link.
     /// `respond` returns `None` for a closed port. Errors have Go's text.
     fn ask<T, F>(
@@ -142,6 +163,10 @@ impl ClusterAccess for PodNetwork {
         })
     }
 
+    fn download(&self, url: &str) -> Option<bytes::Bytes> {
+        crate::shelf::download(&self.cluster.upgrade()?.spec, url)
+    }
+
     fn program(&self, name: &str, node: &str, container: Option<ContainerInfo>) -> Option<Arc<dyn Program>> {
         container_programs::create(
             name,
@@ -160,22 +185,21 @@ impl ClusterAccess for PodNetwork {
     }
 
     fn start_kubelet(&self, node: &str) -> BoxFuture<'static, ()> {
-        let (cluster, target) = (self.cluster.upgrade(), Target::Kubelet(node.to_owned()));
-        Box::pin(async move {
-            if let Some(inner) = cluster {
-                process::start(&Cluster { inner }, &target)
-                    .await
-                    .expect("a kubelet starts without conditions");
-            }
-        })
+        if let Some(inner) = self.cluster.upgrade() {
+            control_plane::kubeadm::report_newer_kubelet(&Cluster { inner }, node);
+        }
+        self.start(Target::Kubelet(node.to_owned()))
     }
 
     fn stop_kubelet(&self, node: &str) -> BoxFuture<'static, ()> {
-        let (cluster, target) = (self.cluster.upgrade(), Target::Kubelet(node.to_owned()));
-        Box::pin(async move {
-            if let Some(inner) = cluster {
-                process::end(&Cluster { inner }, &target).await;
-            }
-        })
+        self.stop(Target::Kubelet(node.to_owned()))
+    }
+
+    fn start_runtime(&self, node: &str) -> BoxFuture<'static, ()> {
+        self.start(Target::Plugin(Plugin::Cri, node.to_owned()))
+    }
+
+    fn stop_runtime(&self, node: &str) -> BoxFuture<'static, ()> {
+        self.stop(Target::Plugin(Plugin::Cri, node.to_owned()))
     }
 }

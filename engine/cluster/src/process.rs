@@ -97,13 +97,17 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
         Target::Kubelet(node) => {
             let component = new_component(&cluster.inner.world, target);
             let (inner, name) = (Arc::downgrade(&cluster.inner), node.clone());
-            component.spawn(machine(cluster, node).run_kubelet_service(Box::new(move |flags| {
-                connect_kubelet(
-                    &Cluster { inner: inner.upgrade().ok_or("the cluster has ended")? },
-                    &name,
-                    flags,
-                )
-            })));
+            component.spawn(control_plane::kubeadm::run_kubelet(
+                cluster,
+                node,
+                Box::new(move |flags| {
+                    connect_kubelet(
+                        &Cluster { inner: inner.upgrade().ok_or("the cluster has ended")? },
+                        &name,
+                        flags,
+                    )
+                }),
+            ));
             Ok(())
         }
         Target::KubeProxy(node) => {
@@ -139,7 +143,9 @@ async fn start_process(cluster: &Cluster, target: &Target) -> Result<(), BootErr
             for plugin in node_plugins::targets(&cluster.inner.spec, node) {
                 Box::pin(start(cluster, &plugin)).await?;
             }
-            Box::pin(start(cluster, &Target::Kubelet(node.clone()))).await?;
+            if machine(cluster, node).is_kubelet_enabled() {
+                Box::pin(start(cluster, &Target::Kubelet(node.clone()))).await?;
+            }
             let Some(network) = &cluster.inner.spec.network else { return Ok(()) };
             if network.policies {
                 policy_agent::start(cluster, node);
@@ -236,6 +242,7 @@ async fn start_api_server(cluster: &Cluster, index: u8) -> Result<(), BootError>
             reports: inner.requests.clone(),
         },
         refusals: inner.refusals.clone(),
+        version: inner.control_plane.version(&inner.spec, &Target::ApiServer(index)).to_string(),
     };
     // A server can be killed while it waits for etcd.
     let server = tokio::select! {

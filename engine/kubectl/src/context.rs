@@ -194,6 +194,11 @@ impl Kubectl {
         !self.flags.global("namespace").is_empty()
     }
 
+    /// Whether the command line has `-f` or `-k`.
+    pub fn has_manifests(&self) -> bool {
+        self.flags.is_set("filename") || !self.flags.string("kustomize").is_empty()
+    }
+
     /// Writes to the standard output. If that fails, for example because a pipe is closed, the command ends here.
     pub async fn print(&self, bytes: impl AsRef<[u8]>) {
         let Err(cause) = self.host.stdout().write(bytes.as_ref()).await else { return };

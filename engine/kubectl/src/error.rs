@@ -35,7 +35,7 @@ impl Error {
         Error::Exit { text: String::new(), code }
     }
 
-    /// Refuses something that only the real kubectl supports, such as `the flag --kustomize`.
+    /// Refuses something that only the real kubectl supports, such as `the flag --kuberc`.
     pub fn unsupported(feature: impl fmt::Display) -> Error {
         error!("labkit's built-in kubectl does not support {feature}. Only the real kubectl does.")
     }
@@ -158,7 +158,7 @@ pub(crate) fn distinct<T: Ord + Clone>(items: impl IntoIterator<Item = T>) -> Ve
 }
 
 /// Returns Go's text for an error of the operating system.
-pub(crate) fn os_message(error: &io::Error) -> String {
+pub fn os_message(error: &io::Error) -> String {
     if error.kind() == io::ErrorKind::NotFound {
         return "no such file or directory".to_owned();
     }

@@ -10,7 +10,7 @@ use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Value};
 
 /// Decodes UTF-8, or UTF-16 with a byte order mark.
-pub(crate) fn decode_text(bytes: &[u8]) -> String {
+pub fn decode_text(bytes: &[u8]) -> String {
     let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
         String::from_utf16_lossy(&bytes.as_chunks().0.iter().copied().map(unit).collect::<Vec<_>>())
     };
@@ -70,14 +70,14 @@ fn split(text: &str) -> Vec<&str> {
 }
 
 /// Parses one JSON value. The error is Go's: `invalid character 'a' looking for beginning of value`.
-pub(crate) fn parse_json(text: &str) -> Result<Value, String> {
+pub fn parse_json(text: &str) -> Result<Value, String> {
     serde_json::from_str(text)
         .map_err(|cause| go_json::check(text.as_bytes()).err().unwrap_or_else(|| cause.to_string()))
 }
 
 /// Parses the first YAML document of a text, which is null if the text is empty. The error is Go's:
 /// `yaml: line 3: mapping values are not allowed in this context`.
-pub(crate) fn parse_yaml(text: &str) -> Result<Value, String> {
+pub fn parse_yaml(text: &str) -> Result<Value, String> {
     let Some(document) = serde_yaml::Deserializer::from_str(text).next() else { return Ok(Value::Null) };
     let mut value = Reader { text }.deserialize(document).map_err(|cause| go_message(&cause))?;
     merge_keys::apply(&mut value)?;

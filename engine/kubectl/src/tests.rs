@@ -74,7 +74,11 @@ impl Host for Offline {
         Err(io::ErrorKind::NotFound.into())
     }
     fn metadata(&self, path: &str) -> io::Result<FileInfo> {
-        self.read(path).map(|_| FileInfo { is_directory: false, mode: 0o444, modified: self.now() })
+        let is_directory = self.texts.keys().any(|file| file.starts_with(&format!("{path}/")));
+        if !is_directory {
+            self.read(path)?;
+        }
+        Ok(FileInfo { is_directory, mode: 0o444, modified: self.now() })
     }
     fn create_directories(&self, path: &str) -> io::Result<()> {
         self.write(path, b"", 0)
@@ -128,9 +132,31 @@ fn the_server_comes_from_the_kubeconfig_or_the_pod_or_is_localhost() {
 }
 
 #[test]
+fn an_overlay_takes_the_place_of_files() {
+    let files = [
+        ("/app/kustomization.yaml", "{namePrefix: dev-, commonLabels: {a: b}, resources: [pod.yaml]}"),
+        ("/app/pod.yaml", "{apiVersion: v1, kind: Pod, metadata: {name: web}}"),
+        ("/old/kustomization.yaml", "vars: [{name: A}]"),
+    ];
+    check_on(&files, "kustomize app", 0, "automatically.\napiVersion: v1\nkind: Pod\nmetadata:\n  labels:\n");
+    check_on(&files, "label -k app --local c=d -o name", 0, "pod/dev-web\n");
+    for verb in ["apply", "create", "delete", "describe", "get", "replace", "rollout status"] {
+        check_on(&files, &format!("{verb} -k app"), 1, "localhost:8080");
+    }
+    check_on(
+        &files,
+        "diff -k old",
+        2,
+        "does not support the Kustomize field \"vars\" in /old/kustomization.yaml",
+    );
+    check_on(&files, "apply -k app -f app/pod.yaml", 1, "only one of -f or -k can be specified");
+    check_on(&files, "apply -k https://example.com/app", 1, "does not support the remote Kustomize resource");
+}
+
+#[test]
 fn features_of_the_real_kubectl_are_refused_by_name() {
-    check("kustomize .", 1, "does not support the command \"kubectl kustomize\"");
-    check("certificate approve -k app", 1, "does not support the flag --kustomize");
+    check("plugin list", 1, "does not support the command \"kubectl plugin\"");
+    check("kustomize --enable-helm", 1, "does not support the flag --enable-helm");
     check("config set-credentials a --exec-command=x", 1, "does not support the flag --exec-command");
     check("auth whoami --user cloud", 1, "does not support the field exec of a kubeconfig");
     check("config view -o kyaml", 1, "does not support the output format kyaml");

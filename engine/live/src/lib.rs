@@ -9,6 +9,7 @@
 //!   points, and its [`Machine`] measures real time.
 //! - [`Restart`]: the saved work that a new world begins with. `home`: the student's files.
 //! - [`readme`]: a lab's page as plain text.
+//! - [`practice`]: the handout and the result of a question in a practice exam.
 //! - `programs`: the names and the files of the student's programs.
 //! - [`paste()`]: the points that a page gives away, for `labkit lint`.
 //! - [`layout`]: wrapping, columns and durations. [`Failure`]: errors and exit codes.
@@ -27,6 +28,7 @@ mod lab;
 pub mod layout;
 pub mod page;
 mod paste;
+pub mod practice;
 mod programs;
 pub mod protocol;
 pub mod readme;

@@ -9,7 +9,8 @@
 //! - [`kube_proxy`]: [`run_kube_proxy`], which writes the rules for services. `health_check`: its answer to load
 //!   balancers.
 //! - [`cloud`]: a simulated cloud, and the controllers for its instances, routes and load balancers.
-//! - [`ingress`]: the ingress controller, without its web server.
+//! - [`router`]: the table of a reverse proxy. [`ingress`] and [`gateway`]: the controllers that fill it from Ingresses
+//!   and from the Gateway API. `watched`: what they read.
 //! - [`policy`]: [`run_policy_agent`], which enforces network policies.
 //! - [`dns`]: [`DnsServer`], the names of services and pods.
 //!
@@ -17,6 +18,7 @@
 
 pub mod cloud;
 pub mod dns;
+pub mod gateway;
 mod health_check;
 mod host_ports;
 pub mod ingress;
@@ -30,6 +32,8 @@ pub mod packet;
 mod passage;
 pub mod policy;
 pub mod route;
+pub mod router;
+mod watched;
 
 pub use dns::DnsServer;
 pub use health_check::HealthCheck;

@@ -19,6 +19,11 @@ pub trait ClusterAccess: Send + Sync + Debug {
         message: Message,
     ) -> BoxFuture<'static, Result<Reply, ConnectError>>;
 
+    /// Returns the file at a URL, if it is on the shelf that stands in for the internet.
+    fn download(&self, _url: &str) -> Option<bytes::Bytes> {
+        None
+    }
+
     /// Creates a program that the cluster registers, such as `coredns` or `etcdctl`, for a container or for the node
     /// itself. Returns `None` if the cluster has no such program.
     fn program(&self, name: &str, node: &str, container: Option<ContainerInfo>) -> Option<Arc<dyn Program>>;
@@ -32,6 +37,11 @@ pub trait ClusterAccess: Send + Sync + Debug {
     fn start_kubelet(&self, node: &str) -> BoxFuture<'static, ()>;
 
     fn stop_kubelet(&self, node: &str) -> BoxFuture<'static, ()>;
+
+    /// Starts the container runtime of a node on which it is a component.
+    fn start_runtime(&self, node: &str) -> BoxFuture<'static, ()>;
+
+    fn stop_runtime(&self, node: &str) -> BoxFuture<'static, ()>;
 }
 
 /// The container that a program of the cluster runs in.

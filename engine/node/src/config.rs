@@ -7,6 +7,7 @@ use std::time::Duration;
 use k8s_openapi::api::core::v1::Taint;
 
 use crate::plugin::Plugin;
+use crate::version::Version;
 
 /// Directory of the manifests, as kubeadm configures it.
 pub(crate) const STATIC_POD_PATH: &str = "/etc/kubernetes/manifests";
@@ -33,6 +34,10 @@ pub struct NodeConfig {
     pub taints: Vec<Taint>,
     /// The plugins that run as components of their own.
     pub plugins: BTreeSet<Plugin>,
+    /// The release that a new machine has. In the configuration of a kubelet, it is that of its executable.
+    pub version: Version,
+    /// Whether the machine has APT, with the packages of Kubernetes.
+    pub has_packages: bool,
     /// Directory of the static pods' manifests. Empty for none.
     pub static_pod_path: String,
     /// The name servers of pods (`clusterDNS`).
@@ -68,6 +73,8 @@ impl Default for NodeConfig {
             labels: BTreeMap::new(),
             taints: Vec::new(),
             plugins: BTreeSet::new(),
+            version: Version::current(),
+            has_packages: false,
             static_pod_path: STATIC_POD_PATH.to_owned(),
             cluster_dns: vec!["10.96.0.10".to_owned()],
             allows_anonymous: false,

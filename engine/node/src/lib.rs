@@ -1,7 +1,7 @@
 //! A worker node: a simulated machine with a container runtime, and the kubelet that runs on it. What the containers do
 //! is in the crates `images` and `shell`.
 //!
-//! - `config`: [`NodeConfig`], a node's size, addresses and periods.
+//! - `config`: [`NodeConfig`], a node's size, addresses and periods. `version`: [`Version`], its release.
 //! - `machine`: [`Machine`], the containers, images and addresses. They survive a stop of the kubelet.
 //!   [`Workstation`], the student's simulated computer.
 //! - `kubelet`: [`run_kubelet`] registers the node, renews its lease, runs the node's pods and reports their status.
@@ -26,6 +26,7 @@ mod plugin;
 pub mod reasons;
 mod system_files;
 mod usage;
+mod version;
 
 pub use cluster_access::{ClusterAccess, ComponentLocation, ContainerInfo};
 pub use config::{CLIENT_CA_FILE, NodeConfig};
@@ -44,3 +45,4 @@ pub use machine::{
 pub use plugin::{CSI_DRIVER, Plugin};
 pub use system_files::SystemFiles;
 pub use usage::{ContainerUsage, ResourceMetrics, Usage};
+pub use version::Version;

@@ -6,6 +6,7 @@ use std::net::IpAddr;
 use jiff::Timestamp;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
+use sha2::{Digest, Sha256};
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
@@ -29,6 +30,7 @@ pub struct Certificate {
     subject: Vec<u8>,
     issuer: Vec<u8>,
     public_key: Vec<u8>,
+    public_key_info: Vec<u8>,
     signed: Vec<u8>,
     signature: Vec<u8>,
 }
@@ -83,6 +85,12 @@ impl Certificate {
         blocks.iter().map(|der| Certificate::from_der(der)).collect()
     }
 
+    /// Returns the hash of the public key, as `kubeadm join` takes it: `sha256:` and 64 hexadecimal digits.
+    pub fn public_key_pin(&self) -> String {
+        let digits = Sha256::digest(&self.public_key_info).into_iter().map(|byte| format!("{byte:02x}"));
+        format!("sha256:{}", digits.collect::<String>())
+    }
+
     pub fn from_der(der: &[u8]) -> Result<Certificate, String> {
         let (_, parsed) =
             X509Certificate::from_der(der).map_err(|_| "x509: malformed certificate".to_owned())?;
@@ -118,6 +126,7 @@ impl Certificate {
             subject: parsed.subject().as_raw().to_vec(),
             issuer: parsed.issuer().as_raw().to_vec(),
             public_key: parsed.public_key().subject_public_key.data.to_vec(),
+            public_key_info: parsed.public_key().raw.to_vec(),
             signed: parsed.tbs_certificate.as_ref().to_vec(),
             signature: parsed.signature_value.data.to_vec(),
         })

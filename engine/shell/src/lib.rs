@@ -60,7 +60,7 @@ pub use resolver::is_on_internet;
 pub use signals::Signal;
 pub use sockets::{
     CLIENT_PORTS, ClientTls, ConnectError, HttpsError, Message, Reply, Sockets, Unreached, page,
-    preview_refusal, query_value, response, send_unverified,
+    preview_refusal, query_value, response, send_over_tls,
 };
 pub use streams::{Io, Sink, Stdin, StdinClient, StdinWriter, StreamError, for_terminal};
 pub use terminal::{History, RawMode, TypedInput};

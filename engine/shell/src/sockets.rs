@@ -7,6 +7,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_gaps::Gap;
 pub(crate) use labkit_network::dns;
+use labkit_network::router::{ClientHello, Handshake};
 pub use labkit_network::{ConnectError, Message, Reply};
 use labkit_text::text;
 
@@ -36,6 +37,11 @@ pub enum HttpsError {
     ServerCertificate(String),
     #[error("could not use the client certificate: {0}")]
     ClientCertificate(String),
+    /// With curl's message.
+    #[error("{0}")]
+    Untrusted(String),
+    #[error("TLS connect error: error:0A000458:SSL routines::tlsv1 unrecognized name")]
+    UnknownName,
 }
 
 /// A destination that a client has not reached.
@@ -59,7 +65,7 @@ pub trait Sockets: Send + Sync {
     ) -> BoxFuture<'static, Result<Reply, ConnectError>>;
 
     /// Sends an HTTP request over TLS. The body of a streamed response may go to `progress` while it arrives, instead of
-    /// into the reply. By default, the client accepts every certificate.
+    /// into the reply.
     fn send_https(
         &self,
         (address, port): (Ipv4Addr, u16),
@@ -67,7 +73,12 @@ pub trait Sockets: Send + Sync {
         request: http::Request<Bytes>,
         _progress: Option<Sink>,
     ) -> BoxFuture<'static, Result<Reply, HttpsError>> {
-        send_unverified(self, (address, port), &tls, request)
+        send_over_tls(self, (address, port), tls, request)
+    }
+
+    /// Returns the file at a URL, if this place can download it from the shelf that stands in for the internet.
+    fn download(&self, _url: &str) -> Option<Bytes> {
+        None
     }
 
     /// Opens a TCP port until the result is dropped.
@@ -91,12 +102,12 @@ pub trait Sockets: Send + Sync {
     }
 }
 
-/// Sends a request over TLS without checking the server's certificate.
-pub fn send_unverified<S: Sockets + ?Sized>(
+/// Sends a request over TLS. The server's certificate is checked only if the server is a proxy for Ingresses or Gateways.
+pub fn send_over_tls<S: Sockets + ?Sized>(
     sockets: &S,
     (address, port): (Ipv4Addr, u16),
-    tls: &ClientTls,
-    request: http::Request<Bytes>,
+    tls: ClientTls,
+    mut request: http::Request<Bytes>,
 ) -> BoxFuture<'static, Result<Reply, HttpsError>> {
     if tls.identity.is_some() {
         let gap = Gap::Difference(text!(
@@ -104,8 +115,19 @@ pub fn send_unverified<S: Sockets + ?Sized>(
         ));
         return Box::pin(async { Err(HttpsError::ClientCertificate(gap.message())) });
     }
+    request
+        .extensions_mut()
+        .insert(ClientHello { server_name: tls.server_name, authorities: tls.authorities });
     let sent = sockets.send(address, port, Message::Http { request, has_tls: true });
-    Box::pin(async { sent.await.map_err(HttpsError::Connect) })
+    Box::pin(async {
+        let reply = sent.await.map_err(HttpsError::Connect)?;
+        let Reply::Http(response) = &reply else { return Ok(reply) };
+        match response.extensions().get() {
+            Some(Handshake::Untrusted(why)) => Err(HttpsError::Untrusted(why.clone())),
+            Some(Handshake::UnknownName) => Err(HttpsError::UnknownName),
+            Some(Handshake::Done(_)) | None => Ok(reply),
+        }
+    })
 }
 
 impl Sockets for Isolated {

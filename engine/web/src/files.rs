@@ -6,6 +6,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_lab::translations::install_catalogues;
 use labkit_lab::{LabFolder, MemoryFiles, load_lab, text};
 use labkit_live::Failure;
+use labkit_live::practice::{self, Place};
 use serde::Deserialize;
 
 #[derive(Deserialize)]
@@ -15,8 +16,9 @@ struct PackedLab {
     files: BTreeMap<String, String>,
 }
 
-/// Loads the lab `name`. `packed` is `None` if the book has no file for it.
-pub(crate) fn load(name: &str, packed: Option<&str>) -> Result<LabFolder, Failure> {
+/// Loads the lab `name`. `packed` is `None` if the book has no file for it. With a `place`, the lab is a question of a
+/// practice exam.
+pub(crate) fn load(name: &str, packed: Option<&str>, place: Option<Place>) -> Result<LabFolder, Failure> {
     let packed = packed.ok_or_else(|| {
         Failure::usage(text!("this book cannot run {name} in the browser"))
             .next(format!("labkit shell {name}"))
@@ -24,7 +26,11 @@ pub(crate) fn load(name: &str, packed: Option<&str>) -> Result<LabFolder, Failur
     let (folder, files) = unpack(packed);
     // All drills share one file, which has every application.
     let folder = if folder == labkit_lab::drills::FOLDER { name } else { &folder };
-    install_catalogues(&files).and_then(|()| load_lab(&files, folder)).map_err(Failure::diagnostics)
+    let lab = install_catalogues(&files).and_then(|()| match place {
+        Some(place) => load_lab(&practice::handout(&files, folder, place)?, folder),
+        None => load_lab(&files, folder),
+    });
+    lab.map_err(Failure::diagnostics)
 }
 
 /// Returns the folder of a packed lab, and its files.

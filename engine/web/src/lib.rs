@@ -44,8 +44,8 @@ pub extern "C" fn start() {
         Err(failure) => return println!("{}", page::stopped(&failure, Language::En)),
     };
     let lab = match &start.lab {
-        Some(name) => files::load(name, input.get(1).map(String::as_str)),
-        None => Ok(page::playground()),
+        Some(name) => files::load(name, input.get(1).map(String::as_str), start.practice),
+        None => Ok(page::playground(start.shape)),
     };
     output::watch_programs(&start.forbidden);
     match lab {
@@ -91,7 +91,7 @@ pub extern "C" fn grade() {
     let mut job: GradingJob = serde_json::from_str(&input[0]).expect("a lab has written the job");
     job.forbidden.extend(input[1].split_whitespace().map(str::to_owned));
     output::watch_programs(&job.forbidden);
-    let lab = files::load(&job.lab, Some(input[2].as_str())).expect("a lab runs from the same files");
+    let lab = files::load(&job.lab, Some(input[2].as_str()), None).expect("a lab runs from the same files");
     job.run(&lab, &|line: String| println!("{line}"));
 }
 
@@ -102,6 +102,15 @@ pub extern "C" fn answer() {
     for message in input() {
         println!("{}", page::answer(&message));
     }
+}
+
+/// Grades a question of a practice exam. The input is the page's message, and the lab's files.
+#[unsafe(no_mangle)]
+pub extern "C" fn grade_question() {
+    labkit_lab::Release::set_build(BUILD);
+    let input = input();
+    let load = |name: &str| files::load(name, input.get(1).map(String::as_str), None);
+    println!("{}", page::grade_question(&input[0], load));
 }
 
 fn input() -> Vec<String> {

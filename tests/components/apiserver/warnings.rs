@@ -40,14 +40,13 @@ fn deprecated_fields_cause_warnings() {
 
 #[test]
 fn settings_that_the_simulation_ignores_cause_warnings() {
-    let annotations = json!({"nginx.ingress.kubernetes.io/rewrite-target": "/", "team": "shop"});
+    let annotations = json!({
+        "nginx.ingress.kubernetes.io/rewrite-target": "/", "nginx.ingress.kubernetes.io/limit-rps": "5", "team": "shop",
+    });
     check(
         "Ingress",
         json!({"metadata": {"annotations": annotations}, "spec": {"tls": [{"secretName": "shop"}]}}),
-        &[
-            "labkit: the built-in ingress controller ignores nginx.ingress.kubernetes.io/rewrite-target",
-            "labkit: the built-in ingress controller ignores spec.tls, and serves only HTTP",
-        ],
+        &["labkit: the built-in ingress controller ignores nginx.ingress.kubernetes.io/limit-rps"],
     );
     check(
         "PersistentVolume",

@@ -122,6 +122,7 @@ impl HandlerChain {
                     request.headers(),
                     &segments,
                     &query,
+                    &self.server.version,
                 )
                 .await
             }

@@ -2,7 +2,7 @@
 
 use futures::future::BoxFuture;
 use http::{HeaderMap, StatusCode};
-use labkit_api::{KUBERNETES_MINOR, KUBERNETES_VERSION, Status};
+use labkit_api::{KUBERNETES_MINOR, Status};
 use labkit_client::{Metrics, Response};
 use serde_json::json;
 
@@ -33,12 +33,13 @@ pub(crate) fn serve<'a>(
     headers: &'a HeaderMap,
     path: &'a [String],
     query: &'a Query,
+    git_version: &'a str,
 ) -> BoxFuture<'a, Result<Response, Status>> {
     Box::pin(async move {
         let segments: Vec<&str> = path.iter().map(String::as_str).collect();
         match segments.as_slice() {
             [] => Ok(respond::indented(&json!({"paths": all_paths(access, served)}))),
-            ["version"] => Ok(respond::indented(&version())),
+            ["version"] => Ok(respond::indented(&version(git_version))),
             [endpoint @ ("healthz" | "livez" | "readyz"), rest @ ..] => {
                 Ok(health::serve(access, endpoint, rest, query).await)
             }
@@ -107,12 +108,14 @@ fn openid_configuration() -> serde_json::Value {
     })
 }
 
-fn version() -> serde_json::Value {
-    let (minor, oldest) = (KUBERNETES_MINOR.to_string(), (KUBERNETES_MINOR - 1).to_string());
+fn version(git_version: &str) -> serde_json::Value {
+    let number =
+        git_version.split('.').nth(1).and_then(|minor| minor.parse().ok()).unwrap_or(KUBERNETES_MINOR);
+    let (minor, oldest) = (number.to_string(), number.saturating_sub(1).to_string());
     json!({
         "major": "1", "minor": minor, "emulationMajor": "1", "emulationMinor": minor,
         "minCompatibilityMajor": "1", "minCompatibilityMinor": oldest,
-        "gitVersion": KUBERNETES_VERSION, "gitCommit": "", "gitTreeState": "clean",
+        "gitVersion": git_version, "gitCommit": "", "gitTreeState": "clean",
         "buildDate": "2026-08-11T12:00:00Z", "goVersion": "", "compiler": "rustc", "platform": "linux/amd64",
     })
 }

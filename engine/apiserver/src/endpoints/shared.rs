@@ -17,4 +17,6 @@ pub(crate) struct Shared {
     pub extensions: Arc<Extensions>,
     pub kubelets: Arc<dyn Kubelets>,
     pub refusals: Refusals,
+    /// The version that `/version` reports.
+    pub version: String,
 }

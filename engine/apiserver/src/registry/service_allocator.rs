@@ -168,7 +168,8 @@ impl ServiceAllocation<'_> {
         }
         match port(object) {
             None => {
-                let port = random_free_port(allocated, &mut self.rng_for("health-check", object));
+                let port =
+                    random_free_port(allocated, &BTreeSet::new(), &mut self.rng_for("health-check", object));
                 object.set_at(&["spec", "healthCheckNodePort"], json!(port));
             }
             asked if asked == old.and_then(port) => {}
@@ -257,6 +258,8 @@ impl ServiceAllocation<'_> {
             .map(|spec| list(spec, "ports").to_vec())
             .unwrap_or_default();
         let own: BTreeSet<i64> = own.iter().filter_map(node_port).collect();
+        // The first draw is the same in each update, and a later port of the list may have it already.
+        let listed: BTreeSet<i64> = list(spec_of(object), "ports").iter().filter_map(node_port).collect();
         let mut errors = Vec::new();
         let mut rng = self.rng_for("port", object);
         let allocates = object.at(&["spec", "allocateLoadBalancerNodePorts"]) != Some(&json!(false));
@@ -279,7 +282,7 @@ impl ServiceAllocation<'_> {
                 }
                 Some(number) => number,
                 None if !allocates => continue,
-                None => random_free_port(allocated, &mut rng),
+                None => random_free_port(allocated, &listed, &mut rng),
             };
             port["nodePort"] = json!(number);
             allocated.ports.insert((number, protocol(port)));
@@ -300,13 +303,15 @@ fn out_of_range() -> String {
     format!("provided port is not in the valid range. The range of valid ports is {first}-{last}")
 }
 
-fn random_free_port(allocated: &Allocated, rng: &mut Rng) -> i64 {
+fn random_free_port(allocated: &Allocated, listed: &BTreeSet<i64>, rng: &mut Rng) -> i64 {
     let size = NODE_PORTS.end() - NODE_PORTS.start() + 1;
     let upper = size - NODE_PORTS_RESERVED;
     let start = i64::from(rng.next_u32()) % upper;
     let above = (0..upper).map(|step| NODE_PORTS_RESERVED + (start + step) % upper);
     let numbers = above.chain(0..NODE_PORTS_RESERVED).map(|offset| NODE_PORTS.start() + offset);
-    let is_free = |number: &i64| !allocated.ports.iter().any(|(allocated, _)| allocated == number);
+    let is_free = |number: &i64| {
+        !listed.contains(number) && !allocated.ports.iter().any(|(allocated, _)| allocated == number)
+    };
     numbers.into_iter().find(is_free).unwrap_or(*NODE_PORTS.start())
 }
 

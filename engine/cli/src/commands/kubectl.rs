@@ -18,7 +18,7 @@ pub fn run(arguments: &[OsString]) -> ! {
 }
 
 /// Like all messages of kubectl, the error is in English.
-fn kubeconfig_of_lab() -> Result<String, String> {
+pub(super) fn kubeconfig_of_lab() -> Result<String, String> {
     match (select_cluster(&LabSelector { name: None }), variable("KUBECONFIG")) {
         (Ok(lab), _) if !lab.kubeconfig().exists() => {
             Err(format!("the lab {} has no API server. Use etcdctl instead.", lab.name))

@@ -179,6 +179,7 @@ fn in_catalogue(path: &Path) -> Option<(PathBuf, DrillSelection)> {
         path.ancestors().take(5).find(|folder| folder.ends_with(drills::FOLDER) && has_drills(folder))?;
     let parts: Vec<&str> = path.strip_prefix(folder).ok()?.iter().filter_map(|part| part.to_str()).collect();
     let (application, inside) = match parts.as_slice() {
+        ["questions", ..] => return None,
         inside @ ([] | ["applications"]) => (None, inside),
         ["applications", name, inside @ ..] => (Some(*name), inside),
         inside => (Some(drills::MAIN), inside),
@@ -203,7 +204,17 @@ fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure
             screen.warn(text!("{name} is shown as {number}, because another lab has the number {stated}; remove or change its `number`"));
         }
     }
-    Ok(course.labs().map(|(_, lab)| lab.clone()).collect())
+    Ok(course.labs().map(|(_, lab)| lab.clone()).chain(questions(global)?).collect())
+}
+
+/// Loads the questions of a course's own practice exam.
+fn questions(global: &Global) -> Result<Vec<LabFolder>, Failure> {
+    if course::files(course::folder(global)?.as_deref()).is_built_in(drills::FOLDER) {
+        return Ok(Vec::new());
+    }
+    let exam = course::drills(global)?.and_then(|drills| drills.exam);
+    let names = Vec::from_iter(exam.iter().flat_map(|exam| exam.questions()).cloned());
+    Ok(course::find_all(global, &names)?.into_iter().map(|found| found.folder).collect())
 }
 
 /// Loads the pages that a course has beside its labs.

@@ -12,6 +12,7 @@ mod drill;
 pub mod etcd;
 pub mod etcdctl;
 mod grade;
+pub mod helm;
 mod history;
 mod home;
 mod host;
@@ -141,6 +142,15 @@ pub enum Command {
     /// commands.
     #[command(after_help = examples(&["labkit kubectl get pods", "labkit kubectl apply -f web.yaml"]))]
     Kubectl {
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
+        arguments: Vec<std::ffi::OsString>,
+    },
+    /// Run labkit's built-in Helm.
+    ///
+    /// It installs, upgrades and rolls back charts as Helm 4 does, and names the features that it does not support.
+    /// Every repository serves labkit's own charts. Run `labkit helm --help` to list its commands.
+    #[command(after_help = examples(&["labkit helm create web", "labkit helm install web ./web"]))]
+    Helm {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
         arguments: Vec<std::ffi::OsString>,
     },
@@ -321,6 +331,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Host(HostCommand::Timeline(arguments)) => timeline::run(screen, &arguments),
         Command::Host(HostCommand::Node(arguments)) => node::run(screen, arguments),
         Command::Kubectl { arguments } => kubectl::run(&arguments),
+        Command::Helm { arguments } => helm::run(&arguments),
         Command::Etcdctl { arguments } => etcdctl::run(&arguments),
         Command::Certs(arguments) => certs::run(screen, &arguments),
         Command::Record(arguments) => record::run(screen, global, &arguments),

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 use clap::{ArgGroup, Args};
 use labkit_cluster::node::Catalogue;
 use labkit_cluster::spec::{
-    ApiServerSpec, CloudSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, IngressControllerSpec,
-    MetricsServerSpec, NetworkSpec, NodesSpec, SchedulerSpec,
+    ApiServerSpec, CloudSpec, ControlPlaneSpec, ControllerManagerSpec, EtcdSpec, GatewayControllerSpec,
+    IngressControllerSpec, MetricsServerSpec, NetworkSpec, NodesSpec, SchedulerSpec,
 };
 use labkit_cluster::{
     BootError, Cluster, ClusterSpec, ServeError, ServeOptions, ServedEndpoints, StaticTokens, names_a_file,
@@ -19,6 +19,7 @@ use labkit_lab::kubeadm::{self, Kubeadm};
 use labkit_lab::{MemoryFiles, text};
 use labkit_live::commands::status::{print_env, public_variables};
 use labkit_live::layout::millis;
+use labkit_live::page::Shape;
 use labkit_live::{Exit, Failure, LiveLab, Outcome, Screen, Style};
 use labkit_sim::{Pace, World};
 use serde_json::json;
@@ -29,9 +30,38 @@ use crate::open_files;
 use crate::progress_bar::Progress;
 use crate::state::{LabState, State};
 
+/// The flags that describe a cluster, which a shape does by itself.
+const CLUSTER_FLAGS: [&str; 21] = [
+    "config",
+    "nodes",
+    "etcd",
+    "service_cluster_ip_range",
+    "token_auth_file",
+    "authorization_mode",
+    "anonymous_auth",
+    "audit_policy_file",
+    "audit_log_path",
+    "etcd_compaction_interval",
+    "enable_admission_plugins",
+    "disable_admission_plugins",
+    "api_server_flags",
+    "controllers",
+    "control_plane",
+    "networked",
+    "proxy_mode",
+    "load_balancers",
+    "node_plugins",
+    "storage",
+    "metrics_server",
+];
+
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("networked").multiple(true)))]
 pub struct UpArguments {
+    /// Start one of the playground's clusters. `basic` has the nodes controlplane and node01. `upgrade` is one minor
+    /// version behind, and its machine node02 has not joined. `ha` has three control plane nodes.
+    #[arg(long, value_name = "SHAPE", conflicts_with_all = CLUSTER_FLAGS)]
+    pub shape: Option<Shape>,
     /// Path to a kubeadm configuration file with a ClusterConfiguration (v1beta3 or v1beta4), which may specify an
     /// external etcd. Flags take precedence over the file.
     #[arg(long, value_name = "FILE")]
@@ -105,6 +135,9 @@ pub struct UpArguments {
     /// Install an ingress controller with the default IngressClass nginx. Implies --network.
     #[arg(long, group = "networked")]
     pub ingress: bool,
+    /// Install the Gateway API, and a controller with the GatewayClass nginx. Implies --network.
+    #[arg(long, group = "networked")]
+    pub gateway: bool,
     /// File that declares more container images, in the format of `cluster.images` in a lab file.
     #[arg(long, value_name = "FILE")]
     pub images: Option<PathBuf>,
@@ -119,7 +152,11 @@ pub struct UpArguments {
 pub fn run(screen: &Screen, arguments: &UpArguments) -> Outcome {
     let kubeadm = arguments.config.as_deref().map(|file| kubeadm(screen, file)).transpose()?;
     let cluster_name = kubeadm.as_ref().and_then(|kubeadm| kubeadm.cluster_name.clone());
-    let spec = spec(screen, arguments, kubeadm.unwrap_or_default())?;
+    let mut spec = spec(screen, arguments, kubeadm.unwrap_or_default())?;
+    if let Some(shape) = arguments.shape {
+        spec = ClusterSpec { images: spec.images, ..shape.cluster() };
+    }
+    let has_storage = arguments.storage || arguments.shape.is_some();
     let client_ca_pem = match &arguments.client_ca_file {
         None => String::new(),
         Some(file) => read(file)?,
@@ -137,7 +174,7 @@ pub fn run(screen: &Screen, arguments: &UpArguments) -> Outcome {
     let claim = |state: State| state.claim_for_up();
     let running = State::open().and_then(claim).or_else(|_| State::open_temporary().and_then(claim))?;
     let place = running.lab();
-    labkit_sim::run(Pace::Wall, seed, |world| live(screen, place, world, spec, options, arguments.storage))
+    labkit_sim::run(Pace::Wall, seed, |world| live(screen, place, world, spec, options, has_storage))
 }
 
 /// Reads a kubeadm file, and warns about unsupported fields.
@@ -227,13 +264,17 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
         scheduler: Some(SchedulerSpec { flags: kubeadm.scheduler, replicas }),
         nodes,
         control_plane: arguments.control_plane.then(ControlPlaneSpec::default),
-        network: (arguments.network || arguments.cloud || arguments.ingress).then(|| NetworkSpec {
-            proxy_mode: arguments.proxy_mode.clone(),
-            load_balancers: arguments.load_balancers,
-            ..NetworkSpec::default()
-        }),
+        network: (arguments.network || arguments.cloud || arguments.ingress || arguments.gateway).then(
+            || NetworkSpec {
+                proxy_mode: arguments.proxy_mode.clone(),
+                load_balancers: arguments.load_balancers,
+                ..NetworkSpec::default()
+            },
+        ),
         cloud: arguments.cloud.then(CloudSpec::default),
         ingress_controller: arguments.ingress.then(IngressControllerSpec::default),
+        gateway_controller: arguments.gateway.then(GatewayControllerSpec::default),
+        shelf: Default::default(),
         metrics_server: arguments.metrics_server.then(MetricsServerSpec::default),
         images: arguments.images.as_deref().map(images).transpose()?.unwrap_or_default().0,
     };

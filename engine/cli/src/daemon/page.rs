@@ -45,7 +45,7 @@ pub(super) async fn serve(
 pub fn run_playground(start: page::Start, channel: Channel) {
     let machine = std::sync::Arc::new(super::host::ThisMachine::new());
     let (_, secret) = super::random_seeds();
-    let mut next = page::Standalone::new(&start, page::playground(), machine, channel, secret);
+    let mut next = page::Standalone::new(&start, page::playground(start.shape), machine, channel, secret);
     while let Some(playground) = next {
         let seed = playground.seed().unwrap_or_else(|| super::random_seeds().0);
         let secret = playground.secret();

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use labkit_lab::Files;
-use labkit_lab::drills::{APPLICATIONS, Catalogue, Drill, FOLDER, MAIN};
-use labkit_lint::lint_drill;
+use labkit_lab::drills::{APPLICATIONS, Catalogue, Drill, FOLDER, MAIN, QUESTIONS, question_folder};
+use labkit_lab::{Files, LabFolder};
+use labkit_lint::executor::in_order;
+use labkit_lint::{LintOptions, lint_drill, lint_with};
 use labkit_test_host::seeds;
 
 use crate::cases::Cases;
-use crate::files::{CourseFiles, DRILLS};
+use crate::files::{CourseFiles, DRILLS, lab, lab_folders, lab_name};
 use crate::why;
 
 /// The number of drawn drills that are tested for each application.
@@ -20,6 +21,11 @@ pub fn add_to(cases: &mut Cases) {
         let folder = format!("{APPLICATIONS}/{application}");
         add_application(cases, application.leak(), &folder);
     }
+    for name in CourseFiles.list(QUESTIONS) {
+        let folder: &str = question_folder(&name).leak();
+        cases.thorough(format!("drills::questions::{name}::lint"), || check_question(&lab(folder)));
+    }
+    cases.quick("drills::the_practice_exam_has_every_question", the_practice_exam_has_every_question);
     cases.quick("drills::every_cause_has_an_expected_explanation", why::check_table);
     cases.quick("drills::the_practice_exam_covers_every_topic", the_practice_exam_covers_every_topic);
     cases.quick(
@@ -68,6 +74,30 @@ fn check_lint(drill: &Drill<'_>) {
 
 fn check_sleep(drill: &Drill<'_>) {
     crate::sleep::check(&labkit_lab::load_lab(&drill.files(), &drill.name()).unwrap());
+}
+
+fn check_question(lab: &LabFolder) {
+    let options = LintOptions {
+        seeds: seeds(1, 1),
+        mutants: false,
+        probes: false,
+        executor: &in_order,
+        progress: &|_| {},
+    };
+    assert_eq!(lint_with(lab, options).problems, []);
+    assert!(lab.lab.tasks[0].explanation.is_some());
+}
+
+/// Each question and each topic also has a lab that teaches it.
+fn the_practice_exam_has_every_question() {
+    let exam = DRILLS.exam.as_ref().unwrap();
+    assert_eq!(
+        BTreeSet::from_iter(exam.questions().cloned()),
+        BTreeSet::from_iter(CourseFiles.list(QUESTIONS))
+    );
+    for name in exam.questions().map(String::as_str).chain(DRILLS.topics()) {
+        assert!(lab_folders().any(|folder| lab_name(folder) == exam.taught_in[name]), "{name}");
+    }
 }
 
 fn the_practice_exam_covers_every_topic() {

@@ -160,18 +160,18 @@ fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
     plan("roof");
     home.run(&["drill", "--exam"]).exits_with(2).err_has(&["exam.yaml:6", "no drill has the topic roof"]);
     plan("gate");
-    home.run(&["drill", "--exam"]).exits_with(0).out_has(&["drill 1 of 3", "labkit next"]);
+    home.run(&["drill", "--exam"]).exits_with(0).out_has(&["question 1 of 3", "labkit next"]);
     let lab = home.json(&["status"])["lab"].as_str().unwrap().to_owned();
     for refused in [&["hint"][..], &["give-up"], &["drill", &lab, "--explain"]] {
         home.run(refused).exits_with(2).err_has(&["an exam"]);
     }
-    home.run(&["next"]).exits_with(0).out_has(&["drill 2 of 3"]);
+    home.run(&["next"]).exits_with(0).out_has(&["question 2 of 3"]);
     home.run(&["goto", "4"]).exits_with(2).err_has(&["from 1 to 3"]);
-    home.run(&["goto", "1"]).exits_with(0).out_has(&["drill 1 of 3"]);
+    home.run(&["goto", "1"]).exits_with(0).out_has(&["question 1 of 3"]);
     home.run(&["shell", "-c", &format!("{REPAIR} && labkit stop")]).exits_with(0);
-    home.run(&[]).out_has(&["practice exam is at drill 1 of 3", "Next: labkit drill --exam"]);
-    home.run(&["drill", "--exam"]).exits_with(0).out_has(&["drill 1 of 3", "Resuming"]);
-    home.run(&["goto", "2"]).exits_with(0).out_has(&["drill 2 of 3"]);
+    home.run(&[]).out_has(&["practice exam is at question 1 of 3", "Next: labkit drill --exam"]);
+    home.run(&["drill", "--exam"]).exits_with(0).out_has(&["question 1 of 3", "Resuming"]);
+    home.run(&["goto", "2"]).exits_with(0).out_has(&["question 2 of 3"]);
     home.run(&["shell", "-c", &format!("{REPAIR} && labkit stop")]).exits_with(0);
 
     let file = ".local/share/labkit/drill-exam/exam.json";
@@ -179,10 +179,48 @@ fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
     home.run(&["drill", "--exam"]).exits_with(0).out_has(&[
         "The time is up.",
         "Doors: ",
-        "  gate: ",
+        "Gates: ",
         "(not started)",
         "passed with 66%",
     ]);
     assert_eq!(home.json(&["drill", "--history"])["drills"].as_array().unwrap().len(), 2);
     home.run(&["drill", "--exam", "--finish"]).exits_with(2);
+}
+
+#[test]
+fn a_missed_question_is_explained_and_can_be_reopened() {
+    let home = course();
+    let question = "cluster: {etcd: {members: 1}}
+submission: {allow: [etcdctl]}
+variants: {code: {integer: [1000, 999999999]}}
+tasks:
+  - id: question
+    explanation: The code was ${code}.
+    checks: [{id: code, title: The code is stored, points: 5, etcd: {keys: [{key: code, value: 'x${code}'}]}}]
+";
+    home.write_lab("safe", question);
+    home.write("safe/README.md", "# Safe\n\n{{task question}}\n\nStore x${code} as code.\n");
+    let plan = "drills: 1\nminutes: 30\npassPercent: 66\ntaughtIn: {safe: drill-1}\n\
+                domains: [{title: Locks, weight: 1, questions: [safe]}]\n";
+    home.write("drills/exam.yaml", format!("{HEAD}kind: DrillExam\n{plan}"));
+    home.run(&["drill", "--exam"]).exits_with(2).err_has(&["there is no lab in drills/questions/safe"]);
+    for file in ["lab.yaml", "README.md", "start/submission.yaml", "solution/submission.yaml"] {
+        home.write(&format!("drills/questions/safe/{file}"), home.read(&format!("safe/{file}")));
+    }
+    std::fs::remove_dir_all(home.path().join("safe")).unwrap();
+
+    home.run(&["drill", "--exam"]).exits_with(0).out_has(&["question 1 of 1"]);
+    let task = home.run(&["task"]).out;
+    let code = task.split("Store x").nth(1).unwrap().split(' ').next().unwrap().to_owned();
+    home.run(&["etcdctl", "put", "code", "mine"]).exits_with(0);
+    home.run(&["drill", "--exam", "--flag"]).exits_with(0).out_has(&["Flagged: 1"]);
+    let report =
+        ["The code is stored", &format!("The code was {code}."), "labkit shell drill-1", "Locks: 0%"];
+    home.run(&["drill", "--exam", "--finish"]).exits_with(1).out_has(&report);
+    home.run(&["drill", "--exam", "--list"]).exits_with(1).out_has(&report);
+
+    home.run(&["drill", "--exam", "--review", "1"]).exits_with(0);
+    home.run(&["etcdctl", "get", "code"]).out_has(&["mine"]);
+    home.run(&["etcdctl", "put", "code", &format!("x{code}")]).exits_with(0);
+    assert_eq!(home.json(&["check"])["points"], 5);
 }

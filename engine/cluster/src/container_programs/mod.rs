@@ -4,7 +4,7 @@
 //!   `etcd_lock`: the locks of `etcdctl`. `etcdutl`: snapshots and data directories.
 //! - `etcd`: an etcd with one member, for the other containers of its pod. `sample_api_server`: an extension API server
 //!   that keeps its objects there. `flags`: its command line.
-//! - `cloud`: the client of the simulated cloud. `ingress_controller`: the proxy for Ingresses.
+//! - `cloud`: the client of the simulated cloud. `reverse_proxy`: the proxies for Ingresses and Gateways.
 //! - `pod_program`: what the programs in ordinary pods have in common.
 
 mod cloud;
@@ -14,10 +14,10 @@ mod etcd_lock;
 pub(crate) mod etcdctl;
 pub(crate) mod etcdutl;
 pub(crate) mod flags;
-mod ingress_controller;
 mod kubectl;
 mod metrics_server;
 mod pod_program;
+mod reverse_proxy;
 mod sample_api_server;
 
 use std::sync::{Arc, Weak};
@@ -55,7 +55,10 @@ pub(crate) fn create(name: &str, placement: Placement) -> Option<Arc<dyn Program
         "etcd" => in_pod(name, placement, |pod| etcd::program(pod, stores)),
         "etcdctl" => Some(etcdctl::program(&inner, &placement.node)),
         "etcdutl" => Some(etcdutl::program()),
-        "ingress-controller" => in_pod(name, placement, ingress_controller::program),
+        "gateway-controller" => in_pod(name, placement, reverse_proxy::gateway::controller),
+        "gateway-proxy" => in_pod(name, placement, reverse_proxy::gateway::proxy),
+        "helm" => Some(kubectl::helm::program(placement)),
+        "ingress-controller" => in_pod(name, placement, reverse_proxy::ingress::program),
         "kube-apiserver" => component(placement, SystemComponent::ApiServer),
         "kube-controller-manager" => component(placement, SystemComponent::ControllerManager),
         "kube-proxy" => component(placement, SystemComponent::KubeProxy),

@@ -115,6 +115,7 @@ impl SampleApiServer {
             audit: AuditConfig::default(),
             refusals: Default::default(),
             encryption: None,
+            version: labkit_api::KUBERNETES_VERSION.to_owned(),
         };
         let server = component.run(Server::start(component.world(), config)).await;
         let running =

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 
 use labkit_flags::{ErrorKind, Lexer, Syntax, Token};
 use labkit_gaps::Gap;
+use labkit_node::Version;
 
 use super::Settings;
 use super::launch::Launch;
@@ -45,7 +46,7 @@ const REQUIRED: [(&str, &str); 3] = [
 
 /// Parses a command. Pure. Returns the settings, and apart from them the flags that `usual` also has.
 pub(super) fn parse(command: &[String], usual: &Flags) -> Result<(Settings, Flags), String> {
-    let mut settings = Settings { flags: Flags::new(), verbosity: VERBOSITY };
+    let mut settings = Settings { flags: Flags::new(), verbosity: VERBOSITY, version: Version::current() };
     let mut connecting = Flags::new();
     let arguments = command.get(1..).unwrap_or_default();
     let mut lexer = Lexer::new(Syntax::Mixed, arguments);
@@ -117,7 +118,7 @@ mod tests {
     fn check(command: &str, expected: &str) {
         let command: Vec<String> = command.split(' ').map(str::to_owned).collect();
         let usual = Flags::from([("secure-port".to_owned(), "6443".to_owned())]);
-        let parsed = parse(&command, &usual).map(|(Settings { flags, verbosity }, connecting)| {
+        let parsed = parse(&command, &usual).map(|(Settings { flags, verbosity, .. }, connecting)| {
             format!("{flags:?} {verbosity} {connecting:?}")
         });
         assert_eq!(parsed.unwrap_or_else(|why| why).replace('"', ""), expected);

@@ -1,5 +1,7 @@
 //! The files of control-plane nodes: manifests, certificates and units.
 
+use labkit_node::Machine;
+
 use super::certificates;
 use super::data_directories::{DATABASE, DEFAULT, note};
 use super::flag_files::FLAG_FILES;
@@ -7,7 +9,7 @@ use super::manifests::{command, exists, image, manifest};
 use crate::cluster::Inner;
 use crate::layout::{PROGRAMS, SystemComponent, control_plane_nodes};
 
-const MANIFESTS: &str = "/etc/kubernetes/manifests";
+pub(super) const MANIFESTS: &str = "/etc/kubernetes/manifests";
 const UNITS: &str = "/etc/systemd/system";
 
 /// Writes the files of all nodes, before their kubelets start.
@@ -19,7 +21,15 @@ pub(crate) fn write(inner: &Inner) {
     certificates::install(inner);
     for machine in inner.machines.values() {
         machine.install_kubeadm_drop_in().expect("the disk of a new machine has space");
+        if inner.spec.has_packages() {
+            machine.install_packages().expect("the disk of a new machine has space");
+        }
     }
+    for node in inner.spec.unjoined() {
+        let (_, path) = Machine::usual_kubelet_config();
+        inner.machines[node].remove_file(path).expect("the packages come with the usual files");
+    }
+    let version = inner.spec.version();
     for node in &nodes {
         let machine = &inner.machines[node];
         let put = |path: String, text: &str| {
@@ -32,9 +42,9 @@ pub(crate) fn write(inner: &Inner) {
             }
         }
         for program in PROGRAMS.into_iter().filter(|program| exists(&inner.spec, node, *program)) {
-            machine.load_image(&image(program));
+            machine.load_image(&image(program, version));
             let name = program.name();
-            let text = serde_yaml::to_string(&manifest(&inner.world, &inner.spec, node, program))
+            let text = serde_yaml::to_string(&manifest(&inner.world, &inner.spec, node, program, version))
                 .expect("JSON is YAML");
             put(format!("{MANIFESTS}/{name}.yaml"), &text);
             if program == SystemComponent::Etcd {

@@ -3,6 +3,7 @@
 
 use labkit_client::{Client, Error};
 use labkit_gaps::Gap;
+use labkit_node::Version;
 use serde_json::{Value, json};
 
 use super::launch::Launch;
@@ -29,7 +30,7 @@ pub(super) fn read_config(launch: &Launch, flags: &mut Flags) -> Result<Vec<Stri
     Ok(unused.map(|name| Gap::ignored_field(name, path).message()).collect())
 }
 
-pub(crate) async fn install(client: &Client, network: &NetworkSpec) -> Result<(), Error> {
+pub(crate) async fn install(client: &Client, network: &NetworkSpec, version: Version) -> Result<(), Error> {
     let command = [NAME, &format!("--config={CONFIG}"), "--hostname-override=$(NODE_NAME)"];
     let labels = json!({"k8s-app": NAME});
     let node_name = json!({"name": "NODE_NAME", "valueFrom": {"fieldRef": {"fieldPath": "spec.nodeName"}}});
@@ -42,7 +43,7 @@ pub(crate) async fn install(client: &Client, network: &NetworkSpec) -> Result<()
                 "metadata": {"labels": labels},
                 "spec": {
                     "containers": [{
-                        "name": NAME, "image": manifests::image(SystemComponent::KubeProxy),
+                        "name": NAME, "image": manifests::image(SystemComponent::KubeProxy, version),
                         "command": command, "env": [node_name],
                         "securityContext": {"privileged": true},
                         "volumeMounts": [

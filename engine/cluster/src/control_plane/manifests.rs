@@ -5,6 +5,7 @@
 use std::net::Ipv4Addr;
 
 use labkit_apiserver::AuthorizationMode;
+use labkit_node::Version;
 use labkit_sim::World;
 use serde_json::{Value, json};
 
@@ -166,7 +167,13 @@ pub(super) fn command(
 }
 
 /// Returns the manifest of a static pod.
-pub(super) fn manifest(world: &World, spec: &ClusterSpec, node: &str, program: SystemComponent) -> Value {
+pub(super) fn manifest(
+    world: &World,
+    spec: &ClusterSpec,
+    node: &str,
+    program: SystemComponent,
+    version: Version,
+) -> Value {
     let name = program.name();
     let directory = |name: &'static str, path: &'static str| (name, path, "DirectoryOrCreate");
     let certificates = directory("k8s-certs", PKI);
@@ -206,7 +213,7 @@ pub(super) fn manifest(world: &World, spec: &ClusterSpec, node: &str, program: S
         "spec": {
             "containers": [{
                 "command": command(world, spec, node, program),
-                "image": image(program),
+                "image": image(program, version),
                 "imagePullPolicy": "IfNotPresent",
                 "name": name,
                 "resources": {"requests": {"cpu": cpu}},
@@ -226,10 +233,10 @@ pub(super) fn manifest(world: &World, spec: &ClusterSpec, node: &str, program: S
 }
 
 /// Returns the image of a component.
-pub(super) fn image(program: SystemComponent) -> String {
+pub(super) fn image(program: SystemComponent, version: Version) -> String {
     let tag = match program {
         SystemComponent::Etcd => format!("{}-0", labkit_etcd::VERSION),
-        _ => labkit_api::KUBERNETES_VERSION.to_owned(),
+        _ => version.to_string(),
     };
     format!("registry.k8s.io/{}:{tag}", program.name())
 }

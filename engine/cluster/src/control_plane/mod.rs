@@ -35,6 +35,7 @@ use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::Pod;
 use labkit_client::{Client, Error, Informer, ListParams, Metrics};
+use labkit_node::Version;
 use labkit_sim::World;
 use parking_lot::Mutex;
 
@@ -84,6 +85,8 @@ pub(crate) struct ControlPlaneImage {
 struct Settings {
     flags: Flags,
     verbosity: u8,
+    /// The release in the tag of the container's image.
+    version: Version,
 }
 
 impl ControlPlane {
@@ -122,6 +125,11 @@ impl ControlPlane {
     /// Returns the flags that a component's container has set.
     pub fn flags(&self, target: &Target) -> Option<Flags> {
         self.settings().get(target).map(|settings| settings.flags.clone())
+    }
+
+    /// Returns the release that a component runs, or has run last.
+    pub fn version(&self, spec: &ClusterSpec, target: &Target) -> Version {
+        self.settings().get(target).map_or_else(|| spec.version(), |settings| settings.version)
     }
 
     /// Returns what a component of a node starts from. Without a container, these are the flags of the first manifest

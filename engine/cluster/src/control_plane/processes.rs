@@ -10,7 +10,7 @@ use jiff::Timestamp;
 use labkit_flags::flag_value;
 use labkit_gaps::Gap;
 use labkit_network::{ConnectError, Message, Reply, Sender};
-use labkit_node::{ContainerInfo, SystemFiles};
+use labkit_node::{ContainerInfo, SystemFiles, Version};
 use labkit_shell::{Call, CommandResult, Port, PortKind, Program};
 
 use super::certificates::{self, Credentials};
@@ -20,7 +20,7 @@ use crate::cluster::{Cluster, Inner};
 use crate::container_programs::Placement;
 use crate::layout::{API_SERVER_PORT, SystemComponent, target_of};
 use crate::process;
-use crate::spec::Flags;
+use crate::spec::{ClusterSpec, Flags};
 use crate::target::Target;
 use crate::upstream_flags;
 
@@ -114,7 +114,8 @@ impl Program for ComponentProgram {
     fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
         Box::pin(async move {
             let Some(inner) = self.cluster.upgrade() else { return Ok(1) };
-            let simulated = manifests::image(self.component);
+            let version = version_of(&inner.spec, &self.image);
+            let simulated = manifests::image(self.component, version);
             if self.image != simulated {
                 call.context.log(
                     Gap::Difference(labkit_text::text!("this container runs the program of {simulated}"))
@@ -124,7 +125,7 @@ impl Program for ComponentProgram {
             if self.component == SystemComponent::ApiServer {
                 call.context.log("labkit: this API server logs much less than a real one. With --v=3, it logs each request".to_owned());
             }
-            Ok(run(inner, &self.node, self.component, call).await)
+            Ok(run(inner, &self.node, self.component, version, call).await)
         })
     }
 
@@ -146,15 +147,29 @@ impl Program for ComponentProgram {
     }
 }
 
+/// Returns the release that an image runs. Only a cluster that can be upgraded has more than one.
+fn version_of(spec: &ClusterSpec, image: &str) -> Version {
+    match image.rsplit(':').next().and_then(Version::parse) {
+        Some(version) if spec.has_packages() && version.is_released() => version,
+        _ => spec.version(),
+    }
+}
+
 /// Runs a component until it is killed. A component that already runs with the same flags and files is taken over.
-async fn run(inner: Arc<Inner>, node: &str, program: SystemComponent, call: &Call<'_>) -> i32 {
+async fn run(
+    inner: Arc<Inner>,
+    node: &str,
+    program: SystemComponent,
+    version: Version,
+    call: &Call<'_>,
+) -> i32 {
     let (files, log) = (SystemFiles::new(&inner.world, call.files().clone()), &call.context.log);
     let now = inner.world.clock().now();
     // A component may write its log before it has started, such as the reason why it has to wait.
     let target = target_of(&inner.spec, node, program);
     let own_log = target.and_then(|target| inner.control_plane.logs.get(&target));
     let attachment = own_log.map(|own| own.attach(log.clone()));
-    let component = match start(&inner, (node, program), call, files, &|line| log(now, line)).await {
+    let component = match start(&inner, (node, program), version, call, files, &|line| log(now, line)).await {
         Ok(target) => inner.world.find(&target.component()),
         Err(failure) => {
             let now = inner.world.clock().now();
@@ -227,6 +242,7 @@ pub(crate) fn listener(inner: &Inner, node: &str, address: Ipv4Addr, port: u16) 
 async fn start(
     inner: &Arc<Inner>,
     (node, program): (&str, SystemComponent),
+    version: Version,
     call: &Call<'_>,
     files: SystemFiles,
     log: &(dyn Fn(String) + Sync),
@@ -235,6 +251,7 @@ async fn start(
         .ok_or_else(|| format!("this cluster has no {} on {node}", program.name()))?;
     let at_start = manifests::flags(&inner.world, &inner.spec, node, program);
     let (mut settings, connecting) = command::parse(call.words, &at_start.connecting)?;
+    settings.version = version;
     let is_ignored = |name: &String, _: &mut String| upstream_flags::is_ignored(program.name(), name);
     let ignored: Flags = settings.flags.extract_if(.., is_ignored).collect();
     flag_files::read(&mut settings.flags, &files)?;
@@ -257,7 +274,8 @@ async fn start(
         let directory = settings.flags.get("data-dir").cloned().unwrap_or_else(|| format!("{member}.etcd"));
         cluster.open_data_directory(member, &directory, call).await?;
     }
-    let first = Settings { flags: at_start.own, verbosity: manifests::VERBOSITY };
+    let first =
+        Settings { flags: at_start.own, verbosity: manifests::VERBOSITY, version: inner.spec.version() };
     let before = inner.control_plane.settings().insert(target.clone(), settings.clone()).unwrap_or(first);
     let is_rewired = launch.flags != at_start.connecting;
     inner.control_plane.set_launch(&target, launch);

@@ -1,5 +1,6 @@
 //! The field `cluster` of a lab file. Only the components that it lists are started.
 
+mod installation;
 mod problems;
 
 use std::collections::BTreeMap;
@@ -57,12 +58,20 @@ pub struct ClusterSpec {
     /// An ingress controller like ingress-nginx: a Deployment, and the default IngressClass `nginx`. It needs `network`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ingress_controller: Option<IngressControllerSpec>,
+    /// The kinds of the Gateway API, a controller like NGINX Gateway Fabric, and the GatewayClass `nginx`. It needs
+    /// `network`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub gateway_controller: Option<GatewayControllerSpec>,
     /// The metrics server, for `kubectl top`: a Deployment in kube-system, and the APIService that registers its API.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub metrics_server: Option<MetricsServerSpec>,
     /// Container images in addition to the built-in ones.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub images: BTreeMap<String, labkit_images::Image>,
+    /// The text of files by their URLs, in which `*` stands for any text. kubectl, curl and wget on the workstation and on
+    /// nodes can download them, in addition to labkit's own manifests.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub shelf: BTreeMap<String, String>,
     /// What happens to an image that neither labkit nor the lab declares. It is `refused` in labkit.dev/v1, and runs a
     /// `standIn` in v1alpha1.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -176,8 +185,16 @@ pub struct SchedulerSpec {
 
 /// `controlPlane: {}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, rename_all = "camelCase")]
-pub struct ControlPlaneSpec {}
+#[serde(deny_unknown_fields, rename_all = "camelCase", default)]
+pub struct ControlPlaneSpec {
+    /// The name of the node, instead of master. Several nodes have it with their number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The release that the cluster starts with, such as `v1.35.4`. With it, the nodes have `apt-get`, and `kubeadm` can
+    /// upgrade the cluster and join nodes. Releases differ only in their number. It needs the authorization mode RBAC.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+}
 
 /// `nodes: {count: 3}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -192,6 +209,12 @@ pub struct NodesSpec {
     /// The plugins that run on each worker as components, which faults can stop: `cri`, `cni`, `csi`, `devicePlugin`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub plugins: Vec<String>,
+    /// Other names for the workers, in their order.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub names: Vec<String>,
+    /// The workers that are only machines until `kubeadm join` runs on them. It needs `controlPlane.version`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unjoined: Vec<String>,
 }
 
 /// `network: {}`
@@ -218,6 +241,11 @@ pub struct CloudSpec {}
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct IngressControllerSpec {}
+
+/// `gatewayController: {}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct GatewayControllerSpec {}
 
 /// `metricsServer: {}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -267,7 +295,14 @@ impl Default for NetworkSpec {
 
 impl Default for NodesSpec {
     fn default() -> NodesSpec {
-        NodesSpec { count: 1, cpu: "4".to_owned(), memory: "8Gi".to_owned(), plugins: Vec::new() }
+        NodesSpec {
+            count: 1,
+            cpu: "4".to_owned(),
+            memory: "8Gi".to_owned(),
+            plugins: Vec::new(),
+            names: Vec::new(),
+            unjoined: Vec::new(),
+        }
     }
 }
 
@@ -302,6 +337,15 @@ impl ClusterSpec {
             nodes: Some(NodesSpec { count: nodes, ..Default::default() }),
             ..ClusterSpec::default()
         }
+    }
+
+    pub(crate) fn has_load_balancers(&self) -> bool {
+        self.cloud.is_some() || self.network.as_ref().is_some_and(|network| network.load_balancers)
+    }
+
+    /// Returns the type of a Service that clients outside the cluster must reach.
+    pub(crate) fn exposed_service_type(&self) -> &'static str {
+        if self.has_load_balancers() { "LoadBalancer" } else { "NodePort" }
     }
 
     /// Whether the cluster needs a larger pod range and a larger store than kubeadm's.

@@ -143,8 +143,18 @@ impl ClusterSpec {
             report("/cloud", text!("a cloud needs `network: {{}}`"));
         }
         let lacking = missing.into_iter().chain([(self.network.is_none(), "network")]);
-        for (_, name) in lacking.filter(|(is_missing, _)| *is_missing && self.ingress_controller.is_some()) {
-            report("/ingressController", text!("the ingress controller needs `{name}: {{}}`"));
+        for (_, name) in lacking.filter(|(is_missing, _)| *is_missing) {
+            if self.ingress_controller.is_some() {
+                report("/ingressController", text!("the ingress controller needs `{name}: {{}}`"));
+            }
+            if self.gateway_controller.is_some() {
+                report("/gatewayController", text!("the gateway controller needs `{name}: {{}}`"));
+            }
+        }
+        for (url, chart) in crate::shelf::added_charts(self) {
+            if let Err(error) = chart {
+                report("/shelf", text!("the chart at {url} is invalid: {error}", error = error.to_string()));
+            }
         }
         if self.network.is_some() && self.is_large() {
             report("/network", text!("the network of services supports at most {SMALL_NODES_MAX} nodes"));
@@ -200,6 +210,7 @@ impl ClusterSpec {
             report(&format!("/images{pointer}"), message);
         }
         problems.extend(crate::node_plugins::problems(self));
+        problems.extend(self.installation_problems());
         problems
     }
 }

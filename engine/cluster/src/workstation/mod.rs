@@ -61,6 +61,7 @@ impl Cluster {
                 ("etcd", etcd::program(own.clone())),
                 ("etcdctl", etcdctl::external(self.inner.etcd.clone(), own.clone(), clock, sleep)),
                 ("etcdutl", etcdutl::program()),
+                ("helm", self.helm_program()),
                 ("kubectl", self.kubectl_program()),
             ],
             fallback: None,
@@ -101,6 +102,10 @@ impl Sockets for WorkstationSockets {
             .workstation
             .ports
             .listen(OUTSIDE_ADDRESS, (address, port), &|port| port == API_SERVER_PORT)
+    }
+
+    fn download(&self, url: &str) -> Option<Bytes> {
+        crate::shelf::download(self.0.spec(), url)
     }
 
     fn advice(&self, unreached: Unreached<'_>) -> Option<String> {
@@ -149,7 +154,7 @@ impl Sockets for WorkstationSockets {
         if port != API_SERVER_PORT
             || !(address.is_loopback() || cluster.inner.api_server_at(address).is_some())
         {
-            return labkit_shell::send_unverified(self, (address, port), &tls, request);
+            return labkit_shell::send_over_tls(self, (address, port), tls, request);
         }
         Box::pin(async move {
             let connection = connect(&cluster, (address, port), tls)?;

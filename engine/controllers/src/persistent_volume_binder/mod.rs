@@ -3,11 +3,12 @@
 //!
 //! - `latest`: the cache, with the controller's own writes.
 //! - `claims`, `volumes`: the reconcile of a claim and of a volume. `binding`: the writes that both need.
-//! - `provisioning`, `reclaiming`: creation and deletion of volumes.
+//! - `provisioning`, `reclaiming`: creation and deletion of volumes. `local_path`: those of `rancher.io/local-path`.
 
 mod binding;
 mod claims;
 mod latest;
+mod local_path;
 mod provisioning;
 mod reclaiming;
 mod volumes;

@@ -14,6 +14,7 @@ use labkit_api::ObjectKey;
 use labkit_client::{EventType, reference};
 
 use super::claims::default_class;
+use super::local_path::{self, LOCAL_PATH};
 use super::{BOUND_BY_CONTROLLER, Binder, PROVISIONED_BY, annotation, matching};
 use crate::objects::{name, uid};
 use crate::worker::ReconcileError;
@@ -42,6 +43,7 @@ const MIGRATED: [(&str, &str); 7] = [
 #[derive(Debug, PartialEq, Eq)]
 enum Provisioner<'a> {
     HostPath,
+    LocalPath,
     External(&'a str),
 }
 
@@ -52,6 +54,7 @@ fn provisioner(class: &StorageClass, has_host_path: bool) -> Result<Provisioner<
     }
     match name {
         HOST_PATH if has_host_path => Ok(Provisioner::HostPath),
+        LOCAL_PATH if has_host_path => Ok(Provisioner::LocalPath),
         _ if name.starts_with("kubernetes.io/") => Err(format!("no volume plugin matched name: {name}")),
         _ => Ok(Provisioner::External(name)),
     }
@@ -67,7 +70,9 @@ impl Binder {
             None => Err(format!("storageclass.storage.k8s.io {class_name:?} not found")),
         };
         match provisioner {
-            Ok((Provisioner::HostPath, class)) => self.create_host_path_volume(claim, class).await,
+            Ok((Provisioner::HostPath | Provisioner::LocalPath, class)) => {
+                self.create_host_path_volume(claim, class).await
+            }
             Ok((Provisioner::External(name), _)) => self.ask_provisioner(claim, name).await,
             Err(why) => {
                 self.context.event(reference(&*claim), EventType::Warning, "ProvisioningFailed", why);
@@ -110,8 +115,10 @@ impl Binder {
         claim: Arc<PersistentVolumeClaim>,
         class: &StorageClass,
     ) -> Result<(), ReconcileError> {
-        let claim = self.set_provisioner(claim, HOST_PATH).await?;
-        let volume = match host_path_volume(&claim, class) {
+        let provisioner = class.provisioner.as_str();
+        let claim = self.set_provisioner(claim, provisioner).await?;
+        let volume_for = if provisioner == LOCAL_PATH { local_path::volume } else { host_path_volume };
+        let volume = match volume_for(&claim, class) {
             Ok(volume) => volume,
             Err(why) => {
                 self.context.event(reference(&*claim), EventType::Warning, "ProvisioningFailed", why);
@@ -120,7 +127,8 @@ impl Binder {
         };
         match self.context.client.api().create(&volume).await {
             Ok(volume) => {
-                let message = format!("Successfully provisioned volume {} using {HOST_PATH}", name(&volume));
+                let message =
+                    format!("Successfully provisioned volume {} using {provisioner}", name(&volume));
                 self.context.event(reference(&*claim), EventType::Normal, "ProvisioningSucceeded", message);
                 self.report_bypassed_volume(&claim, class);
                 Ok(())
@@ -215,7 +223,8 @@ mod tests {
     #[test]
     fn only_host_path_volumes_are_created_by_the_controller() {
         check("kubernetes.io/host-path", true, Ok(Provisioner::HostPath));
-        check("rancher.io/local-path", true, Ok(Provisioner::External("rancher.io/local-path")));
+        check("rancher.io/local-path", true, Ok(Provisioner::LocalPath));
+        check("rancher.io/local-path", false, Ok(Provisioner::External("rancher.io/local-path")));
         check("kubernetes.io/aws-ebs", false, Ok(Provisioner::External("ebs.csi.aws.com")));
         let why = "no volume plugin matched name: kubernetes.io/no-provisioner";
         check("kubernetes.io/no-provisioner", true, Err(why));

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::PersistentVolume;
 use labkit_client::DeleteOptions;
 
+use super::local_path::LOCAL_PATH;
 use super::provisioning::{DELETION_FINALIZER, HOST_PATH};
 use super::volumes::reclaim_policy;
 use super::{Binder, PROVISIONED_BY, annotation};
@@ -20,6 +21,7 @@ impl Binder {
     pub(super) async fn reclaim(&self, volume: Arc<PersistentVolume>) -> Result<(), ReconcileError> {
         match reclaim_policy(&volume) {
             "Retain" => Ok(()),
+            "Delete" if self.has_local_path_of(&volume) => self.delete(&volume).await,
             "Delete" => match deletes(&volume) {
                 Ok(true) => self.delete(&volume).await,
                 Ok(false) => Ok(()),
@@ -34,6 +36,11 @@ impl Binder {
                 self.fail_volume(volume, "VolumeUnknownReclaimPolicy", message).await
             }
         }
+    }
+
+    fn has_local_path_of(&self, volume: &PersistentVolume) -> bool {
+        self.context.config.enable_hostpath_provisioner
+            && annotation(volume, PROVISIONED_BY) == Some(LOCAL_PATH)
     }
 
     async fn delete(&self, volume: &PersistentVolume) -> Result<(), ReconcileError> {

@@ -260,13 +260,16 @@ registry.k8s.io/metrics-server/metrics-server:
   programs: [metrics-server]
   runs: metricsServer
 
-labkit/ingress-controller:
+labkit/ingress-controller: &proxy
   sizeBytes: 105000000
   uses: {cpu: 2m, memory: 90Mi}
   user: 101
   shell: sh
   programs: [ingress-controller]
   builtIn: {code: ingress-controller}
+
+labkit/gateway-controller: {<<: *proxy, programs: [gateway-controller], builtIn: {code: gateway-controller}}
+labkit/gateway-proxy: {<<: *proxy, programs: [gateway-proxy], builtIn: {code: gateway-proxy}}
 
 registry.k8s.io/etcd: &component
   sizeBytes: 28000000

@@ -6,7 +6,8 @@ pub(crate) const FILES: &[Flag] = &[
     Flag::slice("filename", "A file, directory or URL with manifests, or - for the standard input.")
         .letter('f'),
     Flag::bool("recursive", "Also read the subdirectories of a directory.").letter('R'),
-    Flag::refused("kustomize").letter('k'),
+    Flag::string("kustomize", "A directory with a kustomization, whose output is used instead of files.")
+        .letter('k'),
 ];
 
 pub(crate) const OUTPUT: &[Flag] = &[

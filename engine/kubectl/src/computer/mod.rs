@@ -37,10 +37,18 @@ pub type FindKubeconfig = fn() -> Result<String, String>;
 
 /// Runs kubectl in this process and returns its exit code. `arguments` does not include the name of the program.
 pub fn run(arguments: &[String], find_kubeconfig: FindKubeconfig) -> i32 {
+    run_program(find_kubeconfig, |host| crate::run(host, arguments))
+}
+
+/// Runs any program that needs only a [`Host`], and returns its exit code.
+pub fn run_program<'a>(
+    find_kubeconfig: FindKubeconfig,
+    program: impl FnOnce(Arc<dyn Host>) -> BoxFuture<'a, i32>,
+) -> i32 {
     labkit_sim::run(Pace::Wall, 0, |world| {
         let clock = connection::ServerClock::new(world.clock().clone());
         let computer = Computer { clock, stdin: OnceLock::new(), find_kubeconfig };
-        crate::run(Arc::new(computer), arguments)
+        program(Arc::new(computer))
     })
 }
 

@@ -6,13 +6,13 @@
 
 mod cells;
 mod columns;
-mod go_template;
+pub mod go_template;
 mod template;
-mod yaml;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_api::canonical::{escape_html, sorted};
+pub(crate) use labkit_api::go_yaml::yaml;
 use labkit_api::json::Json;
 use serde::Serialize;
 use serde_json::Value;
@@ -21,7 +21,6 @@ pub(crate) use self::cells::{age, escape_terminal};
 pub(crate) use self::columns::Columns;
 use self::template::Template;
 pub(crate) use self::template::{complete_path, split_format};
-pub(crate) use self::yaml::yaml;
 use crate::context::{DryRun, Kubectl};
 use crate::error::{Error, Result, error};
 use crate::json::{group_kind, kind_of};
@@ -174,12 +173,12 @@ pub(crate) fn dry_run_suffix(dry_run: DryRun) -> &'static str {
 }
 
 /// Encodes a value like `json.Marshal`, but in the order of its fields.
-pub(crate) fn go_json(value: &Value) -> String {
+pub fn go_json(value: &Value) -> String {
     escape_html(&value.to_string())
 }
 
 /// Encodes a value like `json.MarshalIndent`, but in the order of its fields. There is no newline at the end.
-pub(crate) fn indented_json(value: &Value, indent: usize) -> String {
+pub fn indented_json(value: &Value, indent: usize) -> String {
     let (indent, mut bytes) = (vec![b' '; indent], Vec::new());
     let formatter = serde_json::ser::PrettyFormatter::with_indent(&indent);
     value

@@ -1,4 +1,4 @@
-//! Selects the objects in the files of `-f`.
+//! Selects the objects in the files of `-f`, or in the output of `-k`.
 
 use std::collections::BTreeMap;
 
@@ -6,8 +6,8 @@ use labkit_api::json::Json;
 use labkit_api::{LabelSelector, Resource, Scope};
 use serde_json::Value;
 
-use super::Selection;
 use super::objects::{Item, Objects, Step};
+use super::{Selection, overlay};
 use crate::context::Kubectl;
 use crate::error::{Error, Result, error, os_message};
 use crate::json::kind_of;
@@ -97,7 +97,13 @@ pub(super) async fn resolve<'a>(
     let mut steps = Vec::new();
     for path in &paths {
         let source = if path == "-" { "STDIN" } else { path };
-        for object in read(kubectl, path, source).await {
+        let content = match path.as_str() {
+            _ if !selection.overlay.is_empty() => Ok(overlay::build(kubectl, path).await?.into_bytes()),
+            "-" | "/dev/stdin" => kubectl.read_stdin().await,
+            url if is_url(url) => download(kubectl, url).await,
+            _ => kubectl.read_file(path),
+        };
+        for object in parse(kubectl, content, source) {
             let item = match object {
                 Ok(object) if !selector.matches(&labels(&object)) => continue,
                 Ok(object) => item(kubectl, &selection, namespace, source, object).await,
@@ -111,7 +117,7 @@ pub(super) async fn resolve<'a>(
             });
         }
     }
-    let is_single = paths.len() == 1 && paths[0] != "-" && !is_url(&paths[0]);
+    let is_single = selection.overlay.is_empty() && paths.len() == 1 && paths[0] != "-" && !is_url(&paths[0]);
     Ok(Objects { is_single, is_by_name: true, kubectl, selection, steps: steps.into() })
 }
 
@@ -121,13 +127,8 @@ fn labels(object: &Value) -> BTreeMap<String, String> {
 }
 
 /// Returns the objects in a file, with the items of lists in place of the lists.
-async fn read(kubectl: &Kubectl, path: &str, source: &str) -> Vec<Result<Value>> {
-    let bytes = match path {
-        "-" | "/dev/stdin" => kubectl.read_stdin().await,
-        url if is_url(url) => download(kubectl, url).await,
-        _ => kubectl.read_file(path),
-    };
-    let (values, syntax_error) = match bytes {
+fn parse(kubectl: &Kubectl, content: Result<Vec<u8>>, source: &str) -> Vec<Result<Value>> {
+    let (values, syntax_error) = match content {
         Ok(bytes) => documents(&bytes),
         Err(error) => return vec![Err(error)],
     };

@@ -6,11 +6,13 @@
 //! objects.for_each(|item| change(kubectl, item)).await    // or `next`, `all` or `partial`
 //! ```
 //!
-//! - `operands`: `TYPE NAME...` and `TYPE/NAME...`. `files`: `-f`. `objects`: [`Objects`] and [`Item`], the result.
+//! - `operands`: `TYPE NAME...` and `TYPE/NAME...`. `files`: `-f`. `overlay`: `-k`.
+//! - `objects`: [`Objects`] and [`Item`], the result.
 
 mod files;
 mod objects;
 mod operands;
+pub(crate) mod overlay;
 
 pub(crate) use self::files::is_url;
 pub(crate) use self::objects::{Item, Objects};
@@ -31,6 +33,8 @@ pub(crate) struct Selection {
     pub operands: Vec<String>,
     pub files: Vec<String>,
     pub recursive: bool,
+    /// The directory of `-k`, or empty.
+    pub overlay: String,
     /// Selects from the server's objects, or from those in the files.
     pub selector: String,
     pub field_selector: String,
@@ -64,6 +68,7 @@ impl Selection {
             operands: operands.to_vec(),
             files: flags.strings("filename"),
             recursive: flags.bool("recursive"),
+            overlay: flags.string("kustomize").to_owned(),
             selector: flags.string("selector").trim().to_owned(),
             field_selector: flags.string("field-selector").trim().to_owned(),
             all: flags.bool("all"),
@@ -82,6 +87,11 @@ impl Selection {
         Selection { operands: operands.iter().map(qualify).collect(), ..Selection::default() }
     }
 
+    /// Whether the objects come from `-f` or `-k`.
+    pub fn has_manifests(&self) -> bool {
+        !self.files.is_empty() || !self.overlay.is_empty()
+    }
+
     /// Checks the command line, looks up the types and reads the files. [`Objects`] then requests the objects one by
     /// one.
     pub async fn resolve(self, kubectl: &Kubectl) -> Result<Objects<'_>> {
@@ -93,10 +103,11 @@ impl Selection {
         if self.local && !self.operands.is_empty() {
             return Err(LOCAL_NEEDS_FILES.into());
         }
-        if self.files.is_empty() {
+        if !self.has_manifests() {
             return operands::resolve(kubectl, self, namespace).await;
         }
-        let paths = files::expand(kubectl, &self)?;
+        let paths =
+            if self.overlay.is_empty() { files::expand(kubectl, &self)? } else { overlay::paths(&self)? };
         match self.operands.first() {
             None => files::resolve(kubectl, self, namespace, paths).await,
             Some(first) if first.contains('/') => {

@@ -11,11 +11,12 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 const LINE_LENGTH_MAX: usize = 300;
 
 /// The values of these flags are not sent.
-const CREDENTIAL_FLAGS: [&str; 3] = ["--token", "--password", "--docker-password"];
+const CREDENTIAL_FLAGS: [&str; 4] = ["--token", "--kube-token", "--password", "--docker-password"];
 
 /// Returns the headers for all requests of one run. `path` is a command such as `kubectl create secret`.
 pub(crate) fn command_headers(path: &str, arguments: &[String], started: Timestamp) -> HeaderMap {
-    let line: String = line_of(arguments).chars().take(LINE_LENGTH_MAX).collect();
+    let program = path.split(' ').next().unwrap_or(path);
+    let line: String = line_of(program, arguments).chars().take(LINE_LENGTH_MAX).collect();
     // A random number would change the generated names of a simulated run.
     let session = labkit_sim::seed::fnv1a(format!("{started} {arguments:?}").as_bytes());
     let mut headers = HeaderMap::new();
@@ -29,9 +30,9 @@ pub(crate) fn command_headers(path: &str, arguments: &[String], started: Timesta
     headers
 }
 
-fn line_of(arguments: &[String]) -> String {
+fn line_of(program: &str, arguments: &[String]) -> String {
     let is_plain = |character: char| character.is_alphanumeric() || "/_.:=,+@%-".contains(character);
-    let mut words = vec!["kubectl".to_owned()];
+    let mut words = vec![program.to_owned()];
     let mut previous = "";
     for argument in arguments {
         words.push(match argument.split_once('=') {
@@ -52,6 +53,6 @@ mod tests {
     #[test]
     fn the_line_is_quoted_and_has_no_credentials() {
         let arguments = ["patch", "-p", "{a: 1}", "--token", "x", "--password=y"].map(str::to_owned);
-        assert_eq!(line_of(&arguments), "kubectl patch -p '{a: 1}' --token *** --password=***");
+        assert_eq!(line_of("kubectl", &arguments), "kubectl patch -p '{a: 1}' --token *** --password=***");
     }
 }

@@ -51,14 +51,16 @@ pub(crate) struct Discovery {
 
 impl Kubectl {
     pub async fn discovery(&self) -> Result<&Discovery> {
-        let load = || async {
-            let mut discovery = Discovery::default();
-            for path in ["/api", "/apis"] {
-                discovery.add(&self.get(path).accept(AGGREGATED).json().await?)?;
-            }
-            Ok(discovery)
-        };
-        self.discovered.get_or_try_init(load).await
+        self.discovered.get_or_try_init(|| self.discover()).await
+    }
+
+    /// Requests the documents again.
+    pub async fn discover(&self) -> Result<Discovery> {
+        let mut discovery = Discovery::default();
+        for path in ["/api", "/apis"] {
+            discovery.add(&self.get(path).accept(AGGREGATED).json().await?)?;
+        }
+        Ok(discovery)
     }
 
     /// Returns the resource for a type on a command line: `po`, `Pod`, `deployments.apps` or `deployments.v1.apps`.

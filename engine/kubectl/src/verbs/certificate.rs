@@ -58,7 +58,7 @@ async fn decide(kubectl: &Kubectl, decision: Decision) -> Result {
     let printer = Printer::new(kubectl)?;
     let operands = Selection::named(TYPE, &kubectl.operands).operands;
     let selection = Selection { latest: true, ..Selection::from_flags(kubectl, &operands) };
-    if operands.is_empty() && selection.files.is_empty() {
+    if operands.is_empty() && !selection.has_manifests() {
         return Err(error!("one or more CSRs must be specified as <name> or -f <filename>"));
     }
     selection.resolve(kubectl).await?.for_each(|item| decide_one(kubectl, &printer, &decision, item)).await

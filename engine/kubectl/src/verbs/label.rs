@@ -91,7 +91,7 @@ async fn change(kubectl: &Kubectl, map: Map) -> Result {
     } else {
         "-f rsrc.yaml or --filename=rsrc.json"
     };
-    match (selection.local, operands.is_empty(), selection.files.is_empty()) {
+    match (selection.local, operands.is_empty(), !selection.has_manifests()) {
         (true, false, _) => {
             return Err(error!("can only use local files by {example} when --local=true is set"));
         }

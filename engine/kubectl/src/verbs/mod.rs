@@ -26,6 +26,7 @@ mod exec;
 mod explain;
 mod expose;
 mod get;
+mod kustomize;
 mod label;
 mod logs;
 mod patch;
@@ -46,7 +47,7 @@ pub(crate) static ROOT: Command = Command {
     name: PROGRAM,
     summary: "labkit's built-in kubectl controls a Kubernetes cluster",
     subcommands: VERBS,
-    refused_subcommands: &["alpha", "kuberc", "kustomize", "plugin"],
+    refused_subcommands: &["alpha", "kuberc", "plugin"],
     ..Command::DEFAULT
 };
 
@@ -76,6 +77,7 @@ const VERBS: &[&Command] = &[
     &explain::COMMAND,
     &expose::COMMAND,
     &get::COMMAND,
+    &kustomize::COMMAND,
     &label::LABEL,
     &logs::COMMAND,
     &patch::COMMAND,

@@ -29,6 +29,9 @@ pub(super) async fn get(kubectl: &Kubectl) -> Result {
 pub(super) async fn send(kubectl: &Kubectl, method: Method) -> Result {
     let flags = &kubectl.flags;
     let body = match flags.strings("filename").as_slice() {
+        _ if !flags.string("kustomize").is_empty() => {
+            Err("--raw can only use a single local file or stdin".into())
+        }
         [_, _, ..] => Err("--raw can only use a single local file or stdin".into()),
         [file] if is_url(file) => Err("--raw cannot read from a url".into()),
         _ if flags.bool("recursive") => Err("--raw and --recursive are mutually exclusive".into()),

@@ -62,7 +62,7 @@ async fn replace(kubectl: &Kubectl) -> Result {
 fn check_flags(kubectl: &Kubectl) -> Result {
     let flags = &kubectl.flags;
     let message = match flags.bool("force") {
-        _ if !flags.is_set("filename") => "must specify one of -f and -k",
+        _ if !kubectl.has_manifests() => "must specify one of -f and -k",
         false if flags.int("grace-period") >= 0 => "--grace-period must have --force specified",
         false if !flags.duration("timeout").is_zero() => "--timeout must have --force specified",
         true if kubectl.dry_run() != DryRun::None => "--dry-run can not be used when --force is set",

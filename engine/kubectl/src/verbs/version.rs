@@ -1,4 +1,4 @@
-//! `kubectl version`. There is no line for Kustomize, which this kubectl does not contain.
+//! `kubectl version`. There is no line for Kustomize, because this kubectl has its own implementation.
 
 use labkit_api::json::Json;
 use labkit_api::{KUBERNETES_MINOR, KUBERNETES_VERSION};

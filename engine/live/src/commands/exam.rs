@@ -33,7 +33,7 @@ pub fn print_rules(screen: &Screen, exam: &ExamView) {
         return screen.print_lines(time_is_up(screen, exam));
     }
     if exam.is_practice {
-        return screen.print_prose(text!("There are no checks or hints, and the time keeps running if you stop the lab. When you have repaired this drill, or to skip it, run `labkit next`. To return to a drill, run `labkit goto NUMBER`. After an interruption, continue with `labkit drill --exam`."));
+        return screen.print_prose(text!("There are no checks or hints, and the time keeps running if you stop the lab. Each question has its own cluster, and `labkit node NAME` opens a shell on one of its nodes. To go on, run `labkit next` or `labkit goto NUMBER`. To mark this question for later, run `labkit drill --exam --flag`. After an interruption, continue with `labkit drill --exam`."));
     }
     if exam.attempt > 1 && !screen.is_in_class {
         screen.print_prose(text!("The time of your previous attempt is up, and your instructor will see that this is a new one. To submit the previous attempt instead, run labkit restore previous, and then labkit submit."));
@@ -79,7 +79,10 @@ pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     }
     // The text of a drill is so long that it would push the time out of view.
     if checked.exam.is_some_and(|exam| exam.is_practice) {
-        return screen.wrap("", text!("To read the ticket again, run labkit task. To go on, run labkit next. To return to a drill, run labkit goto NUMBER."));
+        if screen.is_workstation {
+            return screen.wrap("", use_the_buttons());
+        }
+        return screen.wrap("", text!("To read the question again, run labkit task. To go on, run labkit next. To see all questions, run labkit drill --exam --list."));
     }
     let is_in_any_order = checked.exam.is_some_and(|exam| exam.any_order);
     let next = if is_in_any_order && screen.is_in_class {
@@ -101,7 +104,16 @@ pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     lines
 }
 
+/// In a page, the commands cannot leave a question of a practice exam.
+pub(super) fn use_the_buttons() -> Text {
+    text!("To open another question or to end the exam, use the buttons above the question.")
+}
+
 fn time_is_up(screen: &Screen, exam: &ExamView) -> Vec<String> {
+    if exam.is_practice && screen.is_workstation {
+        return screen
+            .wrap("", text!("Your actions are no longer recorded. For your report, choose End the exam."));
+    }
     if exam.is_practice {
         return screen
             .wrap("", text!("Your actions are no longer recorded. For your report, run labkit next."));
@@ -134,8 +146,6 @@ pub(super) fn print_submitted(screen: &Screen, exam: &ExamView, submitted: &Expo
         screen.print_prose(screen.paint(Style::Yellow, text));
     }
     if exam.is_practice {
-        screen.print_prose(text!(
-            "A practice exam needs no submission. To have this drill graded, run labkit next."
-        ));
+        screen.print_prose(text!("A practice exam needs no submission. To go on, run labkit next."));
     }
 }

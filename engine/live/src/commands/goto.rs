@@ -19,7 +19,11 @@ pub struct GotoArguments {
 }
 
 pub async fn run(screen: &Screen, lab: &dyn Client, task: String) -> Outcome {
-    if !lab.ask(requests::Check {}).await?.exam.is_some_and(|exam| exam.any_order) {
+    let exam = lab.ask(requests::Check {}).await?.exam;
+    if screen.is_workstation && exam.is_some_and(|exam| exam.is_practice) {
+        return Err(Failure::usage(super::exam::use_the_buttons()));
+    }
+    if !exam.is_some_and(|exam| exam.any_order) {
         return Err(fixed_order());
     }
     let wanted = lab.ask(requests::Task { task: Some(task), commands: false, title_only: true }).await?;

@@ -71,7 +71,7 @@ pub enum LabCommand {
     ///
     /// Works in an exam whose tasks can be done in any order. Each task continues as you have left it, and your work in
     /// all tasks counts. Going back restarts the cluster, which takes a few seconds. In a practice exam, it opens
-    /// another drill.
+    /// another question.
     #[command(after_help = examples(&["labkit goto 4"]))]
     Goto(goto::GotoArguments),
     /// Get the next hint for the checks that still fail.

@@ -3,9 +3,9 @@
 use clap::Args;
 use labkit_lab::{Text, text};
 
-use super::{CommandHost, check, task};
+use super::{CommandHost, check, exam, task};
 use crate::arguments::LabSelector;
-use crate::failure::{Exit, Outcome};
+use crate::failure::{Exit, Failure, Outcome};
 use crate::protocol::replies::CheckResults;
 use crate::protocol::{Client, requests};
 use crate::screen::{Screen, Style};
@@ -21,6 +21,9 @@ pub struct NextArguments {
 
 pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &NextArguments) -> Outcome {
     let lab = &*host.lab(&arguments.selector);
+    if screen.is_workstation && lab.ask(requests::Check {}).await?.exam.is_some_and(|exam| exam.is_practice) {
+        return Err(Failure::usage(exam::use_the_buttons()));
+    }
     if arguments.skip || !host.is_typed() {
         return leave_task(screen, lab).await;
     }

@@ -16,7 +16,7 @@ const GROUPS: &[(Heading, &[&str])] = &[
     (|| text!("Course and class"), &["tour", "drill", "start", "stop", "join", "student", "completion"]),
     (|| text!("More for tasks"), &["watch", "quiz", "lesson", "goto", "give-up"]),
     (|| text!("Inspection"), &["status", "why", "timeline", "explain", "trial"]),
-    (|| text!("Cluster access"), &["kubectl", "etcdctl", "node", "certs"]),
+    (|| text!("Cluster access"), &["kubectl", "helm", "etcdctl", "node", "certs"]),
     (|| text!("Faults and time"), &["fault", "clock", "pause", "step", "resume", "raft"]),
     (|| text!("Your programs"), &["skeleton", "load", "logs"]),
     (|| text!("Saved work"), &["history", "redo", "reset", "snapshot", "restore"]),

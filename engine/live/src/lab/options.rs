@@ -55,12 +55,12 @@ impl LiveOptions {
         }
     }
 
-    /// Returns the seed of the variants. Saved work keeps its own, whichever ID is entered later.
+    /// Returns the seed of the variants. Saved work keeps its own, whichever ID is entered later. In a practice exam, the
+    /// time of its start takes the place of the ID, so that no two exams have the same values.
     pub fn variant_seed(&self, snapshot: Option<&Snapshot>) -> u64 {
-        snapshot.map_or_else(
-            || starting_seed(self.lab.name(), self.student().as_deref()),
-            |snapshot| snapshot.seed,
-        )
+        let of_exam = self.lab.lab.practice_attempt().map(|attempt| attempt.started.to_string());
+        let id = of_exam.or_else(|| self.student());
+        snapshot.map_or_else(|| starting_seed(self.lab.name(), id.as_deref()), |snapshot| snapshot.seed)
     }
 
     /// Boots the cluster with the student's variants, as a graded run does.

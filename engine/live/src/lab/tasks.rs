@@ -54,6 +54,11 @@ pub(super) fn placeholders(live: &LiveLab) -> BTreeMap<String, String> {
     let pages = || live.options.lab.readme.values();
     let shown = live.options.lab.lab.variants.keys().filter_map(|name| {
         let (reference, placeholder) = (format!("${{{name}}}"), name.to_uppercase());
+        // The page of a practice exam has the references themselves.
+        if live.options.lab.dir.starts_with(labkit_lab::drills::QUESTIONS) {
+            let is_shown = pages().any(|page| page.contains(&reference));
+            return is_shown.then(|| (reference.clone(), live.session.fill_in_variants(&reference)));
+        }
         let is_clear =
             pages().any(|page| page.contains(&reference)) && !pages().any(|page| page.contains(&placeholder));
         is_clear.then(|| (placeholder, live.session.fill_in_variants(&reference)))

@@ -8,8 +8,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::sync::mpsc::UnboundedSender;
 
+use super::playground::Shape;
 use super::stateless::WorkSummary;
 use crate::failure::Failure;
+use crate::practice::Place;
 use crate::protocol::{ErrorReply, Reply};
 
 /// The first message of a page.
@@ -19,6 +21,9 @@ use crate::protocol::{ErrorReply, Reply};
 pub struct Start {
     /// `None` for the playground.
     pub lab: Option<String>,
+    pub shape: Option<Shape>,
+    /// Runs the lab as a question of a practice exam.
+    pub practice: Option<Place>,
     pub language: Language,
     pub student: Option<String>,
     /// Whether the page sends the work to a class server.

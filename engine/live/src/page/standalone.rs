@@ -9,10 +9,11 @@ use labkit_lab::{ExamAttempt, FILE_BYTES_MAX, LabFolder, Mode, Session, Snapshot
 use labkit_sim::{Pace, World, watch};
 use labkit_work::Work;
 
+use super::Channel;
 use super::connection::serve;
 use super::messages::{Outbox, Start, ToPage, malformed};
+use super::playground::PROVISIONER_FLAG;
 use super::storage::{PageStorage, PageWork};
-use super::{Channel, PROVISIONER_FLAG};
 use crate::failure::Failure;
 use crate::host::Machine;
 use crate::lab::{Computer, Ending, LiveLab, LiveOptions, StartPoint};

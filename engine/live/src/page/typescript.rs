@@ -6,6 +6,7 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 
 use super::messages::{FromPage, ToPage};
+use super::question::{GradeQuestion, GradedQuestion};
 use super::stateless::{WorkAnswers, WorkQuestions};
 use super::worker::ToWorker;
 use super::worker::grading::{FromGrader, Graded};
@@ -42,11 +43,13 @@ fn declarations() -> String {
     let mut types = vec![("Requests".to_owned(), fields), ("Results".to_owned(), results)];
     types.push(("FromPage".to_owned(), to_lab.subschema_for::<FromPage>().into()));
     types.push(("WorkQuestions".to_owned(), to_lab.subschema_for::<WorkQuestions>().into()));
+    types.push(("GradeQuestion".to_owned(), to_lab.subschema_for::<GradeQuestion>().into()));
     types.push(("Graded".to_owned(), to_lab.subschema_for::<Graded>().into()));
     to_page.subschema_for::<ToPage>();
     to_page.subschema_for::<ToWorker>();
     to_page.subschema_for::<FromGrader>();
     to_page.subschema_for::<WorkAnswers>();
+    to_page.subschema_for::<GradedQuestion>();
     types.extend(to_page.take_definitions(false));
     format!("{HEAD}\n{}", labkit_test_host::typescript::declare(&types))
 }

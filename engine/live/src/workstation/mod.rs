@@ -189,7 +189,7 @@ impl Labkit {
         let host = Invocation { program: self, screen: &screen, call };
         let name = call.arguments().first().map_or("", String::as_str);
         let outcome = match name {
-            "kubectl" | "etcd" | "etcdctl" => return habits::run(call, &[], call.arguments()).await,
+            "kubectl" | "helm" | "etcd" | "etcdctl" => return habits::run(call, &[], call.arguments()).await,
             // The labs' pages ask for this command in each terminal.
             "shell" if call.arguments()[1..].iter().all(|word| self.is_own_lab(word)) => {
                 screen.print(text!("This terminal is already connected to the lab."));

@@ -6,6 +6,7 @@ mod exam;
 mod explain;
 mod faults;
 mod gaps;
+mod helm;
 mod hidden_setup;
 mod history;
 mod laptop;

@@ -169,7 +169,7 @@ fn work_that_does_not_fit_the_lab_is_rejected() {
     for (lab, work, reason) in [
         (tiny_lab(&LAB.replace("id: first", "id: other")), &*work, "another version of tiny"),
         (tiny_lab(LAB), r#"{"kept": {"at": "2026-"#, "is not a snapshot"),
-        (playground(), &work, "belongs to the lab tiny"),
+        (playground(None), &work, "belongs to the lab tiny"),
     ] {
         let stopped = Page::open(lab, json!({"work": work})).refusal();
         assert_eq!(stopped["workRejected"], true);
@@ -312,7 +312,7 @@ fn requests_and_commands_for_the_host_are_refused() {
 
 #[test]
 fn the_playground_opens_the_editor_of_the_page_and_can_be_reset() {
-    let mut page = Page::open(playground(), json!({}));
+    let mut page = Page::open(playground(None), json!({}));
     page.in_world(async |page, started| {
         assert_eq!(started["hasTasks"], false);
         page.open_terminal(1).await;

@@ -236,7 +236,7 @@ fn undo_hands_over_the_tries_and_the_whole_disk_and_ends_old_jobs() {
 
 #[test]
 fn the_playground_is_resumed_and_undone_like_a_lab() {
-    let (checkpoint, position, mut later) = Tab::checkpoint(playground(), "kubectl create configmap one");
+    let (checkpoint, position, mut later) = Tab::checkpoint(playground(None), "kubectl create configmap one");
     later.check("kubectl create configmap two; kubectl delete configmap one", "deleted");
     later.check("labkit history", "kubectl delete configmap one");
     later.check("labkit reset --task", "the playground has no tasks");

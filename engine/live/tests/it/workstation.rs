@@ -1,6 +1,6 @@
 //! Tests what administrators do on the workstation and on nodes: ports, copies, keys and a second etcd.
 
-use labkit_live::page::playground;
+use labkit_live::page::{Shape, playground};
 use serde_json::json;
 
 use crate::browser::Page;
@@ -85,6 +85,37 @@ fn a_second_etcd_starts_from_a_backup_and_keeps_its_data() {
 }
 
 #[test]
+fn the_first_shape_has_local_volumes_and_restores_etcd() {
+    let tls = "--cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt \
+               --key /etc/kubernetes/pki/etcd/server.key";
+    let claim = json!({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data"}, "spec": {
+        "storageClassName": "local-path", "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}},
+    }});
+    let volume =
+        json!({"spec": {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]}});
+    let manifest = "/etc/kubernetes/manifests/etcd.yaml";
+    let cases: [(&str, &str); 13] = [
+        ("k get nodes -o name | xargs", "node/controlplane node/node01"),
+        (
+            &format!("echo '{claim}' | k create -f -; k run web --image=nginx --overrides='{volume}'"),
+            "pod/web",
+        ),
+        ("sleep 10; k get pv -o jsonpath={..nodeAffinity..values}", "node01"),
+        ("k delete pod/web pvc/data; sleep 5; k get pv", "No resources found"),
+        ("k create configmap before", "created"),
+        (&format!("ssh controlplane etcdctl {tls} snapshot save /opt/a.db"), "Snapshot saved"),
+        ("k delete configmap before", "deleted"),
+        ("ssh controlplane etcdutl snapshot restore /opt/a.db --data-dir /var/lib/new", "restored snapshot"),
+        (&format!("ssh controlplane \"sed -i 's#path: /var/lib/etcd#path: /var/lib/new#' {manifest}\""), ""),
+        ("sleep 15", ""),
+        ("sleep 15", ""),
+        ("sleep 15", ""),
+        ("k get configmaps -o name", "configmap/before"),
+    ];
+    check(Page::open(playground(Some(Shape::Basic)), json!({})), &cases);
+}
+
+#[test]
 fn the_documentation_works_in_the_playground() {
     let request = r#"{"apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest",
         "metadata": {"name": "jane"}, "spec": {"signerName": "kubernetes.io/kube-apiserver-client",
@@ -122,5 +153,5 @@ fn the_documentation_works_in_the_playground() {
         ("sleep 15; kubectl top nodes", "worker2"),
         ("k events", "no registry was asked"),
     ];
-    check(Page::open(playground(), json!({})), &cases);
+    check(Page::open(playground(None), json!({})), &cases);
 }

@@ -1,24 +1,24 @@
-//! An ingress controller that behaves like ingress-nginx: it accepts the Ingresses of its class, writes their address,
-//! and finds the pod for a request. `rules`: the matching of hosts and paths.
+//! An ingress controller that behaves like ingress-nginx: it accepts the Ingresses of its class, and writes their address.
+//! `table`: translates them for the router.
 //!
-//! Not implemented: TLS and annotations. An event on the Ingress says so.
+//! Not implemented: its ConfigMap, and most annotations. An event on the Ingress names those.
 
-mod rules;
+mod table;
 
 use std::collections::BTreeMap;
-use std::net::SocketAddrV4;
+use std::sync::Arc;
 use std::time::Duration;
 
+use futures::StreamExt;
 use futures::future::BoxFuture;
-use k8s_openapi::api::core::v1::{ObjectReference, Service};
-use k8s_openapi::api::discovery::v1::EndpointSlice;
-use k8s_openapi::api::networking::v1::{Ingress, IngressServiceBackend};
-use labkit_api::{GroupVersionKind, Object, ObjectKey, Resource, Scope};
-use labkit_client::{Client, EventRecorder, EventType, Informer, ListParams, PatchKind};
-use labkit_gaps::Gap;
+use labkit_api::{Object, ObjectKey};
+use labkit_client::{Client, EventRecorder, EventType, PatchKind};
 use labkit_sim::caused_by;
-use parking_lot::Mutex;
 use serde_json::{Value, json};
+
+pub use self::table::{empty_table, gaps, rewrites, uses_regex};
+use crate::router::{CheckKeyPair, Table};
+use crate::watched::{Kind, SECRET, SERVICE, SLICE, Watched, event_text, part};
 
 /// The `controller` of the IngressClasses that it serves.
 pub const CONTROLLER: &str = "k8s.io/ingress-nginx";
@@ -29,196 +29,114 @@ pub const NAME: &str = "ingress-nginx-controller";
 const CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
 const RETRY: Duration = Duration::from_secs(5);
 
-pub struct IngressController {
+const INGRESS: Kind = Kind::namespaced("networking.k8s.io", "Ingress", "ingresses");
+const INGRESS_CLASS: Kind = Kind::of_cluster("networking.k8s.io", "IngressClass", "ingressclasses");
+const KINDS: [Kind; 5] = [INGRESS, INGRESS_CLASS, SERVICE, SLICE, SECRET];
+
+struct Controller {
     client: Client,
-    ingresses: Informer<Object>,
-    classes: Informer<Object>,
-    services: Informer<Service>,
-    slices: Informer<EndpointSlice>,
-    /// The Ingresses of its class, oldest first.
-    accepted: Mutex<Vec<Ingress>>,
+    events: EventRecorder,
+    watched: Watched,
 }
 
-/// Where a request goes.
-#[derive(Debug)]
-pub struct Upstream {
-    /// `default/web`
-    pub service: ObjectKey,
-    pub endpoints: Vec<SocketAddrV4>,
-}
-
-fn resource(kind: &str, plural: &str, scope: Scope) -> Resource {
-    Resource { gvk: GroupVersionKind::new("networking.k8s.io", "v1", kind), plural: plural.to_owned(), scope }
-}
-
-fn ingresses() -> Resource {
-    resource("Ingress", "ingresses", Scope::Namespaced)
-}
-
-impl IngressController {
-    /// Starts to watch the API.
-    pub fn start(client: &Client) -> IngressController {
-        let classes = resource("IngressClass", "ingressclasses", Scope::Cluster);
-        IngressController {
+/// Follows the Ingresses, and passes each new table to `load`. Their address is that of the controller's load balancer,
+/// or else `node_address`. Never returns.
+pub fn run_ingress_controller<'a>(
+    client: &'a Client,
+    node_address: &'a str,
+    check_key_pair: CheckKeyPair,
+    load: &'a (dyn Fn(Table) + Sync),
+) -> BoxFuture<'a, ()> {
+    Box::pin(async move {
+        let controller = Controller {
             client: client.clone(),
-            ingresses: Informer::start_dynamic(client, ingresses(), ListParams::default()),
-            classes: Informer::start_dynamic(client, classes, ListParams::default()),
-            services: Informer::start(client, ListParams::default()),
-            slices: Informer::start(client, ListParams::default()),
-            accepted: Mutex::default(),
-        }
-    }
-
-    /// Follows the Ingresses. Their address is that of its load balancer, or else `node_address`. Never returns.
-    pub fn run<'a>(&'a self, node_address: &'a str) -> BoxFuture<'a, ()> {
-        Box::pin(async move {
-            let events = EventRecorder::new(&self.client, "nginx-ingress-controller", None);
-            let (mut ingresses, mut classes) = (self.ingresses.subscribe(), self.classes.subscribe());
-            let (mut services, mut announced, mut cause) = (self.services.subscribe(), BTreeMap::new(), None);
-            futures::join!(self.ingresses.synced(), self.classes.synced(), self.services.synced());
-            loop {
-                let is_done = caused_by(cause, self.reconcile(node_address, &events, &mut announced)).await;
-                cause = tokio::select! {
-                    biased;
-                    Some(change) = ingresses.recv() => change.cause,
-                    Some(change) = classes.recv() => change.cause,
-                    Some(change) = services.recv() => change.cause,
-                    () = tokio::time::sleep(RETRY), if !is_done => None,
-                };
-                while ingresses.try_recv().is_ok() || services.try_recv().is_ok() {}
+            events: EventRecorder::new(client, "nginx-ingress-controller", None),
+            watched: Watched::start(client, &KINDS, check_key_pair),
+        };
+        // A write that hangs must not delay the table.
+        let loading = async {
+            let mut changes = controller.watched.changes(&KINDS);
+            while changes.next().await.is_some() {
+                load(table::table(&controller.own_and_others().0, &controller.watched));
             }
-        })
+        };
+        futures::join!(loading, controller.write_statuses(node_address));
+    })
+}
+
+impl Controller {
+    async fn write_statuses(&self, node_address: &str) {
+        let kinds = [INGRESS, INGRESS_CLASS, SERVICE];
+        let mut changes = self.watched.changes(&kinds);
+        let mut announced = BTreeMap::new();
+        let mut cause = None;
+        self.watched.synced(&kinds).await;
+        loop {
+            let is_done = caused_by(cause, self.reconcile(node_address, &mut announced)).await;
+            cause = tokio::select! {
+                biased;
+                Some(cause) = changes.next() => cause,
+                () = tokio::time::sleep(RETRY), if !is_done => None,
+            };
+        }
     }
 
     /// Returns whether all writes succeeded. `announced` has what the events said about each Ingress, by its uid.
-    async fn reconcile(
-        &self,
-        node_address: &str,
-        events: &EventRecorder,
-        announced: &mut BTreeMap<String, Value>,
-    ) -> bool {
-        let parsed = self
-            .ingresses
-            .store()
-            .list()
-            .into_iter()
-            .filter_map(|object| serde_json::from_value(object.to_value()).ok());
-        let (mut own, others): (Vec<Ingress>, Vec<Ingress>) =
-            parsed.partition(|ingress| self.is_own(ingress));
-        own.sort_by(|left, right| left.metadata.creation_timestamp.cmp(&right.metadata.creation_timestamp));
-        self.accepted.lock().clone_from(&own);
-        let service = self.services.store().get(&ObjectKey::new(NAMESPACE, NAME));
-        let balancer = service.and_then(|service| service.status.clone()?.load_balancer?.ingress?.pop()?.ip);
-        let address = json!([{"ip": balancer.as_deref().unwrap_or(node_address)}]);
-        let (before, mut is_done) = (std::mem::take(announced), true);
+    async fn reconcile(&self, node_address: &str, announced: &mut BTreeMap<String, Value>) -> bool {
+        let (own, others) = self.own_and_others();
+        let service = self.watched.get(SERVICE, &ObjectKey::new(NAMESPACE, NAME));
+        let balancer = service.as_ref().and_then(|service| addresses(service)[0]["ip"].as_str());
+        let address = json!([{"ip": balancer.unwrap_or(node_address)}]);
+        let before = std::mem::take(announced);
+        let mut is_done = true;
         for ingress in &own {
-            let (uid, seen) = (
-                ingress.metadata.uid.clone().unwrap_or_default(),
-                json!([
-                    ingress.metadata.generation,
-                    gaps(ingress).iter().map(|gap| gap.text().en).collect::<Vec<_>>()
-                ]),
-            );
-            if before.get(&uid) != Some(&seen) {
-                announce(events, ingress).await;
+            let ignored: Vec<String> = gaps(ingress).iter().map(|gap| gap.text().en).collect();
+            let seen = json!([ingress.metadata.generation, ignored]);
+            if before.get(&ingress.metadata.uid) != Some(&seen) {
+                self.announce(ingress).await;
             }
-            announced.insert(uid, seen);
+            announced.insert(ingress.metadata.uid.clone(), seen);
             is_done &= self.write_address(ingress, &address).await;
         }
-        for ingress in others
-            .iter()
-            .filter(|ingress| ingress.metadata.uid.as_ref().is_some_and(|uid| before.contains_key(uid)))
-        {
+        for ingress in others.iter().filter(|ingress| before.contains_key(&ingress.metadata.uid)) {
             self.write_address(ingress, &Value::Null).await;
         }
         is_done
     }
 
-    async fn write_address(&self, ingress: &Ingress, address: &Value) -> bool {
-        let current =
-            ingress.status.as_ref().and_then(|status| status.load_balancer.as_ref()?.ingress.as_ref());
-        let (namespace, name) = (
-            ingress.metadata.namespace.as_deref().unwrap_or_default(),
-            ingress.metadata.name.as_deref().unwrap_or_default(),
-        );
+    async fn write_address(&self, ingress: &Object, address: &Value) -> bool {
+        if addresses(ingress) == address {
+            return true;
+        }
+        let ObjectKey { namespace, name } = ingress.key();
         let patch = json!({"status": {"loadBalancer": {"ingress": address}}});
-        json!(current) == *address
-            || self
-                .client
-                .patch(&ingresses(), namespace, name, Some("status"), PatchKind::Merge, patch)
-                .await
-                .is_ok()
+        let resource = INGRESS.resource();
+        self.client.patch(&resource, &namespace, &name, Some("status"), PatchKind::Merge, patch).await.is_ok()
     }
 
-    fn is_own(&self, ingress: &Ingress) -> bool {
-        let Some(class) = ingress.spec.as_ref().and_then(|spec| spec.ingress_class_name.as_ref()) else {
-            return ingress
-                .metadata
-                .annotations
-                .iter()
-                .flatten()
-                .any(|(name, value)| name == CLASS_ANNOTATION && value == CLASS);
+    async fn announce(&self, ingress: &Object) {
+        let reference = INGRESS.reference(ingress);
+        self.events.event(&reference, EventType::Normal, "Sync", "Scheduled for sync").await;
+        for gap in gaps(ingress) {
+            self.events.event(&reference, EventType::Warning, "Ignored", &event_text(&gap)).await;
+        }
+    }
+
+    /// Returns the Ingresses of its class and the others, oldest first.
+    fn own_and_others(&self) -> (Vec<Arc<Object>>, Vec<Arc<Object>>) {
+        self.watched.list(INGRESS).into_iter().partition(|ingress| self.is_own(ingress))
+    }
+
+    fn is_own(&self, ingress: &Object) -> bool {
+        let Some(class) = ingress.str_at(&["spec", "ingressClassName"]) else {
+            return ingress.metadata.annotations.get(CLASS_ANNOTATION).is_some_and(|class| class == CLASS);
         };
-        let class = self.classes.store().get(&ObjectKey::new("", class));
+        let class = self.watched.get(INGRESS_CLASS, &ObjectKey::new("", class));
         class.is_some_and(|class| class.str_at(&["spec", "controller"]) == Some(CONTROLLER))
     }
-
-    /// Returns the upstream of a request, or `None` if no rule matches.
-    pub fn upstream(&self, host: &str, path: &str) -> Option<Upstream> {
-        let accepted = self.accepted.lock();
-        let (ingress, backend) = rules::backend(&accepted, host, path)?;
-        let backend = backend.service.as_ref()?;
-        let service = ObjectKey::new(ingress.metadata.namespace.as_deref()?, &backend.name);
-        Some(Upstream { endpoints: self.endpoints(&service, backend).unwrap_or_default(), service })
-    }
-
-    /// Returns the ready pods behind a port of a service. Requests bypass its cluster IP.
-    fn endpoints(&self, key: &ObjectKey, backend: &IngressServiceBackend) -> Option<Vec<SocketAddrV4>> {
-        let (service, wanted) = (self.services.store().get(key)?, backend.port.as_ref()?);
-        let mut ports = service.spec.as_ref()?.ports.iter().flatten();
-        let port = ports.find(|port| {
-            wanted.number == Some(port.port) || (wanted.name.is_some() && wanted.name == port.name)
-        })?;
-        let mut found = Vec::new();
-        for slice in self.slices.store().list_in(&key.namespace) {
-            let owner =
-                slice.metadata.labels.as_ref().and_then(|labels| labels.get("kubernetes.io/service-name"));
-            let mut ports = slice.ports.iter().flatten().filter(|_| owner == Some(&key.name));
-            let own = ports.find(|own| {
-                own.name.as_deref().unwrap_or_default() == port.name.as_deref().unwrap_or_default()
-            });
-            let Some(number) = own.and_then(|own| u16::try_from(own.port?).ok()) else { continue };
-            for endpoint in slice.endpoints.iter().flatten() {
-                if endpoint.conditions.as_ref().and_then(|conditions| conditions.ready) != Some(false) {
-                    let address = endpoint.addresses.first().and_then(|address| address.parse().ok());
-                    found.extend(address.map(|address| SocketAddrV4::new(address, number)));
-                }
-            }
-        }
-        Some(found)
-    }
 }
 
-/// Returns the settings of an Ingress that ingress-nginx has and this controller lacks.
-pub fn gaps(ingress: &Ingress) -> Vec<Gap> {
-    let annotations = ingress.metadata.annotations.iter().flat_map(BTreeMap::keys);
-    let annotations = annotations.filter(|name| name.contains("ingress.kubernetes.io/")).map(Gap::no_effect);
-    let has_tls = ingress.spec.as_ref().is_some_and(|spec| spec.tls.iter().flatten().next().is_some());
-    annotations.chain(has_tls.then(|| Gap::no_effect("spec.tls"))).collect()
-}
-
-async fn announce(events: &EventRecorder, ingress: &Ingress) {
-    let reference = ObjectReference {
-        api_version: Some("networking.k8s.io/v1".to_owned()),
-        kind: Some("Ingress".to_owned()),
-        namespace: ingress.metadata.namespace.clone(),
-        name: ingress.metadata.name.clone(),
-        uid: ingress.metadata.uid.clone(),
-        ..ObjectReference::default()
-    };
-    events.event(&reference, EventType::Normal, "Sync", "Scheduled for sync").await;
-    for gap in gaps(ingress) {
-        let message = gap.message();
-        events.event(&reference, EventType::Warning, "Ignored", &message).await;
-    }
+/// Returns the addresses in the status of an Ingress or a Service.
+fn addresses(object: &Object) -> &Value {
+    &part(object, "status")["loadBalancer"]["ingress"]
 }

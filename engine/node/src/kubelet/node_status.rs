@@ -10,7 +10,7 @@ use k8s_openapi::api::core::v1::{
 };
 use k8s_openapi::apimachinery::pkg::api::resource::Quantity as ApiQuantity;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use labkit_api::{KUBERNETES_VERSION, Quantity};
+use labkit_api::Quantity;
 
 use super::times::whole_seconds;
 use crate::config::NodeConfig;
@@ -169,7 +169,7 @@ pub(super) fn status(facts: &Facts, before: Option<&NodeStatus>) -> NodeStatus {
             container_runtime_version: "containerd://2.2.0".to_owned(),
             kernel_version: labkit_shell::KERNEL_RELEASE.to_owned(),
             kube_proxy_version: String::new(),
-            kubelet_version: KUBERNETES_VERSION.to_owned(),
+            kubelet_version: facts.config.version.to_string(),
             machine_id: facts.machine_id.to_owned(),
             operating_system: "linux".to_owned(),
             os_image: "labkit (simulated)".to_owned(),

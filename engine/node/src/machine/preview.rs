@@ -21,6 +21,8 @@ const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
 
 /// The installed programs that change nothing, each with the subcommands that this is limited to.
 const READ_ONLY: &[(&str, Option<&[&str]>)] = &[
+    ("apt-cache", None),
+    ("apt-mark", Some(&["showhold"])),
     ("crictl", Some(&["image", "images", "img", "inspect", "logs", "pods", "ps"])),
     ("iptables-save", None),
     ("ipvsadm", None),

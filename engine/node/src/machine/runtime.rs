@@ -431,6 +431,11 @@ impl Machine {
         }
     }
 
+    /// Kills and removes all pods, as `kubeadm reset` does. The caller must stop the kubelet first.
+    pub fn remove_all_pods(&self) {
+        self.pods().keys().for_each(|uid| self.remove_pod(uid));
+    }
+
     fn handles(&self, pod: &PodId, id: &str) -> Option<Handles> {
         let state = self.inner.state.lock();
         let container = state.pods.get(&pod.uid)?.containers.iter().find(|container| container.id == id)?;

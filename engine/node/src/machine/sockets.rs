@@ -46,6 +46,13 @@ impl Sockets for MachineSockets {
         .boxed()
     }
 
+    fn download(&self, url: &str) -> Option<bytes::Bytes> {
+        if self.uid.is_some() {
+            return None;
+        }
+        self.machine.cluster()?.download(url)
+    }
+
     fn listen(&self, address: Ipv4Addr, port: u16) -> Result<Listening, BindError> {
         let (machine, own) = (&self.machine, self.sender().ok_or(BindError::NotAvailable)?);
         let is_taken = |port| {

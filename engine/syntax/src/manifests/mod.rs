@@ -2,6 +2,7 @@
 //! encoding. A broken document costs only its own object.
 
 mod origin;
+mod overlays;
 #[cfg(test)]
 mod tests;
 
@@ -17,6 +18,8 @@ use crate::document::{Document, decode_leniently, parse_manifest};
 use crate::objects::is_built_in;
 
 pub use origin::Origin;
+use overlays::Overlays;
+pub use overlays::missing_overlay_files;
 
 /// Maximum number of objects in all manifests of a lab or a submission.
 pub const OBJECTS_MAX: usize = 2000;
@@ -52,6 +55,9 @@ pub struct Manifests {
 }
 
 pub fn has_manifest_ending(name: &str) -> bool {
+    if name.rsplit('/').next() == Some("Kustomization") {
+        return true;
+    }
     let name = name.to_lowercase();
     // Windows hides the `.txt` that Notepad appends.
     let name = name.strip_suffix(".txt").unwrap_or(&name);
@@ -61,6 +67,11 @@ pub fn has_manifest_ending(name: &str) -> bool {
 impl Manifests {
     /// If several files define an object, the last one counts.
     pub fn read(files: &[ManifestFile]) -> Manifests {
+        Manifests::read_part(files, files)
+    }
+
+    /// Reads some of the files of a folder. An overlay among them can have its bases anywhere in `all`.
+    pub fn read_part(files: &[ManifestFile], all: &[ManifestFile]) -> Manifests {
         let mut manifests = Manifests::default();
         let charts: Vec<&str> =
             files.iter().filter_map(|file| file.path.strip_suffix("Chart.yaml")).collect();
@@ -75,8 +86,13 @@ impl Manifests {
                     || ["templates/", "charts/", "values"].iter().any(|part| inside.starts_with(part))
             })
         };
+        let mut overlays = Overlays::find(all);
         for file in files.iter().filter(|file| !is_of_chart(file)) {
-            manifests.add_file(file);
+            if overlays.owns(file) {
+                overlays.add_file(file, &mut manifests);
+            } else {
+                manifests.add_file(file);
+            }
             if manifests.objects.len() > OBJECTS_MAX {
                 let message = text!("the manifests contain more than {OBJECTS_MAX} objects in total");
                 return Manifests {
@@ -85,6 +101,7 @@ impl Manifests {
                 };
             }
         }
+        manifests.notes.extend(overlays.summary());
         manifests.keep_last_definitions();
         manifests
     }
@@ -139,9 +156,7 @@ impl Manifests {
         }
         if version.starts_with("kustomize.config.k8s.io/") {
             let file = &origin.file;
-            return self.notes.push(text!(
-                "{file}: labkit does not build Kustomize overlays, and applies the other files as they are"
-            ));
+            return self.notes.push(text!("{file} is not built, because its name is not kustomization.yaml"));
         }
         if let Some(metadata) = value.get_mut("metadata") {
             for field in ASSIGNED_METADATA {

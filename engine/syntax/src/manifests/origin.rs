@@ -6,7 +6,7 @@ use crate::document::{Document, Part};
 use crate::template::{escaped, plain_text};
 
 /// The place of an object in a file.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Origin {
     pub file: String,
     /// The number of lines before the object's YAML document.

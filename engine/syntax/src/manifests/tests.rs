@@ -82,3 +82,65 @@ fn a_field_has_its_line_or_that_of_its_parent() {
         assert_eq!(manifests.objects[1].origin.place(path), format!("all.yaml:{line}"), "{path}");
     }
 }
+
+/// Reads a base with [`POD`] and more files. Returns the names of the objects, and the problems and notes.
+fn read_with_base(more: &[(&str, &str)]) -> (Vec<String>, String) {
+    let base = [("base/kustomization.yaml", "resources: [pod.yaml]"), ("base/pod.yaml", POD)];
+    let manifests =
+        read(&Vec::from_iter(base.iter().chain(more).map(|(path, text)| (*path, text.as_bytes()))));
+    let problems = manifests.problems.iter().map(ToString::to_string);
+    let messages = Vec::from_iter(problems.chain(manifests.notes.iter().map(|note| note.en.to_string())));
+    let name = |object: &FoundObject| format!("{} {}", object.value.name(), object.origin.place("spec"));
+    (manifests.objects.iter().map(name).collect(), messages.join("\n"))
+}
+
+#[track_caller]
+fn check_overlay(more: &[(&str, &str)], objects: &[&str], messages: &str) {
+    let (names, printed) = read_with_base(more);
+    assert_eq!(names, objects);
+    assert_eq!(printed, messages);
+}
+
+#[test]
+fn an_overlay_is_applied_instead_of_its_base() {
+    let overlay = "{resources: [../base], namePrefix: prod-, configMapGenerator: [{name: a, envs: [a.env]}], \
+        generatorOptions: {disableNameSuffixHash: true}}";
+    check_overlay(
+        &[
+            ("prod/kustomization.yaml", overlay),
+            ("prod/a.env", "A=1"),
+            ("prod/old.yaml", POD),
+            ("note.yaml", NOTE),
+        ],
+        &["note note.yaml:1", "prod-a prod/kustomization.yaml:1", "prod-web base/pod.yaml:7"],
+        "prod/old.yaml is not applied, because no kustomization uses it",
+    );
+    let file = ManifestFile { path: "prod/kustomization.yaml".to_owned(), content: Ok(overlay.into()) };
+    assert_eq!(missing_overlay_files(&[file]), ["base", "prod/a.env"]);
+}
+
+#[test]
+fn of_several_overlays_the_later_one_counts() {
+    let overlay = |tag: &str| format!("{{resources: [../base], images: [{{name: nginx, newTag: {tag}}}]}}");
+    check_overlay(
+        &[("dev/kustomization.yaml", &overlay("dev")), ("prod/kustomization.yaml", &overlay("prod"))],
+        &["web base/pod.yaml:7"],
+        "several overlays are applied: dev/kustomization.yaml, prod/kustomization.yaml. If two of them define an \
+         object, the later one counts",
+    );
+}
+
+#[test]
+fn an_overlay_that_cannot_be_built_is_named() {
+    for (fields, message) in [
+        ("bases: [../../other]", "../../other is outside the submitted folder. Copy it into the folder"),
+        ("bases: [/etc]", "/etc is outside the submitted folder. Copy it into the folder"),
+        ("bases: [.]", "cycle detected: candidate root 'prod' contains visited root 'prod'"),
+        ("patches: [{path: a.yaml}]", "prod/a.yaml is not among the submitted files"),
+        ("vars: [{name: A}]", "labkit cannot build overlays with the Kustomize field \"vars\""),
+    ] {
+        let overlay = format!("resources: [../base]\n{fields}");
+        let (_, printed) = read_with_base(&[("prod/kustomization.yaml", &overlay)]);
+        assert_eq!(printed, format!("prod/kustomization.yaml:1:1: {message}"));
+    }
+}

@@ -4,6 +4,7 @@ use labkit_api::json::Json;
 use labkit_text::{Text, text};
 
 use super::container::{Container, containers_of};
+use super::gateways::is_of_gateway_api;
 use crate::Inquiry;
 use crate::answer::Link;
 use crate::objects::{Id, Object};
@@ -73,6 +74,10 @@ fn scope_of(object: &Object) -> Option<Text> {
         "Ingress" => text!(
             "It checked its class, its controller and its backends, but not which host a client asks for."
         ),
+        "Gateway" if is_of_gateway_api(object) => text!("It checked its class, its listeners and its proxy."),
+        "HTTPRoute" if is_of_gateway_api(object) => {
+            text!("It checked its Gateways and its backends, but not which host or path a client asks for.")
+        }
         "PersistentVolumeClaim" => text!("It is bound to a volume."),
         "PersistentVolume" => text!("It is {phase}.", phase = object["status"]["phase"].text()),
         "Node" => {

@@ -1,7 +1,7 @@
 //! Ingresses: their class, their controller, their certificates and their backends.
 
 use labkit_api::json::Json;
-use labkit_cluster::network::ingress::{NAME, NAMESPACE};
+use labkit_cluster::network::ingress::{NAME, NAMESPACE, rewrites};
 use labkit_text::text;
 use serde_json::Value;
 
@@ -11,8 +11,6 @@ use super::services::target_port;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, chain, misfit};
 use crate::objects::Object;
-
-const REWRITE: &str = "nginx.ingress.kubernetes.io/rewrite-target";
 
 impl Inquiry<'_> {
     pub(super) async fn ingress(&self, ingress: &Object) -> Option<Chain> {
@@ -106,7 +104,8 @@ impl Inquiry<'_> {
         if let Some(rest) = self.policy_against(controller, service, port).await {
             return Some(chain(link, rest));
         }
-        let is_plain = path.starts_with('/') && !path.contains(['(', '*', '$']);
+        let is_rewritten = ingress.typed().is_some_and(|ingress| rewrites(&ingress));
+        let is_plain = path.starts_with('/') && !path.contains(['(', '*', '$']) && !is_rewritten;
         let path = if is_plain { path } else { "/" };
         if let Some(rest) = self.service(service, path).await {
             return Some(chain(link, rest));
@@ -134,19 +133,17 @@ impl Inquiry<'_> {
         if code != 404 || at_root >= 400 {
             return None;
         }
-        let link = id.setting(
+        Some(id.setting(
             "paths",
             text!(
                 "The {other} serves /, but answers {path} with 404. An Ingress passes the path on unchanged.",
                 other = pod.id
             ),
-        );
-        // A real controller may rewrite the path. The gap of the annotation says that this one does not.
-        Some(if ingress["metadata"]["annotations"][REWRITE].is_string() { link.open() } else { link })
+        ))
     }
 
     /// The controller connects to the pods directly, so only a policy can be in its way.
-    async fn policy_against(
+    pub(super) async fn policy_against(
         &self,
         controller: Option<&Object>,
         service: &Object,

@@ -12,6 +12,7 @@ mod components;
 mod container;
 mod ends;
 mod files;
+mod gateways;
 mod ingresses;
 mod jobs;
 mod names;
@@ -37,6 +38,7 @@ use labkit_api::json::Json;
 use labkit_text::text;
 use serde_json::Value;
 
+use self::gateways::is_of_gateway_api;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, quote, some_of};
 use crate::objects::{Id, Object};
@@ -67,6 +69,9 @@ impl Inquiry<'_> {
             self.note_surprises(object);
             match object.id.kind.as_str() {
                 "Ingress" => self.ingress(object).await,
+                "GatewayClass" if is_of_gateway_api(object) => self.gateway_class(object).await,
+                "Gateway" if is_of_gateway_api(object) => self.gateway(object).await,
+                "HTTPRoute" if is_of_gateway_api(object) => self.http_route(object).await,
                 "Service" => self.service(object, "/").await,
                 "Deployment" => self.deployment(object).await,
                 "ReplicaSet" | "ReplicationController" | "StatefulSet" => self.replicas(object).await,

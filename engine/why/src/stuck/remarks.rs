@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use labkit_api::json::Json;
 use labkit_api::selector::LabelSelector;
+use labkit_cluster::network::ingress::uses_regex;
 use labkit_text::text;
 
 use super::container::containers_of;
@@ -201,6 +202,9 @@ fn taint(node: &Object) -> Option<Link> {
 
 fn exact_path(ingress: &Object) -> Option<Link> {
     let id = &ingress.id;
+    if uses_regex(&ingress.typed()?) {
+        return None;
+    }
     let mut paths = ingress["spec"]["rules"].items().iter().flat_map(|rule| rule["http"]["paths"].items());
     let path = paths.find(|path| path["pathType"] == "Exact")?["path"].text();
     Some(id.setting(

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_book::Engine;
+use labkit_lab::drills::DrillExam;
 use labkit_lab::translations::LOCALES;
 use labkit_lab::{Files, Text, drills, files_below, load_drills, text};
 use labkit_live::Screen;
@@ -37,14 +38,27 @@ pub(super) fn with_labs(
         };
         labs.insert(name.to_owned(), encode(&lab.dir, &files.0));
     }
-    if let Ok(Some(_)) = load_drills(source) {
-        let files = [drills::FOLDER, LOCALES].into_iter().flat_map(|folder| {
-            files_below(source, folder)
-                .0
-                .into_iter()
-                .map(move |(path, bytes)| (format!("{folder}/{path}"), bytes))
-        });
-        labs.insert(drills::FOLDER.to_owned(), encode(Path::new(drills::FOLDER), &files.collect()));
+    if let Ok(Some(all)) = load_drills(source) {
+        let with_locales = |folder: &str| -> BTreeMap<String, Vec<u8>> {
+            let below = |folder: &str| {
+                let files = files_below(source, folder).0.into_iter();
+                Vec::from_iter(files.map(|(path, bytes)| (format!("{folder}/{path}"), bytes)))
+            };
+            below(folder).into_iter().chain(below(LOCALES)).collect()
+        };
+        let mut files = with_locales(drills::FOLDER);
+        files.retain(|path, _| !path.starts_with(drills::QUESTIONS));
+        labs.insert(drills::FOLDER.to_owned(), encode(Path::new(drills::FOLDER), &files));
+        for name in all.exam.iter().flat_map(DrillExam::questions) {
+            let folder = drills::question_folder(name);
+            let mut files = with_locales(&folder);
+            files.retain(|path, _| {
+                !["solution", "right", "wrong"]
+                    .iter()
+                    .any(|own| path.starts_with(&format!("{folder}/{own}/")))
+            });
+            labs.insert(name.clone(), encode(Path::new(&folder), &files));
+        }
     }
     Engine { module, labs }
 }

@@ -1,10 +1,11 @@
 //! `labkit drill`: draws an incident and opens a shell for it, or explains it.
 //!
 //! - [`history`]: the causes that the student has repaired, and the choice of the next drill.
-//! - [`exam`]: the practice exam. [`report`]: its result.
+//! - [`exam`]: the practice exam. [`paper`]: its questions and their state. [`report`]: its result.
 
 pub(super) mod exam;
 mod history;
+mod paper;
 mod report;
 
 use clap::Args;
@@ -44,12 +45,21 @@ pub struct DrillArguments {
     /// Show how many causes of each topic you have repaired.
     #[arg(long, conflicts_with_all = ["number", "topic", "level", "application", "explain", "exam", "fresh"])]
     pub history: bool,
-    /// Start or continue a practice exam: a timed set of drills without hints.
+    /// Start or continue a practice exam: a timed set of questions and drills without hints.
     #[arg(long, conflicts_with_all = ["number", "topic", "application", "explain"])]
     pub exam: bool,
     /// End the practice exam now, and show its report.
-    #[arg(long, requires = "exam", conflicts_with_all = ["fresh", "level"])]
+    #[arg(long, group = "action", requires = "exam", conflicts_with_all = ["fresh", "level"])]
     pub finish: bool,
+    /// List the questions of the practice exam, or show the report of the last one.
+    #[arg(long, group = "action", requires = "exam", conflicts_with_all = ["fresh", "level"])]
+    pub list: bool,
+    /// Mark the current question of the practice exam for later, or remove the mark.
+    #[arg(long, group = "action", requires = "exam", conflicts_with_all = ["fresh", "level"])]
+    pub flag: bool,
+    /// Reopen your cluster of this question of the last practice exam, with its checks.
+    #[arg(long, value_name = "N", group = "action", requires = "exam", conflicts_with_all = ["fresh", "level"])]
+    pub review: Option<String>,
     /// Start from the beginning, even if the lab has saved work.
     #[arg(long)]
     pub fresh: bool,

@@ -1,54 +1,73 @@
-//! The result of a practice exam, by domain and topic.
+//! The list of a practice exam's questions, and its result by domain.
 
 use std::collections::BTreeSet;
 
 use labkit_lab::{Text, text};
 use labkit_live::{Exit, Screen, Style};
-use serde_json::json;
+use serde_json::{Value, json};
 
-use super::exam::{Exam, ExamDrill};
+use super::paper::{Paper, Question};
 
-/// Returns the mean score. Every drill has the same weight, because the domains' weights decided how many were drawn.
-fn percent(drills: &[&ExamDrill]) -> u32 {
-    let scores = drills.iter().filter_map(|drill| drill.score);
-    scores.map(|score| 100 * score.points / score.points_max.max(1)).sum::<u32>() / drills.len().max(1) as u32
-}
+/// A question with its number.
+type Numbered<'a> = (usize, &'a Question);
 
-/// Groups the drills of a domain by topic.
-fn by_topic<'a>(drills: &[&'a ExamDrill]) -> Vec<(&'a str, Vec<&'a ExamDrill>)> {
-    let topics: BTreeSet<&'a str> = drills.iter().copied().map(|drill| drill.topic.as_str()).collect();
-    let of = |topic: &str| Vec::from_iter(drills.iter().copied().filter(|drill| drill.topic == topic));
-    topics.into_iter().map(|topic| (topic, of(topic))).collect()
-}
-
-pub(super) fn print(screen: &Screen, exam: &Exam) -> Exit {
-    let (score, needed) = (percent(&Vec::from_iter(&exam.drills)), exam.pass_percent);
-    let exit = if score >= needed { Exit::Passed } else { Exit::Failed };
-    let of_domain = |index| Vec::from_iter(exam.drills.iter().filter(|drill| drill.domain == index));
-    let domains = exam.domains.iter().enumerate().map(|(index, title)| (title, of_domain(index)));
-    let domains = domains.filter(|(_, drills)| !drills.is_empty());
+/// Shows where the student has been. It reveals no domain and no score.
+pub(super) fn print_list(screen: &Screen, paper: &Paper) -> Exit {
+    let current = paper.current().map(|index| index + 1);
+    let numbers = |is_listed: fn(&Question) -> bool| {
+        Vec::from_iter(
+            (1..).zip(&paper.questions).filter(|(_, own)| is_listed(own)).map(|(number, _)| number),
+        )
+    };
+    let (flagged, mut unopened): (Vec<usize>, Vec<usize>) =
+        (numbers(|own| own.is_flagged), numbers(|own| own.score.is_none()));
+    unopened.retain(|number| Some(*number) != current);
+    let total = paper.questions.len();
     if screen.json {
-        let domains = domains.map(|(title, drills)| {
-            let topics = by_topic(&drills).into_iter().map(|(topic, drills)| {
-                let results = drills
-                    .iter()
-                    .map(|drill| json!({"lab": drill.lab, "causes": drill.causes, "score": drill.score}));
-                json!({"topic": topic, "percent": percent(&drills), "drills": Vec::from_iter(results)})
-            });
-            json!({"title": title, "percent": percent(&drills), "topics": Vec::from_iter(topics)})
-        });
-        let domains = Vec::from_iter(domains);
+        screen.print_json(
+            &json!({"questions": total, "current": current, "flagged": flagged, "unopened": unopened}),
+        );
+        return Exit::Passed;
+    }
+    let listed = |numbers: &[usize]| match numbers {
+        [] => "–".to_owned(),
+        _ => Vec::from_iter(numbers.iter().map(usize::to_string)).join(", "),
+    };
+    if let Some(number) = current {
+        screen.print_prose(text!("Practice exam, question {number} of {total}"));
+    }
+    screen.print_prose(text!("Flagged: {numbers}", numbers = listed(&flagged)));
+    screen.print_prose(text!("Not opened yet: {numbers}", numbers = listed(&unopened)));
+    Exit::Passed
+}
+
+/// Returns the mean score. Every question has the same weight, because the domains' weights decided how many were drawn.
+fn percent(questions: &[Numbered<'_>]) -> u32 {
+    let scores = questions.iter().filter_map(|(_, question)| question.score);
+    let sum: u32 = scores.map(|score| 100 * score.points / score.points_max.max(1)).sum();
+    sum / questions.len().max(1) as u32
+}
+
+pub(super) fn print(screen: &Screen, paper: &Paper) -> Exit {
+    let all = Vec::from_iter((1..).zip(&paper.questions));
+    let (score, needed) = (percent(&all), paper.pass_percent);
+    let exit = if score >= needed { Exit::Passed } else { Exit::Failed };
+    let of_domain = |index| Vec::from_iter(all.iter().copied().filter(|(_, own)| own.domain == index));
+    let domains = paper.domains.iter().enumerate().map(|(index, title)| (title, of_domain(index)));
+    let domains = domains.filter(|(_, questions)| !questions.is_empty());
+    if screen.json {
+        let domains = Vec::from_iter(domains.map(|(title, questions)| domain_as_json(title, &questions)));
         screen.print_json(
             &json!({"percent": score, "passPercent": needed, "passed": score >= needed, "domains": domains}),
         );
         return exit;
     }
-    for (title, drills) in domains {
-        screen.print(format!("{}: {}%", screen.paint(Style::Bold, title), percent(&drills)));
-        for (topic, drills) in by_topic(&drills) {
-            screen.print(format!("  {topic}: {}%", percent(&drills)));
-            drills.into_iter().for_each(|drill| screen.print_indented("    ", line(screen, drill)));
-        }
+    all.iter()
+        .filter(|(_, own)| own.score.is_some_and(|score| !score.is_full()))
+        .for_each(|own| explain(screen, *own));
+    for (title, questions) in domains {
+        screen.print(format!("{}: {}%", screen.paint(Style::Bold, title), percent(&questions)));
+        questions.into_iter().for_each(|question| screen.print_indented("  ", line(screen, question)));
     }
     let (style, verdict) = match exit {
         Exit::Passed => (Style::Green, text!("You passed with {score}%. The pass mark is {needed}%.")),
@@ -56,16 +75,50 @@ pub(super) fn print(screen: &Screen, exam: &Exam) -> Exit {
     };
     screen.print("");
     screen.print_prose(screen.paint(style, &verdict));
-    screen.print_prose(text!("To retry a drill with checks and hints, run `labkit drill NAME`. To read its explanation, add `--explain`."));
+    screen.print_prose(text!(
+        "To reopen your cluster of a question, with its checks, run `labkit drill --exam --review NUMBER`."
+    ));
     exit
 }
 
-fn line(screen: &Screen, drill: &ExamDrill) -> String {
-    let Some(score) = drill.score else {
-        return format!("- {} {}", drill.lab, screen.localize(text!("(not started)")));
+fn domain_as_json(title: &Text, questions: &[Numbered<'_>]) -> Value {
+    let result = |(number, own): &Numbered<'_>| {
+        json!({
+            "number": number,
+            "lab": own.lab,
+            "causes": own.causes,
+            "score": own.score,
+            "misses": own.misses,
+            "explanation": own.explanation,
+            "taughtIn": own.taught_in,
+        })
+    };
+    let topics = BTreeSet::from_iter(questions.iter().map(|(_, own)| &own.topic)).into_iter().map(|topic| {
+        let own = Vec::from_iter(questions.iter().copied().filter(|(_, own)| own.topic == *topic));
+        json!({"topic": topic, "percent": percent(&own), "drills": Vec::from_iter(own.iter().map(result))})
+    });
+    json!({"title": title, "percent": percent(questions), "topics": Vec::from_iter(topics)})
+}
+
+fn explain(screen: &Screen, numbered @ (_, question): Numbered<'_>) {
+    screen.print_indented("", line(screen, numbered));
+    for miss in &question.misses {
+        screen.print_indented("    ", screen.paint(Style::Bold, &miss.title));
+        screen.print_indented("      ", screen.localize(&miss.found));
+    }
+    let lab = question.taught_in.as_ref().map(|lab| text!("The lab for this: labkit shell {lab}"));
+    for text in question.explanation.iter().chain(&lab) {
+        screen.print_indented("    ", screen.localize(text));
+    }
+    screen.print("");
+}
+
+fn line(screen: &Screen, (number, question): Numbered<'_>) -> String {
+    let Some(score) = question.score else {
+        return format!("- {number:>2} {}", screen.localize(text!("(not started)")));
     };
     let mark =
         if score.is_full() { screen.paint(Style::Green, "✓") } else { screen.paint(Style::Red, "✗") };
-    let causes = screen.localize(Text::joined(&drill.causes, "; "));
-    format!("{mark} {} {}/{} {causes}", drill.lab, score.points, score.points_max)
+    let title = screen.localize(Text::joined(&question.causes, "; "));
+    format!("{mark} {number:>2} {title} ({}): {}/{}", question.lab, score.points, score.points_max)
 }

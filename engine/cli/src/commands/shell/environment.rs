@@ -74,7 +74,7 @@ fn link_programs() -> Result<PathBuf, Failure> {
     let folder =
         State::open()?.programs().join(format!("{:016x}", fnv1a(labkit.as_os_str().as_encoded_bytes())));
     std::fs::create_dir_all(&folder).map_err(|error| cannot_create(&folder, &error))?;
-    for link in ["labkit", "kubectl", "etcdctl"].map(|name| folder.join(name)) {
+    for link in ["labkit", "kubectl", "helm", "etcdctl"].map(|name| folder.join(name)) {
         match std::os::unix::fs::symlink(&labkit, &link) {
             Err(error) if error.kind() != ErrorKind::AlreadyExists => {
                 return Err(cannot_create(&link, &error));

@@ -34,7 +34,7 @@ static REWRITES: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
             r"kubectl (-n \S+ )?(delete|wait|drain|rollout status|replace --force|scale .*--timeout|debug \S+ -i)",
             "waiting unordered $0",
         ),
-        (r"kubectl (kustomize|\w+ -k |apply edit-last|auth reconcile|cluster-info dump)", "refused $0"),
+        (r"kubectl (apply edit-last|auth reconcile|cluster-info dump)", "refused $0"),
         (r"kubectl get --raw .*timeoutSeconds=", "waiting $0"),
         (r"kubectl (logs (--selector|-l)|label \S+ --list) ", "unordered $0"),
         (r"^kubectl certificate approve .*", "$0; advance 5s"),

@@ -5,6 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures::StreamExt;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
@@ -14,6 +15,9 @@ use rand::RngCore;
 
 use crate::api_connection::{ApiConnection, Origin};
 use crate::cluster::Inner;
+use crate::shelf;
+
+const NO_DOWNLOAD: &str = "this machine cannot download this file. Open the URL in your browser, and paste its text into a file, for example with vi";
 
 pub(super) struct ShellHost {
     pub cluster: Weak<Inner>,
@@ -125,6 +129,17 @@ impl Host for ShellHost {
             listening.map_err(|why| format!("listen tcp4 {socket}: bind: {why}"))?;
         let connections = futures::stream::poll_fn(move |context| connections.poll_recv(context)).boxed();
         Ok(Listener { port, connections })
+    }
+
+    fn download<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<http::Response<Bytes>, String>> {
+        Box::pin(async move {
+            let is_in_pod = matches!(self.origin, Origin::Node { pod: Some(_), .. });
+            let file = match self.cluster.upgrade() {
+                Some(cluster) if !is_in_pod => shelf::download(&cluster.spec, url),
+                _ => None,
+            };
+            file.map(http::Response::new).ok_or_else(|| NO_DOWNLOAD.to_owned())
+        })
     }
 
     fn connect(&self, endpoint: &Endpoint) -> Result<Arc<dyn Connection>, String> {

@@ -1,6 +1,7 @@
 //! `kubectl` on nodes, in containers, on the student's simulated computer and in the steps of a lab. Like the real one,
-//! it finds its server and credentials in the files and variables of its process.
+//! it finds its server and credentials in the files and variables of its process. `helm` runs on the same host.
 
+pub(super) mod helm;
 mod host;
 
 use std::collections::BTreeMap;

@@ -65,7 +65,7 @@ pub(in crate::control_plane) fn install(inner: &Inner) {
         }
     }
     let first_address = masters.first().map(|node| address(&inner.machines[node])).unwrap_or_default();
-    for (node, machine) in &inner.machines {
+    for (node, machine) in inner.machines.iter().filter(|(node, _)| !inner.spec.unjoined().contains(node)) {
         let (spec, authority) = (kubelet_contents(node), &inner.authority);
         let server = format!("https://{first_address}:6443");
         let leaf = authority.issue(&spec);

@@ -16,7 +16,7 @@ fn run<F: Future<Output = ()>>(
     test: impl FnOnce(Cluster) -> F,
 ) {
     let spec = ClusterSpec {
-        control_plane: Some(ControlPlaneSpec {}),
+        control_plane: Some(ControlPlaneSpec::default()),
         network: Some(NetworkSpec::default()),
         cloud: Some(CloudSpec {}),
         ingress_controller,
@@ -116,8 +116,8 @@ fn an_ingress_leads_to_the_pods_of_its_services() {
             master(&cluster, &format!("echo '{ingress}' | kubectl apply -f -")).await;
             curl(&cluster, &format!("-H 'Host: {name}.test' 192.0.2.1")).await
         };
-        let rewrite = "annotations: {nginx.ingress.kubernetes.io/rewrite-target: /}";
-        assert_eq!(apply("shop", rewrite, "", "web", 80).await, "200");
+        let affinity = "annotations: {nginx.ingress.kubernetes.io/affinity: cookie}";
+        assert_eq!(apply("shop", affinity, "", "web", 80).await, "200");
         assert_eq!(apply("typo", "", "", "web", 81).await, "503");
         assert_eq!(apply("other", "", "ingressClassName: other", "web", 80).await, "404");
         assert_eq!(
@@ -127,6 +127,6 @@ fn an_ingress_leads_to_the_pods_of_its_services() {
         let addresses = "kubectl get ingress -o jsonpath='{range .items[*]}{.metadata.name}={..ip} {end}'";
         assert_eq!(master(&cluster, addresses).await, "other= shop=192.0.2.1 typo=192.0.2.1 ");
         let events = master(&cluster, "kubectl get events").await;
-        assert!(events.contains("/rewrite-target has no effect"), "{events}");
+        assert!(events.contains("/affinity has no effect"), "{events}");
     });
 }

@@ -5,10 +5,12 @@ mod certificates;
 mod cloud;
 mod fidelity;
 mod host_programs;
+mod kubeadm;
 mod kubectl;
 mod metrics;
 mod mistakes;
 mod operating;
+mod proxies;
 
 use k8s_openapi::api::core::v1::{Node, Pod};
 use labkit_cluster::client::{Body, Input, Output, Session};
@@ -24,7 +26,7 @@ const TLS: &str = "--endpoints=https://127.0.0.1:2379 --cacert=/etc/kubernetes/p
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
 
 fn spec(members: u8) -> ClusterSpec {
-    ClusterSpec { control_plane: Some(ControlPlaneSpec {}), ..ClusterSpec::whole(members, 1) }
+    ClusterSpec { control_plane: Some(ControlPlaneSpec::default()), ..ClusterSpec::whole(members, 1) }
 }
 
 fn run<F: Future<Output = ()>>(members: u8, test: impl FnOnce(Cluster) -> F) {

@@ -195,8 +195,8 @@ fn the_kubelet_reads_its_unit_and_its_configuration_when_it_starts() {
         assert!(said.starts_with("activating\n") && said.contains("status=203/EXEC"), "{said}");
         let said = restart("ln -s $(which kubelet) /usr/local/bin/kubelet").await;
         assert!(said.contains("systemd would use that of the drop-in\nactive\n"), "{said}");
-        let said = worker("systemctl restart containerd").await;
-        assert!(said.contains("supports only kubelet.service"), "{said}");
+        let said = worker("systemctl restart containerd && systemctl stop containerd").await;
+        assert!(said.contains("only on workers that have the node plugin `cri`"), "{said}");
         let said = on_node(
             &cluster,
             "master",

@@ -95,8 +95,11 @@ fn warnings(ingress: &Object) -> Vec<String> {
         warnings.push(format!("annotation {CLASS_ANNOTATION:?} {why}"));
     }
     let annotations = ingress.metadata.annotations.keys().map(String::as_str);
-    let tls = (!list(spec_of(ingress), "tls").is_empty()).then_some("spec.tls, and serves only HTTP");
-    let ignored = annotations.filter(|name| name.contains("ingress.kubernetes.io/")).chain(tls);
+    let is_simulated = |name: &str| {
+        let known = ["force-ssl-redirect", "rewrite-target", "ssl-redirect", "use-regex"];
+        name.strip_prefix("nginx.ingress.kubernetes.io/").is_some_and(|name| known.contains(&name))
+    };
+    let ignored = annotations.filter(|name| name.contains("ingress.kubernetes.io/") && !is_simulated(name));
     warnings
         .extend(ignored.map(|setting| format!("labkit: the built-in ingress controller ignores {setting}")));
     warnings

@@ -4,10 +4,18 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
+use parking_lot::Mutex;
 use serde_json::Value;
 
+/// Maximum nesting of a value that [`Data::size`] accepts.
+const DEPTH_MAX: usize = 100;
+
+/// What any value counts in [`Data::size`]. It is a constant, so that all platforms have the same limits.
+pub(super) const VALUE_BYTES: usize = 32;
+
+/// A value of a template.
 #[derive(Clone)]
-pub(super) enum Data {
+pub enum Data {
     /// A null or a missing field.
     Nil,
     Bool(bool),
@@ -17,7 +25,64 @@ pub(super) enum Data {
     /// Bytes, because `base64decode` can return a binary key.
     Text(Arc<[u8]>),
     List(Arc<[Data]>),
-    Map(Arc<BTreeMap<String, Data>>),
+    Map(Map),
+}
+
+/// A map or a struct. As in Go, all clones see a change.
+#[derive(Clone, Default)]
+pub struct Map {
+    entries: Arc<Entries>,
+    /// The name of a type with methods. It is an error to ask such a value for a field that it lacks.
+    pub(super) type_name: Option<&'static str>,
+}
+
+#[derive(Default)]
+struct Entries(Mutex<BTreeMap<String, Data>>);
+
+impl Map {
+    /// Gives the map a type, whose methods are in the [`Library`](super::Library).
+    pub fn with_type(self, name: &'static str) -> Map {
+        Map { type_name: Some(name), ..self }
+    }
+
+    pub fn get(&self, key: &str) -> Option<Data> {
+        self.entries.0.lock().get(key).cloned()
+    }
+
+    pub fn insert(&self, key: impl Into<String>, value: Data) {
+        self.entries.0.lock().insert(key.into(), value);
+    }
+
+    pub fn remove(&self, key: &str) {
+        self.entries.0.lock().remove(key);
+    }
+
+    /// Returns the current entries, sorted by key.
+    pub fn entries(&self) -> Vec<(String, Data)> {
+        self.entries.0.lock().iter().map(|(key, value)| (key.clone(), value.clone())).collect()
+    }
+}
+
+impl FromIterator<(String, Data)> for Map {
+    fn from_iter<I: IntoIterator<Item = (String, Data)>>(entries: I) -> Map {
+        Map { entries: Arc::new(Entries(Mutex::new(entries.into_iter().collect()))), type_name: None }
+    }
+}
+
+/// A template can chain any number of maps, so recursion would overflow the stack.
+impl Drop for Entries {
+    fn drop(&mut self) {
+        let mut pending: Vec<Data> = std::mem::take(self.0.get_mut()).into_values().collect();
+        while let Some(value) = pending.pop() {
+            match value {
+                Data::Map(map) if Arc::strong_count(&map.entries) == 1 => {
+                    pending.extend(std::mem::take(&mut *map.entries.0.lock()).into_values());
+                }
+                Data::List(items) if Arc::strong_count(&items) == 1 => pending.extend(items.iter().cloned()),
+                _ => {}
+            }
+        }
+    }
 }
 
 impl From<&Value> for Data {
@@ -32,31 +97,56 @@ impl From<&Value> for Data {
             Value::String(text) => Data::text(text),
             Value::Array(items) => Data::List(items.iter().map(Data::from).collect()),
             Value::Object(fields) => {
-                Data::Map(Arc::new(fields.iter().map(|(key, field)| (key.clone(), field.into())).collect()))
+                Data::Map(fields.iter().map(|(key, field)| (key.clone(), field.into())).collect())
             }
         }
     }
 }
 
 impl Data {
-    pub(super) fn int(number: i64) -> Data {
+    pub fn int(number: i64) -> Data {
         Data::Int(number, "int")
     }
 
-    pub(super) fn text(text: impl AsRef<[u8]>) -> Data {
+    pub fn text(text: impl AsRef<[u8]>) -> Data {
         Data::Text(text.as_ref().into())
     }
 
-    pub(super) fn length(&self) -> Option<usize> {
+    pub fn length(&self) -> Option<usize> {
         match self {
             Data::Text(text) => Some(text.len()),
             Data::List(items) => Some(items.len()),
-            Data::Map(fields) => Some(fields.len()),
+            Data::Map(fields) => Some(fields.entries.0.lock().len()),
             _ => None,
         }
     }
 
-    pub(super) fn is_true(&self) -> bool {
+    /// Estimates the bytes of a full copy. Returns `None` for more than `bytes_max`, or for too deep a nesting, as in a map
+    /// that contains itself.
+    pub(super) fn size(&self, bytes_max: usize) -> Option<usize> {
+        let mut size = 0;
+        let mut pending = vec![(self.clone(), 0)];
+        while let Some((value, depth)) = pending.pop() {
+            size += VALUE_BYTES;
+            match value {
+                Data::Text(text) => size += text.len(),
+                Data::List(items) => pending.extend(items.iter().map(|item| (item.clone(), depth + 1))),
+                Data::Map(map) => {
+                    for (key, field) in map.entries.0.lock().iter() {
+                        size += key.len();
+                        pending.push((field.clone(), depth + 1));
+                    }
+                }
+                _ => {}
+            }
+            if size + pending.len() * VALUE_BYTES > bytes_max || depth > DEPTH_MAX {
+                return None;
+            }
+        }
+        Some(size)
+    }
+
+    pub fn is_true(&self) -> bool {
         match self {
             Data::Bool(value) => *value,
             Data::Int(number, _) => *number != 0,
@@ -65,7 +155,7 @@ impl Data {
         }
     }
 
-    pub(super) fn type_name(&self) -> &'static str {
+    pub fn type_name(&self) -> &'static str {
         match self {
             Data::Nil => "nil",
             Data::Bool(_) => "bool",
@@ -73,11 +163,11 @@ impl Data {
             Data::Float(_) => "float64",
             Data::Text(_) => "string",
             Data::List(_) => "[]interface {}",
-            Data::Map(_) => "map[string]interface {}",
+            Data::Map(map) => map.type_name.unwrap_or("map[string]interface {}"),
         }
     }
 
-    pub(super) fn bytes(&self) -> Vec<u8> {
+    pub fn bytes(&self) -> Vec<u8> {
         match self {
             Data::Text(text) => text.to_vec(),
             _ => self.to_string().into_bytes(),
@@ -91,9 +181,12 @@ impl Data {
             (Data::List(items), _) => {
                 format!("[{}]", items.iter().map(element).collect::<Vec<_>>().join(" "))
             }
+            (Data::Map(map), _) if let Some(text) = map.type_name.and_then(|_| map.get("String")) => {
+                element(&text)
+            }
             (Data::Map(fields), _) => {
-                let pair = |(key, field)| format!("{}:{}", element(&Data::text(key)), element(field));
-                format!("map[{}]", fields.iter().map(pair).collect::<Vec<_>>().join(" "))
+                let pair = |(key, field)| format!("{}:{}", element(&Data::text(key)), element(&field));
+                format!("map[{}]", fields.entries().into_iter().map(pair).collect::<Vec<_>>().join(" "))
             }
             (Data::Nil, 'v') => "<nil>".to_owned(),
             (Data::Nil, _) => format!("%!{verb}(<nil>)"),

@@ -5,6 +5,7 @@ use std::cmp::Ordering;
 use base64::prelude::{BASE64_STANDARD, Engine};
 
 use super::data::Data;
+use super::{Library, refuse};
 
 /// Each function with its number of arguments, and whether it accepts more.
 const FUNCTIONS: &[(&str, usize, bool)] = &[
@@ -30,6 +31,11 @@ pub(super) fn exists(name: &str) -> bool {
     FUNCTIONS.iter().any(|(known, ..)| *known == name)
 }
 
+/// Whether every Go program has the function, and not only kubectl.
+pub(super) fn is_of_go(name: &str) -> bool {
+    exists(name) && !["base64decode", "exists"].contains(&name)
+}
+
 pub(super) fn check_count(name: &str, count: usize) -> Result<(), String> {
     match FUNCTIONS.iter().find(|(known, ..)| *known == name) {
         Some(&(_, wanted, is_open)) if count < wanted || (count > wanted && !is_open) => {
@@ -52,7 +58,7 @@ pub(super) fn check_type(name: &str, values: &[Data]) -> Result<(), String> {
 }
 
 /// Calls a function with arguments that have passed the checks above.
-pub(super) fn call(name: &str, values: &[Data]) -> Result<Data, String> {
+pub(super) fn call(name: &str, values: &[Data], library: Option<&dyn Library>) -> Result<Data, String> {
     let ordered = |holds: fn(Ordering) -> bool| order(&values[0], &values[1]).map(holds).map(Data::Bool);
     match (name, values) {
         ("and" | "or", [.., last]) => Ok(last.clone()),
@@ -76,7 +82,9 @@ pub(super) fn call(name: &str, values: &[Data]) -> Result<Data, String> {
             Ok(Data::Bool(!matches!(keys.iter().try_fold(value.clone(), index), Err(_) | Ok(Data::Nil))))
         }
         ("base64decode", [text]) => base64_decode(&text.bytes()),
-        ("printf", [format, arguments @ ..]) => printf(&format.to_string(), arguments).map(Data::text),
+        ("printf", [format, arguments @ ..]) => {
+            printf(&format.to_string(), arguments, library).map(Data::text)
+        }
         _ => Ok(print(values, name == "println")),
     }
 }
@@ -106,7 +114,7 @@ fn order(left: &Data, right: &Data) -> Result<Ordering, String> {
 
 fn index(value: Data, key: &Data) -> Result<Data, String> {
     match (&value, key) {
-        (Data::Map(fields), Data::Text(_)) => Ok(fields.get(&key.to_string()).cloned().unwrap_or(Data::Nil)),
+        (Data::Map(fields), Data::Text(_)) => Ok(fields.get(&key.to_string()).unwrap_or(Data::Nil)),
         (Data::Map(_), _) => Err(format!("value has type {}; should be string", key.type_name())),
         (Data::List(items), &Data::Int(at, _)) => match usize::try_from(at) {
             Ok(at) if at < items.len() => Ok(items[at].clone()),
@@ -142,7 +150,7 @@ fn print(values: &[Data], is_line: bool) -> Data {
 }
 
 /// Supports the verbs `%v`, `%s`, `%q`, `%d`, `%f` and `%t`, with a width, a precision and the flags `-` and `0`.
-fn printf(format: &str, values: &[Data]) -> Result<Vec<u8>, String> {
+fn printf(format: &str, values: &[Data], library: Option<&dyn Library>) -> Result<Vec<u8>, String> {
     let (mut out, mut values, mut rest) = (Vec::new(), values.iter(), format);
     while let Some((plain, directive)) = rest.split_once('%') {
         out.extend_from_slice(plain.as_bytes());
@@ -158,7 +166,7 @@ fn printf(format: &str, values: &[Data]) -> Result<Vec<u8>, String> {
                 Some(value) => out.extend(padded(value, verb, options)?),
                 None => out.extend(format!("%!{verb}(MISSING)").bytes()),
             },
-            Some(verb) => return Err(format!("labkit's built-in kubectl does not support %{options}{verb}")),
+            Some(verb) => return Err(refuse(library, &format!("%{options}{verb}"))),
         }
     }
     out.extend_from_slice(rest.as_bytes());

@@ -1,19 +1,107 @@
-//! The part of Go's `text/template` that people use with `-o go-template`, with Go's messages.
-//! Named templates, `break`, `continue` and a few functions are refused by name.
+//! Go's `text/template`, with Go's messages.
+//!
+//! - `parse`: reads a source. `run`: [`Run`], which executes it within limits.
+//! - `data`: [`Data`], the values. `functions`: Go's own functions.
+//!
+//! kubectl has the part that people use with `-o go-template`, and refuses named templates, `break`, `continue` and a few
+//! functions by name. A caller with a [`Library`] gets these statements, and adds its own functions.
 
 mod data;
 mod functions;
 mod parse;
+mod run;
 
+use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::Arc;
 
 use labkit_api::json_path::MissingKeys;
 use serde_json::Value;
 
-use data::Data;
+pub use self::data::{Data, Map};
+pub use self::run::{Frame, Limits, Run};
 
-pub(super) struct GoTemplate {
-    source: String,
+/// The functions that a caller adds to Go's own.
+pub trait Library {
+    /// Whether a function exists. A method has the name of its type in front: `Files.Get`.
+    fn has(&self, name: &str) -> bool;
+
+    /// Calls a function. A method's receiver is the first argument.
+    fn call(&self, name: &str, arguments: &[Data], run: &mut Run<'_>) -> Result<Data, String>;
+
+    /// Returns the error for a feature that only Go has.
+    fn refuse(&self, feature: &str) -> String;
+}
+
+/// Templates that can call each other by name.
+#[derive(Default)]
+pub struct Templates(BTreeMap<String, Arc<Template>>);
+
+/// The reason why a source is not a template.
+#[derive(Debug)]
+pub struct SyntaxError {
+    pub line: usize,
+    pub message: String,
+}
+
+impl Templates {
+    /// Adds a source under its name, and the templates that it defines. They replace earlier ones, unless they are blank.
+    pub fn add(&mut self, name: &str, text: &str, library: Option<&dyn Library>) -> Result<(), SyntaxError> {
+        let source = Arc::new(Source { name: name.to_owned(), text: text.to_owned() });
+        for (name, nodes) in parse::templates(name, text, library)? {
+            let is_blank =
+                nodes.iter().all(|node| matches!(node, Node::Text(text) if text.trim().is_empty()));
+            if !is_blank || !self.0.contains_key(&name) {
+                self.0.insert(name, Arc::new(Template { source: source.clone(), nodes }));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The template of `-o go-template`.
+pub(super) struct GoTemplate(Templates);
+
+impl GoTemplate {
+    const NAME: &str = "output";
+
+    pub(super) fn parse(source: &str) -> Result<GoTemplate, String> {
+        let mut templates = Templates::default();
+        match templates.add(Self::NAME, source, None) {
+            Ok(()) => Ok(GoTemplate(templates)),
+            Err(SyntaxError { line, message }) => Err(format!("template: output:{line}: {message}")),
+        }
+    }
+
+    /// Appends the output to `out`, which after an error holds the output up to that point.
+    pub(super) fn run(&self, object: &Value, missing: MissingKeys, out: &mut Vec<u8>) -> Result<(), String> {
+        let mut run = Run::of_kubectl(&self.0, missing);
+        let result = run.execute(Self::NAME, &Data::from(object));
+        out.extend(run.take_output());
+        result.map_err(|message| match run.frames().first() {
+            Some(Frame { position, text, message, .. }) => {
+                format!("template: {position}: executing \"output\" at <{text}>: {message}")
+            }
+            None => message,
+        })
+    }
+}
+
+/// Returns the error for a feature that only Go has.
+fn refuse(library: Option<&dyn Library>, feature: &str) -> String {
+    match library {
+        Some(library) => library.refuse(feature),
+        None => format!("labkit's built-in kubectl does not support {feature}"),
+    }
+}
+
+struct Source {
+    name: String,
+    text: String,
+}
+
+struct Template {
+    source: Arc<Source>,
     nodes: Vec<Node>,
 }
 
@@ -21,6 +109,9 @@ enum Node {
     Text(String),
     Action(Pipeline),
     Block { keyword: Keyword, head: Pipeline, body: Vec<Node>, otherwise: Vec<Node> },
+    Template { name: String, argument: Option<Pipeline>, place: Place },
+    Break,
+    Continue,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -57,163 +148,6 @@ enum Term {
 struct Place {
     position: usize,
     text: Range<usize>,
-}
-
-impl GoTemplate {
-    pub(super) fn parse(source: &str) -> Result<GoTemplate, String> {
-        Ok(GoTemplate { nodes: parse::template(source)?, source: source.to_owned() })
-    }
-
-    /// Appends the output to `out`, which after an error holds the output up to that point.
-    pub(super) fn run(&self, object: &Value, missing: MissingKeys, out: &mut Vec<u8>) -> Result<(), String> {
-        let root = Data::from(object);
-        let mut run = Run { variables: vec![("$", root.clone())], missing, place: Place::default(), out };
-        run.nodes(&self.nodes, &root).map_err(|message| {
-            let before = &self.source[..run.place.position];
-            let (line, column) = (before.split('\n').count(), before.rsplit('\n').next().map_or(0, str::len));
-            let text = &self.source[run.place.text];
-            format!("template: output:{line}:{column}: executing \"output\" at <{text}>: {message}")
-        })
-    }
-}
-
-struct Run<'a> {
-    variables: Vec<(&'a str, Data)>,
-    missing: MissingKeys,
-    /// The operand or command that was evaluated last.
-    place: Place,
-    out: &'a mut Vec<u8>,
-}
-
-impl<'a> Run<'a> {
-    fn nodes(&mut self, nodes: &'a [Node], dot: &Data) -> Result<(), String> {
-        for node in nodes {
-            match node {
-                Node::Text(text) => self.out.extend_from_slice(text.as_bytes()),
-                Node::Action(pipeline) => match self.pipeline(pipeline, dot)? {
-                    _ if !pipeline.variables.is_empty() => {}
-                    Data::Nil => self.out.extend_from_slice(b"<no value>"),
-                    value => self.out.extend(value.bytes()),
-                },
-                Node::Block { keyword, head, body, otherwise } => {
-                    let outer = self.variables.len();
-                    let value = self.pipeline(head, dot)?;
-                    let has_run = match keyword {
-                        Keyword::Range => self.range(&value, &head.variables, body)?,
-                        _ if !value.is_true() => false,
-                        Keyword::If => self.nodes(body, dot).map(|()| true)?,
-                        Keyword::With => self.nodes(body, &value).map(|()| true)?,
-                    };
-                    if !has_run {
-                        self.nodes(otherwise, dot)?;
-                    }
-                    self.variables.truncate(outer);
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Runs `body` for each element. Returns whether there were any.
-    fn range(&mut self, value: &Data, variables: &[String], body: &'a [Node]) -> Result<bool, String> {
-        let entries: Box<dyn Iterator<Item = (Data, Data)>> = match value {
-            Data::Nil => return Ok(false),
-            Data::Int(count, _) => Box::new((0..*count).map(|at| (Data::int(at), Data::int(at)))),
-            Data::List(items) => Box::new((0..).map(Data::int).zip(items.iter().cloned())),
-            Data::Map(fields) => Box::new(fields.iter().map(|(key, field)| (Data::text(key), field.clone()))),
-            value => return Err(format!("range can't iterate over {value}")),
-        };
-        let (outer, mut has_run) = (self.variables.len(), false);
-        for (key, element) in entries {
-            for (name, value) in variables.iter().rev().zip([element.clone(), key]) {
-                *self.variable(name)? = value;
-            }
-            self.nodes(body, &element)?;
-            self.variables.truncate(outer);
-            has_run = true;
-        }
-        Ok(has_run)
-    }
-
-    fn variable(&mut self, name: &str) -> Result<&mut Data, String> {
-        let found = self.variables.iter_mut().rev().find(|(known, _)| *known == name);
-        found.map(|(_, value)| value).ok_or_else(|| format!("undefined variable: {name}"))
-    }
-
-    fn pipeline(&mut self, pipeline: &'a Pipeline, dot: &Data) -> Result<Data, String> {
-        let mut piped = None;
-        for command in &pipeline.commands {
-            piped = Some(self.command(command, piped, dot)?);
-        }
-        let value = piped.unwrap_or(Data::Nil);
-        for name in &pipeline.variables {
-            if pipeline.is_assignment {
-                *self.variable(name)? = value.clone();
-            } else {
-                self.variables.push((name, value.clone()));
-            }
-        }
-        Ok(value)
-    }
-
-    fn command(&mut self, command: &'a [Operand], piped: Option<Data>, dot: &Data) -> Result<Data, String> {
-        let (first, arguments) = (&command[0], &command[1..]);
-        self.place = first.place.clone();
-        let value = match &first.term {
-            Term::Function(name) => return self.call(name, command, piped, dot),
-            _ if !arguments.is_empty() || piped.is_some() => {
-                return Err(match first.fields.last() {
-                    Some(name) => format!("{name} is not a method but has arguments"),
-                    None => "can't give argument to non-function".to_owned(),
-                });
-            }
-            Term::Dot => dot.clone(),
-            Term::Variable(name) => self.variable(name)?.clone(),
-            Term::Constant(value) => value.clone(),
-            Term::Group(pipeline) => self.pipeline(pipeline, dot)?,
-        };
-        self.fields(value, &first.fields)
-    }
-
-    fn fields(&self, mut value: Data, names: &[String]) -> Result<Data, String> {
-        for (at, name) in names.iter().enumerate() {
-            let found = match &value {
-                Data::Map(fields) => fields.get(name).cloned(),
-                Data::Nil if at > 0 => return Err(format!("nil pointer evaluating interface {{}}.{name}")),
-                Data::Nil => None,
-                _ => return Err(format!("can't evaluate field {name} in type interface {{}}")),
-            };
-            value = match (found, self.missing) {
-                (Some(found), _) => found,
-                (None, MissingKeys::Allow) => return Ok(Data::Nil),
-                (None, MissingKeys::Refuse) => return Err(format!("map has no entry for key \"{name}\"")),
-            };
-        }
-        Ok(value)
-    }
-
-    fn call(
-        &mut self,
-        name: &str,
-        command: &'a [Operand],
-        piped: Option<Data>,
-        dot: &Data,
-    ) -> Result<Data, String> {
-        functions::check_count(name, command.len() - 1 + usize::from(piped.is_some()))?;
-        let mut values = Vec::new();
-        for argument in command[1..].chunks(1) {
-            let value = self.command(argument, None, dot)?;
-            if name == (if value.is_true() { "or" } else { "and" }) {
-                return Ok(value);
-            }
-            values.push(value);
-        }
-        values.extend(piped);
-        functions::check_type(name, &values[..])?;
-        self.place = command[0].place.clone();
-        self.place.text.end = command[command.len() - 1].place.text.end;
-        functions::call(name, &values).map_err(|message| format!("error calling {name}: {message}"))
-    }
 }
 
 #[cfg(test)]

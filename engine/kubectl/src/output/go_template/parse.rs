@@ -3,7 +3,7 @@
 use labkit_api::json_path::unquote;
 
 use super::data::Data;
-use super::{Keyword, Node, Operand, Pipeline, Place, Term, functions};
+use super::{Keyword, Library, Node, Operand, Pipeline, Place, SyntaxError, Term, functions, refuse};
 
 /// The limit for nested blocks and parentheses, which keeps the stack small.
 const DEPTH_MAX: usize = 50;
@@ -11,14 +11,29 @@ const DEPTH_MAX: usize = 50;
 const UNSUPPORTED: &[&str] =
     &["block", "break", "call", "continue", "define", "html", "js", "slice", "template", "urlquery"];
 
-pub(super) fn template(source: &str) -> Result<Vec<Node>, String> {
-    let mut parser = Parser { source, rest: source, variables: vec!["$".to_owned()], depth: 0 };
+/// Returns the templates that a source defines, followed by the source itself under `name`.
+pub(super) fn templates(
+    name: &str,
+    source: &str,
+    library: Option<&dyn Library>,
+) -> Result<Vec<(String, Vec<Node>)>, SyntaxError> {
+    let variables = vec!["$".to_owned()];
+    let mut parser = Parser {
+        source,
+        rest: source,
+        library,
+        variables,
+        depth: 0,
+        is_in_range: false,
+        defined: Vec::new(),
+    };
     let nodes = parser.nodes().and_then(|(nodes, stop)| match stop {
         "" => Ok(nodes),
         word => Err(format!("unexpected {{{{{word}}}}}")),
     });
     let line = source[..parser.position()].split('\n').count();
-    nodes.map_err(|message| format!("template: output:{line}: {message}"))
+    parser.defined.push((name.to_owned(), nodes.map_err(|message| SyntaxError { line, message })?));
+    Ok(parser.defined)
 }
 
 struct Parser<'a> {
@@ -27,6 +42,9 @@ struct Parser<'a> {
     /// The variables that are in scope.
     variables: Vec<String>,
     depth: usize,
+    library: Option<&'a dyn Library>,
+    is_in_range: bool,
+    defined: Vec<(String, Vec<Node>)>,
 }
 
 fn is_space(letter: char) -> bool {
@@ -84,6 +102,12 @@ impl<'a> Parser<'a> {
             match self.one_of(&["else", "end", "if", "range", "with"]) {
                 Some(word @ ("else" | "end")) => return Ok((nodes, word)),
                 Some(word) => nodes.push(self.nested(|parser| parser.block(word))?),
+                None if self.library.is_some()
+                    && let Some(word) =
+                        self.one_of(&["block", "break", "continue", "define", "template"]) =>
+                {
+                    nodes.extend(self.statement(word)?);
+                }
                 None if self.eat("/*") => {
                     self.rest = self.rest.split_once("*/").ok_or("unclosed comment")?.1;
                     self.close("comment")?;
@@ -96,6 +120,52 @@ impl<'a> Parser<'a> {
         }
         nodes.push(Node::Text(self.take(|_| true).into()));
         Ok((nodes, ""))
+    }
+
+    /// Reads the rest of a statement that kubectl lacks. A definition leaves no node in its place.
+    fn statement(&mut self, word: &str) -> Result<Option<Node>, String> {
+        if word == "break" || word == "continue" {
+            self.close(word)?;
+            if !self.is_in_range {
+                return Err(format!("{{{{{word}}}}} outside {{{{range}}}}"));
+            }
+            return Ok(Some(if word == "break" { Node::Break } else { Node::Continue }));
+        }
+        if word == "define" && self.depth > 0 {
+            return Err("unexpected <define> in command".to_owned());
+        }
+        let context = format!("{word} clause");
+        self.take(is_space);
+        let position = self.position();
+        if !self.rest.starts_with(['"', '`']) {
+            return Err(self.unexpected(&context));
+        }
+        let name = self.string()?.to_string();
+        let place = Place { position, text: position..self.position() };
+        self.take(is_space);
+        let has_argument = word != "define" && !self.rest.starts_with("}}") && !self.rest.starts_with("-}}");
+        let argument = if has_argument { Some(self.pipeline(&context)?) } else { None };
+        self.close(&context)?;
+        if word != "template" {
+            self.definition(&name, &context)?;
+        }
+        Ok((word != "define").then_some(Node::Template { name, argument, place }))
+    }
+
+    /// Reads the body of a named template, which sees no variable and no loop around it.
+    fn definition(&mut self, name: &str, context: &str) -> Result<(), String> {
+        let variables = std::mem::replace(&mut self.variables, vec!["$".to_owned()]);
+        let is_in_range = std::mem::take(&mut self.is_in_range);
+        let (body, stop) = self.nested(Self::nodes)?;
+        match stop {
+            "end" => self.close("end")?,
+            "" => return Err("unexpected EOF".to_owned()),
+            _ => return Err(format!("unexpected {{{{else}}}} in {context}")),
+        }
+        self.variables = variables;
+        self.is_in_range = is_in_range;
+        self.defined.push((name.to_owned(), body));
+        Ok(())
     }
 
     fn close(&mut self, context: &str) -> Result<(), String> {
@@ -120,7 +190,10 @@ impl<'a> Parser<'a> {
         let outer = self.variables.len();
         let head = self.pipeline(word)?;
         self.close(word)?;
+        let was_in_range = self.is_in_range;
+        self.is_in_range |= word == "range";
         let (body, mut stop) = self.nodes()?;
+        self.is_in_range = was_in_range;
         let mut otherwise = Vec::new();
         if stop == "else" {
             if word != "range" && self.one_of(&[word]).is_some() {
@@ -228,6 +301,11 @@ impl<'a> Parser<'a> {
             self.string().map(Term::Constant)
         } else if self.rest.starts_with(|letter| matches!(letter, '+' | '-' | '0'..='9')) {
             let text = self.take(|letter| is_in_word(letter) || "+-.".contains(letter));
+            if self.library.is_some()
+                && let Ok(number) = labkit_flags::parse_int(text)
+            {
+                return Ok(Term::Constant(Data::int(number)));
+            }
             let number = text.parse().map(Data::int).or_else(|_| text.parse().map(Data::Float));
             number.map(Term::Constant).map_err(|_| format!("bad number syntax: \"{text}\""))
         } else {
@@ -235,12 +313,17 @@ impl<'a> Parser<'a> {
                 "" => Err(self.unexpected(context)),
                 "nil" => Ok(Term::Constant(Data::Nil)),
                 word @ ("true" | "false") => Ok(Term::Constant(Data::Bool(word == "true"))),
-                word if functions::exists(word) => Ok(Term::Function(word.to_owned())),
-                word if UNSUPPORTED.contains(&word) => {
-                    Err(format!("labkit's built-in kubectl does not support \"{word}\""))
-                }
+                word if self.has_function(word) => Ok(Term::Function(word.to_owned())),
+                word if UNSUPPORTED.contains(&word) => Err(refuse(self.library, &format!("\"{word}\""))),
                 word => Err(format!("function \"{word}\" not defined")),
             }
+        }
+    }
+
+    fn has_function(&self, name: &str) -> bool {
+        match self.library {
+            Some(library) => library.has(name) || functions::is_of_go(name),
+            None => functions::exists(name),
         }
     }
 

@@ -119,7 +119,7 @@ fn check_flags(kubectl: &Kubectl) -> Result {
 pub(super) async fn manifests(kubectl: &Kubectl) -> Result<Objects<'_>> {
     let flags = &kubectl.flags;
     kubectl.expect_no_operands("Unexpected args")?;
-    if !flags.is_set("filename") {
+    if !kubectl.has_manifests() {
         return Err("must specify one of -f and -k".into());
     }
     if flags.bool("force-conflicts") && !flags.bool("server-side") {

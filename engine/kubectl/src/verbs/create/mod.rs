@@ -61,7 +61,7 @@ async fn create(kubectl: &Kubectl) -> Result {
     kubectl.expect_no_operands("Unexpected args")?;
     let printer = Printer::new(kubectl)?;
     let selection = Selection::from_flags(kubectl, &[]);
-    if selection.files.is_empty() {
+    if !selection.has_manifests() {
         return Err(error!("must specify one of -f and -k"));
     }
     if !kubectl.flags.string("raw").is_empty() {

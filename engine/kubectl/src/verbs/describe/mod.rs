@@ -48,7 +48,7 @@ pub(super) static COMMAND: Command = Command {
 
 async fn describe(kubectl: &Kubectl) -> Result {
     let selection = Selection { all: true, ..Selection::from_flags(kubectl, &kubectl.operands) };
-    if selection.operands.is_empty() && selection.files.is_empty() {
+    if selection.operands.is_empty() && !selection.has_manifests() {
         return Err(error!("You must specify the type of resource to describe. {SUGGESTION}"));
     }
     let (items, mut errors) = selection.resolve(kubectl).await?.partial().await;

@@ -72,7 +72,7 @@ async fn get(kubectl: &Kubectl) -> Result {
     }
     kubectl.namespace()?;
     let (output, is_watch) = (flags.string("output"), flags.bool("watch") || flags.bool("watch-only"));
-    if !is_watch && kubectl.operands.is_empty() && flags.strings("filename").is_empty() {
+    if !is_watch && kubectl.operands.is_empty() && !kubectl.has_manifests() {
         kubectl.eprintln(format!("You must specify the type of resource to get. {SUGGESTION}\n")).await;
         return Err(kubectl.usage_error(
             "Required resource not specified.\nUse \"kubectl explain <resource>\" for a detailed description of \

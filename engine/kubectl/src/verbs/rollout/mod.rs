@@ -55,7 +55,7 @@ impl Workload {
 
 async fn select(kubectl: &Kubectl) -> Result<Objects<'_>> {
     let revision = kubectl.flags.int("revision");
-    if kubectl.operands.is_empty() && !kubectl.flags.is_set("filename") {
+    if kubectl.operands.is_empty() && !kubectl.has_manifests() {
         return Err("required resource not specified".into());
     }
     if revision < 0 {

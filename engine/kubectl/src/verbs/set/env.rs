@@ -52,7 +52,7 @@ async fn env(kubectl: &Kubectl) -> Result {
     let (operands, changes) = changes::split(&kubectl.operands, "environment", is_change).map_err(|_| {
         error!("all resources must be specified before environment changes: {}", kubectl.operands.join(" "))
     })?;
-    if operands.is_empty() && !flags.is_set("filename") {
+    if operands.is_empty() && !kubectl.has_manifests() {
         return Err(NO_RESOURCES.into());
     }
     if flags.bool("list") && flags.is_set("output") {

@@ -1,5 +1,7 @@
 //! The type of `drills/exam.yaml`.
 
+use std::collections::BTreeMap;
+
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -12,10 +14,10 @@ use crate::text::Text;
 pub struct DrillExam {
     pub api_version: ApiVersion,
     pub kind: DrillExamKind,
-    /// The number of drills.
+    /// The number of drills and questions in one exam.
     #[schemars(range(min = 1, max = 100))]
     pub drills: u16,
-    /// The time limit for all drills together.
+    /// The time limit for all of them together.
     #[schemars(range(min = 1, max = 1440))]
     pub minutes: u32,
     /// The lowest score that passes.
@@ -23,6 +25,9 @@ pub struct DrillExam {
     pub pass_percent: u32,
     #[schemars(length(min = 1))]
     pub domains: Vec<Domain>,
+    /// The lab of the course that teaches a question or a topic. The report names it after a miss.
+    #[serde(default)]
+    pub taught_in: BTreeMap<String, String>,
 }
 
 /// `DrillExam`, the kind of this file.
@@ -36,15 +41,22 @@ pub enum DrillExamKind {
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Domain {
     pub title: Text,
-    /// The domain's share of the drills, relative to the other weights.
+    /// The domain's share of the exam, relative to the other weights.
     #[schemars(range(min = 1, max = 1000))]
     pub weight: u16,
     /// The topics of the causes that belong to the domain.
-    #[schemars(length(min = 1))]
+    #[serde(default)]
     pub topics: Vec<String>,
+    /// The names of its labs in `drills/questions/`. If the domain also has topics, every second place gets a drill.
+    #[serde(default)]
+    pub questions: Vec<String>,
 }
 
 impl DrillExam {
+    pub fn questions(&self) -> impl Iterator<Item = &String> {
+        self.domains.iter().flat_map(|domain| &domain.questions)
+    }
+
     /// Returns the domain of each drill. A domain whose share is 2.5 drills gets three for half of the values of
     /// `random`, and two for the others.
     pub fn allot(&self, random: u64) -> Vec<&Domain> {

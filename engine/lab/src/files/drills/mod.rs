@@ -26,6 +26,9 @@ pub const FOLDER: &str = "drills";
 /// The folder of the further applications.
 pub const APPLICATIONS: &str = "drills/applications";
 
+/// The folder of the labs that a practice exam draws beside the drills.
+pub const QUESTIONS: &str = "drills/questions";
+
 /// The name of the application in [`FOLDER`] itself. Its drills have plain numbers.
 pub const MAIN: &str = "main";
 
@@ -87,6 +90,10 @@ pub(crate) fn is_application_name(name: &str) -> bool {
 
 pub fn folder_of(application: &str) -> String {
     if application == MAIN { FOLDER.to_owned() } else { format!("{APPLICATIONS}/{application}") }
+}
+
+pub fn question_folder(name: &str) -> String {
+    format!("{QUESTIONS}/{name}")
 }
 
 impl Drills {

@@ -9,7 +9,7 @@ use super::reader::{self, FileKind, LoadedFile};
 use super::{inline, read_lab, readme, references};
 use crate::files::drills::{
     APPLICATIONS, Catalogue, Cause, DrillExam, Drills, FOLDER, MAIN, folder_of, is_application_name,
-    parse_name,
+    parse_name, question_folder,
 };
 use crate::files::lab::Lab;
 use crate::files::source::{Files, MemoryFiles, is_absent, join};
@@ -81,15 +81,20 @@ fn load_exam(files: &dyn Files, topics: &[&str]) -> Result<Option<DrillExam>, Ve
     let loaded: LoadedFile<DrillExam> = reader::read(files, &path, FileKind::DrillExam, &BTreeMap::new())?;
     let (known, mut problems) = (topics.join(", "), Vec::new());
     for (index, domain) in loaded.typed.domains.iter().enumerate() {
+        let at = |field: &str, message| {
+            loaded.document.problem(&format!("/domains/{index}{field}"), Part::Value, message)
+        };
+        if domain.topics.is_empty() && domain.questions.is_empty() {
+            problems.push(at("", text!("a domain needs `topics` or `questions`")));
+        }
+        for folder in domain.questions.iter().map(|name| question_folder(name)) {
+            if is_absent(files, &join(&folder, "lab.yaml")) {
+                problems.push(at("/questions", text!("there is no lab in {folder}")));
+            }
+        }
         for topic in domain.topics.iter().filter(|topic| !topics.contains(&topic.as_str())) {
-            let (pointer, message) =
-                (format!("/domains/{index}/topics"), text!("no drill has the topic {topic}"));
-            problems.push(
-                loaded
-                    .document
-                    .problem(&pointer, Part::Value, message)
-                    .with_help(text!("choose one of: {known}")),
-            );
+            let problem = at("/topics", text!("no drill has the topic {topic}"));
+            problems.push(problem.with_help(text!("choose one of: {known}")));
         }
     }
     if problems.is_empty() { Ok(Some(loaded.typed)) } else { Err(problems) }

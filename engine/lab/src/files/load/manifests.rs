@@ -4,7 +4,9 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::manifests::{FoundObject, ManifestFile, Manifests, has_manifest_ending};
+use labkit_syntax::manifests::{
+    FoundObject, ManifestFile, Manifests, has_manifest_ending, missing_overlay_files,
+};
 use serde_json::Value;
 
 use crate::files::lab::{Lab, Task};
@@ -51,8 +53,8 @@ impl Homework {
             notes: Vec::new(),
         };
         let mut steps = vec![Vec::new(); lab.tasks.len()];
-        for (task, files) in by_folder {
-            let Manifests { objects, problems, notes } = Manifests::read(&files);
+        for (task, part) in by_folder {
+            let Manifests { objects, problems, notes } = Manifests::read_part(&part, files);
             homework.problems.extend(problems);
             homework.notes.extend(notes);
             for object in objects {
@@ -139,12 +141,24 @@ pub(super) fn escape_templates(value: &mut Value, variants: &[&String]) {
 }
 
 /// Reads the manifests at a path of a lab: one file, or those in a folder or a ZIP file. Their paths begin with `path`.
+/// The other files that their kustomizations name are included.
 pub fn manifest_files(files: &dyn Files, folder: &str, path: &str) -> Vec<ManifestFile> {
+    let mut found = manifests_at(files, folder, path);
+    let inside = format!("{}/", path.trim_end_matches('/'));
+    for other in missing_overlay_files(&found).into_iter().filter(|other| other.starts_with(&inside)) {
+        if let Ok(content) = files.read(&join(folder, &other)) {
+            found.push(ManifestFile { path: other, content: Ok(content) });
+        }
+    }
+    found
+}
+
+fn manifests_at(files: &dyn Files, folder: &str, path: &str) -> Vec<ManifestFile> {
     let whole = join(folder, path);
     let names = files.list(&whole);
     if !names.is_empty() && path.matches('/').count() < DEPTH_MAX {
         let mut found =
-            Vec::from_iter(names.iter().flat_map(|name| manifest_files(files, folder, &join(path, name))));
+            Vec::from_iter(names.iter().flat_map(|name| manifests_at(files, folder, &join(path, name))));
         // As in a student's folder, the definition nearer to the top counts.
         found.sort_by_key(|file| Reverse(file.path.matches('/').count()));
         return found;

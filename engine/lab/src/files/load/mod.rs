@@ -397,7 +397,7 @@ pub fn load_lab_names(files: &dyn Files) -> Result<Vec<String>, Vec<Diagnostic>>
         .collect())
 }
 
-/// Loads the course's lab in the folder `name`, without the other labs. Returns `None` if the course has no such lab.
+/// Loads the course's lab, drill or question `name`, without the other labs. Returns `None` if the course has no such lab.
 pub fn load_lab_by_name(
     files: &dyn Files,
     name: &str,
@@ -406,7 +406,11 @@ pub fn load_lab_by_name(
     let listed =
         course.entries().map(|entry| entry.lab.as_str()).find(|path| path.rsplit('/').next() == Some(name));
     let drill = || drills::is_drill(files, name).then_some(name);
-    let Some(path) = listed.filter(|path| missing_lab(files, path).is_none()).or_else(drill) else {
+    let question = crate::files::drills::question_folder(name);
+    let has_lab = |path: &&str| missing_lab(files, path).is_none();
+    let Some(path) =
+        listed.filter(has_lab).or_else(drill).or_else(|| Some(question.as_str()).filter(has_lab))
+    else {
         return Ok(None);
     };
     let lab = load_lab(files, path)?;

@@ -127,6 +127,9 @@ fn custom_kinds(lab: &Lab, document: &Value) -> CustomKinds {
     let setup = serde_json::to_value(Vec::from_iter(lab.setup_steps())).expect("steps are plain data");
     collect_custom_kinds(&setup, &mut custom);
     collect_custom_kinds(document, &mut custom);
+    if lab.cluster.gateway_controller.is_some() {
+        collect_custom_kinds(&Value::from(labkit_cluster::GATEWAY_DEFINITIONS), &mut custom);
+    }
     custom
 }
 

@@ -160,6 +160,10 @@ pub fn is_read_only(words: &[String]) -> bool {
         "kubectl" => {
             matches!(verb, "describe" | "edit" | "events" | "explain" | "get" | "logs" | "top" | "version")
         }
+        "helm" => matches!(
+            verb,
+            "get" | "history" | "list" | "ls" | "search" | "show" | "status" | "template" | "version"
+        ),
         "etcdctl" => matches!(verb, "endpoint" | "get" | "version" | "watch"),
         "kubeadm" => has_word(&["check-expiration", "version"]),
         name => READERS.contains(&name),

@@ -35,7 +35,8 @@ const KINDS: [(&str, &str); 13] = [
 ];
 
 /// Their objects belong to the cluster, and not to an application.
-const SYSTEM_NAMESPACES: [&str; 4] = ["ingress-nginx", "kube-node-lease", "kube-public", "kube-system"];
+const SYSTEM_NAMESPACES: [&str; 5] =
+    ["ingress-nginx", "kube-node-lease", "kube-public", "kube-system", "nginx-gateway"];
 
 /// How long a call stays in the graph.
 const CALL_LIFETIME: Duration = Duration::from_secs(120);

@@ -92,7 +92,11 @@ impl WorkerLab {
             Some(handover) => handover.start(&self.start),
             None => Start::parse(input).ok()?,
         };
-        if start.lab != self.start.lab || start.forbidden != self.start.forbidden {
+        if start.lab != self.start.lab
+            || start.shape != self.start.shape
+            || start.practice != self.start.practice
+            || start.forbidden != self.start.forbidden
+        {
             return None;
         }
         let mut resumed = WorkerLab::new(start, self.folder, self.machine.platform.clone(), output)?;

@@ -65,7 +65,7 @@ impl Machine {
             ("/etc/hostname", format!("{name}\n")),
             ("/etc/hosts", format!("127.0.0.1\tlocalhost\n{address}\t{name}\n")),
             (kubelet_unit::PATH, kubelet_unit::DEFAULT.to_owned()),
-            (kubelet_unit::PROGRAM, kubelet_unit::program_file()),
+            (kubelet_unit::PROGRAM, kubelet_unit::program_file(self.config().version)),
             (kubelet_config::PATH, kubelet_config::DEFAULT.to_owned()),
             (
                 "/var/lib/kubelet/cpu_manager_state",

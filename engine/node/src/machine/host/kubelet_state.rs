@@ -16,6 +16,8 @@ pub(in crate::machine) struct KubeletUnit {
     pub(super) gaps: Vec<Gap>,
     /// Why the last start failed.
     pub(super) failure: Option<StartError>,
+    /// Whether `systemctl disable` keeps the unit from starting with the machine.
+    pub(super) is_disabled: bool,
 }
 
 #[derive(Debug, Clone)]

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_api::KUBERNETES_VERSION;
 use labkit_client::Client;
 use labkit_gaps::Gap;
 use labkit_shell::{Files, absolute};
@@ -21,6 +20,7 @@ use super::kubelet_state::{KubeletUnit, StartError};
 use super::unit_files::Service;
 use crate::config::CLIENT_CA_FILE;
 use crate::kubelet::run_kubelet;
+use crate::version::Version;
 
 pub(super) const PATH: &str = "/etc/systemd/system/kubelet.service";
 pub(super) const DEFAULT: &str = "\
@@ -44,9 +44,9 @@ pub(super) const PROGRAM: &str = "/usr/bin/kubelet";
 const RESTART: Duration = Duration::from_secs(10);
 
 /// Returns the content of [`PROGRAM`]. The unit can also name a link to it, or a copy.
-pub(super) fn program_file() -> String {
+pub(super) fn program_file(version: Version) -> String {
     format!(
-        "[ \"$1\" = --version ] && exec echo Kubernetes {KUBERNETES_VERSION}\n\
+        "[ \"$1\" = --version ] && exec echo Kubernetes {version}\n\
          echo 'labkit: only systemd can run the kubelet; use systemctl start kubelet' >&2; exit 1\n"
     )
 }
@@ -150,9 +150,11 @@ impl Machine {
         self.kubelet_unit().command.clone_from(&command);
         // Until someone has used the machine's files, they have their defaults.
         let has_files = self.inner.usual_files.is_completed();
-        if has_files {
-            self.check_program(command.first().map_or("", String::as_str)).map_err(StartError::Exec)?;
-        }
+        let version = if has_files {
+            self.check_program(command.first().map_or("", String::as_str)).map_err(StartError::Exec)?
+        } else {
+            self.config().version
+        };
         let mut flags =
             kubelet_flags::parse(command.get(1..).unwrap_or_default()).map_err(StartError::Exit)?;
         let mut loaded = if has_files {
@@ -162,6 +164,7 @@ impl Machine {
             let client_ca_file = Some(CLIENT_CA_FILE.to_owned());
             Loaded { config: self.config().clone(), client_ca_file, warnings: Vec::new(), gaps: Vec::new() }
         };
+        loaded.config.version = version;
         loaded.gaps.extend(flags.gaps.into_iter().chain(notice));
         if let Some(path) = &loaded.client_ca_file {
             flags.paths.entry("client-ca-file".to_owned()).or_insert_with(|| path.clone());
@@ -190,16 +193,17 @@ impl Machine {
         ))
     }
 
-    /// Checks that a path leads to the kubelet's executable.
-    fn check_program(&self, path: &str) -> Result<(), &'static str> {
+    /// Checks that a path leads to the kubelet's executable, and returns its version.
+    fn check_program(&self, path: &str) -> Result<Version, &'static str> {
         let (root, path) = (self.inner.state.lock().host_files.clone(), absolute("/", path));
         let files = Files::of(root, self.world().clock().now());
         let node = files.node(&path).ok_or("No such file or directory")?;
         if node.is_directory() || node.mode & 0o111 == 0 {
             return Err("Permission denied");
         }
-        let is_kubelet = files.read(&path).is_ok_and(|content| content == program_file().as_bytes());
-        if is_kubelet { Ok(()) } else { Err("Exec format error") }
+        let content = String::from_utf8_lossy(&files.read(&path).unwrap_or_default()).into_owned();
+        let version = content.split_whitespace().find_map(Version::parse);
+        version.filter(|version| content == program_file(*version)).ok_or("Exec format error")
     }
 
     /// `systemctl daemon-reload`
@@ -243,13 +247,19 @@ impl Machine {
         self.kubelet_unit().command.clone()
     }
 
+    /// Whether systemd starts the kubelet when the machine boots.
+    pub fn is_kubelet_enabled(&self) -> bool {
+        !self.kubelet_unit().is_disabled
+    }
+
     /// Whether systemd runs the kubelet or tries to.
     pub(super) fn wants_kubelet(&self) -> bool {
         let kubelet = self.world().find(&self.config().kubelet_component());
         kubelet.is_some_and(|kubelet| kubelet.state() != ComponentState::Killed)
     }
 
-    pub(in crate::machine) fn has_kubelet(&self) -> bool {
+    /// Whether the kubelet's process runs.
+    pub fn has_kubelet(&self) -> bool {
         self.wants_kubelet() && self.kubelet_unit().failure.is_none()
     }
 

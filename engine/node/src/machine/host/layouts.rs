@@ -49,6 +49,7 @@ pub const NODE_LAYOUT: Layout = Layout {
     ],
     settings: SETTINGS,
     read: &[
+        "/etc/apt/sources.list.d",
         "/etc/crictl.yaml",
         "/etc/default/kubelet",
         "/etc/hosts",

@@ -5,6 +5,7 @@
 //! - `kubelet_unit`: the service that starts the kubelet. `kubelet_state`: what systemd knows about it.
 //!   `unit_files`: the command in its files.
 //!   `kubelet_flags`, `kubelet_config`: the kubelet's command line and its configuration file.
+//! - `packages`: the packages of Kubernetes, and their repository.
 //! - `session`: commands on the machine, with the shell of the containers. `programs`: the programs that only machines
 //!   have, one module each.
 //! - `workstation`: the student's simulated computer, which has the same shell.
@@ -16,6 +17,7 @@ mod kubelet_flags;
 mod kubelet_state;
 mod kubelet_unit;
 pub(crate) mod layouts;
+mod packages;
 mod programs;
 pub(crate) mod session;
 mod unit_files;

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use labkit_gaps::Gap;
+use labkit_network::router::Handshake;
 use tokio::time::Instant;
 
 use super::curl_options::{self, CurlError};
@@ -98,6 +99,9 @@ async fn request(
     if url.host.is_empty() {
         return Err(CurlError(3, "URL rejected: No host part in the URL".to_owned()));
     }
+    if let Some(response) = call.context.download(target) {
+        return Ok(response);
+    }
     let (context, (host, port)) = (call.context, curl_options::destination(options, &url));
     let (began, limit) = (Instant::now(), time_limit(options)?);
     let timed_out =
@@ -120,12 +124,12 @@ async fn request(
     trace(call, options, format!("*   Trying {address}:{port}...\n")).await;
     let exchanged = context.exchange((address, port), &url, &request);
     let exchanged = tokio::time::timeout(limit.saturating_sub(began.elapsed()), exchanged).await;
-    if let (Ok(Ok(_)), Some(sent)) = (&exchanged, request.build(&url)) {
-        let mut text = format!(
-            "* Connected to {host} ({address}) port {port}\n> {} {} HTTP/1.1\n",
-            sent.method(),
-            url.path
-        );
+    if let (Ok(Ok(response)), Some(sent)) = (&exchanged, request.build(&url)) {
+        let mut text = format!("* Connected to {host} ({address}) port {port}\n");
+        if let Some(Handshake::Done(subject)) = response.extensions().get() {
+            text.push_str(&format!("* Server certificate:\n*  subject: {subject}\n"));
+        }
+        text.push_str(&format!("> {} {} HTTP/1.1\n", sent.method(), url.path));
         let headers =
             sent.headers().iter().map(|(name, value)| (name, String::from_utf8_lossy(value.as_bytes())));
         text.extend(headers.map(|(name, value)| format!("> {name}: {value}\n")));
@@ -140,7 +144,10 @@ async fn request(
         Some(HttpsError::Connect(ConnectError::Reset)) => {
             CurlError(56, "Recv failure: Connection reset by peer".to_owned())
         }
-        Some(error @ HttpsError::ServerCertificate(_)) => CurlError(60, error.to_string()),
+        Some(error @ (HttpsError::ServerCertificate(_) | HttpsError::Untrusted(_))) => {
+            CurlError(60, error.to_string())
+        }
+        Some(error @ HttpsError::UnknownName) => CurlError(35, error.to_string()),
         Some(error @ HttpsError::ClientCertificate(_)) => CurlError(58, error.to_string()),
         Some(HttpsError::Connect(error)) => {
             let code = if error == ConnectError::TimedOut { 28 } else { 7 };

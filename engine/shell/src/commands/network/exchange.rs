@@ -90,6 +90,11 @@ impl HttpRequest {
 }
 
 impl ProcessContext {
+    /// Returns the response for a URL that is on the shelf.
+    pub(super) fn download(&self, url: &str) -> Option<http::Response<Bytes>> {
+        Some(crate::response(200, "text/plain; charset=utf-8", self.sockets.download(url)?))
+    }
+
     /// Sends an HTTP request to this address and port. The error is the reason, or `None` if the request is
     /// invalid.
     pub(super) async fn exchange(

@@ -47,14 +47,16 @@ async fn fetch(call: &Call<'_>, options: &Options, text: &str) -> CommandResult 
         Err(UrlError::Scheme(_)) => return call.print_error(format!("not an http or ftp url: {text}")).await,
         Err(UrlError::Port(port)) => return call.print_error(format!("bad port spec '{port}'")).await,
     };
-    let is_quiet = options.has("q");
     let context = call.context;
+    if let Some(response) = context.download(text) {
+        return receive(call, options, &url, response).await;
+    }
     let Some(address) = context.addresses_of(&url.host).await.first().copied() else {
         return call
             .print_error(format!("bad address '{}'{}", url.host, context.note_on(Unreached::Name(&url.host))))
             .await;
     };
-    if !is_quiet {
+    if !options.has("q") {
         let line = format!("Connecting to {} ({address}:{})\n", url.host, url.port);
         call.io.stderr.write(line).await?;
     }
@@ -83,6 +85,15 @@ async fn fetch(call: &Call<'_>, options: &Options, text: &str) -> CommandResult 
         Ok(Err(None)) => return call.print_error("bad header line").await,
         Err(_) => return call.print_error("download timed out").await,
     };
+    receive(call, options, &url, response).await
+}
+
+async fn receive(
+    call: &Call<'_>,
+    options: &Options,
+    url: &Url,
+    response: http::Response<Bytes>,
+) -> CommandResult {
     if options.has("S") {
         let head = head(&response);
         let lines = head.lines().filter(|line| !line.is_empty());
@@ -93,12 +104,12 @@ async fn fetch(call: &Call<'_>, options: &Options, text: &str) -> CommandResult 
         return call.print_error(format!("server returned error: {}", status_line(&response))).await;
     }
     if options.has("spider") {
-        if !is_quiet {
+        if !options.has("q") {
             call.io.stderr.write("remote file exists\n").await?;
         }
         return Ok(0);
     }
-    save(call, options, &url, response.into_body()).await
+    save(call, options, url, response.into_body()).await
 }
 
 /// Writes the body to its file, or to stdout for `-O -`.

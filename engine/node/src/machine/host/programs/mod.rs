@@ -1,5 +1,6 @@
 //! The programs that show or change the state of a machine. `packets`: the trace as `tcpdump` and `ss` see it.
 
+mod apt;
 mod chroot;
 mod crictl;
 mod editor;
@@ -76,7 +77,7 @@ impl Runtime for HostRuntime {
         let HostRuntime { machine, container, .. } = self;
         let sockets = container.as_ref().map_or_else(|| machine.host_sockets(), ContainerHandle::sockets);
         // A node also has the tools of the containers on its own network, such as `etcdctl`.
-        let mut names = vec!["cloud", "kubeadm", "kubectl"];
+        let mut names = vec!["cloud", "helm", "kubeadm", "kubectl"];
         for pod in machine.inner.state.lock().pods.values().filter(|pod| pod.id.host_network) {
             names.extend(pod.running().flat_map(|(container, _)| container.entrypoint.tools()));
         }
@@ -100,6 +101,10 @@ impl Runtime for HostRuntime {
                 "ssh",
                 program_fn(machine.clone(), |machine, call| finish(ssh::run(machine, call), call)),
             ));
+        }
+        if machine.config().has_packages {
+            let apt = program_fn(machine.clone(), |machine, call| finish(apt::run(machine, call), call));
+            programs.extend(["apt", "apt-cache", "apt-get", "apt-mark"].map(|name| (name, apt.clone())));
         }
         programs
             .into_iter()

@@ -1,4 +1,4 @@
-//! `systemctl` and `service`: show the kubelet and containerd, start and stop the kubelet, and reload its unit.
+//! `systemctl` and `service`: show, start and stop the kubelet and containerd, and enable and reload the kubelet's unit.
 
 use std::fmt::Write as _;
 use std::time::Duration;
@@ -19,7 +19,8 @@ const UNITS: &str = "/etc/systemd/system";
 const PACKAGE_UNITS: &str = "/lib/systemd/system";
 const CHANGED: &str = "Warning: The unit file, source configuration file or drop-ins of kubelet.service changed on disk. \
                        Run 'systemctl daemon-reload' to reload units.\n";
-const VERBS: &str = "status, is-active, is-enabled, cat, start, stop, restart, enable, daemon-reload";
+const VERBS: &str =
+    "status, is-active, is-enabled, cat, start, stop, restart, enable, disable, daemon-reload";
 /// No line is shortened, and there is no pager, so `--full` and `--no-pager` change nothing.
 const OPTIONS: &[OptionSpec] = &[
     ("l", "full", false),
@@ -52,8 +53,6 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
             machine.reload_units();
             return Ok(0);
         }
-        // The units that can be started are always enabled.
-        ["enable", _, ..] if options.has("now") => ("start", &operands[1..]),
         [verb, _, ..] => (verb, &operands[1..]),
         [verb] if verb != "status" && VERBS.split(", ").any(|known| known == verb) => {
             return failure(1, "Too few arguments.");
@@ -64,6 +63,10 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     let mut code = 0;
     for unit in units {
         code = code.max(act(machine, call, (verb, unit), settings).await?);
+        if options.has("now") && ["enable", "disable"].contains(&verb) {
+            let verb = if verb == "enable" { "start" } else { "stop" };
+            code = code.max(act(machine, call, (verb, unit), settings).await?);
+        }
     }
     Ok(code)
 }
@@ -112,7 +115,7 @@ async fn act(
             (Vec::from_iter(files.iter().map(|(path, text)| format!("# {path}\n{text}"))).join("\n"), 0)
         }
         "is-active" => (format!("{state}\n"), active_code),
-        "is-enabled" if is_runtime || is_kubelet => ("enabled\n".to_owned(), 0),
+        "is-enabled" if is_enabled(machine, name) => ("enabled\n".to_owned(), 0),
         "is-enabled" => (if exists { "disabled\n" } else { "not-found\n" }.to_owned(), 1),
         "status" if !exists => return failure(4, format!("Unit {unit} could not be found.")),
         "status" => (status(machine, name, state, settings.lines), active_code),
@@ -121,26 +124,58 @@ async fn act(
         }
         "start" if is_runtime && state == "active" => return Ok(0),
         "start" | "stop" | "restart" if is_runtime && machine.plugin_state(Plugin::Cri).is_some() => {
-            let target = format!("cri/{}", machine.config().name);
-            let text = text!(
-                "`systemctl {verb} containerd` is not simulated; use `labkit fault stop|start {target}`"
-            );
+            return control_runtime(machine, verb, state).await;
+        }
+        // Containers outlive containerd, so a restart changes nothing that could be seen.
+        "restart" if is_runtime => return Ok(0),
+        "stop" if is_runtime => {
+            let text = text!("containerd can be stopped only on workers that have the node plugin `cri`");
             return failure(1, Gap::Difference(text).message());
         }
         "start" | "stop" | "restart" if is_kubelet => {
             return control_kubelet(machine, call, verb, state).await;
         }
         "start" | "stop" | "restart" => {
-            let why = Gap::only(format!("systemctl {verb}"), "kubelet.service").message();
+            let why = Gap::only(format!("systemctl {verb}"), "kubelet.service, containerd.service").message();
             return failure(1, format!("Failed to {verb} {unit}: {why}"));
         }
-        "enable" if is_runtime || is_kubelet => return Ok(0),
+        "enable" if is_runtime => return Ok(0),
+        "enable" | "disable" if is_kubelet => return set_enabled(machine, call, verb).await,
         _ => return failure(1, Gap::feature(format!("`systemctl {verb} {name}`")).message()),
     };
     if !(settings.is_quiet && verb.starts_with("is-")) {
         io.stdout.write(text).await?;
     }
     Ok(code)
+}
+
+fn is_enabled(machine: &Machine, name: &str) -> bool {
+    name == "containerd" || (name == "kubelet" && machine.is_kubelet_enabled())
+}
+
+/// Enables or disables the kubelet.
+async fn set_enabled(machine: &Machine, call: &Call<'_>, verb: &str) -> ProgramResult {
+    let is_disabled = verb == "disable";
+    let was_disabled = std::mem::replace(&mut machine.kubelet_unit().is_disabled, is_disabled);
+    let link = format!("{UNITS}/multi-user.target.wants/kubelet.service");
+    if is_disabled && !was_disabled {
+        call.io.stderr.write(format!("Removed \"{link}\".\n")).await?;
+    } else if was_disabled && !is_disabled {
+        call.io.stderr.write(format!("Created symlink {link} → {UNITS}/kubelet.service.\n")).await?;
+    }
+    Ok(0)
+}
+
+async fn control_runtime(machine: &Machine, verb: &str, state: &str) -> ProgramResult {
+    let Some(cluster) = machine.cluster() else { return Ok(1) };
+    let node = &machine.config().name;
+    if state == "active" {
+        cluster.stop_runtime(node).await;
+    }
+    if verb != "stop" {
+        cluster.start_runtime(node).await;
+    }
+    Ok(0)
 }
 
 async fn control_kubelet(machine: &Machine, call: &Call<'_>, verb: &str, state: &str) -> ProgramResult {
@@ -182,7 +217,7 @@ fn status(machine: &Machine, name: &str, state: &str, lines: usize) -> String {
     let kubelet = if name == "kubelet" { machine.kubelet_unit().clone() } else { Default::default() };
     let directory = if is_runtime { PACKAGE_UNITS } else { UNITS };
     let mark = if state == "inactive" { '○' } else { '●' };
-    let enabled = if is_runtime || name == "kubelet" { "enabled" } else { "disabled" };
+    let enabled = if is_enabled(machine, name) { "enabled" } else { "disabled" };
     let mut text = format!("{mark} {unit}\n     Loaded: loaded ({directory}/{unit}; {enabled})\n");
     for (index, (path, _)) in kubelet.files.iter().enumerate().skip(1) {
         let (directory, file) = path.rsplit_once('/').unwrap_or_default();

@@ -2,9 +2,10 @@
 
 use std::sync::LazyLock;
 
-use labkit_api::yaml_scalar;
 use regex::Regex;
 use serde_json::{Number, Value};
+
+use crate::yaml_scalar;
 
 /// A line is folded at the first space after this column.
 const WIDTH: usize = 80;
@@ -23,7 +24,7 @@ static TIME: LazyLock<Regex> = LazyLock::new(|| {
 });
 
 /// Returns one document without `---`.
-pub(crate) fn yaml(value: &Value) -> String {
+pub fn yaml(value: &Value) -> String {
     let mut writer = Writer::default();
     writer.value(value, 0);
     writer.start_line(0);

@@ -1,42 +1,28 @@
-//! `kubeadm`: its commands for certificates and its list of images. Counterpart: `cmd/kubeadm/app/cmd`.
+//! `kubeadm certs` and `kubeadm init phase certs`. Counterpart: `cmd/certs.go`.
 
 use std::fmt::Write as _;
-use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_api::duration::human_duration;
-use labkit_apiserver::AuthorizationMode;
-use labkit_client::{Client, Error};
 use labkit_flags::{Flag, FlagSet, Syntax};
 use labkit_gaps::Gap;
 use labkit_node::Machine;
-use labkit_shell::{Call, CommandResult, Program, columns, program_fn};
+use labkit_shell::columns;
 use serde_json::{Value, json};
 
-use super::Caller;
-use super::certificates::list::KUBERNETES;
-use super::certificates::{Expiration, Renewal, create_missing, expirations, renew, renewable};
-use super::manifests::{NAMESPACE, image};
-use crate::add_on;
+use super::super::Caller;
+use super::super::certificates::list::KUBERNETES;
+use super::super::certificates::{Expiration, Renewal, create_missing, expirations, renew, renewable};
+use super::super::manifests::NAMESPACE;
+use super::command::{Kubeadm, Outcome};
+use super::config::CONFIG;
 use crate::cluster::Cluster;
-use crate::container_programs::Placement;
-use crate::layout::{SystemComponent, has_authorization_mode, kubernetes_service_range, pod_range};
-use crate::spec::ClusterSpec;
 
-const CONFIG: &str = "kubeadm-config";
-const SUPPORTED: &str = "`certs check-expiration`, `certs renew`, `init phase certs`, `config images list`";
-const PAUSE_IMAGE: &str = "registry.k8s.io/pause:3.10.2";
 const DONE: &str = "\nDone renewing certificates. You must restart the kube-apiserver, kube-controller-manager, \
                     kube-scheduler and etcd, so that they can use the new certificates.\n";
 /// kubeadm's limit for reading its configuration.
 const CONFIG_TIMEOUT: Duration = Duration::from_millis(350);
-
-/// Returns the program, if the nodes were installed with kubeadm.
-pub(crate) fn program(Placement { inner, node, .. }: Placement) -> Option<Arc<dyn Program>> {
-    inner.spec.control_plane.as_ref()?;
-    Some(program_fn((Cluster { inner }, node), |(cluster, node), call| Box::pin(run(cluster, node, call))))
-}
 
 impl Cluster {
     /// Returns the names of a node's certificates that have expired, as `kubeadm certs check-expiration` has them.
@@ -52,11 +38,10 @@ impl Cluster {
     }
 }
 
-async fn run(cluster: &Cluster, node: &str, call: &Call<'_>) -> CommandResult {
-    let machine = &cluster.inner.machines[node];
-    let words: Vec<&str> = call.arguments().iter().map(String::as_str).collect();
+pub(super) async fn run(kubeadm: &Kubeadm<'_>, words: &[&str]) -> Outcome {
+    let Kubeadm { cluster, machine, call, .. } = *kubeadm;
     let mut stdout = String::new();
-    let result = match words.as_slice() {
+    let result = match words {
         ["certs", "check-expiration", arguments @ ..] if asks_for_json(arguments) => {
             let now = cluster.inner.world.clock().now();
             expirations(machine).map(|[certificates, authorities]| {
@@ -65,12 +50,6 @@ async fn run(cluster: &Cluster, node: &str, call: &Call<'_>) -> CommandResult {
         }
         ["init", "phase", "certs", ..] => {
             create_missing(&cluster.inner.world, machine, &call.arguments()[3..], &mut stdout)
-        }
-        ["config", "images", "list"] => {
-            use SystemComponent::{ApiServer, ControllerManager, Etcd, KubeProxy, Scheduler};
-            let components = [ApiServer, ControllerManager, Scheduler, KubeProxy].map(image).join("\n");
-            stdout = format!("{components}\n{}\n{PAUSE_IMAGE}\n{}\n", crate::dns::image(), image(Etcd));
-            Ok(())
         }
         ["certs", .., flag] if flag.starts_with('-') => {
             Gap::Option { program: "kubeadm certs".to_owned(), option: (*flag).to_owned() }.report();
@@ -97,12 +76,10 @@ async fn run(cluster: &Cluster, node: &str, call: &Call<'_>) -> CommandResult {
                 })
             }
         }
-        _ => Err(Gap::only("kubeadm", SUPPORTED).message()),
+        _ => Err(super::unsupported()),
     };
-    let stderr = result.as_ref().err().map(|why| format!("error: {why}\n")).unwrap_or_default();
     call.print(stdout).await?;
-    call.io.stderr.write(stderr).await?;
-    Ok(i32::from(result.is_err()))
+    Ok(result?)
 }
 
 /// Whether the arguments are a spelling of `--output=json`, and nothing else.
@@ -213,47 +190,6 @@ fn left(now: Timestamp, expires: Timestamp) -> String {
         ..-1 => "<invalid>".to_owned(),
         seconds => human_duration(Duration::from_secs(u64::try_from(seconds).unwrap_or_default())),
     }
-}
-
-/// Stores the configuration of the cluster and the permissions of its administrators, as `kubeadm init` does.
-pub(crate) async fn upload_config(client: &Client, spec: &ClusterSpec) -> Result<(), Error> {
-    let more = spec.api_server.iter().flat_map(|spec| &spec.certificate_names).map(String::as_str);
-    let names: Vec<&str> = ["localhost", "127.0.0.1"].into_iter().chain(more).collect();
-    let config = json!({
-        "apiVersion": "kubeadm.k8s.io/v1beta4",
-        "kind": "ClusterConfiguration",
-        "apiServer": {"certSANs": names},
-        "caCertificateValidityPeriod": "87600h0m0s",
-        "certificateValidityPeriod": "8760h0m0s",
-        "certificatesDir": "/etc/kubernetes/pki",
-        "clusterName": "kubernetes",
-        "encryptionAlgorithm": "ECDSA-P256",
-        "etcd": {"local": {"dataDir": "/var/lib/etcd"}},
-        "imageRepository": "registry.k8s.io",
-        "kubernetesVersion": labkit_api::KUBERNETES_VERSION,
-        "networking": {
-            "dnsDomain": "cluster.local",
-            "podSubnet": pod_range(spec),
-            "serviceSubnet": kubernetes_service_range(spec),
-        },
-    });
-    let config = serde_yaml::to_string(&config).expect("JSON is YAML");
-    let config_map = json!({
-        "apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": CONFIG, "namespace": NAMESPACE},
-        "data": {"ClusterConfiguration": config},
-    });
-    let binding = has_authorization_mode(spec, AuthorizationMode::Rbac).then(administrators_binding);
-    add_on::create(client, [config_map].into_iter().chain(binding).collect()).await
-}
-
-/// Returns the binding that gives the user of `admin.conf` all permissions.
-fn administrators_binding() -> Value {
-    let (rbac, group) = ("rbac.authorization.k8s.io", "kubeadm:cluster-admins");
-    json!({
-        "apiVersion": format!("{rbac}/v1"), "kind": "ClusterRoleBinding", "metadata": {"name": group},
-        "roleRef": {"apiGroup": rbac, "kind": "ClusterRole", "name": "cluster-admin"},
-        "subjects": [{"apiGroup": rbac, "kind": "Group", "name": group}],
-    })
 }
 
 #[cfg(test)]

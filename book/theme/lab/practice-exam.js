@@ -1,0 +1,132 @@
+// The practice exam on the page of the drills. `?exam=3` is its third question, and `?exam=report` its result. Each
+// question is a page load, and continues from its own saved work.
+
+import { t } from "../book/messages.js";
+import { element, isCopy, loadStyle } from "../book/page.js";
+import { askToChoose, button } from "./controls.js";
+import { findWorkerHost } from "./host.js";
+import { mount as mountLab, startQuestion } from "./main.js";
+import { beginExam, changePaper, isTimeUp, readPaper } from "./practice-paper.js";
+
+/** @import { Paper, Plan } from "./practice-paper.js" */
+
+const loadStyles = () =>
+  Promise.all(["workbench.css", "practice.css"].map((file) => loadStyle(new URL(file, import.meta.url))));
+
+/** @param {string} label @param {string | number} view */
+const linkTo = (label, view, classes = "") =>
+  element("a", { class: `button ${classes}`, href: `?exam=${view}` }, label);
+
+/** Creates the buttons that start or continue an exam. @param {Plan} plan @param {import("./drill-history.js").Application[]} applications */
+export async function offerExam(plan, applications) {
+  const paper = readPaper();
+  const summary = t("Practice exam: {count} questions in {minutes} minutes", {
+    count: plan.count,
+    minutes: plan.minutes,
+  });
+  const row = element("p", { class: "practice-offer" }, element("span", {}, summary));
+  if (!(await findWorkerHost())) {
+    row.append(element("code", {}, "labkit drill --exam"));
+    return row;
+  }
+  if (paper && !paper.hasEnded && !isTimeUp(paper)) {
+    row.append(linkTo(t("Continue the exam"), 1, "primary"));
+    return row;
+  }
+  const begin = async () => {
+    if (await beginExam(plan, applications).catch(() => false)) return location.assign("?exam=1");
+    const text = t("A practice exam needs the browser's storage. Allow this site to store data, and try again.");
+    row.after(element("p", { class: "notice failed", role: "alert" }, text));
+  };
+  row.append(paper ? linkTo(t("Show the last report"), "report") : "", button(t("Start an exam"), begin));
+  return row;
+}
+
+/** Replaces the page's text if its address names a part of an exam. @param {Plan} plan @param {URLSearchParams} query */
+export async function showExam(plan, query) {
+  const [main, reviewed] = [document.querySelector("main"), query.get("question")];
+  if (!main) return false;
+  if (isCopy && reviewed && Object.hasOwn(plan.texts, reviewed)) {
+    const start = element("div", { class: "lab-start", "data-lab": reviewed });
+    await loadStyles();
+    main.replaceChildren(element("h1", {}, t("Practice exam")), textOf(plan, reviewed, start));
+    await mountLab(start);
+    return true;
+  }
+  const [paper, host] = [readPaper(), await findWorkerHost()];
+  if (!paper || !host || !(query.has("exam") || reviewed)) return false;
+  await loadStyles();
+  for (const link of document.querySelectorAll(".language-switch a")) {
+    link.setAttribute("href", link.getAttribute("href") + location.search);
+  }
+  if (paper.hasEnded || isTimeUp(paper)) {
+    const { showReport } = await import("./practice-report.js");
+    await showReport(main, plan, paper, host);
+    return true;
+  }
+  const asked = Number(query.get("exam"));
+  const [number, total] = [paper.questions[asked - 1] ? asked : 1, paper.questions.length];
+  const { lab, drill } = paper.questions[number - 1];
+  changePaper(({ questions }) => Object.assign(questions[number - 1], { isOpened: true }));
+  const start = element("div", { class: "lab-start" });
+  const heading = element("h1", {}, t("Practice exam, question {number} of {total}", { number, total }));
+  const text = drill ? ticketOf(drill.application, start) : textOf(plan, lab, start);
+  main.replaceChildren(heading, navigation(paper, number), text);
+  startQuestion(start, host, lab, { attempt: paper.attempt, number, total });
+  return true;
+}
+
+/** @param {Plan} plan @param {string} lab @param {HTMLElement} start */
+function textOf(plan, lab, start) {
+  const text = element("div", { class: "practice-question" });
+  text.innerHTML = plan.texts[lab] ?? "";
+  return element("div", { "data-application": lab }, start, text);
+}
+
+/** @param {string} application @param {HTMLElement} start */
+function ticketOf(application, start) {
+  const ticket = document.querySelector(`[data-application="${application}"]`) ?? element("div", {});
+  ticket.removeAttribute("hidden");
+  ticket.querySelector(":scope > h2")?.remove();
+  ticket.prepend(start);
+  return ticket;
+}
+
+/** @param {Paper} paper @param {number} current */
+function navigation({ questions }, current) {
+  const links = questions.map(({ isOpened, isFlagged }, index) => {
+    const link = linkTo(String(index + 1), index + 1, index + 1 === current ? "small primary" : "small");
+    link.classList.toggle("opened", Boolean(isOpened));
+    link.classList.toggle("flagged", Boolean(isFlagged));
+    link.ariaCurrent = index + 1 === current ? "page" : null;
+    link.title = isFlagged ? t("Flagged") : isOpened || index + 1 === current ? "" : t("Not opened yet");
+    return link;
+  });
+  const toggle = () => {
+    const isFlagged = links[current - 1].classList.toggle("flagged");
+    flag.ariaPressed = String(isFlagged);
+    changePaper((paper) => Object.assign(paper.questions[current - 1], { isFlagged }));
+  };
+  const flag = button(t("Flag for later"), toggle, "small");
+  flag.ariaPressed = String(Boolean(questions[current - 1].isFlagged));
+  return element(
+    "nav",
+    { class: "practice-navigation", "aria-label": t("Questions") },
+    element("div", {}, ...links),
+    element("div", {}, flag, button(t("End the exam"), askToEnd, "small")),
+  );
+}
+
+async function askToEnd() {
+  const questions = readPaper()?.questions ?? [];
+  /** @param {(question: Paper["questions"][number]) => unknown} isListed */
+  const listed = (isListed) => questions.flatMap((own, index) => (isListed(own) ? index + 1 : [])).join(", ") || "–";
+  const paragraphs = [
+    t("Flagged: {numbers}", { numbers: listed(({ isFlagged }) => isFlagged) }),
+    t("Not opened yet: {numbers}", { numbers: listed(({ isOpened }) => !isOpened) }),
+  ];
+  const choices = [{ value: true, label: t("Show the report") }];
+  if (!(await askToChoose(t("End the exam"), paragraphs, choices, t("Continue the exam")))) return;
+  changePaper((paper) => Object.assign(paper, { hasEnded: true }));
+  location.assign("?exam=report");
+}

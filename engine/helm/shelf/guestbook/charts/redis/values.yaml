@@ -1,0 +1,2 @@
+# The port of the Service.
+port: 6379

@@ -1,0 +1,99 @@
+//! Small charts, and what Helm 4.2 prints for them.
+
+use serde_json::json;
+
+use super::*;
+use crate::shelf::Shelf;
+
+fn target() -> Target {
+    let capabilities = Capabilities::default();
+    Target {
+        name: "r".to_owned(),
+        namespace: "n".to_owned(),
+        revision: 1,
+        is_upgrade: false,
+        capabilities,
+        seed: 1,
+    }
+}
+
+fn chart(files: &[(&str, &str)]) -> Chart {
+    let own = [("Chart.yaml", "{apiVersion: v2, name: c, version: 1.0.0}")];
+    let files = own.iter().chain(files).map(|(path, text)| ((*path).to_owned(), text.as_bytes().to_vec()));
+    Chart::from_files(files.collect()).unwrap()
+}
+
+/// Renders a template as the notes, which need not be YAML.
+fn notes(template: &str) -> Result<String> {
+    let chart = chart(&[("values.yaml", "{big: 1000000, map: {a: 1}}"), ("templates/NOTES.txt", template)]);
+    render(&chart, &json!({}), &target()).map(|rendered| rendered.notes)
+}
+
+#[track_caller]
+fn check(template: &str, expected: &str) {
+    assert_eq!(notes(template).as_deref(), Ok(expected));
+}
+
+#[track_caller]
+fn check_error(template: &str, expected: &str) {
+    let error = notes(template).unwrap_err().to_string();
+    assert!(error.contains(expected), "{error}");
+}
+
+#[test]
+fn templates_print_as_in_helm() {
+    check("{{.Values.big}} {{toYaml .Values.big}} [{{.Values.none}}]", "1e+06 1000000 []");
+    check(r#"{{define "a"}}<{{.}}>{{end}}{{include "a" .Release.Name | upper}}{{template "a" 1}}"#, "<R><1>");
+    check(r#"{{$_ := set .Values.map "b" 2}}{{toJson .Values.map}}"#, r#"{"a":1,"b":2}"#);
+    check("{{range until 9}}{{if eq . 1}}{{continue}}{{else if eq . 3}}{{break}}{{end}}{{.}}{{end}}", "02");
+    check(r#"{{tpl "{{.Chart.Name}}" .}} {{.Capabilities.APIVersions.Has "apps/v1"}}"#, "c true");
+}
+
+#[test]
+fn errors_name_their_place_and_cause() {
+    check_error(
+        "{{.Values.none.a}}",
+        "NOTES.txt:1:9\n  executing \"c/templates/NOTES.txt\" at <.Values.none.a>",
+    );
+    check_error(r#"{{required "set x" .Values.x}}"#, "execution error at (c/templates/NOTES.txt:1:2): set x");
+    check_error("{{nope}}", "parse error at (c/templates/NOTES.txt:1): function \"nope\" not defined");
+    check_error(r#"{{genCA "a" 1}}"#, "labkit: the template function genCA is not simulated");
+}
+
+#[test]
+fn a_chart_that_expands_without_end_meets_a_limit() {
+    check_error(r#"{{define "a"}}{{include "a" .}}{{end}}{{include "a" .}}"#, "limit of 100 nested calls");
+    check_error("{{range 99999999999}}{{end}}", "limit of 500000 steps");
+    check_error(r#"{{$a := "x"}}{{range 99}}{{$a = cat $a $a}}{{end}}"#, "limit of 4 MiB");
+    check_error(r#"{{repeat 99999999999 "x"}}"#, "limit of 4 MiB");
+    check_error(r#"{{$a := dict}}{{toYaml (set $a "a" $a)}}"#, "nested too deeply");
+    check(r#"{{$a := dict}}{{range 50000}}{{$a = dict "a" $a}}{{end}}ok"#, "ok");
+}
+
+#[test]
+fn a_subchart_gets_its_own_values_and_the_global_ones() {
+    let chart = chart(&[
+        ("values.yaml", "{global: {g: 1}, db: {size: 2}}"),
+        ("charts/db/Chart.yaml", "{name: db, version: 1.0.0}"),
+        ("charts/db/values.yaml", "{size: 1, gone: 1}"),
+        ("charts/db/templates/a.yaml", "{{toJson .Values}}"),
+    ]);
+    let rendered = render(&chart, &json!({"db": {"gone": null}}), &target()).unwrap();
+    assert_eq!(rendered.documents[0].object, json!({"global": {"g": 1}, "size": 2}));
+}
+
+#[test]
+fn the_charts_of_the_shelf_render_in_the_order_of_installation() {
+    let describe = |chart: &Chart| {
+        let documents = render(chart, &json!({}), &target()).unwrap().documents;
+        let kinds: Vec<&str> = documents.iter().map(|document| document.object["kind"].text()).collect();
+        format!("{}: {}", chart.archive_name(), kinds.join(" "))
+    };
+    let expected = [
+        "crontabs-1.0.0.tgz: ServiceAccount CustomResourceDefinition Role RoleBinding",
+        "guestbook-1.0.0.tgz: ConfigMap Service Service Deployment Deployment",
+        "nginx-1.1.0.tgz: Service Deployment",
+        "nginx-1.0.0.tgz: Service Deployment",
+    ];
+    assert_eq!(Shelf::default().charts().iter().map(describe).collect::<Vec<_>>(), expected);
+}

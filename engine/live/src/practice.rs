@@ -1,0 +1,81 @@
+//! One question of a practice exam: its handout and its result. A terminal and a page draw the questions, and keep the
+//! results.
+
+use labkit_lab::page::{Page, Reader};
+use labkit_lab::{
+    Diagnostic, ExamAttempt, Files, GradeOptions, LabFolder, MemoryFiles, Text, Verdict, drill_files,
+    files_below, grade, load_lab, load_submission, text,
+};
+use labkit_sim::Seed;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+/// The place of a question in a practice exam.
+#[derive(Debug, Clone, Copy, PartialEq, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Place {
+    pub attempt: ExamAttempt,
+    /// Counts from 1.
+    pub number: usize,
+    pub total: usize,
+}
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct QuestionResult {
+    pub points: u32,
+    pub points_max: u32,
+    /// The lab's own title, which the handout conceals.
+    pub title: Text,
+    pub misses: Vec<Miss>,
+    pub explanation: Option<Text>,
+}
+
+/// A check that has failed.
+#[derive(Debug, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Miss {
+    pub title: Text,
+    pub found: Text,
+}
+
+/// Returns the files of the lab in `folder` without its checks, hints and solutions.
+pub fn handout(course: &dyn Files, folder: &str, place: Place) -> Result<MemoryFiles, Vec<Diagnostic>> {
+    let (lab, drill) = (load_lab(course, folder)?, drill_files(course, folder)?);
+    let MemoryFiles(mut files) = files_below(drill.as_ref().map_or(course, |drill| drill), folder);
+    files.retain(|path, _| !["solution/", "right/", "wrong/"].iter().any(|secret| path.starts_with(secret)));
+    for (language, page) in &lab.readme {
+        files.insert(
+            language.markdown_file("README"),
+            Page::parse(page).markdown_for(Reader::Exam).into_bytes(),
+        );
+    }
+    let Place { attempt, number, total } = place;
+    let mut definition: Value =
+        serde_json::from_str(&lab.exam_handout(attempt.minutes)).expect("an exam handout is written as JSON");
+    definition["title"] = json!(text!("Practice exam, question {number} of {total}"));
+    definition["exam"]["practice"] = json!(attempt);
+    files.insert("lab.yaml".to_owned(), format!("{definition:#}\n").into_bytes());
+    Ok(MemoryFiles(files.into_iter().map(|(path, bytes)| (format!("{folder}/{path}"), bytes)).collect()))
+}
+
+impl QuestionResult {
+    /// Grades the `submission.yaml` in `files` with the original lab.
+    pub fn of(lab: &LabFolder, files: &MemoryFiles) -> Result<QuestionResult, Vec<Diagnostic>> {
+        let submission = load_submission(files, "", &lab.lab)?;
+        let seed = submission.played.as_ref().map_or(1, |played| played.seed(lab.name()));
+        let report = grade(lab, &submission, &GradeOptions { seed, ..GradeOptions::default() });
+        let checks = report.checks().map(|(_, check)| check);
+        let failed = checks.filter(|check| !check.verdict.is_good() && check.verdict != Verdict::Skipped);
+        let misses = failed.map(|check| Miss { title: check.title.clone(), found: check.actual_text() });
+        let (drawn, _) = lab.draw_variants(Seed(seed));
+        Ok(QuestionResult {
+            points: report.points,
+            points_max: report.points_max,
+            misses: misses.collect(),
+            explanation: drawn.tasks.iter().find_map(|task| task.explanation.clone()),
+            title: drawn.title,
+        })
+    }
+}
