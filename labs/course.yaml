@@ -91,3 +91,12 @@ sessions:
       - session-8/write-a-webhook
       - session-8/pack-the-nodes
       - session-8/elect-a-leader
+  - id: session-9
+    title: {en: Applications, ko: 애플리케이션}
+    labs:
+      - session-9/run-to-completion
+      - session-9/share-a-pod
+      - session-9/ready-or-not
+      - session-9/blue-green-and-canary
+      - session-9/least-privilege
+      - session-9/extend-the-api

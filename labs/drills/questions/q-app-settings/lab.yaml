@@ -1,0 +1,50 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-app-settings}
+title: {en: Application settings, ko: 애플리케이션 설정}
+minutes: 7
+cluster:
+  preset: basic
+  controlPlane: {name: controlplane}
+  nodes: {count: 1, names: [node01]}
+variants:
+  ns: {choice: [orchard, lagoon, tundra, prairie]}
+  app: {choice: [mailer, invoices, gallery, tickets]}
+  region: {choice: [north, south, east, west]}
+  timeout: {integer: [11, 59]}
+  token: {choice: [maple-4821, cedar-9305, birch-1764, aspen-6052]}
+setup:
+  - kubectl: create namespace ${ns}
+  - kubectl: create deployment ${app} -n ${ns} --image=nginx:1.27
+  - kubectl: rollout status deployment/${app} -n ${ns}
+tasks:
+  - id: question
+    title: {en: Application settings, ko: 애플리케이션 설정}
+    explanation:
+      en: "Create both objects with `--from-literal`, and refer to the ConfigMap with `envFrom`. A Secret volume names each file after its key, so the file would be `token`. To call it `api.key`, map the key with `items`, or mount it with `subPath`."
+      ko: "두 오브젝트를 `--from-literal`로 만들고, ConfigMap은 `envFrom`으로 참조합니다. Secret 볼륨의 파일 이름은 키와 같으므로 그대로 두면 `token`이 됩니다. `api.key`로 만들려면 `items`로 키를 매핑하거나 `subPath`로 마운트하세요."
+    checks:
+      - id: config-map
+        points: 1
+        has: {of: "configmap/settings -n ${ns}", fields: {data: {REGION: "${region}", TIMEOUT: "${timeout}s"}}}
+      - id: secret
+        title: {en: The Secret has the key token, ko: Secret에 token 키가 있다}
+        points: 1
+        has: {of: "secret/access -n ${ns}", fields: {data: {token: {$not: null}}}}
+      - id: variables
+        title: {en: The container gets its variables from the ConfigMap, ko: 컨테이너가 ConfigMap에서 환경 변수를 받는다}
+        points: 2
+        runs:
+          of: deployment/${app} -n ${ns}
+          env: {REGION: "${region}", TIMEOUT: "${timeout}s"}
+          container:
+            $oneOf:
+              - envFrom: [{configMapRef: {name: settings}}]
+              - env: [{name: REGION, valueFrom: &settings {configMapKeyRef: {name: settings}}}, {name: TIMEOUT, valueFrom: *settings}]
+      - id: file
+        title: {en: The container reads the token from the Secret as a file, ko: 컨테이너가 Secret의 토큰을 파일로 읽는다}
+        points: 2
+        all:
+          - runs: {of: "deployment/${app} -n ${ns}", uses: "secret/access -n ${ns}"}
+          - exec: {in: "deployment/${app} -n ${ns}", command: "cat /etc/${app}/api.key", output: {equals: "${token}"}}

@@ -1,0 +1,12 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1
+kind: Submission
+lab: q-app-settings
+steps:
+  - kubectl: create configmap settings -n ${ns} --from-literal=REGION=${region} --from-literal=TIMEOUT=${timeout}s
+  - kubectl: create secret generic access -n ${ns} --from-literal=token=${token}
+  - kubectl: set env deployment/${app} -n ${ns} --from=configmap/settings
+  - kubectl: >-
+      patch deployment ${app} -n ${ns} -p '{"spec": {"template": {"spec": {
+      "volumes": [{"name": "access", "secret": {"secretName": "access", "items": [{"key": "token", "path": "api.key"}]}}],
+      "containers": [{"name": "nginx", "volumeMounts": [{"name": "access", "mountPath": "/etc/${app}"}]}]}}}}'

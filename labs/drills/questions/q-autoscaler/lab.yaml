@@ -1,0 +1,49 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-autoscaler}
+title: {en: Autoscaling, ko: 오토스케일링}
+minutes: 6
+cluster:
+  preset: basic
+  controlPlane: {name: controlplane}
+  nodes: {count: 1, names: [node01]}
+  metricsServer: {}
+variants:
+  ns: {choice: [bazaar, arcade, plaza, market]}
+  app: {choice: [quotes, thumbnails, ratings, offers]}
+  cpu: {choice: [120, 150, 180, 220]}
+  most: {integer: [5, 9]}
+  target: {choice: [55, 60, 65, 70, 75]}
+  window: {choice: [90, 120, 150, 240]}
+setup:
+  - kubectl: create namespace ${ns}
+  - kubectl: create deployment ${app} -n ${ns} --image=nginx:1.27
+  - kubectl: rollout status deployment/${app} -n ${ns}
+tasks:
+  - id: question
+    title: {en: Autoscaling, ko: 오토스케일링}
+    explanation:
+      en: "`kubectl set resources` sets the request, and `kubectl autoscale` creates the autoscaler. That command has no flag for the window, so add `spec.behavior.scaleDown.stabilizationWindowSeconds` afterwards. Utilization is a percentage of the request, so the autoscaler cannot work without one."
+      ko: "요청량은 `kubectl set resources`로 설정하고, 오토스케일러는 `kubectl autoscale`로 만듭니다. 이 명령에는 윈도우를 지정하는 플래그가 없으므로 `spec.behavior.scaleDown.stabilizationWindowSeconds`를 따로 추가합니다. 사용률은 요청량에 대한 비율이므로 요청량이 없으면 오토스케일러가 동작하지 못합니다."
+    checks:
+      - id: request
+        title: {en: The running pods request the required CPU, ko: 실행 중인 Pod가 요구한 만큼 CPU를 요청한다}
+        points: 1
+        runs: {of: "deployment/${app} -n ${ns}", container: {resources: {requests: {cpu: "${cpu}m"}}}}
+      - id: range
+        title: {en: The autoscaler keeps the Deployment in the required range, ko: 오토스케일러가 Deployment를 요구한 범위로 유지한다}
+        points: 2
+        has:
+          of: hpa/${app} -n ${ns}
+          fields: {spec: {scaleTargetRef: {kind: Deployment, name: "${app}"}, minReplicas: 2, maxReplicas: "${most}"}}
+      - id: target
+        title: {en: It aims at the required CPU utilization, ko: 요구한 CPU 사용률을 목표로 한다}
+        points: 2
+        has:
+          of: hpa/${app} -n ${ns}
+          fields: {spec: {metrics: [{resource: {name: cpu, target: {averageUtilization: "${target}"}}}]}}
+      - id: window
+        title: {en: It scales down with the required stabilization window, ko: 요구한 안정화 윈도우로 스케일 다운한다}
+        points: 1
+        has: {of: "hpa/${app} -n ${ns}", fields: {spec: {behavior: {scaleDown: {stabilizationWindowSeconds: "${window}"}}}}}

@@ -1,0 +1,65 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-certificate-dates}
+title: {en: Certificate dates, ko: 인증서의 유효 기간}
+minutes: 6
+cluster:
+  preset: basic
+  controlPlane: {name: controlplane}
+  nodes: {count: 1, names: [node01]}
+variants:
+  certificate: {choice: [apiserver-kubelet-client, front-proxy-client, etcd-healthcheck-client]}
+  days: {integer: [12, 80]}
+setup:
+  - node:
+      name: controlplane
+      command:
+        - |
+          cd /etc/kubernetes/pki
+          case ${certificate} in
+            apiserver-kubelet-client) file=${certificate} ca=ca subject=/O=kubeadm:cluster-admins/CN=kube-${certificate} ;;
+            front-proxy-client) file=${certificate} ca=front-proxy-ca subject=/CN=${certificate} ;;
+            etcd-healthcheck-client) file=etcd/healthcheck-client ca=etcd/ca subject=/CN=kube-${certificate} ;;
+          esac
+          echo extendedKeyUsage=clientAuth > /tmp/extensions
+          openssl req -new -key $file.key -subj $subject |
+            openssl x509 -req -CA $ca.crt -CAkey $ca.key -days ${days} -extfile /tmp/extensions -out $file.crt
+          rm /tmp/extensions
+          mkdir -p /var/backups
+          cp -r /etc/kubernetes/pki /var/backups/pki
+tasks:
+  - id: question
+    title: {en: Certificate dates, ko: 인증서의 유효 기간}
+    explanation:
+      en: "`kubeadm certs check-expiration` lists each certificate with its remaining time. Note the days first, because `kubeadm certs renew ${certificate}` overwrites the file. `kubeadm certs renew all` would replace the other certificates, too."
+      ko: "`kubeadm certs check-expiration`에 각 인증서의 남은 기간이 나옵니다. `kubeadm certs renew ${certificate}` 명령은 파일을 덮어쓰므로 남은 일수를 먼저 적어 두세요. `kubeadm certs renew all`은 다른 인증서까지 바꿉니다."
+    checks:
+      - id: certificate
+        title: {en: The certificate that expires first, ko: 가장 먼저 만료되는 인증서}
+        points: 1
+        answer: {form: {type: text, shape: name}, equals: "'${certificate}'"}
+      - id: days
+        title: {en: The days that it had left, ko: 남아 있던 일수}
+        points: 1
+        answer: {form: {type: number}, equals: "int(${days})", tolerance: 1}
+      - id: renewed
+        title: {en: The certificate is renewed, ko: 인증서를 갱신했다}
+        points: 3
+        exec:
+          in: node/controlplane
+          command: |
+            cd /etc/kubernetes/pki
+            for file in apiserver-kubelet-client front-proxy-client etcd/healthcheck-client; do
+              openssl x509 -in $file.crt -noout -checkend 25920000 || exit 1
+            done
+      - id: only
+        title: {en: The other certificates are unchanged, ko: 다른 인증서는 그대로이다}
+        points: 1
+        after: [renewed]
+        exec:
+          in: node/controlplane
+          command: |
+            cd /etc/kubernetes/pki
+            for file in *.crt etcd/*.crt; do diff $file /var/backups/pki/$file > /dev/null || echo $file; done | wc -l
+          output: {equals: "1"}

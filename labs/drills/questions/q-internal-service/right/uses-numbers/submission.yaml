@@ -1,0 +1,7 @@
+# yaml-language-server: $schema=../../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1
+kind: Submission
+lab: q-internal-service
+steps:
+  - kubectl: create service clusterip ${app} -n ${ns} --tcp=80:${port} --tcp=9090:9102
+  - kubectl: set selector service ${app} -n ${ns} track=${track}

@@ -1,0 +1,57 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-new-user}
+title: {en: A new user, ko: 새 사용자}
+minutes: 8
+cluster:
+  preset: basic
+  controlPlane: {name: controlplane}
+  nodes: {count: 1, names: [node01]}
+  apiServer: {flags: {authorization-mode: "Node,RBAC"}}
+variants:
+  ns: {choice: [design, content, mobile, growth]}
+  user: {choice: [contractor, reviewer, trainee, consultant]}
+  number: {integer: [11, 99]}
+  seconds: {choice: [86400, 172800, 604800, 1209600]}
+setup:
+  - kubectl: create namespace ${ns}
+  - node:
+      name: controlplane
+      command:
+        - |
+          openssl ecparam -name prime256v1 -genkey -noout -out /root/${user}.key
+          openssl req -new -key /root/${user}.key -subj /CN=${user}-${number} -out /root/${user}.csr
+tasks:
+  - id: question
+    title: {en: A new user, ko: 새 사용자}
+    explanation:
+      en: "The request needs the file in base64 on one line, the signer `kubernetes.io/kube-apiserver-client`, the usage `client auth` and `expirationSeconds`. After `kubectl certificate approve`, decode `status.certificate`. The user's name is the certificate's common name, `${user}-${number}`, not the name of the file or of the request."
+      ko: "요청에는 base64로 인코딩해 한 줄로 만든 파일 내용, 서명자 `kubernetes.io/kube-apiserver-client`, 용도 `client auth`, `expirationSeconds`가 필요합니다. `kubectl certificate approve`로 승인한 뒤 `status.certificate`를 디코딩하세요. 사용자 이름은 파일이나 요청의 이름이 아니라 인증서의 CN인 `${user}-${number}`입니다."
+    checks:
+      - id: issued
+        title: {en: The cluster has issued the certificate, ko: 클러스터가 인증서를 발급했다}
+        points: 2
+        # The cluster removes an approved request after an hour.
+        changed:
+          of: certificatesigningrequest/${user}
+          to: {spec: {signerName: kubernetes.io/kube-apiserver-client}, status: {certificate: {$not: null}}}
+      - id: saved
+        title: {en: The file has the user's certificate, ko: 파일에 사용자의 인증서가 있다}
+        points: 1
+        exec:
+          in: node/controlplane
+          command: openssl verify -CAfile /etc/kubernetes/pki/ca.crt /root/${user}.crt && openssl x509 -in /root/${user}.crt -noout -subject
+          output: {contains: "CN=${user}-${number}"}
+      - id: lifetime
+        title: {en: It is valid for the required time, ko: 유효 기간이 맞다}
+        points: 1
+        changed:
+          of: certificatesigningrequest/${user}
+          to: {spec: {expirationSeconds: "${seconds}"}, status: {certificate: {$not: null}}}
+      - id: access
+        title: {en: The user can view only that namespace, ko: 사용자가 그 네임스페이스만 조회할 수 있다}
+        points: 2
+        all:
+          - can: {as: "${user}-${number}", verb: "get,list", resource: deployments.apps, namespace: "${ns}"}
+          - canOnly: {as: "${user}-${number}", rules: [{verb: "get,list,watch", namespace: "${ns}"}]}

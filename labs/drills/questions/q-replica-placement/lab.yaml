@@ -1,0 +1,52 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-replica-placement}
+title: {en: Replica placement, ko: 레플리카 배치}
+minutes: 8
+cluster:
+  preset: basic
+  controlPlane: {name: controlplane}
+  nodes: {count: 2, names: [node01, node02]}
+variants:
+  ns: {choice: [glacier, delta, mesa, fjord]}
+  app: {choice: [sessions, counters, lookup, tokens]}
+  label: {choice: [rack, row, cage, hall]}
+  first: {choice: [a1, a2, a3]}
+  second: {choice: [b4, b5, b6]}
+setup:
+  - kubectl: create namespace ${ns}
+  - kubectl: label node node01 ${label}=${first}
+  - kubectl: label node node02 ${label}=${second}
+tasks:
+  - id: question
+    title: {en: Replica placement, ko: 레플리카 배치}
+    mayChange: []
+    explanation:
+      en: "Use a required node affinity with the operator `In`, and a required pod anti-affinity for the pods' own label with the topology key `kubernetes.io/hostname`. Preferred rules are not enforced. A topology spread constraint with only `maxSkew: 1` still lets a third pod share a node."
+      ko: "`In` 연산자를 쓰는 필수 노드 어피니티와, 자기 Pod의 레이블을 대상으로 하고 토폴로지 키가 `kubernetes.io/hostname`인 필수 Pod 안티어피니티를 씁니다. preferred 규칙은 강제되지 않습니다. `maxSkew: 1`만 지정한 토폴로지 분배 제약 조건으로는 세 번째 Pod가 같은 노드에 배치되는 것을 막지 못합니다."
+    checks:
+      - id: runs
+        title: {en: The Deployment runs two pods, ko: Deployment가 Pod 두 개를 실행한다}
+        points: 1
+        runs: {of: "deployment/${app} -n ${ns}", pods: 2, image: "redis:7"}
+      - id: apart
+        title: {en: Two of its pods never share a node, ko: Pod 두 개가 한 노드에 배치되지 않는다}
+        points: 3
+        after: [runs]
+        when:
+          - kubectl: scale deployment ${app} -n ${ns} --replicas=3
+          - wait: 5s
+        of: deployment/${app} -n ${ns}
+        all:
+          - pods: {are: Ready, count: 2}
+          - pods: {are: Unscheduled, count: 1}
+      - id: labelled
+        title: {en: Its pods go only to nodes with one of the two values, ko: 레이블이 두 값 중 하나인 노드에만 Pod가 배치된다}
+        points: 2
+        after: [runs]
+        when:
+          - kubectl: label node node02 ${label}=c9 --overwrite
+          - kubectl: delete pods --all -n ${ns}
+          - wait: 10s
+        pods: {of: "deployment/${app} -n ${ns}", are: Scheduled, on: node02, count: 0}

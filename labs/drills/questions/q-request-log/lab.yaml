@@ -1,0 +1,79 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-request-log}
+title: {en: A request log, ko: 요청 로그}
+minutes: 5
+cluster:
+  preset: basic
+  controlPlane: {name: controlplane}
+  nodes: {count: 1, names: [node01]}
+variants:
+  ns: {choice: [payments, refunds, transfers, wallets]}
+  app: {choice: [teller, cashier, counter, desk]}
+  status: {choice: [500, 502, 503, 504]}
+  step: {integer: [11, 19]}
+  first: {integer: [1000, 8000]}
+  account: {integer: [200, 899]}
+setup:
+  - kubectl: create namespace ${ns}
+  - node:
+      name: node01
+      command:
+        - |
+          mkdir -p /opt/app
+          cat > /opt/app/server <<'EOF'
+          for n in $(seq 60); do
+            result=accepted
+            if [ $n = ${step} ]; then result=locked; fi
+            echo "login account=$((${account} + (n - ${step}) * 3)) result=$result"
+          done
+          sleep infinity
+          EOF
+          cat > /opt/app/proxy <<'EOF'
+          for n in $(seq 80); do
+            status=200
+            if [ $((n % 9)) = 0 ]; then status=404; fi
+            if [ $((n % ${step})) = 0 ]; then status=${status}; fi
+            echo "request=$((${first} + n)) status=$status bytes=$((500 + n % 7))"
+          done
+          sleep infinity
+          EOF
+  - apply:
+      namespace: ${ns}
+      manifest:
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: "${app}"}
+        spec:
+          volumes: [{name: programs, hostPath: {path: /opt/app}}]
+          containers:
+            - {name: server, image: "busybox:1.36", command: [sh, /app/server], volumeMounts: &programs [{name: programs, mountPath: /app}]}
+            - {name: proxy, image: "busybox:1.36", command: [sh, /app/proxy], volumeMounts: *programs}
+  - kubectl: wait --for=condition=Ready pod/${app} -n ${ns}
+  - wait: 3s
+tasks:
+  - id: question
+    title: {en: A request log, ko: 요청 로그}
+    explanation:
+      en: "The pod has two containers, and `kubectl logs` shows only the first unless you pass `-c proxy` or `--all-containers`. Filter for `status=${status}`, because the number alone also occurs in other fields. The locked account is in the log of `server`."
+      ko: "이 Pod에는 컨테이너가 두 개 있고, `-c proxy`나 `--all-containers`를 지정하지 않으면 `kubectl logs`는 첫 번째 컨테이너만 보여 줍니다. 같은 숫자가 다른 필드에도 나오므로 `status=${status}` 문자열로 걸러야 합니다. 잠긴 계정은 `server`의 로그에 있습니다."
+    checks:
+      - id: complete
+        title: {en: The file has every line with that status, ko: 파일에 그 상태 코드의 줄이 모두 있다}
+        points: 2
+        exec:
+          in: node/controlplane
+          command: |
+            for n in $(seq ${step} ${step} 80); do
+              grep -q "request=$((${first} + n)) status=${status} bytes=$((500 + n % 7))" /root/failed.log || exit 1
+            done
+      - id: only
+        title: {en: It has no other lines, ko: 다른 줄은 없다}
+        points: 2
+        after: [complete]
+        exec: {in: node/controlplane, command: "grep -v status=${status} /root/failed.log | grep -c .", exitCode: 1}
+      - id: account
+        title: {en: The locked account, ko: 잠긴 계정}
+        points: 2
+        answer: {form: {type: number}, equals: "int(${account})"}

@@ -1,0 +1,10 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1
+kind: Submission
+lab: q-warnings
+steps:
+  - kubectl: events -n ${ns} --types=Warning
+answers:
+  pod: feed-${pod}
+  status: {cel: "{'b': 429, 'c': 503, 'd': 401, 'e': 500}['${path}']"}
+  blocker: ${quota}

@@ -1,0 +1,102 @@
+# yaml-language-server: $schema=../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: open-a-gateway
+steps:
+  - task: gateway
+    apply:
+      manifest:
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: Gateway
+        metadata: {name: cafe}
+        spec:
+          gatewayClassName: nginx
+          listeners:
+            - name: https
+              protocol: HTTPS
+              port: 443
+              hostname: cafe.example
+              tls: {certificateRefs: [{name: cafe-tls}]}
+  - task: route
+    apply:
+      manifest:
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: HTTPRoute
+        metadata: {name: cafe}
+        spec:
+          parentRefs: [{name: cafe, sectionName: https}]
+          rules:
+            - backendRefs: [{name: menu, port: 80}]
+            - matches: [{path: {type: PathPrefix, value: /orders}}]
+              filters: [{type: URLRewrite, urlRewrite: {path: {type: ReplacePrefixMatch, replacePrefixMatch: /}}}]
+              backendRefs: [{name: orders, port: 80}]
+  - task: redirect
+    apply:
+      manifest:
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: Gateway
+        metadata: {name: cafe}
+        spec:
+          gatewayClassName: nginx
+          listeners:
+            - name: https
+              protocol: HTTPS
+              port: 443
+              hostname: cafe.example
+              tls: {certificateRefs: [{name: cafe-tls}]}
+            - {name: http, protocol: HTTP, port: 80, hostname: cafe.example}
+  - task: redirect
+    apply:
+      manifest:
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: HTTPRoute
+        metadata: {name: redirect}
+        spec:
+          parentRefs: [{name: cafe, sectionName: http}]
+          rules:
+            - filters: [{type: RequestRedirect, requestRedirect: {scheme: https, statusCode: 301}}]
+  - kubectl: delete ingress cafe
+  - task: split
+    apply:
+      manifest:
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: HTTPRoute
+        metadata: {name: cafe}
+        spec:
+          parentRefs: [{name: cafe, sectionName: https}]
+          rules:
+            - backendRefs: [{name: menu, port: 80, weight: 90}, {name: menu-next, port: 80, weight: 10}]
+            - matches: [{path: {type: PathPrefix, value: /orders}}]
+              filters: [{type: URLRewrite, urlRewrite: {path: {type: ReplacePrefixMatch, replacePrefixMatch: /}}}]
+              backendRefs: [{name: orders, port: 80}]
+  - task: your-turn
+    apply:
+      manifest:
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: Gateway
+        metadata: {name: cafe}
+        spec:
+          gatewayClassName: nginx
+          listeners:
+            - name: https
+              protocol: HTTPS
+              port: 443
+              hostname: cafe.example
+              tls: {certificateRefs: [{name: cafe-tls}]}
+              allowedRoutes: {namespaces: {from: Selector, selector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: [default, bakery]}]}}}
+            - {name: http, protocol: HTTP, port: 80, hostname: cafe.example}
+  - task: your-turn
+    apply:
+      manifest:
+        apiVersion: gateway.networking.k8s.io/v1
+        kind: HTTPRoute
+        metadata: {name: bread, namespace: bakery}
+        spec:
+          parentRefs: [{name: cafe, namespace: default, sectionName: https}]
+          hostnames: [cafe.example]
+          rules: [{matches: [{path: {type: PathPrefix, value: /bread}}], backendRefs: [{name: bread, port: 80}]}]
+equivalent:
+  - mutants: [HTTPRoute/cafe.rules.matches, HTTPRoute/redirect.rules.matches]
+    because:
+      en: A rule without matches gets the prefix / by default.
+      ko: matches가 없는 규칙에는 기본값으로 접두사 /가 들어갑니다.

@@ -1,0 +1,6 @@
+# yaml-language-server: $schema=../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1alpha1
+kind: Submission
+lab: upgrade-and-join
+steps: []
+answers: {}

@@ -1,0 +1,1 @@
+kubectl get secret supplier -o jsonpath='{.data.password}' | base64 -d
