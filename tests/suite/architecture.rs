@@ -56,7 +56,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("why", &["cluster", "kinds", "api", "sim", "text"]),
-    ("syntax", &["sim", "cluster", "kinds", "kustomize", "api", "text", "expr"]),
+    ("syntax", &["sim", "cluster", "kinds", "kustomize", "helm", "api", "text", "expr"]),
     ("results", &["syntax", "work", "cluster", "why", "api", "sim", "text"]),
     ("lab", &["syntax", "results", "work", "cluster", "why", "api", "sim", "flags", "text", "expr"]),
     ("operator", &["lab", "cluster", "sim"]),

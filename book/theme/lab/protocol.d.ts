@@ -240,6 +240,21 @@ export type FromPage = {
   lab?: string | null;
   /** The nodes of a playground. Saved work is replayed in its shape, so a released shape must not change. */
   shape?: "basic" | "upgrade" | "ha" | null;
+  /** Runs the lab as a question of a practice exam. */
+  practice?: {
+    /** An attempt at an exam. */
+    attempt: {
+      /** The number of the attempt on the student's computer, from 1. */
+      attempt: number;
+      /** The start of the attempt, according to the student's computer. */
+      started: string;
+      /** The time limit, in minutes. */
+      minutes: number;
+    };
+    /** Counts from 1. */
+    number: number;
+    total: number;
+  } | null;
   language: string;
   student?: string | null;
   /** Whether the page sends the work to a class server. */
@@ -266,6 +281,9 @@ export type WorkQuestions = {
     action: { verb: "summarize" } | { verb: "merge"; stored: string } | { verb: "export"; student?: string | null } | { verb: "share" };
   }>;
 };
+
+/** A page sends this instead of `start`. */
+export type GradeQuestion = { type: "question"; lab: string; language: string; work: string };
 
 /** The result of a job, which the lab gets as `{"graded": ...}`. */
 export type Graded = { id: number; outcome: { report: string } | { error: string } };
@@ -881,3 +899,22 @@ export type WorkAnswer = {
     newerRelease: string | null;
   };
 };
+
+export type GradedQuestion = {
+  type: "question";
+  result: QuestionResult;
+  /** The work as a journal that the original lab can continue, for a link. */
+  journal: string;
+};
+
+export type QuestionResult = {
+  points: number;
+  pointsMax: number;
+  /** The lab's own title, which the handout conceals. */
+  title: Text;
+  misses: Array<Miss>;
+  explanation: Text | null;
+};
+
+/** A check that has failed. */
+export type Miss = { title: Text; found: Text };

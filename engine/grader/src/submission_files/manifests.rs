@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::manifests::{MANIFEST_BYTES_MAX, ManifestFile, has_manifest_ending, missing_overlay_files};
+use labkit_lab::manifests::{MANIFEST_BYTES_MAX, ManifestFile, NeededFiles, has_manifest_ending};
 use labkit_lab::{Homework, LabFolder, Text, decode_leniently, text};
 
 use super::located::{self, Located};
@@ -38,7 +38,7 @@ impl FoundHomework {
         if found.iter().any(is_for_lab) {
             found.retain(is_for_lab);
         }
-        let files = read_with_overlay_files(path, beside, &mut found);
+        let files = read_with_needed_files(path, beside, &mut found);
         let paths = found.into_iter().map(|located| located.file.at).collect();
         Some(FoundHomework { homework: Homework::of(&lab.lab, &files)?, files, paths })
     }
@@ -68,7 +68,7 @@ impl FoundHomework {
 /// Reads the manifests in a ZIP file of a lab's author.
 pub fn manifests_in_archive(path: &Path) -> Vec<ManifestFile> {
     let name = format!("{}/", readable(path.file_name().unwrap_or_default()));
-    let files = read_with_overlay_files(path, &[], &mut list(path, &[])).into_iter();
+    let files = read_with_needed_files(path, &[], &mut list(path, &[])).into_iter();
     files.map(|file| ManifestFile { path: file.path.trim_start_matches(&name).to_owned(), ..file }).collect()
 }
 
@@ -124,10 +124,10 @@ fn list(path: &Path, beside: &[OsString]) -> Vec<Located> {
     found
 }
 
-/// Also reads the other files that kustomizations name, and adds them to `found`.
-fn read_with_overlay_files(path: &Path, beside: &[OsString], found: &mut Vec<Located>) -> Vec<ManifestFile> {
+/// Also reads the other files that kustomizations and charts need, and adds them to `found`.
+fn read_with_needed_files(path: &Path, beside: &[OsString], found: &mut Vec<Located>) -> Vec<ManifestFile> {
     let files = read(found);
-    let missing = BTreeSet::from_iter(missing_overlay_files(&files));
+    let missing = NeededFiles::of(&files);
     if missing.is_empty() {
         return files;
     }

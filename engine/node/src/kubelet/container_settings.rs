@@ -55,12 +55,16 @@ impl PodWorker {
         self.check_non_root(container, image, user)?;
         let user = user.unwrap_or_else(|| image_user(container, of_pod, image));
         let mut environment = self.runtime_environment(image, user);
+        let is_read_only_claim = |name: &str| {
+            let volume = spec.and_then(|spec| spec.volumes.iter().flatten().find(|own| own.name == name));
+            volume.and_then(|volume| volume.persistent_volume_claim.as_ref()?.read_only) == Some(true)
+        };
         let mounts = container.volume_mounts.iter().flatten().map(|mount| {
             Ok(MountRequest {
                 volume: mount.name.clone(),
                 path: mount.mount_path.clone(),
                 sub_path: sub_path(mount, &declared)?,
-                is_read_only: mount.read_only == Some(true),
+                is_read_only: mount.read_only == Some(true) || is_read_only_claim(&mount.name),
             })
         });
         let mounts = mounts.collect::<Result<Vec<MountRequest>, String>>()?;

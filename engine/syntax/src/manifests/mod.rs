@@ -1,12 +1,13 @@
 //! Reads the objects in a folder of manifests, as people write them: beside other files, in any order, and in any usual
 //! encoding. A broken document costs only its own object.
 
+mod charts;
 mod origin;
 mod overlays;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use labkit_api::json::Json;
@@ -17,9 +18,9 @@ use crate::diagnostic::Diagnostic;
 use crate::document::{Document, decode_leniently, parse_manifest};
 use crate::objects::is_built_in;
 
+use charts::Charts;
 pub use origin::Origin;
 use overlays::Overlays;
-pub use overlays::missing_overlay_files;
 
 /// Maximum number of objects in all manifests of a lab or a submission.
 pub const OBJECTS_MAX: usize = 2000;
@@ -64,6 +65,26 @@ pub fn has_manifest_ending(name: &str) -> bool {
     [".yaml", ".yml", ".json"].iter().any(|ending| name.ends_with(ending))
 }
 
+/// The other files that the kustomizations and charts among some manifests need, such as the input of a generator.
+pub struct NeededFiles {
+    of_overlays: BTreeSet<String>,
+    charts: Charts,
+}
+
+impl NeededFiles {
+    pub fn of(manifests: &[ManifestFile]) -> NeededFiles {
+        NeededFiles { of_overlays: overlays::missing_files(manifests), charts: Charts::find(manifests) }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.of_overlays.is_empty() && self.charts.is_empty()
+    }
+
+    pub fn contains(&self, path: &str) -> bool {
+        self.of_overlays.contains(path) || self.charts.needs(path)
+    }
+}
+
 impl Manifests {
     /// If several files define an object, the last one counts.
     pub fn read(files: &[ManifestFile]) -> Manifests {
@@ -73,22 +94,13 @@ impl Manifests {
     /// Reads some of the files of a folder. An overlay among them can have its bases anywhere in `all`.
     pub fn read_part(files: &[ManifestFile], all: &[ManifestFile]) -> Manifests {
         let mut manifests = Manifests::default();
-        let charts: Vec<&str> =
-            files.iter().filter_map(|file| file.path.strip_suffix("Chart.yaml")).collect();
-        for chart in &charts {
-            manifests.notes.push(text!(
-                "{chart}Chart.yaml: labkit does not install Helm charts. Use the output of helm template"
-            ));
-        }
-        let is_of_chart = |file: &ManifestFile| {
-            charts.iter().filter_map(|chart| file.path.strip_prefix(chart)).any(|inside| {
-                inside == "Chart.yaml"
-                    || ["templates/", "charts/", "values"].iter().any(|part| inside.starts_with(part))
-            })
-        };
+        let charts = Charts::find(files);
+        charts.add_to(&mut manifests, all);
         let mut overlays = Overlays::find(all);
-        for file in files.iter().filter(|file| !is_of_chart(file)) {
-            if overlays.owns(file) {
+        for file in files {
+            if charts.owns(file) || charts.needs(&file.path) {
+                // Its chart has been rendered.
+            } else if overlays.owns(file) {
                 overlays.add_file(file, &mut manifests);
             } else {
                 manifests.add_file(file);

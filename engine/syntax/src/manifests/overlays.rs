@@ -15,7 +15,7 @@ use crate::document::decode_leniently;
 const OVERLAYS_MAX: usize = 20;
 
 /// Returns the paths that the kustomizations name and `files` lacks, such as the input of a generator.
-pub fn missing_overlay_files(files: &[ManifestFile]) -> Vec<String> {
+pub(super) fn missing_files(files: &[ManifestFile]) -> BTreeSet<String> {
     let Overlays { folder, used, .. } = Overlays::find(files);
     let is_missing = |path: &String| !folder.0.contains_key(path.as_str()) && !folder.is_directory(path);
     used.into_iter().filter(is_missing).collect()

@@ -59,11 +59,9 @@ fn what_is_left_out_gets_a_note() {
         ("old/note.yaml", NOTE.replace("안녕", "old").as_bytes()),
         ("note.yaml", NOTE.as_bytes()),
         ("compose.yaml", b"services: {}"),
-        ("chart/Chart.yaml", b"apiVersion: v2"),
-        ("chart/templates/web.yaml", b"kind: {{ .Values.kind }"),
     ]);
     let notes = Text::joined(&manifests.notes, "\n").en;
-    for part in ["note.yaml:1 is applied, and old/note.yaml:1 is not", "compose.yaml has no", "Helm"] {
+    for part in ["note.yaml:1 is applied, and old/note.yaml:1 is not", "compose.yaml has no"] {
         assert!(notes.contains(part), "{notes}");
     }
     assert_eq!(manifests.problems, []);
@@ -116,7 +114,7 @@ fn an_overlay_is_applied_instead_of_its_base() {
         "prod/old.yaml is not applied, because no kustomization uses it",
     );
     let file = ManifestFile { path: "prod/kustomization.yaml".to_owned(), content: Ok(overlay.into()) };
-    assert_eq!(missing_overlay_files(&[file]), ["base", "prod/a.env"]);
+    assert_eq!(Vec::from_iter(overlays::missing_files(&[file])), ["base", "prod/a.env"]);
 }
 
 #[test]
@@ -143,4 +141,34 @@ fn an_overlay_that_cannot_be_built_is_named() {
         let (_, printed) = read_with_base(&[("prod/kustomization.yaml", &overlay)]);
         assert_eq!(printed, format!("prod/kustomization.yaml:1:1: {message}"));
     }
+}
+
+#[test]
+fn a_chart_is_rendered_with_its_own_name_and_values() {
+    let with_template = |template: &str| {
+        read(&[
+            ("shop/Chart.yaml", b"apiVersion: v2\r\nname: shop\r\nversion: 1.0.0\r\n"),
+            ("shop/values.yaml", b"size: large"),
+            ("shop/motto.txt", b"kind: words"),
+            ("shop/templates/_helpers.tpl", br#"{{ define "name" }}{{ .Release.Name }}-settings{{ end }}"#),
+            ("shop/templates/settings.yaml", template.as_bytes()),
+            ("pod.yaml", POD.as_bytes()),
+        ])
+    };
+    let manifests = with_template(
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: {{ include \"name\" . }} }\n\
+         data: {size: {{ .Values.size }}, motto: {{ .Files.Get \"motto.txt\" | quote }} }",
+    );
+    assert_eq!((manifests.problems.len(), manifests.notes.len(), manifests.objects.len()), (0, 0, 2));
+    let FoundObject { value, origin } = &manifests.objects[0];
+    assert_eq!((value.name(), origin.file.as_str()), ("shop-settings", "shop/templates/settings.yaml"));
+    assert_eq!(value["data"], serde_json::json!({"size": "large", "motto": "kind: words"}));
+
+    let broken = with_template("kind: {{ .Values.kind }");
+    assert_eq!(broken.objects.len(), 1);
+    assert!(
+        broken.problems[0].to_string().contains("shop/templates/settings.yaml:1"),
+        "{:?}",
+        broken.problems
+    );
 }

@@ -2,6 +2,7 @@
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use labkit_api::go_yaml::yaml;
+use labkit_gaps::Gap;
 use labkit_kubectl::formats::go_template::Data;
 use labkit_kubectl::formats::{go_json, indented_json, parse_json, parse_yaml};
 use serde_json::{Value, json};
@@ -12,10 +13,10 @@ use super::{Function, Outcome, function};
 use crate::values::{json_type, with_floats, with_integers};
 
 pub(super) const FUNCTIONS: &[Function] = &[
-    function("toYaml", &[Any], |given| Ok(to_yaml(&to_value(given.get(0))))),
-    function("toJson", &[Any], |given| Ok(Data::text(go_json(&to_value(given.get(0)))))),
-    function("toRawJson", &[Any], |given| Ok(Data::text(to_value(given.get(0)).to_string()))),
-    function("toPrettyJson", &[Any], |given| Ok(Data::text(indented_json(&to_value(given.get(0)), 2)))),
+    function("toYaml", &[Any], |given| Ok(to_yaml(&encodable(given.get(0))?))),
+    function("toJson", &[Any], |given| Ok(Data::text(go_json(&encodable(given.get(0))?)))),
+    function("toRawJson", &[Any], |given| Ok(Data::text(encodable(given.get(0))?.to_string()))),
+    function("toPrettyJson", &[Any], |given| Ok(Data::text(indented_json(&encodable(given.get(0))?, 2)))),
     function("fromYaml", &[Text], |given| decoded(read_yaml(&given.text(0)), json!({}))),
     function("fromYamlArray", &[Text], |given| decoded(read_yaml(&given.text(0)), json!([]))),
     function("fromJson", &[Text], |given| decoded(parse_json(&given.text(0)), json!({}))),
@@ -30,6 +31,16 @@ pub(super) const FUNCTIONS: &[Function] = &[
         Ok(Data::text(format!("{:x}", Sha256::digest(given.get(0).bytes()))))
     }),
 ];
+
+/// Go encodes a struct with other names than a template uses for its fields.
+fn encodable(data: &Data) -> Result<Value, String> {
+    match data {
+        Data::Map(_) if ["Metadata", "Capabilities"].iter().any(|name| data.type_name().contains(name)) => {
+            Err(Gap::feature("encoding .Chart or .Capabilities as a whole in a template").message())
+        }
+        _ => Ok(to_value(data)),
+    }
+}
 
 pub(super) fn to_value(data: &Data) -> Value {
     match data {

@@ -4,13 +4,11 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::manifests::{
-    FoundObject, ManifestFile, Manifests, has_manifest_ending, missing_overlay_files,
-};
+use labkit_syntax::manifests::{FoundObject, ManifestFile, Manifests, NeededFiles, has_manifest_ending};
 use serde_json::Value;
 
 use crate::files::lab::{Lab, Task};
-use crate::files::source::{Files, join};
+use crate::files::source::{Files, files_below, join};
 use crate::files::submission::Submission;
 use crate::files::variants::template_names;
 use crate::run::steps::{Apply, Manifest, Step};
@@ -141,13 +139,17 @@ pub(super) fn escape_templates(value: &mut Value, variants: &[&String]) {
 }
 
 /// Reads the manifests at a path of a lab: one file, or those in a folder or a ZIP file. Their paths begin with `path`.
-/// The other files that their kustomizations name are included.
+/// The other files that their kustomizations and charts need are included.
 pub fn manifest_files(files: &dyn Files, folder: &str, path: &str) -> Vec<ManifestFile> {
     let mut found = manifests_at(files, folder, path);
-    let inside = format!("{}/", path.trim_end_matches('/'));
-    for other in missing_overlay_files(&found).into_iter().filter(|other| other.starts_with(&inside)) {
-        if let Ok(content) = files.read(&join(folder, &other)) {
-            found.push(ManifestFile { path: other, content: Ok(content) });
+    let needed = NeededFiles::of(&found);
+    if needed.is_empty() {
+        return found;
+    }
+    for (inside, content) in files_below(files, &join(folder, path)).0 {
+        let path = join(path, &inside);
+        if needed.contains(&path) {
+            found.push(ManifestFile { path, content: Ok(content) });
         }
     }
     found

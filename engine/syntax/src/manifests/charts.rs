@@ -1,0 +1,110 @@
+//! Renders the Helm charts in a folder of manifests, as `helm template NAME` does with the chart's own name and values.
+
+use std::collections::BTreeSet;
+
+use labkit_api::json::Json;
+use labkit_helm::{Capabilities, Chart, Document, Files, Target, definitions, render};
+use labkit_text::{Text, text};
+use serde_json::json;
+
+use super::{ManifestFile, Manifests, Origin, has_manifest_ending, with_items};
+use crate::diagnostic::Diagnostic;
+use crate::document::{decode_leniently, parse_manifest};
+
+/// Maximum number of charts that are rendered. Each has the limits of Helm.
+const CHARTS_MAX: usize = 20;
+
+/// The endings of screenshots and reports, which no template reads.
+const NOT_READ: [&str; 9] = [".docx", ".gif", ".hwp", ".jpeg", ".jpg", ".mov", ".mp4", ".pdf", ".png"];
+
+/// The folders of the charts, without subcharts. Each is empty, or ends with a slash.
+pub(super) struct Charts(Vec<String>);
+
+impl Charts {
+    pub fn find(files: &[ManifestFile]) -> Charts {
+        let folders = files.iter().filter_map(|file| file.path.strip_suffix("Chart.yaml"));
+        let all = BTreeSet::from_iter(folders.filter(|folder| folder.is_empty() || folder.ends_with('/')));
+        let is_subchart =
+            |folder: &str| folder.match_indices("charts/").any(|(end, _)| all.contains(&folder[..end]));
+        Charts(all.iter().filter(|folder| !is_subchart(folder)).map(|folder| (*folder).to_owned()).collect())
+    }
+
+    /// Whether a file means nothing without its chart, so that it is not applied as it is.
+    pub fn owns(&self, file: &ManifestFile) -> bool {
+        let parts = ["Chart.yaml", "charts/", "crds/", "templates/", "values"];
+        let mut inside = self.0.iter().filter_map(|folder| file.path.strip_prefix(folder));
+        inside.any(|path| parts.iter().any(|part| path.starts_with(part)))
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Whether a file is no manifest, but a template could use it.
+    pub fn needs(&self, path: &str) -> bool {
+        let is_inside = self.0.iter().any(|folder| path.starts_with(folder));
+        is_inside
+            && !has_manifest_ending(path)
+            && !NOT_READ.iter().any(|end| path.to_lowercase().ends_with(end))
+    }
+
+    pub fn add_to(&self, manifests: &mut Manifests, all: &[ManifestFile]) {
+        for (index, folder) in self.0.iter().enumerate() {
+            let path = format!("{folder}Chart.yaml");
+            if index == CHARTS_MAX {
+                let message = text!("the manifests contain more than {CHARTS_MAX} charts");
+                return manifests.problems.push(Diagnostic::of_file(&path, message));
+            }
+            if let Err(reason) = add_chart(manifests, folder, all) {
+                manifests.problems.push(Diagnostic::of_file(&path, reason));
+            }
+        }
+    }
+}
+
+fn add_chart(manifests: &mut Manifests, folder: &str, all: &[ManifestFile]) -> Result<(), Text> {
+    let of_helm = |error: labkit_helm::Error| Text::plain(error.to_string());
+    let chart = Chart::from_files(files_in(folder, all)?).map_err(of_helm)?;
+    let target = Target {
+        name: chart.name().to_owned(),
+        namespace: "default".to_owned(),
+        revision: 1,
+        is_upgrade: false,
+        capabilities: Capabilities::default(),
+        seed: 0,
+    };
+    let rendered = render(&chart, &json!({}), &target).map_err(of_helm)?;
+    let path_of = |document: &Document| {
+        format!("{folder}{}", document.source.split_once('/').map_or("", |(_, inside)| inside))
+    };
+    manifests.notes.extend(rendered.gaps.iter().map(|gap| gap.text()));
+    for hook in &rendered.hooks {
+        // Helm runs a test only on request.
+        if !hook.object["metadata"]["annotations"]["helm.sh/hook"].text().starts_with("test") {
+            manifests.notes.push(text!("{path} is not applied, because it is a hook", path = path_of(hook)));
+        }
+    }
+    for document in definitions(&chart, &json!({})).map_err(of_helm)?.iter().chain(&rendered.documents) {
+        let file = path_of(document);
+        let values = parse_manifest(&document.text)
+            .map_err(|error| text!("in {file}: {reason}", reason = error.message))?;
+        for (_, value) in values.into_iter().flat_map(with_items) {
+            // The lines of the output are not those of the template.
+            let origin =
+                Origin { file: file.clone(), lines_before: 0, document: None, pointer: String::new() };
+            manifests.add_object(value, origin, false);
+        }
+    }
+    Ok(())
+}
+
+fn files_in(folder: &str, all: &[ManifestFile]) -> Result<Files, Text> {
+    let mut files = Files::new();
+    for ManifestFile { path: file, content } in all {
+        let Some(inside) = file.strip_prefix(folder) else { continue };
+        let bytes = content.as_ref().map_err(|reason| text!("in {file}: {reason}"))?;
+        let text = decode_leniently(file, bytes).ok().filter(|_| !inside.ends_with(".tgz"));
+        files.insert(inside.to_owned(), text.map_or_else(|| bytes.clone(), String::into_bytes));
+    }
+    Ok(files)
+}

@@ -1,0 +1,57 @@
+// Takes a practice exam in the page of the drills.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { launch, serveFolder } from "./browser.js";
+import { SITE } from "./site.js";
+import { Student } from "./student.js";
+
+const site = await serveFolder(SITE);
+const browser = await launch("chromium");
+after(() => Promise.all([browser.close(), site.close()]));
+
+/** @param {import("playwright-core").Page} page @returns {Promise<[string, string]>} */
+const storedPaper = (page) =>
+  page.evaluate(() => Object.entries(localStorage).find(([key]) => key.endsWith("exam-paper")) ?? ["", ""]);
+
+test("a practice exam keeps the work in each question, explains a miss, and reopens its cluster", async () => {
+  const page = await browser.newPage();
+  const student = new Student(page);
+  await page.goto(`${site.url}en/drills.html`);
+  await student.press("Start an exam");
+  await student.sees("h1", "question 1 of 16");
+  const [key, text] = await storedPaper(page);
+  const paper = JSON.parse(text);
+  assert.equal(new Set(paper.questions.map(({ lab }) => lab)).size, 16);
+  assert.equal(new Set(paper.questions.map(({ domain }) => domain)).size, 5);
+
+  // The test knows how to answer only this question.
+  paper.questions[1] = { lab: "q-app-settings", domain: 3 };
+  paper.questions[0] = paper.questions[2];
+  await page.evaluate(([key, text]) => localStorage.setItem(key, text), [key, JSON.stringify(paper)]);
+  await page.locator(".practice-navigation a", { hasText: /^2$/ }).click();
+  await student.sees(".practice-question", /REGION=(north|south|east|west)/);
+  await student.waitForPrompt();
+  const question = await page.locator(".practice-question").innerText();
+  const [, namespace, region, timeout] = question.match(/namespace (\w+).*REGION=(\w+).*TIMEOUT=(\w+)/s) ?? [];
+  const entries = `--from-literal=REGION=${region} --from-literal=TIMEOUT=${timeout}`;
+  await student.run(`kubectl create configmap settings -n ${namespace} ${entries}`);
+  await student.press("Flag for later");
+
+  await page.reload();
+  await student.waitForPrompt();
+  await student.run(`kubectl get configmap settings -n ${namespace} -o jsonpath='{.data.REGION}!'`);
+  await student.reads(`${region}!`);
+  await student.sees(".lab-countdown", /1:5\d:\d\d left/);
+
+  await student.press("End the exam");
+  await student.sees("dialog", "Flagged: 2");
+  await student.press("Show the report");
+  await student.sees(".practice-verdict", "You did not pass: 1%");
+  await student.sees(".practice-result", /Application settings1 \/ 6.*The Secret has the key token.*envFrom/s);
+
+  await student.press("Reopen your cluster");
+  await student.sees(".lab-points", "1 / 6");
+  await student.sees(".practice-question", `REGION=${region}`);
+  assert.deepEqual(student.errors, []);
+});
