@@ -415,7 +415,7 @@ test("after one button, the root, unvisited pages and labs work without the serv
 test("a frame shows one lab in a page of another origin", THOROUGH, async (context) => {
   const [student, blog] = [await newStudent(context), await serveFolder(SITE)];
   context.after(blog.close);
-  const manual = await readFile("book/src/en/publishers/frame.md", "utf8");
+  const manual = await readFile("book/src/en/publishers/hosting.md", "utf8");
   const sandbox = manual.match(/allow-scripts[^`]*/)?.[0];
   const html = manual
     .match(/<iframe.*<\/iframe>/s)?.[0]
