@@ -20,6 +20,9 @@ use crate::payload::{Message, index_of};
 use crate::peer::{Call, Reply};
 use crate::raft::heartbeat;
 
+/// The number of terms in which a replay looks for the recorded winner of an election.
+const SPLIT_VOTES_MAX: u64 = 16;
+
 /// Runs the member's ticks. A leader sends heartbeats; other members wait for the election timeout. A leader without
 /// followers ticks only once per election timeout, because nobody waits for its heartbeats.
 pub(crate) async fn run(cluster: Arc<Cluster>, member: Arc<Member>) {
@@ -107,7 +110,10 @@ async fn sleep_through_spare_ticks(member: &Member, mut last: Duration, tick: Du
 /// Campaigns if a quorum would vote for this member.
 async fn campaign(cluster: Arc<Cluster>, member: Arc<Member>) {
     let term = member.term() + 1;
-    if !cluster.world.may_win(&race_name(term), &member.name) {
+    // Split votes depend on timing, so the run that is replayed may have needed more terms for this election.
+    let mut races = (term..term + SPLIT_VOTES_MAX).map(race_name);
+    let decided = races.find(|race| cluster.world.expected_winner(race).is_some());
+    if decided.is_some_and(|race| !cluster.world.may_win(&race, &member.name)) {
         tokio::time::sleep(cluster.config.election_timeout * 2).await;
         if member.leader().id.is_some() {
             return;

@@ -3,12 +3,15 @@
 
 use labkit_lab::page::{Page, Reader};
 use labkit_lab::{
-    Diagnostic, ExamAttempt, Files, GradeOptions, LabFolder, MemoryFiles, Text, Verdict, drill_files,
-    files_below, grade, load_lab, load_submission, text,
+    Diagnostic, ExamAttempt, Files, GradeOptions, LabFolder, MemoryFiles, Snapshot, Text, Verdict,
+    drill_files, files_below, grade, load_lab, load_submission, text,
 };
 use labkit_sim::Seed;
+use labkit_work::Journal;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+
+use crate::restart::grading_digest;
 
 /// The place of a question in a practice exam.
 #[derive(Debug, Clone, Copy, PartialEq, Deserialize)]
@@ -58,6 +61,13 @@ pub fn handout(course: &dyn Files, folder: &str, place: Place) -> Result<MemoryF
     definition["exam"]["practice"] = json!(attempt);
     files.insert("lab.yaml".to_owned(), format!("{definition:#}\n").into_bytes());
     Ok(MemoryFiles(files.into_iter().map(|(path, bytes)| (format!("{folder}/{path}"), bytes)).collect()))
+}
+
+/// Converts the work on a handout, so that the original lab can continue it.
+pub fn for_review(mut journal: Journal<Snapshot>, original: &LabFolder) -> String {
+    journal.snapshot.exam = None;
+    journal.header.grading_digest = grading_digest(&original.lab);
+    journal.to_json()
 }
 
 impl QuestionResult {

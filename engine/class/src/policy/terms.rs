@@ -134,8 +134,14 @@ mod tests {
         KnownLab { name: "web".to_owned(), number: "1.2".to_owned(), points_max: 10, programs: Vec::new() }
     }
 
+    fn renumbered() -> Student {
+        Student { id: "7".to_owned(), former_ids: vec!["1".to_owned()], ..Student::default() }
+    }
+
     fn parse(source: &str) -> Policy {
-        Policy::parse_leniently("policy", source.as_bytes(), &[web()], &Roster::default())
+        let mut roster = Roster::default();
+        roster.keep_earlier([renumbered()].iter());
+        Policy::parse_leniently("policy", source.as_bytes(), &[web()], &roster)
             .and_then(Policy::without_problems)
             .unwrap()
     }
@@ -164,8 +170,7 @@ mod tests {
     fn an_override_is_found_by_a_former_id_and_by_the_number_of_the_lab() {
         let policy =
             parse(&format!("{}overrides:\n  - {{student: 1, lab: '1.2', points: 3}}\n", super::super::EMPTY));
-        let student = Student { id: "7".to_owned(), former_ids: vec!["1".to_owned()], ..Student::default() };
-        let member = Member { student, ..Member::default() };
+        let member = Member { student: renumbered(), ..Member::default() };
         let excused = Exception { excused: true, reason: Some("ill: #1".to_owned()), ..Exception::default() };
         let changed = edited(&policy, policy.set_exception(&member, &web(), Some(&excused), "UTC"));
         assert_eq!(Vec::from_iter(changed.overrides().iter().map(|own| changed.exception(own))), [excused]);

@@ -88,7 +88,7 @@ fn class() -> Home {
 }
 
 fn enroll(home: &Home, id: &str, extra_minutes: u32) {
-    let enrollment = json!({"student": {"id": id, "name": id, "number": id, "enrollment": "listed"}, "extraMinutes": extra_minutes});
+    let enrollment = json!({"student": {"id": id, "name": id, "number": id, "enrollment": "listed"}, "token": format!("token-{id}"), "extraMinutes": extra_minutes});
     home.write(&format!("fall/work/{id}/student.json"), enrollment.to_string());
 }
 

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::messages::{malformed, stopped};
 use crate::failure::Failure;
-use crate::practice::QuestionResult;
+use crate::practice::{QuestionResult, for_review};
 
 /// A page sends this instead of `start`.
 #[derive(Debug, Deserialize)]
@@ -40,11 +40,10 @@ pub fn grade_question(message: &str, load: impl FnOnce(&str) -> Result<LabFolder
 }
 
 fn grade(lab: &LabFolder, work: &str) -> Result<GradedQuestion, Failure> {
-    let mut journal = latest(work).map_err(|error| Failure::of_work(text!("the saved work"), error))?;
+    let journal = latest(work).map_err(|error| Failure::of_work(text!("the saved work"), error))?;
     let files = MemoryFiles([("submission.yaml".to_owned(), journal.to_json().into_bytes())].into());
     let result = QuestionResult::of(lab, &files).map_err(Failure::diagnostics)?;
-    journal.snapshot.exam = None;
-    Ok(GradedQuestion::Question { result, journal: journal.to_json() })
+    Ok(GradedQuestion::Question { result, journal: for_review(journal, lab) })
 }
 
 fn latest(work: &str) -> Result<Journal<Snapshot>, WorkError> {

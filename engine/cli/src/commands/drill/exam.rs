@@ -15,7 +15,7 @@ use labkit_live::layout::{format_duration, millis};
 use labkit_live::practice::{self, Place, QuestionResult};
 use labkit_live::protocol::requests;
 use labkit_live::{Exit, Failure, Outcome, Screen};
-use serde_json::json;
+use labkit_work::{HomeFiles, Journal, JournalHeader};
 
 use super::paper::{Paper, Question};
 use super::{DrillArguments, report};
@@ -274,7 +274,9 @@ impl Exam {
             start::continue_or_start(screen, global, &arguments, found, &place)?;
         }
         let files = ask(screen, &place, requests::Submit {})?.files.into_iter();
-        let snapshot = json!(ask(screen, &place, requests::Snapshot { name: None })?).to_string();
+        let snapshot = ask(screen, &place, requests::Snapshot { name: None })?;
+        let journal = Journal { header: JournalHeader::default(), snapshot, files: HomeFiles::default() };
+        let snapshot = practice::for_review(journal, &lab);
         let file = snapshot_file(&self.folder, &self.paper.questions[index]);
         write_atomically(&file, snapshot.as_bytes(), 0o600).map_err(|error| cannot_write(&file, &error))?;
         let spinner = Progress::spinning(screen);
