@@ -9,36 +9,56 @@ domains:
     weight: 30
     topics: [nodes, control-plane, security, etcd, network, workloads, scheduling, storage]
     questions:
+      - q-blocked-connection
+      - q-file-log
+      - q-lost-etcd-data
+      - q-missing-pods
+      - q-node-containers
       - q-node-health
       - q-pod-report
+      - q-refused-requests
       - q-request-log
       - q-resource-use
       - q-restarting-pod
       - q-silent-service
+      - q-stuck-rollout
       - q-waiting-pods
       - q-warnings
   - title: {en: Cluster architecture, ko: 클러스터 아키텍처}
     weight: 25
     questions:
       - q-certificate-dates
+      - q-chart-install
+      - q-chart-inventory
+      - q-chart-render
+      - q-chart-upgrade
+      - q-control-plane-upgrade
       - q-custom-kinds
       - q-etcd-snapshots
+      - q-new-node
+      - q-new-overlay
       - q-new-user
       - q-node-maintenance
+      - q-overlay-repair
       - q-shared-kubeconfig
       - q-team-access
+      - q-worker-upgrade
       - q-workload-identity
   - title: {en: Services and networking, ko: 서비스와 네트워킹}
     weight: 20
     questions:
       - q-dns-names
+      - q-gateway-certificate
       - q-host-and-paths
       - q-incoming-traffic
+      - q-ingress-certificate
+      - q-ingress-to-gateway
       - q-internal-service
       - q-member-names
       - q-outgoing-traffic
       - q-outside-access
       - q-request-path
+      - q-traffic-split
   - title: {en: Workloads and scheduling, ko: 워크로드와 스케줄링}
     weight: 15
     questions:
@@ -74,28 +94,45 @@ taughtIn:
   workloads: read-a-failure
   q-app-settings: write-it-down
   q-autoscaler: scale-on-metrics
+  q-blocked-connection: open-the-door
   q-certificate-dates: break-a-certificate
+  q-chart-install: charts-and-operators
+  q-chart-inventory: charts-and-operators
+  q-chart-render: charts-and-operators
+  q-chart-upgrade: charts-and-operators
+  q-control-plane-upgrade: upgrade-and-join
   q-custom-kinds: extend-the-api
   q-default-class: keep-the-data
   q-dns-names: find-it-by-name
   q-etcd-snapshots: restore-a-snapshot
+  q-file-log: share-a-pod
+  q-gateway-certificate: open-a-gateway
   q-host-and-paths: open-the-door
   q-incoming-traffic: open-the-door
+  q-ingress-certificate: open-a-gateway
+  q-ingress-to-gateway: open-a-gateway
   q-internal-service: find-it-by-name
   q-lost-claim: keep-the-data
+  q-lost-etcd-data: restore-a-snapshot
   q-member-names: find-it-by-name
+  q-missing-pods: remove-one-organ
   q-more-space: keep-the-data
   q-namespace-budget: least-privilege
+  q-new-node: upgrade-and-join
+  q-new-overlay: base-and-overlays
   q-new-user: who-are-you
   q-nightly-job: run-to-completion
   q-node-agent: run-to-completion
+  q-node-containers: the-pod-that-returns
   q-node-directory: keep-the-data
   q-node-health: a-node-dies
   q-node-maintenance: drain-with-a-budget
   q-outgoing-traffic: open-the-door
   q-outside-access: open-the-door
+  q-overlay-repair: base-and-overlays
   q-pod-priority: preemption
   q-pod-report: write-it-down
+  q-refused-requests: least-privilege
   q-release-history: rollout-and-undo
   q-replica-placement: spread-the-replicas
   q-request-log: read-a-failure
@@ -109,8 +146,11 @@ taughtIn:
   q-shared-kubeconfig: who-are-you
   q-silent-service: service-plumbing
   q-static-pods: the-pod-that-returns
+  q-stuck-rollout: rollout-and-undo
   q-team-access: who-are-you
+  q-traffic-split: open-a-gateway
   q-volume-inventory: keep-the-data
   q-waiting-pods: pending-detective
   q-warnings: read-a-failure
+  q-worker-upgrade: upgrade-and-join
   q-workload-identity: who-are-you

@@ -1,0 +1,48 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-chart-install}
+title: {en: Install a chart, ko: 차트 설치하기}
+minutes: 5
+cluster:
+  preset: basic
+  controlPlane: {name: controlplane}
+  nodes: {count: 1, names: [node01]}
+variants:
+  ns: {choice: [gallery, studio, cinema, festival]}
+  release: {choice: [posters, tickets, program, preview]}
+  replicas: {integer: [2, 4]}
+  port: {integer: [8100, 8900]}
+  memory: {choice: [48, 64, 96, 128]}
+setup:
+  - node:
+      name: controlplane
+      command:
+        - |
+          mkdir /root/charts
+          cd /root/charts
+          for version in 1.0.0 1.1.0; do helm pull nginx --repo https://charts.example.com --version $version; done
+tasks:
+  - id: question
+    title: {en: Install a chart, ko: 차트 설치하기}
+    explanation:
+      en: "`helm show values` lists the names to set: `replicaCount`, `resources` and `service.port`. Helm accepts a misspelled name without a warning, so look at the objects afterwards. Without `--version`, it installs the newest chart. `--create-namespace` creates the namespace."
+      ko: "설정할 이름은 `helm show values`에 나오는 `replicaCount`, `resources`, `service.port`입니다. Helm은 이름을 잘못 적어도 경고하지 않으므로 설치한 뒤 오브젝트를 확인하세요. `--version`이 없으면 최신 차트가 설치됩니다. 네임스페이스는 `--create-namespace`로 만듭니다."
+    checks:
+      - id: installed
+        title: {en: The release runs the required version of the chart, ko: 릴리스가 요구한 버전의 차트로 실행된다}
+        points: 3
+        all:
+          - has: secrets -n ${ns} -l owner=helm,name=${release},status=deployed
+          - has: {of: &deployment "deployments -n ${ns} -l app.kubernetes.io/instance=${release}", fields: {metadata: {labels: {helm.sh/chart: nginx-1.0.0}}}}
+          - runs: &pods pods -n ${ns} -l app.kubernetes.io/instance=${release}
+      - id: pods
+        title: {en: It has the required pods, ko: 요구한 대로 Pod가 실행된다}
+        points: 2
+        all:
+          - has: {of: *deployment, fields: {spec: {replicas: "${replicas}"}}}
+          - runs: {of: *pods, container: {resources: {requests: {memory: "${memory}Mi"}}}}
+      - id: port
+        title: {en: Its Service has the required port, ko: Service의 포트가 맞다}
+        points: 1
+        has: {of: "services -n ${ns} -l app.kubernetes.io/instance=${release}", fields: {spec: {ports: [{port: "${port}"}]}}}

@@ -1,0 +1,56 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-chart-render}
+title: {en: Render a chart, ko: 차트 렌더링하기}
+minutes: 5
+cluster:
+  preset: basic
+  controlPlane: {name: controlplane}
+  nodes: {count: 1, names: [node01]}
+variants:
+  ns: {choice: [batch, backoffice, payroll, billing]}
+  release: {choice: [timers, planner, routines, calendar]}
+setup:
+  - kubectl: create namespace ${ns}
+  - node:
+      name: controlplane
+      command:
+        - |
+          mkdir /root/charts
+          cd /root/charts
+          helm pull crontabs --repo https://charts.example.com
+tasks:
+  - id: question
+    title: {en: Render a chart, ko: 차트 렌더링하기}
+    explanation:
+      en: "`helm template` takes the release's name and `--namespace`, and installs nothing. `--skip-crds` and `--include-crds` apply only to a chart's folder `crds/`. This chart has its definition among the templates, and `helm show values` shows the switch for it: `crds.install`."
+      ko: "`helm template`은 릴리스 이름과 `--namespace`를 받으며 아무것도 설치하지 않습니다. `--skip-crds`와 `--include-crds`는 차트의 `crds/` 폴더에만 적용됩니다. 이 차트는 정의가 템플릿 안에 있고, 이를 끄는 값인 `crds.install`은 `helm show values`에 나옵니다."
+    checks:
+      - id: uninstalled
+        title: {en: The chart is not installed, ko: 차트가 설치되어 있지 않다}
+        points: 0
+        all:
+          - gone: secrets -A -l owner=helm,status=deployed
+          - gone: serviceaccount/${release} -n ${ns}
+      - id: with
+        title: {en: "The first file has all objects, with the definition", ko: 첫 번째 파일에 정의를 포함한 모든 오브젝트가 있다}
+        points: 3
+        after: [uninstalled]
+        exec:
+          in: node/controlplane
+          command: |
+            for line in 'kind: CustomResourceDefinition' 'kind: ServiceAccount' 'kind: Role' 'kind: RoleBinding' 'name: ${release}' 'namespace: ${ns}'; do
+              grep -q "$line$" /root/first-cluster.yaml || exit 1
+            done
+      - id: without
+        title: {en: The second file has all objects but the definition, ko: 두 번째 파일에 정의를 뺀 모든 오브젝트가 있다}
+        points: 3
+        after: [uninstalled]
+        exec:
+          in: node/controlplane
+          command: |
+            for line in 'kind: ServiceAccount' 'kind: Role' 'kind: RoleBinding' 'name: ${release}' 'namespace: ${ns}'; do
+              grep -q "$line$" /root/second-cluster.yaml || exit 1
+            done
+            ! grep -q 'kind: CustomResourceDefinition' /root/second-cluster.yaml

@@ -1,0 +1,14 @@
+# yaml-language-server: $schema=../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1
+kind: Submission
+lab: q-chart-upgrade
+steps:
+  - node:
+      name: controlplane
+      command:
+        - |
+          set -e
+          helm upgrade ${first} /root/charts/nginx-1.1.0.tgz -n ${ns} --reuse-values --set replicaCount=3
+          helm history ${second} -n ${ns}
+          for revision in 1 2 3 4; do helm get values ${second} -n ${ns} --revision $revision; done
+          helm rollback ${second} ${good} -n ${ns}

@@ -1,0 +1,63 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-ingress-certificate}
+title: {en: HTTPS for an Ingress, ko: Ingress에 HTTPS 추가하기}
+minutes: 6
+cluster:
+  preset: standard
+  controlPlane: {name: controlplane}
+  nodes: {count: 1, names: [node01]}
+  ingressController: {}
+  images:
+    shop/web: {serves: [{port: 8080, paths: {"*": {body: "welcome\n"}}}]}
+variants:
+  ns: {choice: [florist, tailor, optician, grocer]}
+  host: {choice: [order, store, buy, market]}
+  app: {choice: [basket, checkout, coupons, counter]}
+setup:
+  - kubectl: create namespace ${ns}
+  - kubectl: create deployment ${app} -n ${ns} --image=shop/web
+  - kubectl: expose deployment ${app} -n ${ns} --port=80 --target-port=8080
+  - kubectl: create ingress ${app} -n ${ns} --class=nginx --rule='${host}.example.com/*=${app}:80'
+  - node:
+      name: controlplane
+      command:
+        - |
+          set -e
+          mkdir /root/tls
+          cd /root/tls
+          openssl ecparam -name prime256v1 -genkey -noout -out ${host}.key
+          openssl req -x509 -new -key ${host}.key -subj /CN=${host}.example.com -addext subjectAltName=DNS:${host}.example.com -days 365 -out ${host}.crt
+          kubectl create configmap trust -n ${ns} --from-file=ca.crt=${host}.crt
+  - kubectl: |
+      create -n ${ns} -f -
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: client}
+      spec:
+        containers: [{name: client, image: curlimages/curl, command: [sleep, infinity], volumeMounts: [{name: trust, mountPath: /trust}]}]
+        volumes: [{name: trust, configMap: {name: trust}}]
+  - kubectl: rollout status deployment -n ${ns}
+tasks:
+  - id: question
+    title: {en: HTTPS for an Ingress, ko: Ingress에 HTTPS 추가하기}
+    mayChange: ["ingress/${app} -n ${ns}"]
+    explanation:
+      en: "`kubectl create secret tls` takes `--cert` and `--key`. The Secret must be in the namespace of the Ingress. Then add an entry to `spec.tls`, with the host in `hosts` and the Secret in `secretName`. If the controller does not find the Secret, it presents its own certificate, which clients refuse."
+      ko: "`kubectl create secret tls`에 `--cert`와 `--key`를 줍니다. Secret은 Ingress와 같은 네임스페이스에 있어야 합니다. 그다음 `spec.tls`에 항목을 추가해 `hosts`에 호스트를, `secretName`에 Secret을 적습니다. 컨트롤러는 Secret을 찾지 못하면 자체 인증서를 제시하고, 클라이언트는 이를 거부합니다."
+    checks:
+      - id: secret
+        title: {en: The TLS Secret exists, ko: TLS Secret이 있다}
+        points: 2
+        has: {of: "secret/${host}-tls -n ${ns}", fields: {type: kubernetes.io/tls}}
+      - id: https
+        title: {en: "The application answers over HTTPS, with this certificate", ko: 애플리케이션이 이 인증서로 HTTPS 요청에 응답한다}
+        points: 4
+        eventually: 1m
+        all:
+          - has: {of: "ingress/${app} -n ${ns}", fields: {spec: {tls: [{secretName: "${host}-tls"}]}}}
+          - exec:
+              in: pod/client -n ${ns}
+              command: "curl -sS --cacert /trust/ca.crt --connect-to ::ingress-nginx-controller.ingress-nginx: https://${host}.example.com"
+              output: {contains: welcome}

@@ -1,0 +1,22 @@
+# yaml-language-server: $schema=../../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1
+kind: Submission
+lab: q-ingress-to-gateway
+steps:
+  - kubectl: |
+      apply -n ${ns} -f -
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: Gateway
+      metadata: {name: site}
+      spec: {gatewayClassName: nginx, listeners: [{name: http, protocol: HTTP, port: 80}]}
+      ---
+      apiVersion: gateway.networking.k8s.io/v1
+      kind: HTTPRoute
+      metadata: {name: site}
+      spec:
+        parentRefs: [{name: site}]
+        rules:
+          - backendRefs: [{name: home, port: 80}]
+          - {matches: [{path: {value: /${app}}}, {path: {value: /status}}], backendRefs: [{name: ${app}, port: ${port}}]}
+  - kubectl: delete ingress site -n ${ns}
+expect: {fails: [question/paths, question/host]}

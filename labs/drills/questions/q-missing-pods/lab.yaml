@@ -1,0 +1,62 @@
+# yaml-language-server: $schema=../../../../schemas/lab.schema.json
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: q-missing-pods}
+title: {en: A Deployment that does not start, ko: 시작되지 않는 Deployment}
+minutes: 7
+cluster:
+  preset: basic
+  controlPlane: {name: controlplane}
+  nodes: {count: 1, names: [node01]}
+variants:
+  ns: {choice: [lifts, heating, lighting, alarms]}
+  app: {choice: [panel, monitor, switcher, logbook]}
+  component: {choice: [kube-scheduler, kube-controller-manager]}
+  v1: {choice: [a, b, c]}
+setup:
+  - kubectl: create namespace ${ns}
+  - wait: 2s
+  - only: {v1: a}
+    node:
+      name: controlplane
+      command:
+        - |
+          sed -i 's#--kubeconfig=/etc/kubernetes/#--kubeconfig=/etc/kubernetes/pki/#' /etc/kubernetes/manifests/${component}.yaml
+  - only: {v1: b}
+    node:
+      name: controlplane
+      command:
+        - |
+          sed -i 's/--leader-elect=/--leader-election=/' /etc/kubernetes/manifests/${component}.yaml
+  - only: {v1: c}
+    node:
+      name: controlplane
+      command:
+        - |
+          mv /etc/kubernetes/manifests/${component}.yaml /etc/kubernetes/
+  - wait: 40s
+  - kubectl: create deployment ${app} -n ${ns} --image=nginx:1.27 --replicas=2
+tasks:
+  - id: question
+    title: {en: A Deployment that does not start, ko: 시작되지 않는 Deployment}
+    mayChange: []
+    explanation:
+      en: "A Deployment without a ReplicaSet points to the controller manager, and pending pods without events to the scheduler. Here it was `${component}`. If its pod in `kube-system` crashes, the log names the wrong flag or path in its manifest. If it has no pod, its manifest is not in `/etc/kubernetes/manifests`."
+      ko: "Deployment에 ReplicaSet이 없으면 컨트롤러 매니저를, Pod가 이벤트 없이 대기 중이면 스케줄러를 의심합니다. 이번에는 `${component}`입니다. `kube-system`에서 그 Pod가 계속 종료된다면 매니페스트의 잘못된 플래그나 경로가 로그에 나옵니다. Pod가 아예 없다면 매니페스트가 `/etc/kubernetes/manifests`에 없는 것입니다."
+    checks:
+      - id: component
+        title: {en: The component that was not running, ko: 실행되지 않던 컴포넌트}
+        points: 2
+        answer:
+          form: {type: choice, options: [etcd, kube-apiserver, kube-controller-manager, kube-scheduler, kubelet]}
+          equals: "'${component}'"
+          penalty: 1
+      - id: repaired
+        title: {en: "The component works, and the Deployment runs", ko: 컴포넌트가 동작하고 Deployment가 실행된다}
+        points: 4
+        # After several failures, the kubelet waits before it starts a container again.
+        eventually: 6m
+        all:
+          - up: scheduler
+          - up: controllerManager
+          - runs: {of: "deployment/${app} -n ${ns}", pods: 2}

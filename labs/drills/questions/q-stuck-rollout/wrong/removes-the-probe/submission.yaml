@@ -1,0 +1,18 @@
+# yaml-language-server: $schema=../../../../../../schemas/submission.schema.json
+apiVersion: labkit.dev/v1
+kind: Submission
+lab: q-stuck-rollout
+steps:
+  - node:
+      name: controlplane
+      command:
+        - |
+          kubectl patch deployment ${app} -n ${ns} -p '
+          spec:
+            template:
+              spec:
+                containers:
+                - name: api
+                  env: [{name: RATE_LIMIT, valueFrom: {configMapKeyRef: {name: settings, key: rate-limit}}}]
+                  readinessProbe: null'
+expect: {fails: [question/finishes]}
