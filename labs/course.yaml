@@ -100,3 +100,11 @@ sessions:
       - session-9/blue-green-and-canary
       - session-9/least-privilege
       - session-9/extend-the-api
+  - id: session-10
+    title: {en: Administration, ko: 클러스터 관리}
+    labs:
+      - session-10/base-and-overlays
+      - session-10/charts-and-operators
+      - session-10/open-a-gateway
+      - session-10/upgrade-and-join
+      - session-10/classes-and-claims

@@ -13,13 +13,14 @@ cluster:
   preset: standard
   apiServer: {flags: {authorization-mode: "Node,RBAC"}}
   controlPlane: {name: controlplane, version: v1.35.4}
-  nodes: {count: 2, names: [node01, node02], unjoined: [node02]}
+  nodes: {count: 2, names: [node01, node02], unjoined: [node02], plugins: [cri]}
 variants:
   cause: {choice: [repository, hold, restart]}
 setup:
   - kubectl: create deployment shop --image=nginx:1.27 --replicas=2
   - kubectl: create poddisruptionbudget shop --selector=app=shop --min-available=1
   - kubectl: rollout status deployment shop
+  - node: {name: node02, command: [systemctl stop containerd]}
 tasks:
   - id: join
     title: {en: Join the new machine, ko: 새 머신 조인하기}
@@ -27,6 +28,9 @@ tasks:
       - afterFailed: ready
         en: "Create the token on controlplane, and run the printed command on node02. The command needs both the token and the hash."
         ko: "토큰은 controlplane에서 만들고, 출력된 명령은 node02에서 실행하세요. 명령에는 토큰과 해시가 모두 필요합니다."
+      - untilPassed: ready
+        en: "`[ERROR CRI]` means that the container runtime does not answer. Run `systemctl start containerd` on node02, and join again."
+        ko: "`[ERROR CRI]`는 컨테이너 런타임이 응답하지 않는다는 뜻입니다. node02에서 `systemctl start containerd`를 실행하고 다시 조인하세요."
     checks:
       - id: ready
         title: {en: node02 has joined the cluster and is ready, ko: node02가 클러스터의 노드이고 준비되어 있다}

@@ -4,7 +4,8 @@ kind: Submission
 lab: upgrade-and-join
 steps:
   - task: join
-    node: {name: node02, command: ["ssh controlplane kubeadm token create --print-join-command | sh"]}
+    node: {name: node02, command: ["systemctl start containerd"]}
+  - node: {name: node02, command: ["ssh controlplane kubeadm token create --print-join-command | sh"]}
   - task: control-plane
     node: {name: controlplane, command: ["sed -i s/v1.35/v1.36/ /etc/apt/sources.list.d/kubernetes.list && apt-get update && apt-mark unhold kubeadm kubelet kubectl && apt-get install -y kubeadm=1.36.3-1.1"]}
   - node: {name: controlplane, command: ["kubeadm upgrade apply -y v1.36.3"]}

@@ -5,7 +5,8 @@ lab: upgrade-and-join
 # Chooses its own token, drains first, and installs all packages at once. The new kubelet still starts last.
 steps:
   - task: join
-    node: {name: controlplane, command: ["kubeadm token create abcdef.0123456789abcdef"]}
+    node: {name: node02, command: ["systemctl start containerd"]}
+  - node: {name: controlplane, command: ["kubeadm token create abcdef.0123456789abcdef"]}
   - node: {name: node02, command: ["kubeadm join controlplane:6443 --token abcdef.0123456789abcdef --discovery-token-unsafe-skip-ca-verification"]}
   - task: control-plane
     kubectl: drain controlplane --ignore-daemonsets --timeout=120s

@@ -5,7 +5,8 @@ lab: upgrade-and-join
 # Starts the new kubelet while the API server is still old.
 steps:
   - task: join
-    node: {name: node02, command: ["ssh controlplane kubeadm token create --print-join-command | sh"]}
+    node: {name: node02, command: ["systemctl start containerd"]}
+  - node: {name: node02, command: ["ssh controlplane kubeadm token create --print-join-command | sh"]}
   - task: control-plane
     node: {name: controlplane, command: ["sed -i s/v1.35/v1.36/ /etc/apt/sources.list.d/kubernetes.list && apt-get update && apt-mark unhold kubeadm kubelet kubectl && apt-get install -y kubeadm=1.36.3-1.1"]}
   - node: {name: controlplane, command: ["apt-get install -y kubelet=1.36.3-1.1 kubectl=1.36.3-1.1 && apt-mark hold kubeadm kubelet kubectl && systemctl restart kubelet"]}
