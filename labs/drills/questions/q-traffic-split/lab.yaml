@@ -49,15 +49,15 @@ tasks:
         title: {en: Requests with the header reach only the new version, ko: 헤더가 있는 요청은 새 버전으로만 간다}
         points: 3
         trial:
-          does: {en: We sent 20 requests with the header and 20 with another value., ko: 헤더가 있는 요청 20개와 값이 다른 요청 20개를 보내 보았습니다.}
+          does: {en: We sent 50 requests with the header and 50 with another value., ko: 헤더가 있는 요청 50개와 값이 다른 요청 50개를 보내 보았습니다.}
           steps:
             - wait: 15s
             - kubectl: >-
                 exec client -n ${ns} -- sh -c 'for group in ${group} others; do
-                for i in $(seq 20); do curl -s -H "X-Group: $group" http://edge-nginx/; done > /tmp/$group; done; true'
+                for i in $(seq 50); do curl -s -H "X-Group: $group" http://edge-nginx/; done > /tmp/$group; done; true'
           checks:
             - title: {en: Only the requests with the right value all reach the new version, ko: 값이 맞는 요청만 모두 새 버전으로 간다}
-              exec: {in: &client "pod/client -n ${ns}", command: "grep -q current /tmp/others && grep -c next /tmp/${group}", output: {equals: "20"}}
+              exec: {in: &client "pod/client -n ${ns}", command: "grep -q current /tmp/others && grep -c next /tmp/${group}", output: {equals: "50"}}
       - id: split
         title: {en: The other requests are divided as required, ko: 나머지 요청이 요구한 비율로 나뉜다}
         points: 3
