@@ -48,6 +48,7 @@ cluster:
                 required: [spec]
                 properties:
                   spec:
+                    description: What the board shows, and on how many screens.
                     type: object
                     required: [text]
                     properties:
@@ -154,6 +155,16 @@ cluster:
 variants:
   namespace: {choice: [events, marketing, terrace]}
   greeting: {choice: [Sign our book, Leave us a note, Tell us what you think]}
+setup:
+  # The reference solution installs these archives, because lint rejects one that meets the stand-in for a repository.
+  - node:
+      name: controlplane
+      command:
+        - |
+          mkdir -p /opt/charts && cd /opt/charts
+          for chart in 'nginx --version 1.0.0' nginx guestbook board-operator; do
+            helm pull $chart --repo https://charts.cafe.example
+          done
 tasks:
   - id: install
     title: {en: Install a chart, ko: 차트 설치하기}
@@ -258,7 +269,7 @@ tasks:
           name: controlplane
           command:
             - |
-              chart='guestbook --repo https://charts.cafe.example -n ${namespace}'
+              chart='/opt/charts/guestbook-1.0.0.tgz -n ${namespace}'
               helm install guests $chart --create-namespace --set greeting=Test &&
               helm upgrade guests $chart --set 'greeting=${greeting},redis.enabled=false' &&
               helm upgrade guests $chart --set replicaCount=3

@@ -62,7 +62,7 @@ tasks:
         title: {en: "Of two pods of the ledger, the claim admits only one", ko: 클레임이 ledger의 Pod 두 개 가운데 하나만 허용한다}
         points: 3
         all:
-          - has: {of: pvc/ledger, fields: {spec: {accessModes: [ReadWriteOncePod]}, status: {phase: Bound}}}
+          - has: {of: pvc/ledger, fields: {spec: {accessModes: [ReadWriteOncePod], resources: {requests: {storage: 1Gi}}}, status: {phase: Bound}}}
           - has: {of: deployment/ledger, fields: {spec: {replicas: 2}}}
           - pods: {of: deployment/ledger, are: Ready, count: 1}
   - id: reclaim

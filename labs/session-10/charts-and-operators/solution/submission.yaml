@@ -2,17 +2,17 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: charts-and-operators
+# Installs from archives. The submission in right/ uses the repository, as the page does.
 steps:
   - task: install
-    node: {name: controlplane, command: ["helm repo add cafe https://charts.cafe.example"]}
-  - node: {name: controlplane, command: ["helm install web cafe/nginx --version 1.0.0 --set replicaCount=2"]}
+    node: {name: controlplane, command: ["helm install web /opt/charts/nginx-1.0.0.tgz --set replicaCount=2"]}
   - task: upgrade
-    node: {name: controlplane, command: ["helm upgrade web cafe/nginx --version 1.1.0 --set replicaCount=2,service.type=NodePort"]}
+    node: {name: controlplane, command: ["helm upgrade web /opt/charts/nginx-1.1.0.tgz --set replicaCount=2,service.type=NodePort"]}
   - task: rollback
-    node: {name: controlplane, command: ["helm upgrade web cafe/nginx --reuse-values --set image.tag=1.82"]}
+    node: {name: controlplane, command: ["helm upgrade web /opt/charts/nginx-1.1.0.tgz --reuse-values --set image.tag=1.82"]}
   - node: {name: controlplane, command: ["helm rollback web 2"]}
   - task: operator
-    node: {name: controlplane, command: ["helm install boards cafe/board-operator -n operators --create-namespace"]}
+    node: {name: controlplane, command: ["helm install boards /opt/charts/board-operator-1.0.0.tgz -n operators --create-namespace"]}
   - apply:
       manifest:
         apiVersion: cafe.example.com/v1
@@ -28,4 +28,4 @@ steps:
         spec: {text: Fresh scones, screens: 3}
   - task: your-turn
     node: {name: controlplane, command: ["helm get values guests -n ${namespace} --revision 2 -o yaml > guests.yaml"]}
-  - node: {name: controlplane, command: ["helm upgrade guests cafe/guestbook -n ${namespace} -f guests.yaml --set replicaCount=3"]}
+  - node: {name: controlplane, command: ["helm upgrade guests /opt/charts/guestbook-1.0.0.tgz -n ${namespace} -f guests.yaml --set replicaCount=3"]}
