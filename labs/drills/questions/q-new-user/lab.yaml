@@ -39,9 +39,10 @@ tasks:
       - id: saved
         title: {en: The file has the user's certificate, ko: 파일에 사용자의 인증서가 있다}
         points: 1
+        # The authority has another key in a replay, so a certificate that came from the workstation would not verify.
         exec:
           in: node/controlplane
-          command: openssl verify -CAfile /etc/kubernetes/pki/ca.crt /root/${user}.crt && openssl x509 -in /root/${user}.crt -noout -subject
+          command: openssl x509 -in /root/${user}.crt -noout -issuer | grep -q 'CN=kubernetes$' && openssl x509 -in /root/${user}.crt -noout -subject
           output: {contains: "CN=${user}-${number}"}
       - id: lifetime
         title: {en: It is valid for the required time, ko: 유효 기간이 맞다}

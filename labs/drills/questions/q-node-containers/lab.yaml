@@ -49,7 +49,7 @@ tasks:
       - id: node
         title: {en: The node of the pod, ko: Pod가 있는 노드}
         points: 1
-        answer: {form: {type: choice, options: [node01, node02]}, equals: "'${node}'"}
+        answer: {form: {type: choice, options: [node01, node02]}, equals: "'${node}'", penalty: 1}
       - id: batch
         title: {en: The batch that the worker waits for, ko: worker가 기다리는 배치}
         points: 3

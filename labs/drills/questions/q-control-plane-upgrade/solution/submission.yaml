@@ -23,3 +23,8 @@ steps:
           systemctl daemon-reload
           systemctl restart kubelet
   - kubectl: uncordon controlplane
+equivalent:
+  - mutants: [without-step-2]
+    because:
+      en: The question does not ask for a drain.
+      ko: 문제에서 드레인을 요구하지 않습니다.

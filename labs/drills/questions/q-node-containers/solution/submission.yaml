@@ -14,3 +14,8 @@ steps:
           crictl inspect $(crictl ps --name proxy | grep ' ${app} ' | cut -d ' ' -f 1) | grep nginx:1.${minor}
           EOF
 answers: {node: "${node}", batch: "${batch}", tag: "1.${minor}"}
+equivalent:
+  - mutants: [without-step-1]
+    because:
+      en: This step only reads.
+      ko: 이 단계는 읽기만 합니다.

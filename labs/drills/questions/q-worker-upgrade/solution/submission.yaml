@@ -3,7 +3,6 @@ apiVersion: labkit.dev/v1
 kind: Submission
 lab: q-worker-upgrade
 steps:
-  - kubectl: version
   - node:
       name: controlplane
       command:
