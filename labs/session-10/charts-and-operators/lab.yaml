@@ -237,9 +237,10 @@ tasks:
         ko: "필드는 `kubectl explain board.spec`에 나오고, apiVersion은 cafe.example.com/v1입니다. Board는 default 네임스페이스에 만드세요."
     checks:
       - id: runs
-        title: {en: The operator runs in the namespace operators, ko: 오퍼레이터가 operators 네임스페이스에서 실행된다}
+        title: {en: The release boards runs the operator in the namespace operators, ko: 릴리스 boards의 오퍼레이터가 operators 네임스페이스에서 실행된다}
         points: 2
         all:
+          - has: "secrets -n operators -l owner=helm,name=boards,status=deployed"
           - has: crd/boards.cafe.example.com
           - runs: deployment/boards -n operators
       - id: board

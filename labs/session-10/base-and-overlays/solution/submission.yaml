@@ -64,3 +64,8 @@ steps:
           configMapGenerator: [{name: settings, behavior: merge, literals: [SPECIAL=espresso]}]
           END
           kubectl apply -k cafe/airport
+equivalent:
+  - mutants: [rebuild.staging, rebuild.generate]
+    because:
+      en: The cluster cannot tell where an object came from. The trials of the following tasks build the same files.
+      ko: 클러스터는 오브젝트가 어디서 왔는지 알 수 없습니다. 같은 파일을 뒤따르는 과제의 검사가 빌드해 봅니다.

@@ -13,12 +13,17 @@ steps:
   - node: {name: controlplane, command: ["helm rollback web 2"]}
   - task: operator
     node: {name: controlplane, command: ["helm install boards /opt/charts/board-operator-1.0.0.tgz -n operators --create-namespace"]}
-  - apply:
-      manifest:
-        apiVersion: cafe.example.com/v1
-        kind: Board
-        metadata: {name: counter}
-        spec: {text: Fresh scones}
+  - node:
+      name: controlplane
+      command:
+        - |
+          cat > counter.yaml <<END
+          apiVersion: cafe.example.com/v1
+          kind: Board
+          metadata: {name: counter}
+          spec: {text: Fresh scones}
+          END
+          kubectl apply -f counter.yaml
   - task: reconcile
     apply:
       manifest:
@@ -29,3 +34,8 @@ steps:
   - task: your-turn
     node: {name: controlplane, command: ["helm get values guests -n ${namespace} --revision 2 -o yaml > guests.yaml"]}
   - node: {name: controlplane, command: ["helm upgrade guests /opt/charts/guestbook-1.0.0.tgz -n ${namespace} -f guests.yaml --set replicaCount=3"]}
+equivalent:
+  - mutants: [rebuild.install, rebuild.upgrade]
+    because:
+      en: A release is nothing but these objects and its Secrets, so an exact copy of them is the same release.
+      ko: 릴리스는 이 오브젝트와 Secret이 전부이므로, 그대로 복사하면 같은 릴리스입니다.

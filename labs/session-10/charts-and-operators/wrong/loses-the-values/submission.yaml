@@ -14,12 +14,17 @@ steps:
   - node: {name: controlplane, command: ["helm rollback web 2"]}
   - task: operator
     node: {name: controlplane, command: ["helm install boards cafe/board-operator -n operators --create-namespace"]}
-  - apply:
-      manifest:
-        apiVersion: cafe.example.com/v1
-        kind: Board
-        metadata: {name: counter}
-        spec: {text: Fresh scones}
+  - node:
+      name: controlplane
+      command:
+        - |
+          cat > counter.yaml <<END
+          apiVersion: cafe.example.com/v1
+          kind: Board
+          metadata: {name: counter}
+          spec: {text: Fresh scones}
+          END
+          kubectl apply -f counter.yaml
   - task: reconcile
     apply:
       manifest:

@@ -15,12 +15,17 @@ steps:
   - kubectl: rollout undo deployment web-nginx
   - task: operator
     node: {name: controlplane, command: ["helm install boards cafe/board-operator -n operators --create-namespace"]}
-  - apply:
-      manifest:
-        apiVersion: cafe.example.com/v1
-        kind: Board
-        metadata: {name: counter}
-        spec: {text: Fresh scones}
+  - node:
+      name: controlplane
+      command:
+        - |
+          cat > counter.yaml <<END
+          apiVersion: cafe.example.com/v1
+          kind: Board
+          metadata: {name: counter}
+          spec: {text: Fresh scones}
+          END
+          kubectl apply -f counter.yaml
   - task: reconcile
     kubectl: scale deployment counter --replicas=3
   - task: your-turn
