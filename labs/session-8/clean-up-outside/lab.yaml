@@ -111,8 +111,8 @@ tasks:
         trial:
           program: databases
           does:
-            en: We created the Database orders, gave your program 2 minutes to create its instance, and deleted the Database. If the input outage is provider, the provider then answered 429 for 2 seconds.
-            ko: Database orders를 만들고, 프로그램이 인스턴스를 만들 때까지 최대 2분을 기다린 뒤 Database를 지웠습니다. outage 입력이 provider인 실행에서는 그 뒤 2초 동안 프로바이더가 429로 응답했습니다.
+            en: We created the Database orders, gave your program 2 minutes to create its instance, and deleted the Database. In some runs, the provider then answered 429 for 2 seconds.
+            ko: Database orders를 만들고, 프로그램이 인스턴스를 만들 때까지 최대 2분을 기다린 뒤 Database를 지웠습니다. 일부 실행에서는 그 뒤 2초 동안 프로바이더가 429로 응답했습니다.
           setup: [*other-team]
           # If a wait times out, the checks say why.
           mayFail: true

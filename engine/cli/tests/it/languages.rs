@@ -53,7 +53,7 @@ fn a_translation_reaches_the_book_the_terminal_and_the_handout() {
     }
     assert!(home.read("site/ja/index.html").contains("href=\"labs/two-replicas/index.html\">ラボ"));
     assert!(home.read("site/ja/students/lab.html").contains("data-written-in=\"en\""));
-    assert!(home.read("site/assets/catalogue-ja.js").contains(r#"{"Start the lab":["ラボを開始"]}"#));
+    assert!(home.read("site/assets/catalogue-ja.js").contains(r#""Start the lab":["ラボを開始"]"#));
     let searched = home.read("site/assets/search-ja.js");
     assert!(searched.contains("作成") && !searched.contains("秘密"));
 
