@@ -140,7 +140,15 @@ mod tests {
 
     fn parse(source: &str) -> Policy {
         let mut roster = Roster::default();
-        roster.keep_earlier([renumbered()].iter());
+        let (class, key) = (tempfile::tempdir().unwrap(), "0123456789abcdef");
+        let folder = class.path().join("work").join(key);
+        std::fs::create_dir_all(&folder).unwrap();
+        std::fs::write(
+            folder.join("student.json"),
+            json!({"student": renumbered(), "token": key}).to_string(),
+        )
+        .unwrap();
+        super::super::enrolled(class.path(), &mut roster).unwrap();
         Policy::parse_leniently("policy", source.as_bytes(), &[web()], &roster)
             .and_then(Policy::without_problems)
             .unwrap()

@@ -69,7 +69,7 @@ impl Student {
     fn send(&self, home: &Home, id: &str) {
         enroll(home, id, 0);
         home.write(
-            &format!("fall/work/{id}/{}.work.jsonl", self.work.lab()),
+            &format!("fall/work/{id:0>16}/{}.work.jsonl", self.work.lab()),
             self.received.lines().to_text(),
         );
     }
@@ -88,8 +88,8 @@ fn class() -> Home {
 }
 
 fn enroll(home: &Home, id: &str, extra_minutes: u32) {
-    let enrollment = json!({"student": {"id": id, "name": id, "number": id, "enrollment": "listed"}, "token": format!("token-{id}"), "extraMinutes": extra_minutes});
-    home.write(&format!("fall/work/{id}/student.json"), enrollment.to_string());
+    let enrollment = json!({"student": {"id": id, "name": id, "number": id, "enrollment": "listed"}, "token": format!("{id:0>16}secret"), "extraMinutes": extra_minutes});
+    home.write(&format!("fall/work/{id:0>16}/student.json"), enrollment.to_string());
 }
 
 fn write_policy(home: &Home, penalty_percent: u32, overrides: &str) {
@@ -358,7 +358,7 @@ fn a_damaged_file_in_a_class_is_no_zero_and_lowers_no_grade() {
     let home = class();
     Student::new("keys").put("b", 1, ON_TIME).put("a", 10, ON_TIME).send(&home, "1001");
     check(&home, GRADE_CLASS, "10");
-    let file = "fall/work/1001/keys.work.jsonl";
+    let file = "fall/work/0000000000001001/keys.work.jsonl";
     home.write(file, home.read(file).replace("put a", "put ?"));
     run(&home, GRADE_CLASS).exits_with(1).err_has(&["keys: 1001 (unreadable file)"]);
     run(&home, &grade_uploads("nothing")).exits_with(1);
@@ -376,7 +376,7 @@ fn damage_leaves_a_first_grade_open_until_the_records_are_back() {
     let home = class();
     let mut student = Student::new("keys");
     student.put("b", 1, ON_TIME).put("c", 1, ON_TIME).put("a", 10, ON_TIME).send(&home, "1001");
-    let file = "fall/work/1001/keys.work.jsonl";
+    let file = "fall/work/0000000000001001/keys.work.jsonl";
     let damaged = home.read(file).replace("put c", "put ?");
     home.write(file, &damaged);
     run(&home, GRADE_CLASS).exits_with(1);

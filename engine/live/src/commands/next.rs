@@ -21,13 +21,13 @@ pub struct NextArguments {
 
 pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &NextArguments) -> Outcome {
     let lab = &*host.lab(&arguments.selector);
-    if screen.is_workstation && lab.ask(requests::Check {}).await?.exam.is_some_and(|exam| exam.is_practice) {
-        return Err(Failure::usage(exam::use_the_buttons()));
-    }
     if arguments.skip || !host.is_typed() {
         return leave_task(screen, lab).await;
     }
     let checked = lab.ask(requests::CheckOnChange { after: None }).await?.checked;
+    if screen.is_workstation && checked.exam.is_some_and(|exam| exam.is_practice) {
+        return Err(Failure::usage(exam::use_the_buttons()));
+    }
     if checked.is_last_task_solved() {
         return check::run(screen, lab).await.map(|_| Exit::Passed);
     }

@@ -73,9 +73,10 @@ impl Host for ClassHost {
         let (folder, mut command) = (&self.books.folder, self.books.labkit.with_course());
         command.args(["--lang", language.code(), "grade", "--for-wall", "--resume"]);
         command.arg("--all").arg(folder.path()).arg("--out").arg(folder.gradebook());
-        // The students' requests come first. A small container may lack `nice`.
+        // The students' requests come first. At the lowest priority, a busy computer would keep the staff waiting for minutes.
+        // A small container may lack `nice`.
         let mut nicely = Command::new("nice");
-        nicely.args(["-n", "19"]).arg(command.get_program()).args(command.get_args()).stdin(Stdio::null());
+        nicely.args(["-n", "5"]).arg(command.get_program()).args(command.get_args()).stdin(Stdio::null());
         match nicely.output() {
             Err(error) if error.kind() == ErrorKind::NotFound => books::messages(command.output()),
             output => books::messages(output),
