@@ -81,7 +81,10 @@ impl Student {
 
 fn class() -> Home {
     let home = Home::with_samples("0.1.0-f5be279c/class");
-    home.write("fall/class.json", json!({"exams": {"quiz": {"closes": EXAM_END}}}).to_string());
+    home.write(
+        "fall/class.json",
+        json!({"exams": {"quiz": {"opens": ON_TIME, "closes": EXAM_END}}}).to_string(),
+    );
     fs::create_dir(home.path().join("nothing")).unwrap();
     write_policy(&home, 50, "");
     home
