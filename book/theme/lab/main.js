@@ -122,6 +122,7 @@ export function startQuestion(place, host, lab, practice) {
   const start = button(t("Continue the lab"), () => open(), "primary", "play");
   const open = opener(start, { host, lab, practice, onClose: () => start.focus({ preventScroll: true }) });
   place.replaceChildren(start);
+  enableCommands(open);
   open();
 }
 

@@ -11,7 +11,7 @@ import { beginExam, changePaper, isTimeUp, readPaper } from "./practice-paper.js
 /** @import { Paper, Plan } from "./practice-paper.js" */
 
 const loadStyles = () =>
-  Promise.all(["workbench.css", "practice.css"].map((file) => loadStyle(new URL(file, import.meta.url))));
+  Promise.all(["workbench.css", "task.css", "practice.css"].map((file) => loadStyle(new URL(file, import.meta.url))));
 
 /** @param {string} label @param {string | number} view */
 const linkTo = (label, view, classes = "") =>
