@@ -21,6 +21,7 @@ test("a practice exam keeps the work in each question, explains a miss, and reop
   await student.press("Start an exam");
   await student.sees("h1", "question 1 of 16");
   const [key, text] = await storedPaper(page);
+  /** @type {{ questions: { lab: string, domain: number }[] }} */
   const paper = JSON.parse(text);
   assert.equal(new Set(paper.questions.map(({ lab }) => lab)).size, 16);
   assert.equal(new Set(paper.questions.map(({ domain }) => domain)).size, 5);

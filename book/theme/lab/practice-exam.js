@@ -49,7 +49,8 @@ export async function showExam(plan, query) {
   if (isCopy && reviewed && Object.hasOwn(plan.texts, reviewed)) {
     const start = element("div", { class: "lab-start", "data-lab": reviewed });
     await loadStyles();
-    main.replaceChildren(element("h1", {}, t("Practice exam")), textOf(plan, reviewed, start));
+    const back = element("p", {}, linkTo(t("Show the last report"), "report", "small"));
+    main.replaceChildren(element("h1", {}, t("Practice exam")), back, textOf(plan, reviewed, start));
     await mountLab(start);
     return true;
   }

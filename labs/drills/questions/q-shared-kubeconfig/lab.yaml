@@ -64,3 +64,6 @@ tasks:
         title: {en: It is the file's current context, ko: 파일의 현재 컨텍스트이다}
         points: 1
         exec: {in: node/controlplane, command: cat /root/team.conf, output: {matches: '^current-context: *["'']?daily\b'}}
+        says:
+          - en: The current context of /root/team.conf is not daily.
+            ko: /root/team.conf의 현재 컨텍스트가 daily가 아닙니다.
