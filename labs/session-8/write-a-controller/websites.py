@@ -80,8 +80,8 @@ def work() -> None:
         key = keys.get()
         try:
             reconcile(*key)
-        except Exception as error:
-            logging.error("reconcile %s/%s: %r", *key, getattr(error, "reason", error))
+        except Exception as error:  # noqa: BLE001
+            logging.getLogger(__name__).error("reconcile %s/%s: %r", *key, getattr(error, "reason", error))
             threading.Timer(1, keys.put, [key]).start()
 
 

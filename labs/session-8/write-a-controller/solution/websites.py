@@ -5,7 +5,7 @@ import logging
 import queue
 import secrets
 import threading
-from typing import Any
+from typing import Any, cast
 
 import kopf
 from kubernetes import client, config, dynamic
@@ -45,7 +45,7 @@ def reconcile(namespace: str, name: str) -> None:
 
 
 def create(kind: Any, new: Object, site: Object) -> Object:
-    kopf.append_owner_reference(new, kopf.Body(site))
+    kopf.append_owner_reference(new, kopf.Body(cast(kopf.RawBody, site)))
     return dict(kind.create(new).to_dict())
 
 
@@ -107,8 +107,8 @@ def work() -> None:
         key = keys.get()
         try:
             reconcile(*key)
-        except Exception as error:
-            logging.error("reconcile %s/%s: %r", *key, getattr(error, "reason", error))
+        except Exception as error:  # noqa: BLE001
+            logging.getLogger(__name__).error("reconcile %s/%s: %r", *key, getattr(error, "reason", error))
             threading.Timer(1, keys.put, [key]).start()
 
 
