@@ -29,8 +29,9 @@ export async function offerExam(plan, applications) {
     row.append(element("code", {}, "labkit drill --exam"));
     return row;
   }
-  if (paper && !paper.hasEnded && !isTimeUp(paper)) {
-    row.append(linkTo(t("Continue the exam"), 1, "primary"));
+  // A new exam deletes the work of this one, so its report comes first.
+  if (paper && !paper.hasEnded) {
+    row.append(linkTo(isTimeUp(paper) ? t("Show the report") : t("Continue the exam"), 1, "primary"));
     return row;
   }
   const begin = async () => {
@@ -63,6 +64,7 @@ export async function showExam(plan, query) {
   if (paper.hasEnded || isTimeUp(paper)) {
     const { showReport } = await import("./practice-report.js");
     await showReport(main, plan, paper, host);
+    changePaper((stored) => Object.assign(stored, { hasEnded: true }));
     return true;
   }
   const asked = Number(query.get("exam"));

@@ -49,7 +49,7 @@ tasks:
     title: {en: Let the API server check it, ko: API 서버에 검증 맡기기}
     hints:
       - afterFailed: price
-        en: "minimum stands beside the type of price. `required: [price]` stands one level higher, beside the properties of spec."
+        en: "Put minimum next to the type of price. Put `required: [price]` one level higher, next to the properties of spec."
         ko: "minimum은 price의 type 옆에 씁니다. `required: [price]`는 한 단계 위, spec의 properties 옆에 씁니다."
       - afterFailed: size
         en: "Add size beside price, with a type, an enum and a default. Then apply the definition again."
