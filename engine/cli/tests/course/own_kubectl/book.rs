@@ -30,13 +30,15 @@ static REWRITES: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
         ),
         // A restart puts the client's time into the template, so the names of the new Pods would differ.
         (r"(.*)rollout restart (.*)", "# left out: $0\nsince 99 ${1}set env $2 RESTARTED=yes"),
+        // A script joins no node, so a budget lets only one of two Pods go, and the real kubectl evicts both at once.
+        (r"^kubectl drain node01 --ignore-daemonsets$", "# left out: $0"),
         (
             r"kubectl (-n \S+ )?(delete|wait|drain|rollout status|replace --force|scale .*--timeout|debug \S+ -i)",
             "waiting unordered $0",
         ),
-        (r"kubectl (apply edit-last|auth reconcile|cluster-info dump)", "refused $0"),
+        (r"kubectl (apply edit-last|auth reconcile|cluster-info dump|kustomize .*--enable-helm)", "refused $0"),
         (r"kubectl get --raw .*timeoutSeconds=", "waiting $0"),
-        (r"kubectl (logs (--selector|-l)|label \S+ --list) ", "unordered $0"),
+        (r"kubectl (logs (--selector|-l)|label \S+ --list|events \|) ", "unordered $0"),
         (r"^kubectl certificate approve .*", "$0; advance 5s"),
         (r"(?s)^.*openssl req .*", "# mask: all LS0tLS1CRUdJTi[\\w+/=]+|X509SHA256=\\w+ => RANDOM_KEY\nopenssl() { command openssl \"$$@\" 2>/dev/null; }\n$0"),
         // A script runs no commands on nodes, so the server never accepts the token of `jane` either.
