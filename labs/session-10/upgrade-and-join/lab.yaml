@@ -36,6 +36,9 @@ tasks:
       - afterFailed: swap
         en: "`swapoff -a` turns swap off now. Its line in `/etc/fstab` would turn it on again at the next boot."
         ko: "`swapoff -a`는 지금 스왑을 끕니다. `/etc/fstab`에 스왑 줄이 남아 있으면 다음 부팅 때 다시 켜집니다."
+      - afterFailed: module
+        en: "`modprobe br_netfilter` loads the module now. At a boot, the machine loads those that a `.conf` file in `/etc/modules-load.d` lists."
+        ko: "`modprobe br_netfilter`는 모듈을 지금 로드합니다. 부팅할 때는 `/etc/modules-load.d`의 `.conf` 파일에 적힌 모듈을 로드합니다."
     checks:
       - id: runtime
         title: {en: containerd runs on node02, ko: node02에서 containerd가 실행 중이다}
@@ -44,7 +47,10 @@ tasks:
       - id: swap
         title: {en: "Swap is off, also after a restart", ko: 스왑이 꺼져 있고 재부팅한 뒤에도 꺼진다}
         points: 1
-        exec: {in: node/node02, command: "swapon -a; swapon --show | wc -l", output: {equals: "0"}}
+        exec: {in: node/node02, command: "swapon --show | wc -l; swapon -a; swapon --show | wc -l", output: {equals: "0\n0"}}
+        says:
+          - {when: "output.startsWith('0')", en: "Swap is off now, but a restart would turn it on.", ko: 지금은 스왑이 꺼져 있지만 재부팅하면 켜집니다.}
+          - {en: Swap is on., ko: 스왑이 켜져 있습니다.}
       - id: forwarding
         title: {en: "IP forwarding is on, also after a restart", ko: IP 포워딩이 켜져 있고 재부팅한 뒤에도 켜진다}
         points: 1
@@ -52,13 +58,19 @@ tasks:
           in: node/node02
           command: "sysctl -n net.ipv4.ip_forward; sysctl -qw net.ipv4.ip_forward=0; sysctl -q --system; sysctl -n net.ipv4.ip_forward"
           output: {equals: "1\n1"}
+        says:
+          - {when: "output.startsWith('1')", en: "Forwarding is on now, but a restart would turn it off.", ko: 지금은 포워딩이 켜져 있지만 재부팅하면 꺼집니다.}
+          - {en: Forwarding is off., ko: 포워딩이 꺼져 있습니다.}
       - id: module
         title: {en: "br_netfilter is loaded, also after a restart", ko: br_netfilter가 로드되어 있고 재부팅한 뒤에도 로드된다}
         points: 1
         exec:
           in: node/node02
-          command: "lsmod | grep -q br_netfilter && cat /etc/modules-load.d/*.conf /etc/modules 2> /dev/null | grep -x br_netfilter"
-          output: {contains: br_netfilter}
+          command: "lsmod | grep -c br_netfilter; cat /etc/modules-load.d/*.conf /etc/modules 2> /dev/null | grep -q '^ *br_netfilter *$'"
+          output: {equals: "1"}
+        says:
+          - {when: "output == '1'", en: "The module is loaded now, but a restart would not load it.", ko: 지금은 모듈이 로드되어 있지만 재부팅하면 로드되지 않습니다.}
+          - {en: The module is not loaded., ko: 모듈이 로드되어 있지 않습니다.}
   - id: join
     title: {en: Join the new machine, ko: 새 머신 조인하기}
     hints:
