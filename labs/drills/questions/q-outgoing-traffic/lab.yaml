@@ -20,7 +20,7 @@ setup:
   - kubectl: run ${service} -n ${ns} --image=shop/store --labels=tier=${tier}
   - kubectl: expose pod ${service} -n ${ns} --port=80 --target-port=7000
   - kubectl: run payroll -n ${ns} --image=shop/store --labels=tier=internal
-  - kubectl: run ${app} -n ${ns} --image=busybox:1.36 --labels=app=${app} -- sleep infinity
+  - kubectl: run ${app} -n ${ns} --image=nginx:1.27 --labels=app=${app}
   - kubectl: run client -n ${ns} --image=busybox:1.36 -- sleep infinity
   - kubectl: wait --for=condition=Ready pods --all -A
 tasks:
@@ -49,7 +49,9 @@ tasks:
         after: [restricted]
         reach: {from: *pod, to: ":7001", server: "pod/${service} -n ${ns}", blocked: true}
       - id: others
-        title: {en: Other pods are not affected, ko: 다른 Pod에는 영향이 없다}
+        title: {en: Other traffic is not affected, ko: 다른 트래픽에는 영향이 없다}
         points: 1
         after: [restricted]
-        reach: {from: "pod/client -n ${ns}", to: ":7000", server: "pod/payroll -n ${ns}"}
+        all:
+          - reach: {from: "pod/client -n ${ns}", to: ":7000", server: "pod/payroll -n ${ns}"}
+          - reach: {from: "pod/client -n ${ns}", to: ":80", server: *pod}
