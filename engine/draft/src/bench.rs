@@ -170,7 +170,7 @@ impl Bench {
     pub fn trial(&self, index: usize, checks: &[Value]) -> Result<Trial, DraftError> {
         let numbered = |(number, check): (usize, &Value)| {
             let mut tried = json!({"id": format!("try-{number}"), "title": "try", "points": 1});
-            if check.get("when").is_none() {
+            if ["when", "always", "changed"].iter().all(|field| check.get(field).is_none()) {
                 tried["eventually"] = json!("1s");
             }
             check.as_object().into_iter().flatten().for_each(|(key, value)| tried[key] = value.clone());

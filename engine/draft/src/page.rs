@@ -61,8 +61,10 @@ pub(crate) fn additions(demonstrated: &DemonstratedTask, task: &Task, goals: &[G
         // A title that labkit writes names the objects, and also tells them apart.
         if goal.is_unsaid || (!lacking.is_empty() && !goal.has_own_title()) {
             lacking = sentences(task, goal);
+        } else {
+            lacking.extend(goal.unsaid.iter().cloned());
         }
-        for sentence in lacking.into_iter().chain(goal.unsaid.iter().cloned()) {
+        for sentence in lacking {
             if !additions.contains(&sentence) {
                 additions.push(sentence);
             }

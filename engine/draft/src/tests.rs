@@ -260,3 +260,44 @@ fn an_ingress_is_graded_by_where_its_requests_arrive() {
     assert!(passes(&lab, &work("a", "b").each_ref().map(String::as_str)), "{yaml}");
     assert!(!passes(&lab, &work("b", "a").each_ref().map(String::as_str)), "{yaml}");
 }
+
+#[test]
+fn a_file_must_have_what_the_text_spells_out() {
+    let settings = |content: &str| {
+        format!(
+            "{{apiVersion: v1, kind: ConfigMap, metadata: {{name: app}}, data: {{app.ini: \"{content}\"}}}}"
+        )
+    };
+    let text = "Create `app` with a file `app.ini` that sets `theme=dark`.";
+    let (lab, yaml) = drafted(Work::default(), manifests(&settings("[ui]\\ntheme=dark\\n")), Some(text));
+    assert!(
+        passes_with(&lab, &settings("theme=dark")) && !passes_with(&lab, &settings("theme=light")),
+        "{yaml}"
+    );
+}
+
+#[test]
+fn a_stage_that_the_text_gives_must_occur() {
+    let steps = ["set selector service shop track=blue", "set selector service shop track=green"];
+    let text = "Let the Service `shop` select `track=blue` first, and then `track=green`.";
+    let (lab, yaml) =
+        drafted(commands(&["create service clusterip shop --tcp=80"]), commands(&steps), Some(text));
+    assert!(!passes(&lab, &steps[1..]), "{yaml}");
+}
+
+#[test]
+fn plain_words_name_labels_ports_and_volumes() {
+    let pod = "{apiVersion: v1, kind: Pod, metadata: {name: cache, labels: {type: memory}}, spec: {volumes: [{name: data, emptyDir: {}}], \
+               containers: [{name: main, image: redis, ports: [{containerPort: 6379}], volumeMounts: [{name: data, mountPath: /data}]}]}}";
+    let text = "Create the pod cache. Among its labels, type should be memory. The container should expose the port 6379. \
+                Mount an empty directory volume called data at /data.";
+    let (lab, yaml) = drafted(Work::default(), manifests(pod), Some(text));
+    for (right, wrong) in [
+        ("memory", "disk"),
+        ("6379", "80"),
+        ("name: data", "name: own"),
+        ("emptyDir: {}", "hostPath: {path: /tmp}"),
+    ] {
+        assert!(!passes_with(&lab, &pod.replace(right, wrong)), "{wrong}: {yaml}");
+    }
+}

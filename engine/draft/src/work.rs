@@ -42,6 +42,7 @@ impl Work {
         let mut work = Work::default();
         let (mut rest, mut last_time) = (recorded, None);
         let mut is_rolling_out = false;
+        let mut has_new_objects = false;
         while let Some((time, first)) = rest.first() {
             let mut add_file = |name: &str, content: &str| work.add_file(name, content, taken);
             let command =
@@ -58,12 +59,16 @@ impl Work {
                 step.request.as_ref().is_some_and(|request| request.method != RequestMethod::Post)
             };
             let changes_template = changing.iter().any(|step| rolls_out(step) && is_edit(step));
-            let needs_time =
-                (has_waited && needs_running_pods(first, is_setup)) || (is_rolling_out && changes_template);
+            // A setup may break what has worked, and a command in a container needs that container.
+            let needs_time = (is_setup && has_waited && is_edit(&first))
+                || (first.exec.is_some() && (has_waited || has_new_objects))
+                || (is_rolling_out && changes_template);
             is_rolling_out |= changing.iter().any(|step| rolls_out(step));
             if needs_time && !steps.is_empty() {
                 work.steps.push(json!({"wait": PAUSE}));
+                has_new_objects = false;
             }
+            has_new_objects |= changing.iter().any(|step| step.request.is_some());
             last_time = if steps.is_empty() { last_time } else { Some(*time) };
             work.steps.extend(steps.iter().map(without_pod_names).map(|step| without_templates(&step)));
             rest = &rest[count..];
@@ -91,12 +96,6 @@ impl Work {
         self.files.insert(name.clone(), content);
         name
     }
-}
-
-/// A setup may break what has worked, and a command in a container needs that container.
-fn needs_running_pods(step: &Step, is_setup: bool) -> bool {
-    let changes_object = step.request.as_ref().is_some_and(|request| request.method != RequestMethod::Post);
-    step.exec.is_some() || (is_setup && changes_object)
 }
 
 /// A controller records a revision only if it has the time to see it.

@@ -81,14 +81,16 @@ fn rules_that_cannot_fail_are_named() {
                   {id: kept, title: Kept, points: 0, unchanged: {of: [configmap/prices]}}, \
                   {id: few, title: Few, points: 0, count: {of: secrets -n defualt, atMost: 1}}, \
                   {id: true-anyway, title: Up, points: 0, up: etcd}, \
-                  {id: c, points: 1, has: configmap/menu}";
+                  {id: idle, title: Idle, points: 0, unchanged: {of: [configmap/prices]}}, \
+                  {id: twice, title: Twice, points: 1, all: [{has: configmap/menu}, {has: configmap/menu}]}, \
+                  {id: c, points: 1, after: [typo, kept, few, true-anyway], has: configmap/menu}";
     let menu = "{apiVersion: v1, kind: ConfigMap, metadata: {name: menu}}";
     check(
         "{kubectl: create configmap prices}",
         "Create `menu`.",
         checks,
         menu,
-        &["t/typo", "t/few", "t/true-anyway"],
+        &["t/typo", "t/few", "t/true-anyway", "t/idle", "t/twice"],
     );
 }
 
@@ -125,7 +127,7 @@ fn a_misspelled_user_is_named() {
     let account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: robot}}";
     let checks = |user: &str| {
         format!(
-            "{{id: c, points: 1, has: sa/robot}}, {{id: only, points: 0, canOnly: {{as: 'system:serviceaccount:default:{user}'}}}}"
+            "{{id: only, points: 0, canOnly: {{as: 'system:serviceaccount:default:{user}'}}}}, {{id: c, points: 1, after: [only], has: sa/robot}}"
         )
     };
     check("", "Create `robot`.", &checks("robot"), account, &[]);
@@ -194,4 +196,40 @@ fn a_mount_must_have_its_source() {
         pod,
         &["pod/web.volumeMounts.v"],
     );
+}
+
+#[test]
+fn a_bound_must_face_the_way_that_the_text_says() {
+    let web = WEB.replace("spec:\n  selector", "spec:\n  replicas: 3\n  selector");
+    let runs = |pods: &str| {
+        format!("{{id: c, points: 1, runs: {{of: deployment/web, image: nginx, pods: {pods}}}}}")
+    };
+    check("", "Run at least 3 replicas of `web`.", &runs("{atLeast: 3}"), &web, &[]);
+    check("", "Run 3 replicas of `web`.", &runs("{atLeast: 3}"), &web, &["deployment/web.replicas"]);
+}
+
+#[test]
+fn a_value_of_the_text_needs_a_check_wherever_the_solution_has_it() {
+    let file = "{apiVersion: v1, kind: ConfigMap, metadata: {name: site}, data: {conf: \"listen 80\\nroot /srv/www\\n\"}}";
+    let text = "Create `site`, which serves `/srv/www`.";
+    check("", text, "{id: c, points: 1, has: configmap/site}", file, &["value./srv/www"]);
+    let any = "{id: c, title: C, points: 1, has: {of: configmaps, count: 1, fields: {data: {conf: {$contains: /srv/www}}}}}";
+    check("", text, any, file, &["value.site"]);
+}
+
+#[test]
+fn what_the_text_rules_out_must_cost_points() {
+    let setup = "{kubectl: create priorityclass low --value=1}";
+    let class = "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 9}";
+    let text = "Create `high`. It must not be the default. Do not remove the other classes.";
+    let has = "{id: c, points: 1, has: priorityclass/high}";
+    check(setup, text, has, class, &["priorityclass/high.globalDefault", "priorityclass/low"]);
+}
+
+#[test]
+fn a_reference_must_lead_to_the_object_that_the_text_names() {
+    let setup = "{kubectl: create serviceaccount robot}, {kubectl: create serviceaccount intern}";
+    let pod = "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {serviceAccountName: robot, containers: [{name: web, image: nginx}]}}";
+    let any = "{id: c, title: C, points: 1, runs: {of: pod/web, fields: {spec: {serviceAccountName: {$not: default}}}}}";
+    check(setup, "Run `web` as `robot`.", any, pod, &["pod/web.serviceAccountName"]);
 }

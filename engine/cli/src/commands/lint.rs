@@ -237,7 +237,11 @@ fn print(screen: &Screen, result: &LintResult) {
         _ => text!("{runs} runs over {seeds} seeds"),
     });
     if result.problems.is_empty() {
-        screen.print_prose(format!("{} {lab}: {counts}", screen.paint(Style::Green, "✓")));
+        let is_clean =
+            result.survivors.is_empty() && result.findings.is_empty() && result.silent_checks.is_empty();
+        let mark =
+            if is_clean { screen.paint(Style::Green, "✓") } else { screen.paint(Style::Yellow, "!") };
+        screen.print_prose(format!("{mark} {lab}: {counts}"));
         if let Some(pasted) = result.pasted {
             screen.print_indented("    ", pasted_share(screen, pasted, LAB_PASTED_PERCENT_MAX));
         }

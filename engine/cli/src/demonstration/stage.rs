@@ -178,6 +178,7 @@ impl Stage {
         &mut self,
         title: &str,
         instructions: Option<String>,
+        attachments: &LabFiles,
         snapshot: &Snapshot,
     ) -> Result<usize, Failure> {
         let steps = snapshot.accepted_steps();
@@ -189,7 +190,9 @@ impl Stage {
             last.ends.get_or_insert(begins);
         }
         self.plan.tasks.push(TaskMark { title: title.to_owned(), instructions, begins, ends: None });
-        self.save().map(|()| self.plan.tasks.len())
+        let number = self.plan.tasks.len();
+        self.replace_folder(&attachments_of(number), attachments)?;
+        self.save().map(|()| number)
     }
 
     fn forget_undone(&mut self, steps: &[(u64, Step)]) {
@@ -211,12 +214,12 @@ impl Stage {
         let [mut setup_files, mut solution_files] = [LabFiles::new(), LabFiles::new()];
 
         let (mut tasks, mut done) = (Vec::new(), 0);
-        for mark in &self.plan.tasks {
+        for (number, mark) in (1..).zip(&self.plan.tasks) {
             let (begins, ends) = (mark.begins.steps, mark.ends.map_or(steps.len(), |ends| ends.steps));
             tasks.push(DemonstratedTask {
                 title: mark.title.clone(),
                 instructions: mark.instructions.clone(),
-                attachments: LabFiles::new(),
+                attachments: self.files_in(&attachments_of(number)),
                 setup: Work::of_recording(&steps[done..begins], &typed, true, &mut setup_files),
                 solution: Work::of_recording(&steps[begins..ends], &typed, false, &mut solution_files),
             });
@@ -228,14 +231,27 @@ impl Stage {
 
     /// The files of the last draft, as labkit wrote them.
     pub fn written(&self) -> LabFiles {
-        files_below(&FolderFiles::new(&self.folder), "written").0
+        self.files_in("written")
     }
 
     pub fn keep_written(&self, files: &LabFiles) -> Result<(), Failure> {
-        let folder = self.folder.join("written");
+        self.replace_folder("written", files)
+    }
+
+    fn files_in(&self, name: &str) -> LabFiles {
+        files_below(&FolderFiles::new(&self.folder), name).0
+    }
+
+    fn replace_folder(&self, name: &str, files: &LabFiles) -> Result<(), Failure> {
+        let folder = self.folder.join(name);
         if folder.exists() {
             fs::remove_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
         }
         files.iter().try_for_each(|(path, content)| write_file(&folder.join(path), content))
     }
+}
+
+/// The folder for the files that the text of a task links to.
+fn attachments_of(task: usize) -> String {
+    format!("attachments-{task}")
 }

@@ -30,18 +30,26 @@ fn a_demonstration_becomes_a_lab_and_keeps_the_authors_edits() {
 
     home.write("shop/lab.yaml", home.read("shop/lab.yaml").replace("kind: Lab\n", "# Mine\nkind: Lab\n"));
     home.write("shop/README.md", "# My own page\n\n{{task open-shop}}\n");
-    let recorded =
-        type_in(&home, "labkit record --task Prices && kubectl apply -f prices.yaml && labkit record");
+    home.write(
+        "text/task.md",
+        "Create `prices` from the [menu](menu.txt), not the [solution](solution/a.yaml).\n",
+    );
+    home.write("text/menu.txt", "tea: 4\n");
+    home.write("text/solution/a.yaml", PRICES);
+    type_in(&home, "labkit record --task Prices --instructions text/task.md").exits_with(0);
+    let recorded = type_in(&home, "kubectl apply -f prices.yaml && labkit record");
     recorded.exits_with(0).err_has(&["README.md.draft"]);
     assert!(
         home.read("shop/lab.yaml").contains("# Mine\n") && home.read("shop/lab.yaml").contains("id: prices")
     );
     assert_eq!(home.read("shop/README.md"), "# My own page\n\n{{task open-shop}}\n");
     assert_eq!(home.read("shop/solution/prices.yaml"), PRICES);
+    assert_eq!(home.read("shop/menu.txt"), "tea: 4\n");
+    assert!(!home.path().join("shop/solution/a.yaml").exists());
     home.run(&["stop"]).exits_with(0);
     home.run_in("shop", &["new", "lab", "shop", "--demonstrate"]).exits_with(2).err_has(&["belongs to"]);
 
-    home.write("shop/README.md", home.read("shop/README.md.draft"));
+    home.write("shop/README.md", home.read("shop/README.md.draft").replace("(solution/a.yaml)", ""));
     let linted = &home.json(&["lint", "shop", "--seeds", "1"])[0];
     for findings in ["problems", "survivors", "findings"] {
         assert_eq!(linted[findings], serde_json::json!([]), "{linted}");

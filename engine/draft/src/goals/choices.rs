@@ -5,7 +5,8 @@
 
 use labkit_api::json::Json;
 use labkit_lint::demands::{
-    Demands, Leaf, is_command, is_constant, is_default, is_local_name, leaves, script_of,
+    Bound, Demands, Leaf, is_command, is_constant, is_default, is_local_name, leaves, places_of_word,
+    script_of,
 };
 use labkit_lint::effect::workloads::{containers, pod_pointer};
 use labkit_lint::effect::{Change, Effect, Part, replaced, without_defaults, written};
@@ -64,9 +65,16 @@ impl Choices<'_> {
                 mention(&[key, part.parent(), part.parent().trim_end_matches('s'), "resources"])
             }
             "image" => self.is_rollback(part) || is_one_of_several(part),
+            _ if self.has_quoted_content(part) => true,
             "env" => self.demands.mention(part.after["name"].text()),
             _ => !is_boilerplate(part) && !is_default(part),
         }
+    }
+
+    /// Whether the text has the content of a file, but perhaps not its key.
+    fn has_quoted_content(&self, part: &Part<'_>) -> bool {
+        let content = part.after.text().trim();
+        part.parent() == "data" && content.contains([' ', '=']) && self.demands.mention(content)
     }
 
     /// Whether the part is an image of an earlier revision, which the student has to find.
@@ -97,7 +105,7 @@ impl Choices<'_> {
             "env" => leaf.key != "value" && leaf.pointer != "/name" && !VOCABULARY.contains(&leaf.key),
             "image" => !self.is_rollback(part) && !is_one_of_several(part),
             key if is_amount(part) => !self.demands.mention(key),
-            _ => is_boilerplate(part) || is_command(part),
+            _ => (is_boilerplate(part) && !self.has_quoted_content(part)) || is_command(part),
         };
         is_boilerplate_value
             || is_local_name(part, leaf)
@@ -143,14 +151,17 @@ impl Choices<'_> {
             && object["kind"] != "Service"
     }
 
-    /// What a command must contain: all of it if the text gives it, or else the paths and variables that the text
-    /// gives, and the Services that it calls.
+    /// What a command must contain: all of it if the text gives it, or else the paths, variables and messages that the
+    /// text gives, and the Services that it calls.
     pub fn words_of_command(&self, part: &Part<'_>) -> Vec<String> {
         let script = script_of(part.after);
         if self.demands.give_command(part.after) {
             return vec![script];
         }
-        let mut words = Vec::new();
+        // A shell has several ways to put a variable into a message.
+        let messages = self.literals_in(&script).into_iter().filter(|literal| literal.contains(' '));
+        let fixed = messages.filter_map(|message| message.split('$').next()).map(str::trim);
+        let mut words = Vec::from_iter(fixed.filter(|start| !start.is_empty()).map(str::to_owned));
         let is_separator = |letter: char| letter.is_whitespace() || "\"';|&<>()=".contains(letter);
         for word in script.split(is_separator) {
             let address = word.split_once("://").map_or(word, |(_, address)| address);
@@ -166,6 +177,22 @@ impl Choices<'_> {
         words.sort();
         words.dedup();
         words
+    }
+
+    /// The values of the text that are in a script or a file, except for those that are a part of another one.
+    pub fn literals_in(&self, content: &str) -> Vec<&str> {
+        let mut found = self.demands.literals();
+        found.retain(|literal| !places_of_word(content, literal).is_empty());
+        let is_whole =
+            |literal: &&str| found.iter().all(|other| other == literal || !other.contains(literal));
+        found.iter().copied().filter(is_whole).collect()
+    }
+
+    /// Whether the text accepts a higher number, too. A field such as `minReplicas` is itself the bound.
+    pub fn is_lower_bound(&self, part: &Part<'_>, leaf: &Leaf<'_>) -> bool {
+        let is_size =
+            matches!(leaf.key, "replicas" | "storage") || (is_amount(part) && part.parent() == "requests");
+        is_size && self.demands.bound_of(leaf.value) == Bound::AtLeast
     }
 
     /// The shortest name by which a pod in a namespace reaches the Service of a host name.
@@ -206,6 +233,7 @@ pub(crate) fn restore_stated_defaults(effect: &mut Effect, demands: &Demands) {
 fn is_stated(leaf: &Leaf<'_>, demands: &Demands) -> bool {
     match leaf.value.as_u64() {
         Some(period) if leaf.key == "periodSeconds" => demands.give_number(leaf.key, period),
+        _ if leaf.key == "singular" => demands.mention_near(leaf.value.text(), &[leaf.key]),
         _ => demands.name_field(leaf.key) && demands.mention(&plain_text(leaf.value)),
     }
 }

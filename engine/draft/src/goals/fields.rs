@@ -3,13 +3,13 @@
 use labkit_api::json::Json;
 use labkit_lint::demands::{Demands, Leaf, is_command, leaves};
 use labkit_lint::effect::{Change, Part, kubectl_name, title_of};
-use labkit_lint::{Mistake, is_essential, mistakes};
+use labkit_lint::{Switch, is_essential, mistakes, switches};
 use labkit_syntax::objects::is_built_in;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::choices::Choices;
-use super::patterns::facts;
+use super::patterns::{at, facts};
 use super::{Goal, Role, stem};
 use crate::bench::{Bench, Run, Trial};
 
@@ -44,6 +44,9 @@ impl Fields<'_> {
             if goals.len() == count && change.is_creation() && self.needs_own_goal(change) {
                 goals.push(self.exists(&change.after));
             }
+            let mut ruled_out = switches(change, self.choices.demands);
+            ruled_out.retain(|switch| self.survives(change, &switch.turned_on(&change.after)));
+            goals.extend(ruled_out.iter().map(|switch| self.without(&change.after, switch)));
         }
         goals
     }
@@ -81,7 +84,7 @@ impl Fields<'_> {
             let unasked = Demands::of_text("");
             let demands = if change.is_creation() || demands.has_text() { demands } else { &unasked };
             let mut survivors = mistakes(part, effect, demands);
-            survivors.retain(|mistake| self.survives(change, mistake));
+            survivors.retain(|mistake| self.survives(change, &mistake.manifest));
             if survivors.is_empty() {
                 return Vec::new();
             }
@@ -109,20 +112,18 @@ impl Fields<'_> {
     fn is_free_choice(&self, leaf: &Leaf<'_>) -> bool {
         match leaf.key {
             "apiGroup" | "apiVersion" | "protocol" => true,
-            "pathType" => !self.choices.demands.mention(leaf.value.text()),
+            "pathType" => !self.choices.demands.give_path_type(leaf.value.text()),
             _ => false,
         }
     }
 
-    fn survives(&self, change: &Change, mistake: &Mistake) -> bool {
-        mistake.manifests.iter().all(|manifest| {
-            let steps = self
-                .choices
-                .effect
-                .steps(|other| Some(if std::ptr::eq(other, change) { manifest } else { &other.after }));
-            let run = self.outcomes.run(steps);
-            self.keeps_outcomes(&run) && run.report.steps.iter().all(|step| step.error.is_none())
-        })
+    /// Whether the outcomes hold with another manifest for a change.
+    pub(super) fn survives(&self, change: &Change, manifest: &Value) -> bool {
+        let effect = self.choices.effect;
+        let run = self.outcomes.run(
+            effect.steps(|other| Some(if std::ptr::eq(other, change) { manifest } else { &other.after })),
+        );
+        self.keeps_outcomes(&run) && run.report.steps.iter().all(|step| step.error.is_none())
     }
 
     fn keeps_outcomes(&self, run: &Run) -> bool {
@@ -143,17 +144,25 @@ impl Fields<'_> {
         goals.into_iter().map(|goal| goal.naming(object, self.choices.effect)).collect()
     }
 
-    fn exists(&self, object: &Value) -> Goal {
+    pub(super) fn exists(&self, object: &Value) -> Goal {
         let goal =
             Goal::new(&stem(object, self.choices.effect), json!({"has": {"of": reference(object, true)}}));
         Goal { role: Role::Field, ..goal }.naming(object, self.choices.effect)
     }
 
-    /// Each field of a named object has its own goal. Otherwise, one goal keeps them in the same object.
+    fn without(&self, object: &Value, switch: &Switch) -> Goal {
+        let fields = at(&switch.pointer, json!({"$not": switch.value}));
+        self.with_fields(object, switch.name(), fields)
+    }
+
     fn has(&self, part: &Part<'_>, values: &[Leaf<'_>]) -> Goal {
-        let object = &part.change.after;
+        let field = part.name().split('.').next().unwrap_or_default().replace("args", "command");
+        self.with_fields(&part.change.after, &field, self.choices.pattern_at(&part.pointer, part, values))
+    }
+
+    /// Each field of a named object has its own goal. Otherwise, one goal keeps them in the same object.
+    fn with_fields(&self, object: &Value, field: &str, fields: Value) -> Goal {
         let stem = stem(object, self.choices.effect);
-        let fields = self.choices.pattern_at(&part.pointer, part, values);
         let goal = |id: &str, has: Value| Goal { role: Role::Field, ..Goal::new(id, json!({"has": has})) };
         if self.choices.has_free_name(object) {
             let of = reference(object, false);
@@ -162,9 +171,8 @@ impl Fields<'_> {
             goal.check["title"] = self.bench.title_of(&text!("{owner} is as the task describes"));
             return goal;
         }
-        let field = part.name().split('.').next().unwrap_or_default().replace("args", "command");
         let goal = goal(&format!("{stem}-{field}"), json!({"of": reference(object, true), "fields": fields}));
-        self.titled(goal, &Text::plain(title_of(object)), &field)
+        self.titled(goal, &Text::plain(title_of(object)), field)
     }
 
     pub(super) fn titled(&self, mut goal: Goal, object: &Text, field: &str) -> Goal {

@@ -1,7 +1,10 @@
 //! Proposes goals for work that a later step of the solution takes back, so that the objects at the end do not show it.
 
 use labkit_api::json::Json;
-use labkit_lint::effect::{Change, Effect, is_same, kubectl_name, title_of};
+use labkit_lab::steps::Step;
+use labkit_lint::effect::{Change, Effect, Part, is_same, kubectl_name, title_of};
+use labkit_lint::manifests;
+use labkit_syntax::template::plain_text;
 use labkit_text::text;
 use serde_json::{Value, json};
 
@@ -56,24 +59,72 @@ impl Fields<'_> {
         }
     }
 
-    /// Finds the labels and annotations that a step removes from a new object. `goals` is the lab with all other goals.
-    pub(super) fn of_removals(&self, goals: &Trial) -> Vec<Goal> {
-        let mut removals = Vec::new();
+    /// Finds the steps that the goals do not need yet. `goals` is the lab with all other goals.
+    pub(super) fn of_unneeded_steps(&self, goals: &Trial) -> Vec<Goal> {
+        let mut found = Vec::new();
         let steps = goals.solution();
-        let may_remove = |index: &usize| steps[*index].apply.is_none() && *index > 0;
-        for index in (0..steps.len()).filter(may_remove).take(STEPS_MAX) {
+        let may_leave_no_trace = |index: &usize| {
+            steps.len() > 1 && (steps[*index].apply.is_none() || is_applied_again(&steps[*index..]))
+        };
+        for index in (0..steps.len()).filter(may_leave_no_trace).take(STEPS_MAX) {
             let run = goals.run([&steps[..index], &steps[index + 1..]].concat());
             if run.passed.iter().all(|passed| *passed) {
-                let effect = Effect::between(run.objects, self.choices.effect.after.clone());
-                for part in effect.changes.iter().flat_map(Change::parts) {
-                    if part.is_in_map() && part.after.is_null() && self.choices.demands.mention(part.key()) {
-                        removals.extend(self.goals(&part, &[]));
-                    }
-                }
+                found.extend(self.of_removals(run.objects));
+                let [before, after] = [index, index + 1].map(|end| goals.run(steps[..end].to_vec()).objects);
+                found.extend(self.of_stage(&Effect::between(before, after)));
             }
         }
-        removals
+        found
     }
+
+    /// The labels and annotations that a step removes from a new object. `objects` are the result without that step.
+    fn of_removals(&self, objects: Vec<Value>) -> Vec<Goal> {
+        let effect = Effect::between(objects, self.choices.effect.after.clone());
+        let is_removed = |part: &Part<'_>| {
+            part.is_in_map() && part.after.is_null() && self.choices.demands.mention(part.key())
+        };
+        let parts = effect.changes.iter().flat_map(Change::parts);
+        parts.filter(is_removed).flat_map(|part| self.goals(&part, &[])).collect()
+    }
+
+    /// The values that the text gives, and that an object has after one step, but no longer at the end.
+    fn of_stage(&self, stage: &Effect) -> Vec<Goal> {
+        let Choices { effect, demands } = self.choices;
+        let mut goals = Vec::new();
+        for part in stage
+            .changes
+            .iter()
+            .flat_map(Change::parts)
+            .filter(|part| demands.has_text() && demands.ask_for(part))
+        {
+            let object = &part.change.after;
+            let at_end = effect.after.iter().find(|other| is_same(other, object)).unwrap_or(&Value::Null);
+            let mut values = demands.values_in(&part);
+            values.retain(|leaf| at_end.pointer(&(part.pointer.clone() + &leaf.pointer)) != Some(leaf.value));
+            // `of_revisions` has the images of a Deployment.
+            if values.is_empty() || part.key() == "image" {
+                continue;
+            }
+            let shown = Vec::from_iter(values.iter().map(|leaf| plain_text(leaf.value))).join(", ");
+            let title = text!(
+                "{object} has had {shown} as its {name}",
+                object = title_of(object),
+                name = part.name()
+            );
+            let to = self.choices.pattern_at(&part.pointer, &part, &values);
+            let changed = json!({"of": kubectl_name(object), "to": to});
+            let check = json!({"title": self.bench.title_of(&title), "changed": changed});
+            let goal = Goal::new(&format!("{}-had-{shown}", stem(object, effect)), check);
+            goals.push(Goal { role: Role::Field, ..goal }.naming(object, effect));
+        }
+        goals
+    }
+}
+
+/// Whether a later step applies an object of the first one again.
+fn is_applied_again(steps: &[Step]) -> bool {
+    let later = Vec::from_iter(steps[1..].iter().flat_map(manifests));
+    manifests(&steps[0]).iter().any(|object| later.iter().any(|other| is_same(other, object)))
 }
 
 fn image_of(workload: &Value) -> &str {

@@ -3,12 +3,14 @@
 //! - `outcomes`, `network`, `ingress` and `permissions` propose what could be observed. An outcome becomes a goal if it fails without
 //!   the solution, and holds with it.
 //! - `fields` adds goals for the fields that no outcome depends on. `choices` tells which of them the task requires. `pods`
-//!   and `patterns` write them so that other ways to say the same pass. `history` adds the work that was taken back.
+//!   and `patterns` write them so that other ways to say the same pass. `history` adds the work that was taken back, and
+//!   `literals` the values of the text that are still unchecked.
 
 mod choices;
 mod fields;
 mod history;
 mod ingress;
+mod literals;
 mod network;
 mod outcomes;
 mod patterns;
@@ -70,7 +72,12 @@ impl Goal {
     }
 
     fn verb(&self) -> &str {
-        self.check.entries().into_iter().map(|(key, _)| key).find(|key| *key != "title").unwrap_or_default()
+        self.check
+            .entries()
+            .into_iter()
+            .map(|(key, _)| key)
+            .find(|key| !["title", "eventually", "when"].contains(key))
+            .unwrap_or_default()
     }
 
     pub fn has_own_title(&self) -> bool {
@@ -95,7 +102,7 @@ pub(crate) fn choose(
     let mut proposed = outcomes::propose(bench, effect, demands);
     proposed.extend(network::propose(bench, effect, demands));
     proposed.extend(ingress::propose(bench, effect, demands));
-    proposed.extend(permissions::propose(effect, demands));
+    proposed.extend(permissions::propose(bench, effect, demands));
     let holding = that_hold(bench, index, proposed)?;
     let running = Vec::from_iter(
         holding.iter().filter_map(|goal| goal.check["runs"]["of"].as_str().map(str::to_owned)),
@@ -114,9 +121,11 @@ pub(crate) fn choose(
     let has_work = |goals: &[Goal]| goals.iter().any(|goal| !goal.holds_at_start);
     let proposed = goals.into_iter().chain(fields.propose()).chain(fields.of_revisions());
     let mut goals = that_hold(bench, index, merged(proposed))?;
-    let removals = fields.of_removals(&bench.trial(index, &checks_of(&goals))?);
-    if !removals.is_empty() {
-        goals = that_hold(bench, index, merged(goals.into_iter().chain(removals)))?;
+    let checks = checks_of(&goals);
+    let so_far = bench.trial(index, &checks)?;
+    let missed = [fields.of_unneeded_steps(&so_far), fields.of_literals(&so_far, &checks)].concat();
+    if !missed.is_empty() {
+        goals = that_hold(bench, index, merged(goals.into_iter().chain(missed)))?;
     }
     let has_only_fields = !has_work(&goals);
     if has_only_fields {
@@ -203,7 +212,9 @@ fn merge(target: &mut Value, other: &Value) {
         {
             let texts =
                 |operand: &Value| operand.as_array().cloned().unwrap_or_else(|| vec![operand.clone()]);
-            *target = json!({"$contains": ([texts(own), texts(more)].concat())});
+            let mut all = texts(own);
+            all.extend(texts(more).into_iter().filter(|text| !texts(own).contains(text)));
+            *target = json!({"$contains": all});
         }
         (Value::Array(items), Value::Array(others)) => {
             items.resize(items.len().max(others.len()), Value::Null);

@@ -9,11 +9,14 @@ use labkit_lint::effect::{Change, Effect, decoded, is_same, kubectl_name, title_
 use labkit_text::text;
 use serde_json::{Value, json};
 
-use super::{Goal, ingress, is_named_in_text, stem};
+use super::{Goal, Role, ingress, is_named_in_text, stem};
 use crate::bench::Bench;
 use crate::cluster::repository;
 
 const INSTANTIATE: &str = "cronjob.kubernetes.io/instantiate";
+
+/// Words with which a text asks for a Job that fails.
+const FAILURE: [&str; 4] = ["fail", "fails", "failed", "실패"];
 
 pub(super) fn propose(bench: &Bench, effect: &Effect, demands: &Demands) -> Vec<Goal> {
     let objects = Vec::from_iter(effect.after.iter().filter_map(written));
@@ -28,6 +31,7 @@ pub(super) fn propose(bench: &Bench, effect: &Effect, demands: &Demands) -> Vec<
     for change in &effect.changes {
         goals.extend(new_variables(change, &objects, effect, demands));
         goals.extend(covered_pods(bench, change, effect));
+        goals.extend(orphans(bench, change, effect));
         let object = &change.before;
         let is_in_deleted_namespace = effect.changes.iter().any(|other| {
             other.is_deletion() && other.kind() == "Namespace" && other.before.name() == object.namespace()
@@ -53,7 +57,14 @@ fn of_object(
     let goal = |aspect: &str, check: Value| Goal::new(&format!("{}-{aspect}", stem(object, effect)), check);
     let is_new = change.is_some_and(Change::is_creation);
     match object["kind"].text() {
-        "Job" => vec![goal("completes", json!({"condition": {"of": of, "type": "Complete"}}))],
+        "Job" => {
+            let stored = effect.find("Job", object.namespace(), object.name()).unwrap_or(object);
+            let fails = json!({"eventually": "5m", "condition": {"of": of, "type": "Failed"}});
+            let may_fail = stored["status"]["failed"].integer() > 0 && demands.mention_any(&FAILURE);
+            let mut goals = vec![goal("completes", json!({"condition": {"of": of, "type": "Complete"}}))];
+            goals.extend(may_fail.then(|| goal("fails", fails)));
+            goals
+        }
         "PersistentVolumeClaim" => {
             vec![goal("bound", json!({"has": {"of": of, "fields": {"status": {"phase": "Bound"}}}}))]
         }
@@ -147,6 +158,20 @@ fn covered_pods(bench: &Bench, change: &Change, effect: &Effect) -> Option<Goal>
     let has = json!({"of": kubectl_name(budget), "fields": {"status": {"expectedPods": count}}});
     let check = json!({"title": bench.title_of(&title), "has": has});
     Some(Goal::new(&format!("{}-covers", stem(budget, effect)), check).naming(budget, effect))
+}
+
+/// `--cascade=orphan` deletes a workload, but not its pods.
+fn orphans(bench: &Bench, change: &Change, effect: &Effect) -> Option<Goal> {
+    let workload = &change.before;
+    let is_left =
+        |pod: &&Value| is_pod_of(pod, workload) && effect.before.iter().any(|old| is_same(old, pod));
+    let count = effect.after.iter().filter(is_left).count();
+    let labels = workload["spec"]["selector"]["matchLabels"].entries();
+    let (key, value) = labels.first().filter(|_| change.is_deletion() && count > 0)?;
+    let of = format!("pods -l {key}={} -n {}", value.text(), workload.namespace());
+    let title = bench.title_of(&text!("The pods of {object} keep running", object = title_of(workload)));
+    let check = json!({"title": title, "pods": {"of": of, "are": "Ready", "count": count}, "always": "45s"});
+    Some(Goal { role: Role::Guard, ..Goal::new(&format!("{}-pods-stay", stem(workload, effect)), check) })
 }
 
 /// A repair keeps the application: another image, fewer pods or a command that only sleeps would be a way around it.

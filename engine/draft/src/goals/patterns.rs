@@ -1,7 +1,7 @@
 //! Writes the values of a part as a pattern that also matches other ways to say the same, and as a sentence.
 
 use labkit_api::json::Json;
-use labkit_lint::demands::{Leaf, is_command, own_storage, script_of};
+use labkit_lint::demands::{DEFAULT_CLASS, Leaf, is_command, own_storage, script_of};
 use labkit_lint::effect::{Part, decoded, title_of};
 use labkit_syntax::template::plain_text;
 use labkit_text::{Text, text};
@@ -24,13 +24,15 @@ impl Choices<'_> {
     /// Returns a pattern for the part, within what `pointer` leads through. Without values, the part only has to be there.
     pub(super) fn pattern_at(&self, pointer: &str, part: &Part<'_>, values: &[Leaf<'_>]) -> Value {
         let words = if is_command(part) { self.words_of_command(part) } else { Vec::new() };
-        let searched = match &words[..] {
-            [] => return at(pointer, self.pattern(part, values)),
-            [only] => json!(only),
-            all => json!(all),
-        };
+        let mut words = Vec::from_iter(words.iter().map(String::as_str));
+        if words.is_empty() && is_command(part) {
+            words.extend(values.iter().flat_map(|leaf| self.parts_of_value(part, leaf)));
+        }
+        if words.is_empty() {
+            return at(pointer, self.pattern(part, values));
+        }
         // This also searches the arguments.
-        at(&pointer.replace("/args", "/command"), json!({"$contains": searched}))
+        at(&pointer.replace("/args", "/command"), containing(&words))
     }
 
     fn pattern(&self, part: &Part<'_>, values: &[Leaf<'_>]) -> Value {
@@ -75,13 +77,27 @@ impl Choices<'_> {
     fn value(&self, part: &Part<'_>, leaf: &Leaf<'_>) -> Value {
         let text = leaf.value.text();
         let is_file = part.change.kind() == "ConfigMap" && leaf.key.contains('.');
+        let given_parts = self.parts_of_value(part, leaf);
         if leaf.key == "image" && self.image(part) == repository(text) {
             json!({"$contains": repository(text)})
+        } else if leaf.key == DEFAULT_CLASS && text != "true" {
+            json!({"$not": "true"})
+        } else if !given_parts.is_empty() {
+            containing(&given_parts)
+        } else if self.is_lower_bound(part, leaf) {
+            json!({"$atLeast": leaf.value})
         } else if is_file && !text.trim_end().contains('\n') {
             json!({"$oneOf": [text.trim_end(), format!("{}\n", text.trim_end())]})
         } else {
             leaf.value.clone()
         }
+    }
+
+    /// What the text gives of a script or a file whose rest is the author's choice.
+    fn parts_of_value(&self, part: &Part<'_>, leaf: &Leaf<'_>) -> Vec<&str> {
+        let is_demanded = self.values(part).iter().any(|other| other.pointer == leaf.pointer);
+        let is_partly_given = !is_demanded && (is_command(part) || part.is_in_map() || part.key() == "env");
+        if is_partly_given { self.literals_in(leaf.value.text()) } else { Vec::new() }
     }
 
     /// The tag counts only if the text gives it.
@@ -91,6 +107,13 @@ impl Choices<'_> {
         let tag = with_tag.split_once(':').map(|(_, tag)| tag).filter(|tag| *tag != "latest");
         let has_tag = tag.is_some_and(|tag| self.demands.mention(tag)) || self.is_rollback(part);
         if has_tag { image } else { repository(image) }
+    }
+}
+
+fn containing(texts: &[&str]) -> Value {
+    match texts {
+        [only] => json!({"$contains": only}),
+        all => json!({"$contains": all}),
     }
 }
 

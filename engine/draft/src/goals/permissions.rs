@@ -5,12 +5,14 @@ use labkit_api::json::Json;
 use labkit_lint::demands::Demands;
 use labkit_lint::effect::{Effect, is_same, written};
 use labkit_syntax::objects::built_in_kind;
+use labkit_text::text;
 use serde_json::{Value, json};
 
 use super::{Goal, Role};
+use crate::bench::Bench;
 
-/// A permission in this namespace shows that a binding applies to the whole cluster.
-const OTHER_NAMESPACE: &str = "kube-system";
+/// A namespace that does not exist has no bindings, so only one for the whole cluster grants a permission there.
+const OTHER_NAMESPACE: &str = "any-namespace";
 
 /// Maximum number of permissions that are tried for one binding.
 const PERMISSIONS_MAX: usize = 8;
@@ -29,7 +31,7 @@ struct Grant<'a> {
     role: &'a Value,
 }
 
-pub(super) fn propose(effect: &Effect, demands: &Demands) -> Vec<Goal> {
+pub(super) fn propose(bench: &Bench, effect: &Effect, demands: &Demands) -> Vec<Goal> {
     let bindings = effect
         .after
         .iter()
@@ -48,7 +50,7 @@ pub(super) fn propose(effect: &Effect, demands: &Demands) -> Vec<Goal> {
         for subject in grant.binding["subjects"].items() {
             let (name, user) =
                 (subject["name"].text().trim_start_matches("system:"), user(subject, grant.binding));
-            goals.extend(grant.requests().into_iter().map(|request| can(name, &user, request)));
+            goals.extend(grant.requests().into_iter().map(|request| can(bench, name, &user, request)));
             goals.extend(nothing_more(name, &user, &grants, demands));
         }
     }
@@ -64,7 +66,7 @@ pub(super) fn propose(effect: &Effect, demands: &Demands) -> Vec<Goal> {
     goals
 }
 
-fn can(name: &str, user: &Value, request: Value) -> Goal {
+fn can(bench: &Bench, name: &str, user: &Value, request: Value) -> Goal {
     let is_denied = request["is"] == false;
     let verb = request["verb"].text().split(',').next().unwrap_or_default();
     let resource = request["resource"].text().split('.').next().unwrap_or_default();
@@ -75,7 +77,12 @@ fn can(name: &str, user: &Value, request: Value) -> Goal {
         request["name"].text()
     );
     let role = if is_denied { Role::Guard } else { Role::Outcome };
-    Goal { role, ..Goal::new(&id, json!({"can": joined(user.clone(), &request)})) }
+    let mut check = json!({"can": joined(user.clone(), &request)});
+    if request["namespace"] == OTHER_NAMESPACE {
+        let verbs = request["verb"].text().replace(',', ", ");
+        check["title"] = bench.title_of(&text!("{name} may {verbs} {resource} in every namespace"));
+    }
+    Goal { role, ..Goal::new(&id, check) }
 }
 
 /// Returns `None` if a built-in role applies to the whole cluster, because then nothing limits it.
@@ -114,9 +121,9 @@ impl Grant<'_> {
         let request = |(verb, resource): &(&str, &str)| {
             let namespace =
                 self.binding["metadata"].get("namespace").map(|namespace| json!({"namespace": namespace}));
-            as_request(joined(json!({"verb": verb, "resource": resource}), &namespace.unwrap_or_default()))
+            joined(json!({"verb": verb, "resource": resource}), &namespace.unwrap_or_default())
         };
-        vec![request(allowed), joined(request(denied), &json!({"is": false}))]
+        vec![as_request(request(allowed)), joined(request(denied), &json!({"is": false}))]
     }
 }
 

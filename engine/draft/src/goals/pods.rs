@@ -19,7 +19,9 @@ impl Fields<'_> {
     pub(super) fn of_pods(&self, part: &Part<'_>, values: &[Leaf<'_>]) -> Option<Vec<Goal>> {
         let object = &part.change.after;
         if part.pointer == "/spec/replicas" && self.is_running(object) {
-            return Some(vec![self.with_traits(object, "runs", json!({"pods": part.after}))]);
+            let is_bound = values.iter().any(|leaf| self.choices.is_lower_bound(part, leaf));
+            let pods = if is_bound { json!({"atLeast": part.after}) } else { part.after.clone() };
+            return Some(vec![self.with_traits(object, "runs", json!({"pods": pods}))]);
         }
         let pointer = part.pointer.strip_prefix(pod_pointer(object)?)?;
         let mut pods = self.choices.effect.after.iter();
@@ -112,7 +114,7 @@ impl Fields<'_> {
         let object = &part.change.after;
         let demands = self.choices.demands;
         let field = inner.split('/').nth(1).unwrap_or_default().replace("args", "command");
-        if is_alone(object) {
+        if is_alone(object) && part.key() != "name" {
             let goal = self.with_traits(object, &field, traits);
             return self.titled(goal, &Text::plain(title_of(object)), &field);
         }

@@ -10,10 +10,10 @@ use serde_json::Value;
 
 use crate::effect::workloads::reference_in;
 use crate::effect::{Part, STATED_DEFAULTS, decoded};
-pub use reading::Demands;
+pub use reading::{Demands, places_of_word};
 
 /// The words for the numbers from 1, in the languages of the course.
-pub(crate) const NUMBERS: [&[&str]; 5] = [
+const NUMBERS: [&[&str]; 5] = [
     &["one", "single", "하나", "한 개"],
     &["two", "both", "둘", "두 개"],
     &["three", "셋", "세 개"],
@@ -54,6 +54,23 @@ const RESTRICTIONS: [&str; 10] = [
 /// Words with which a text asks to leave the rest of an object alone.
 const KEEPING: [&str; 7] = ["keep", "stays", "unchanged", "preserve", "leave", "유지", "그대로"];
 
+/// The beginnings of the words for a change.
+const CHANGING: [&str; 13] = [
+    "chang", "modif", "edit", "touch", "delet", "remov", "alter", "updat", "수정", "바꾸", "고치", "삭제",
+    "지우",
+];
+
+/// Words near a number that make it a lower bound, or an upper one.
+const AT_LEAST: [&str; 4] = ["least", "minimum", "이상", "최소"];
+const AT_MOST: [&str; 6] = ["most", "maximum", "within", "exceed", "이하", "최대"];
+
+/// Words with which a text asks for the paths below the one that it gives.
+const SUBPATHS: [&str; 8] =
+    ["prefix", "below", "beneath", "starting with", "start with", "begin with", "other paths", "하위"];
+
+/// The annotation of the default storage class.
+pub const DEFAULT_CLASS: &str = "storageclass.kubernetes.io/is-default-class";
+
 /// Values that most texts contain for another reason.
 const COMMON_VALUES: [&str; 8] = ["Always", "Exists", "Equal", "HTTP", "In", "TCP", "default", "sleep"];
 
@@ -63,7 +80,7 @@ const SMALL_NUMBER_MAX: u64 = 10;
 /// The length of the beginning by which a word of a field is recognized: `parallel` for `parallelism`.
 const STEM_LETTERS: usize = 7;
 
-/// A single value in a part.
+/// A value in a part.
 #[derive(Debug, Clone)]
 pub struct Leaf<'a> {
     /// A JSON pointer into the part.
@@ -72,16 +89,53 @@ pub struct Leaf<'a> {
     pub value: &'a Value,
 }
 
+/// Which values besides the one in the text are right.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Bound {
+    Exactly,
+    AtLeast,
+    AtMost,
+}
+
 impl Demands {
     pub fn restrict(&self) -> bool {
-        self.has_text() && RESTRICTIONS.iter().any(|word| self.mention(word))
+        self.mention_any(&RESTRICTIONS)
+    }
+
+    pub fn bound_of(&self, number: &Value) -> Bound {
+        let digits = plain_text(number);
+        let spellings =
+            Vec::from_iter(number.as_u64().into_iter().flat_map(words_for).chain([digits.as_str()]));
+        let is_near = |words: &[&str]| spellings.iter().any(|spelling| self.mention_near(spelling, words));
+        match (is_near(&AT_LEAST), is_near(&AT_MOST)) {
+            (true, false) => Bound::AtLeast,
+            (false, true) => Bound::AtMost,
+            _ => Bound::Exactly,
+        }
+    }
+
+    /// Whether it matters that a path of an Ingress has this type.
+    pub fn give_path_type(&self, path_type: &str) -> bool {
+        self.mention(path_type) || (path_type == "Prefix" && self.mention_any(&SUBPATHS))
+    }
+
+    /// Whether a sentence says that an object must stay. It may name the object, or forbid changes of its kind.
+    pub(crate) fn protect(&self, object: &Value) -> bool {
+        let kind = object["kind"].text();
+        let noun = &kind[kind.rfind(char::is_uppercase).unwrap_or_default()..];
+        let nouns = [kind.to_owned(), noun.to_owned(), format!("{noun}s"), format!("{noun}es")];
+        self.sentences().any(|sentence| {
+            let is_named = sentence.mention(object.name());
+            let has_kind = nouns.iter().any(|noun| sentence.mention(noun));
+            (sentence.limit_changes() && (is_named || has_kind))
+                || (is_named && sentence.mention_near(object.name(), &["remain", "stay", "unchanged"]))
+        })
     }
 
     /// Whether the text limits which objects a student may change.
     pub fn limit_changes(&self) -> bool {
-        let changing = ["chang", "modif", "edit", "touch", "delet", "alter", "updat", "수정", "바꾸", "고치"];
         let mut limits = RESTRICTIONS.iter().chain(&["without"]);
-        self.has_text() && limits.any(|word| self.mention_near(word, &changing))
+        self.has_text() && limits.any(|word| self.mention_near(word, &CHANGING))
     }
 
     /// Whether the text names a field, as `readinessProbe`, as "readiness probe", or in other words.
@@ -123,7 +177,10 @@ impl Demands {
     /// The values of a part that the text gives.
     pub fn values_in<'a>(&self, part: &Part<'a>) -> Vec<Leaf<'a>> {
         let mut leaves = leaves(part);
-        leaves.retain(|leaf| !is_local_name(part, leaf) && (!self.has_text() || self.give(part, leaf)));
+        leaves.retain(|leaf| match is_local_name(part, leaf) {
+            true => leaf.key == "name" && self.call("volume", leaf.value.text()),
+            false => !self.has_text() || self.give(part, leaf),
+        });
         leaves
     }
 
@@ -139,11 +196,13 @@ impl Demands {
             {
                 true
             }
+            _ if leaf.key == DEFAULT_CLASS => self.mention("default") || self.mention("기본"),
             // A text calls it "the change cause", or gives a sentence without its key.
             Value::String(value) if part.parent() == "annotations" && value.contains(' ') => {
                 self.mention(value)
             }
             value if part.is_in_map() => self.mention(leaf.key) && self.mention(plain_text(value).trim()),
+            Value::String(path_type) if leaf.key == "pathType" => self.give_path_type(path_type),
             Value::String(image) if leaf.key == "image" => self.mention(short_name_of_image(image)),
             Value::String(_) if is_command(part) => self.give_command(part.after),
             Value::String(_) if matches!(leaf.key, "schedule" | "clusterIP") => self.name_field(leaf.key),
@@ -165,6 +224,13 @@ impl Demands {
         }
     }
 
+    /// Whether the text says what a thing is called, as in "a volume named `data`".
+    pub fn call(&self, thing: &str, name: &str) -> bool {
+        let phrases = ["named ", "called ", "name ", "name: ", "name="];
+        self.has_text()
+            && phrases.iter().any(|phrase| self.mention(format!("{thing} {phrase}{name}").trim_start()))
+    }
+
     pub fn give_port(&self, port: &str) -> bool {
         self.mention_near(port, &["port", "포트", &format!(":{port}")])
     }
@@ -178,8 +244,7 @@ impl Demands {
 
     /// A small number counts only near a word about its field, such as "pods" for `replicas`.
     pub fn give_number(&self, key: &str, number: u64) -> bool {
-        let words = (1_u64..).zip(NUMBERS).filter(|(own, _)| *own == number).flat_map(|(_, words)| words);
-        let mut spellings = Vec::from_iter(words.map(|word| (*word).to_owned()).chain([number.to_string()]));
+        let mut spellings = Vec::from_iter(words_for(number).map(str::to_owned).chain([number.to_string()]));
         let topics = match key {
             "replicas" => ["replica", "pod", "instance", "copies", "scale", "개"].map(str::to_owned).to_vec(),
             "minReplicas" => ["min", "least", "between", "최소"].map(str::to_owned).to_vec(),
@@ -214,7 +279,7 @@ impl Demands {
             ("labels", key)
                 if self.has_text() || ["app", "run"].contains(&key) || key.contains("kubernetes.io") =>
             {
-                let is_named = self.mention("label")
+                let is_named = self.mention_any(&["label", "labels", "labeled", "labelled", "레이블"])
                     && self.mention(key)
                     && self.mention(&value)
                     && value != object.name();
@@ -224,8 +289,7 @@ impl Demands {
             ("containers" | "initContainers", "name") => {
                 let image = part.change.after.at_pointer(&part.pointer.replace("/name", "/image"));
                 let is_borrowed = value == object.name() || image.text().contains(&value);
-                let phrases = ["container named", "container called", "container name"];
-                let is_named = is_spelled(&phrases.map(|phrase| format!("{phrase} {value}")))
+                let is_named = self.call("container", &value)
                     || (self.has_text()
                         && !is_borrowed
                         && self.mention_near(&value, &["container", "컨테이너"]));
@@ -234,12 +298,29 @@ impl Demands {
             _ if is_command(part) => part.after.to_string().contains("sleep") && !self.has_text(),
             ("spec", "replicas" | "type") if is_default(part) => !self.has_text(),
             ("ports", "containerPort") => {
-                !is_spelled(&["containerPort".to_owned(), "container port".to_owned()])
+                let is_of_container = |sentence: Demands| {
+                    sentence.mention("container")
+                        && sentence.give_port(&value)
+                        && !sentence.mention("service")
+                };
+                !self.mention_any(&["containerPort", "container port"])
+                    && !self.sentences().any(is_of_container)
             }
-            ("ports", "name") | (_, "imagePullPolicy") => !(self.has_text() && self.name_field(part.key())),
+            // A text that asks for the type NodePort leaves the number to the cluster.
+            ("ports", "nodePort") => !self.mention(&value),
+            ("ports", "name") => {
+                let names_port = |sentence: Demands| sentence.mention("port") && sentence.call("", &value);
+                !self.sentences().any(names_port)
+            }
+            (_, "imagePullPolicy") => !(self.has_text() && self.name_field(part.key())),
             _ => false,
         }
     }
+}
+
+/// `two` and `both` for 2.
+pub(crate) fn words_for<'a>(number: u64) -> impl Iterator<Item = &'a str> {
+    (1..).zip(NUMBERS).filter(move |(other, _)| number == *other).flat_map(|(_, words)| words).copied()
 }
 
 /// `0.5` for `500m`.
@@ -297,15 +378,26 @@ pub fn is_local_name(part: &Part<'_>, leaf: &Leaf<'_>) -> bool {
 
 /// All single values of a part.
 pub fn leaves<'a>(part: &Part<'a>) -> Vec<Leaf<'a>> {
-    fn collect<'a>(leaf: Leaf<'a>, found: &mut Vec<Leaf<'a>>) {
-        for (key, value) in leaf.value.entries() {
-            collect(Leaf { pointer: format!("{}/{}", leaf.pointer, escaped(key)), key, value }, found);
+    let mut all = places(part);
+    all.retain(|leaf| !matches!(leaf.value, Value::Object(_) | Value::Array(_) | Value::Null));
+    all
+}
+
+/// All mappings and lists of a part, each before those in it.
+pub(crate) fn branches<'a>(part: &Part<'a>) -> Vec<Leaf<'a>> {
+    let mut all = places(part);
+    all.retain(|branch| matches!(branch.value, Value::Object(_) | Value::Array(_)));
+    all
+}
+
+fn places<'a>(part: &Part<'a>) -> Vec<Leaf<'a>> {
+    fn collect<'a>(place: Leaf<'a>, found: &mut Vec<Leaf<'a>>) {
+        found.push(place.clone());
+        for (key, value) in place.value.entries() {
+            collect(Leaf { pointer: format!("{}/{}", place.pointer, escaped(key)), key, value }, found);
         }
-        for (index, value) in leaf.value.items().iter().enumerate() {
-            collect(Leaf { pointer: format!("{}/{index}", leaf.pointer), key: leaf.key, value }, found);
-        }
-        if !matches!(leaf.value, Value::Object(_) | Value::Array(_) | Value::Null) {
-            found.push(leaf);
+        for (index, value) in place.value.items().iter().enumerate() {
+            collect(Leaf { pointer: format!("{}/{index}", place.pointer), key: place.key, value }, found);
         }
     }
     let mut found = Vec::new();

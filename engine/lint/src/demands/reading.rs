@@ -9,12 +9,17 @@ const NEAR_WORDS: usize = 4;
 /// Words that begin an example. It ends with its sentence or its parentheses.
 const EXAMPLES: [&str; 6] = ["e.g.", "for example", "for instance", "such as", "예:", "예를 들어"];
 
+/// The marks around a value that a text spells out.
+const QUOTES: [&str; 3] = ["`", "\"", "**"];
+
 #[derive(Debug, Clone, Default)]
 pub struct Demands {
     /// In lower case. Without a text, the task asks for everything that its solution does on purpose.
     pub(super) text: Option<String>,
     /// The code blocks, which count only for the command of a container and for lines such as `KEY=VALUE`.
     pub(super) code: String,
+    /// The sentences as they are written, without examples.
+    sentences: Vec<String>,
 }
 
 impl Demands {
@@ -29,7 +34,38 @@ impl Demands {
             .iter()
             .filter(|block| matches!(block.kind, Kind::Code { .. }))
             .flat_map(|block| block.source.lines());
-        Demands { text: Some(prose(blocks)), code: Vec::from_iter(code.filter(is_given)).join("\n") }
+        let lines = prose(blocks);
+        Demands {
+            text: Some(plain(&Vec::from_iter(lines.iter().map(|line| line.text.as_str())).join(" "))),
+            code: Vec::from_iter(code.filter(is_given)).join("\n"),
+            sentences: sentences(&lines),
+        }
+    }
+
+    /// Each sentence as a text of its own.
+    pub fn sentences(&self) -> impl Iterator<Item = Demands> {
+        self.sentences.iter().map(|sentence| Demands {
+            text: Some(plain(sentence)),
+            code: String::new(),
+            sentences: vec![sentence.clone()],
+        })
+    }
+
+    /// The values that the text sets off as code, in quotes or in bold. `KEY=VALUE` also gives its two sides.
+    pub fn literals(&self) -> Vec<&str> {
+        let mut literals = Vec::new();
+        for sentence in &self.sentences {
+            let spans = QUOTES.iter().flat_map(|quote| sentence.split(quote).skip(1).step_by(2));
+            for span in spans.map(|span| span.trim_matches(['`', '"', '\'', ' '])) {
+                let sides = span.split_once('=').or_else(|| span.split_once(": "));
+                for literal in sides.map_or(vec![span], |sides| vec![span, sides.0, sides.1]) {
+                    if literal.len() > 1 && !literal.starts_with('-') && !literals.contains(&literal) {
+                        literals.push(literal);
+                    }
+                }
+            }
+        }
+        literals
     }
 
     pub(crate) fn of_task(lab: &LabFolder, id: &str) -> Demands {
@@ -52,19 +88,12 @@ impl Demands {
         !self.has_text() || self.places_of(word).next().is_some()
     }
 
+    pub fn mention_any(&self, words: &[&str]) -> bool {
+        self.has_text() && words.iter().any(|word| self.mention(word))
+    }
+
     fn places_of(&self, word: &str) -> impl Iterator<Item = usize> {
-        let (text, word) = (self.text.as_deref().unwrap_or_default(), word.to_lowercase());
-        let continues = |rest: &mut dyn Iterator<Item = char>| match rest.next() {
-            Some('-' | '_' | '.') => rest.next().is_some_and(|letter| letter.is_ascii_alphanumeric()),
-            letter => letter.is_some_and(|letter| letter.is_ascii_alphanumeric()),
-        };
-        let is_whole = |start: usize| {
-            !continues(&mut text[..start].chars().rev())
-                && !continues(&mut text[start + word.len()..].chars())
-        };
-        let places = text.match_indices(&word).map(|(start, _)| start);
-        Vec::from_iter(places.filter(|start| !word.is_empty() && (!word.is_ascii() || is_whole(*start))))
-            .into_iter()
+        places_of_word(self.text.as_deref().unwrap_or_default(), &word.to_lowercase()).into_iter()
     }
 
     /// Whether a word has one of the others, or a word that contains one, a few words away in its sentence.
@@ -88,24 +117,72 @@ impl Demands {
     }
 }
 
-/// The text in lower case, without code blocks, emphasis, quotes, examples, and the numbers of lists.
-fn prose(blocks: &[Block<'_>]) -> String {
-    let is_prose = |block: &&Block<'_>| {
-        matches!(block.kind, Kind::Prose | Kind::Quote | Kind::Table(_) | Kind::Heading { .. })
+/// Where a word stands in a text, other than as a part of a longer word or name.
+pub fn places_of_word(text: &str, word: &str) -> Vec<usize> {
+    let continues = |rest: &mut dyn Iterator<Item = char>| match rest.next() {
+        Some('-' | '_' | '.') => rest.next().is_some_and(|letter| letter.is_ascii_alphanumeric()),
+        letter => letter.is_some_and(|letter| letter.is_ascii_alphanumeric()),
     };
-    let mut text = String::new();
-    for line in blocks.iter().filter(is_prose).flat_map(|block| block.source.lines()) {
-        let line = line.trim();
+    let is_whole = |start: usize| {
+        !continues(&mut text[..start].chars().rev()) && !continues(&mut text[start + word.len()..].chars())
+    };
+    let places = text.match_indices(word).map(|(start, _)| start);
+    places.filter(|start| !word.is_empty() && (!word.is_ascii() || is_whole(*start))).collect()
+}
+
+struct Line {
+    text: String,
+    /// Whether the line begins a paragraph, an item of a list or a row of a table.
+    is_first: bool,
+}
+
+/// The lines outside code blocks, without examples and the numbers of lists.
+fn prose(blocks: &[Block<'_>]) -> Vec<Line> {
+    let prose_of = |block: &'_ Block<'_>| match block.kind {
+        Kind::Prose | Kind::Quote | Kind::Table(_) | Kind::Heading { .. } => block.source.to_string(),
+        _ => "\n".to_owned(),
+    };
+    let text = String::from_iter(blocks.iter().map(prose_of));
+    let mut lines = Vec::new();
+    for (line, previous) in text.lines().map(str::trim).zip([""].into_iter().chain(text.lines())) {
+        if line.is_empty() {
+            continue;
+        }
         let item = line.split_once(". ").filter(|(number, _)| number.parse::<u8>().is_ok());
-        let line = item.map_or(line, |(_, item)| item).replace(['`', '"'], "").replace("**", "");
-        text += &without_examples(&line.to_lowercase());
-        text.push(' ');
+        let has_marker = ["- ", "* ", "|", "#"].iter().any(|marker| line.starts_with(marker));
+        lines.push(Line {
+            text: without_examples(item.map_or(line, |(_, item)| item)),
+            is_first: previous.trim().is_empty() || item.is_some() || has_marker,
+        });
     }
-    text
+    lines
+}
+
+fn sentences(lines: &[Line]) -> Vec<String> {
+    let mut sentences = Vec::new();
+    for paragraph in lines.chunk_by(|_, next| !next.is_first) {
+        let paragraph = Vec::from_iter(paragraph.iter().map(|line| line.text.as_str())).join(" ");
+        let mut sentence = String::new();
+        for piece in paragraph.split_inclusive(". ") {
+            sentence += piece;
+            let is_in_code = sentence.matches('`').count() % 2 == 1;
+            if !is_in_code {
+                sentences.push(std::mem::take(&mut sentence));
+            }
+        }
+        sentences.extend((!sentence.is_empty()).then_some(sentence));
+    }
+    sentences
+}
+
+/// In lower case, without emphasis and quotes.
+fn plain(text: &str) -> String {
+    QUOTES.iter().fold(text.to_lowercase(), |text, quote| text.replace(quote, "")) + " "
 }
 
 fn without_examples(line: &str) -> String {
-    let first = EXAMPLES.iter().filter_map(|words| Some((line.find(words)?, words.len()))).min();
+    let lower = line.to_ascii_lowercase();
+    let first = EXAMPLES.iter().filter_map(|words| Some((lower.find(words)?, words.len()))).min();
     let Some((start, length)) = first else { return line.to_owned() };
     let example = &line[start + length..];
     let end = [")", ". "].iter().filter_map(|end| example.find(end)).min().unwrap_or(example.len());
@@ -123,5 +200,14 @@ mod tests {
         );
         let words = ["sleep", "web", "8080", "tier"];
         assert_eq!(words.map(|word| demands.mention(word)), [false, true, false, true]);
+        assert_eq!(demands.literals(), ["web", "tier"]);
+    }
+
+    #[test]
+    fn a_sentence_ends_with_its_item_but_not_within_code() {
+        let demands =
+            Demands::of_text("Run `cp . /tmp` in\n**web**. Then:\n\n- set `MODE=fast`\n- print \"Hi there\"");
+        let literals = Vec::from_iter(demands.sentences().map(|sentence| sentence.literals().join(" | ")));
+        assert_eq!(literals, ["cp . /tmp | web", "", "MODE=fast | MODE | fast", "Hi there"]);
     }
 }

@@ -131,6 +131,10 @@ pub fn without_defaults(manifest: &Value) -> Value {
     let Some(whole) = with_defaults(manifest) else { return manifest.clone() };
     let mut pointers = Vec::new();
     collect_fields(manifest, "", &mut pointers);
+    // An `emptyDir` is the default volume, but everybody writes it.
+    pointers.retain(|(_, key)| key != "emptyDir");
+    // A Job gets its default `completions` only once it has no `parallelism`.
+    pointers.sort_by_key(|(_, key)| key == "completions");
     let mut shortest = manifest.clone();
     for (parent, key) in pointers {
         let mut shorter = shortest.clone();

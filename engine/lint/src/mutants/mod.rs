@@ -1,11 +1,17 @@
 //! Mutants are solutions with one mistake. If a mutant gets full marks, no check covers that mistake.
 //!
 //! - `steps`: a step is left out or changed, or a question is answered wrongly.
-//! - `results`: an object that the steps write has a wrong field. `values` knows the mistakes in a field, and
-//!   `alternatives` the wrong values.
+//! - `results`: an object that the steps write has a wrong field. `values`, `network` and `permissions` know the
+//!   mistakes in a field, and `alternatives` the wrong values.
+//! - `literals`: a value that the text spells out is another one throughout the steps.
+//! - `excess`: the steps also do something that the text rules out.
 //! - `programs`: a line of a program is changed.
 
 mod alternatives;
+pub mod excess;
+pub mod literals;
+mod network;
+mod permissions;
 mod programs;
 mod results;
 mod steps;
@@ -19,15 +25,17 @@ use labkit_lab::files::submission::Submission;
 use labkit_lab::run::grade::{for_verdicts, grade, steps_by_task};
 use labkit_lab::run::steps::Step;
 use labkit_text::{Text, text};
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use crate::effect::Effect;
+use crate::demands::Demands;
+use crate::effect::{Effect, kubectl_name, title_of};
 use crate::executor::{self, Executor};
 use crate::lint::{Survivor, draws};
 use crate::probes::SEED;
-use crate::probes::actions::{manifests, writes_to_api};
+use crate::probes::actions::{manifests, runs_kubectl, step, writes_to_api};
 use crate::probes::subject::Subject;
 
+use results::Tried;
 pub(crate) use steps::only_reads;
 
 /// A solution with one mistake.
@@ -57,7 +65,8 @@ pub(crate) fn may_be_named(lab: &LabFolder, name: &str, has_tried: bool) -> bool
     let is_of_step = steps::generate(&lab.solution)
         .iter()
         .any(|mutant| mutant.id == name && !(has_tried && is_always_tried(lab, mutant)));
-    is_of_step || (!has_tried && (name.contains('/') || name.starts_with("program.")))
+    is_of_step
+        || (!has_tried && (name.contains('/') || name.starts_with("program.") || name.starts_with("value.")))
 }
 
 pub(crate) fn try_all(
@@ -69,7 +78,10 @@ pub(crate) fn try_all(
     let mut all = Mutated::default();
     let mut covered = BTreeSet::new();
     for subject in subjects {
-        let tried = results::try_all(subject, executor);
+        let mut tried = results::try_all(subject, executor);
+        let demands = Demands::of_task(subject.lab, &subject.task.id);
+        tried.add(with_other_literals(subject, &demands, &tried.holes, executor));
+        tried.add(without_protected_objects(subject, &demands, executor));
         covered.extend(tried.is_covered.then_some(subject.index));
         all.mutants += tried.mutants;
         all.not_tried.extend(tried.not_tried);
@@ -83,6 +95,7 @@ pub(crate) fn try_all(
         |index: usize| covered.contains(tasks_of_steps[index]) && writes_to_api(&lab.solution.steps[index]);
     let mut mutants = steps::generate(&lab.solution);
     mutants.retain(|mutant| match mutant.step {
+        Some(index) if is_cordon_before_drain(&lab.solution.steps[index..]) => false,
         Some(index) if is_covered(index) => {
             let effect = &subjects[*tasks_of_steps[index]].effect;
             mutant.id.starts_with("without-") && !applies_no_change(&lab.solution.steps[index], effect)
@@ -107,6 +120,54 @@ pub(crate) fn try_all(
     all
 }
 
+/// `holes` are already known, so their values are not tried again.
+fn with_other_literals(
+    subject: &Subject<'_>,
+    demands: &Demands,
+    holes: &[Value],
+    executor: Executor<'_>,
+) -> Tried {
+    let mut tried = Tried::default();
+    // `programs` knows the values in a program.
+    let has_program = subject.steps.iter().any(|step| step.program.is_some());
+    let known = json!([Vec::from_iter(subject.lab.lab.checks()), holes]);
+    let substitutions = if has_program {
+        Vec::new()
+    } else {
+        literals::substitutions(demands, &subject.steps, &subject.effect, &known)
+    };
+    let try_one = |literals::Substitution { literal, other, steps }: &literals::Substitution| {
+        let survivor = (format!("value.{literal}"), text!("uses `{other}` instead of `{literal}`"));
+        Tried::one(survivor, subject.lets_through(steps.clone(), &subject.solved, |_| true), &Value::Null)
+    };
+    // `KEY=VALUE` comes before its sides, which are the same hole.
+    let mut unchecked: Vec<&str> = Vec::new();
+    for (substitution, found) in substitutions.iter().zip(executor::map(executor, &substitutions, try_one)) {
+        if !unchecked.iter().any(|earlier| earlier.contains(&substitution.literal)) {
+            unchecked.extend(found.survivors.first().map(|_| substitution.literal.as_str()));
+            tried.add(found);
+        }
+    }
+    tried
+}
+
+fn without_protected_objects(subject: &Subject<'_>, demands: &Demands, executor: Executor<'_>) -> Tried {
+    let mut tried = Tried::default();
+    // With `mayChange`, the author has already stated what stays.
+    if subject.task.may_change.is_some() {
+        return tried;
+    }
+    let try_one = |object: &Value| {
+        let deletion = step(json!({"kubectl": format!("delete {} --wait=false", kubectl_name(object))}));
+        let steps = [&subject.steps[..], &[deletion]].concat();
+        let survivor = (results::name_of(object), text!("also deletes {object}", object = title_of(object)));
+        Tried::one(survivor, subject.lets_through(steps, &subject.solved, |_| true), object)
+    };
+    let protected = excess::protected(&subject.effect, demands);
+    executor::map(executor, &protected, try_one).into_iter().for_each(|found| tried.add(found));
+    tried
+}
+
 /// The folder of a repair often has the objects that were right from the start, too.
 fn applies_no_change(step: &Step, effect: &Effect) -> bool {
     let is_unchanged = |manifest: &Value| {
@@ -115,6 +176,10 @@ fn applies_no_change(step: &Step, effect: &Effect) -> bool {
     };
     let manifests = manifests(step);
     !manifests.is_empty() && manifests.iter().all(is_unchanged)
+}
+
+fn is_cordon_before_drain(steps: &[Step]) -> bool {
+    runs_kubectl(&steps[0], &["cordon"]) && steps.get(1).is_some_and(|next| runs_kubectl(next, &["drain"]))
 }
 
 fn is_always_tried(lab: &LabFolder, mutant: &Mutant) -> bool {

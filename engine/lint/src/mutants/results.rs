@@ -3,18 +3,23 @@
 
 use labkit_api::json::Json;
 use labkit_lab::run::steps::Step;
+use labkit_syntax::template::plain_text;
 use labkit_text::{Text, text};
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use super::excess::switches;
 use super::values::{Mistake, is_essential, mistakes, weakening};
 use crate::demands::Demands;
-use crate::effect::{Change, Part, kubectl_name, title_of};
+use crate::effect::{Change, Part, is_same, kubectl_name, title_of, written};
 use crate::executor::{self, Executor};
-use crate::probes::actions::writes_to_api;
+use crate::probes::actions::{acts_on_managed_objects, writes_to_api};
 use crate::probes::subject::{Outcome, Subject};
 
 /// Maximum number of parts that are tried in one task.
 const PARTS_MAX: usize = 30;
+
+/// Maximum number of survivors that are reported for one part.
+const SURVIVORS_MAX: usize = 2;
 
 #[derive(Debug, Default)]
 pub(crate) struct Tried {
@@ -23,7 +28,26 @@ pub(crate) struct Tried {
     pub mutants: u64,
     /// The name and the description of each mutant with full marks.
     pub survivors: Vec<(String, Text)>,
+    /// The parts and objects that the survivors get wrong.
+    pub holes: Vec<Value>,
     pub not_tried: Vec<Text>,
+}
+
+impl Tried {
+    pub fn one(survivor: (String, Text), survives: Option<bool>, hole: &Value) -> Tried {
+        let mut tried = Tried { mutants: survives.is_some().into(), ..Tried::default() };
+        if survives == Some(true) {
+            tried.survivors.push(survivor);
+            tried.holes.push(hole.clone());
+        }
+        tried
+    }
+
+    pub fn add(&mut self, other: Tried) {
+        self.mutants += other.mutants;
+        self.survivors.extend(other.survivors);
+        self.holes.extend(other.holes);
+    }
 }
 
 pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
@@ -33,14 +57,12 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
     if has_program || effect.changes.is_empty() || !subject.steps.iter().any(writes_to_api) {
         return Tried::default();
     }
-    let baseline = play(subject, |change| Some(&change.after));
-    if baseline.points() < subject.solved.points() {
+    let Some(trial) = Trial::new(subject, false).or_else(|| Trial::new(subject, true)) else {
         let reason = text!(
             "wrong fields in the task {task}, because its checks ask for more than the resulting objects"
         );
         return Tried { not_tried: vec![reason], ..Tried::default() };
-    }
-    let trial = Trial { subject, baseline, demands: Demands::of_task(subject.lab, task) };
+    };
     // `kubectl run` gives a replacement other labels than its predecessor had.
     let is_new_label = |part: &Part<'_>| part.change.is_replaced && part.parent() == "labels";
     let is_repair = |part: &Part<'_>| !part.change.is_creation() && !is_new_label(part);
@@ -65,13 +87,9 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
             None => jobs.push((part, removal)),
         }
     }
-    for found in omissions
-        .into_iter()
-        .chain(executor::map(executor, &jobs, |(part, mistakes)| trial.get_wrong(part, mistakes)))
-    {
-        tried.mutants += found.mutants;
-        tried.survivors.extend(found.survivors);
-    }
+    let wrong_parts = executor::map(executor, &jobs, |(part, mistakes)| trial.get_wrong(part, mistakes));
+    let switched = executor::map(executor, &effect.changes, |change| trial.switch_on(change));
+    omissions.into_iter().chain(wrong_parts).chain(switched).for_each(|found| tried.add(found));
     // Two containers can have the same hole.
     tried.survivors.dedup();
     let is_notable = |part: &&Part<'_>| Demands::default().ask_for(part);
@@ -88,64 +106,98 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
 
 struct Trial<'a> {
     subject: &'a Subject<'a>,
+    /// The solution's steps that stay beside the resulting objects, and the place of those among them.
+    kept: Vec<Step>,
+    place: usize,
     baseline: Outcome,
     demands: Demands,
+    /// Whether a check may accept a number that is wrong in one direction.
+    has_bounds: bool,
 }
 
-impl Trial<'_> {
-    fn leave_out(&self, omitted: &Change) -> Tried {
-        let steps = steps(self.subject, |change| (!std::ptr::eq(change, omitted)).then_some(&change.after));
-        let object = title_of(omitted.object());
-        let survivor = (name_of(omitted.object()), text!("leaves out {object}"));
-        let survives = self.survives(steps) == Some(true);
-        Tried { mutants: 1, survivors: Vec::from_iter(survives.then_some(survivor)), ..Tried::default() }
+impl<'a> Trial<'a> {
+    /// Returns `None` if the resulting objects do not earn the task. With `keeps_actions`, commands such as `kubectl
+    /// drain` still run.
+    fn new(subject: &'a Subject<'a>, keeps_actions: bool) -> Option<Trial<'a>> {
+        if keeps_actions && !subject.steps.iter().any(acts_on_managed_objects) {
+            return None;
+        }
+        let kept = subject
+            .steps_where(|step| !writes_to_api(step) || (keeps_actions && acts_on_managed_objects(step)));
+        let place = subject.steps.iter().position(writes_to_api).unwrap_or_default();
+        let checks = json!(subject.task.checks).to_string();
+        let mut trial = Trial {
+            subject,
+            kept,
+            place,
+            baseline: subject.solved.clone(),
+            demands: Demands::of_task(subject.lab, &subject.task.id),
+            has_bounds: ["atLeast", "atMost", "$not", "cel"].iter().any(|word| checks.contains(word)),
+        };
+        trial.baseline = subject.play_in(subject.lab, trial.steps(|change| Some(&change.after)));
+        (trial.baseline.points() >= subject.solved.points()).then_some(trial)
     }
 
-    /// Stops at the first survivor, so that one hole gives one finding.
+    /// The solution's steps, with the changes in place of its writes.
+    fn steps<'m>(&'m self, manifest: impl Fn(&'m Change) -> Option<&'m Value>) -> Vec<Step> {
+        let mut steps = self.kept.clone();
+        steps.splice(self.place..self.place, self.subject.effect.steps(manifest));
+        steps
+    }
+
+    /// Without a manifest, the change is left out.
+    fn survives(&self, mutated: &Change, manifest: Option<&Value>) -> Option<bool> {
+        let steps =
+            self.steps(|change| if std::ptr::eq(change, mutated) { manifest } else { Some(&change.after) });
+        // A default, or another step, can set the field again.
+        let result = |outcome: &Outcome| {
+            outcome.stored.iter().find(|object| is_same(object, mutated.object())).and_then(written)
+        };
+        self.subject.lets_through(steps, &self.baseline, |outcome| result(outcome) != result(&self.baseline))
+    }
+
+    fn leave_out(&self, omitted: &Change) -> Tried {
+        let object = title_of(omitted.object());
+        let survivor = (name_of(omitted.object()), text!("leaves out {object}"));
+        Tried::one(survivor, self.survives(omitted, None), omitted.object())
+    }
+
+    /// One hole gives one finding, so nothing more is tried in the place of a survivor.
     fn get_wrong(&self, part: &Part<'_>, mistakes: &[Mistake]) -> Tried {
+        let name = format!("{}.{}", name_of(&part.change.after), part.name());
+        let hole = json!([part.key(), part.after]);
         let mut tried = Tried::default();
-        for mistake in mistakes {
-            let mut verdicts = mistake.manifests.iter().filter_map(|manifest| {
-                self.survives(steps(self.subject, |change| {
-                    Some(if std::ptr::eq(change, part.change) { manifest } else { &change.after })
-                }))
-            });
-            let Some(first) = verdicts.next() else { continue };
-            tried.mutants += 1;
-            if first && verdicts.all(|survives| survives) {
-                tried
-                    .survivors
-                    .push((format!("{}.{}", name_of(&part.change.after), part.name()), mistake.what.clone()));
-                break;
+        let mut places: Vec<&str> = Vec::new();
+        for mistake in mistakes.iter().filter(|mistake| self.has_bounds || !mistake.is_mirror) {
+            if places.len() < SURVIVORS_MAX && !places.iter().any(|place| mistake.pointer.starts_with(place))
+            {
+                let survives = self.survives(part.change, Some(&mistake.manifest));
+                tried.add(Tried::one((name.clone(), mistake.what.clone()), survives, &hole));
+                places.extend((survives == Some(true)).then_some(mistake.pointer.as_str()));
             }
         }
         tried
     }
 
-    /// Returns `None` if a step fails although the checks pass: a student would have noticed that.
-    fn survives(&self, steps: Vec<Step>) -> Option<bool> {
-        let outcome = self.subject.play_in(self.subject.lab, steps.clone());
-        if outcome.points() < self.baseline.points() {
-            return Some(false);
+    fn switch_on(&self, change: &Change) -> Tried {
+        let mut tried = Tried::default();
+        for switch in switches(change, &self.demands) {
+            let name = switch.name();
+            let object = title_of(&change.after);
+            let what = text!("{object} has {other} as its {name}", other = plain_text(&switch.value));
+            let survives = self.survives(change, Some(&switch.turned_on(&change.after)));
+            tried.add(Tried::one(
+                (format!("{}.{name}", name_of(&change.after)), what),
+                survives,
+                &Value::Null,
+            ));
         }
-        (outcome.errors <= self.baseline.errors).then(|| self.subject.keeps_later_points(steps))
+        tried
     }
 }
 
-fn play<'a>(subject: &'a Subject<'_>, manifest: impl Fn(&'a Change) -> Option<&'a Value>) -> Outcome {
-    subject.play_in(subject.lab, steps(subject, manifest))
-}
-
-/// The solution's steps, with the changes in place of its writes.
-fn steps<'a>(subject: &'a Subject<'_>, manifest: impl Fn(&'a Change) -> Option<&'a Value>) -> Vec<Step> {
-    let first = subject.steps.iter().position(writes_to_api).unwrap_or_default();
-    let mut steps = subject.steps_where(|step| !writes_to_api(step));
-    steps.splice(first..first, subject.effect.steps(manifest));
-    steps
-}
-
 /// `deployment/web`
-fn name_of(object: &Value) -> String {
+pub(super) fn name_of(object: &Value) -> String {
     kubectl_name(object).split(' ').next().unwrap_or(object.name()).to_owned()
 }
 

@@ -12,12 +12,12 @@ const EDITING: [&str; 7] = ["annotate", "label", "patch", "replace", "rollout", 
 /// kubectl commands that write no object, although they may change something.
 const WITHOUT_OBJECT: [&str; 4] = ["attach", "config", "cp", "exec"];
 
-pub(super) fn step(value: Value) -> Step {
+pub(crate) fn step(value: Value) -> Step {
     serde_json::from_value(value).expect("the step is valid")
 }
 
 /// Whether a step runs one of these kubectl commands.
-pub(super) fn runs_kubectl(step: &Step, commands: &[&str]) -> bool {
+pub(crate) fn runs_kubectl(step: &Step, commands: &[&str]) -> bool {
     let words = step.kubectl.as_ref().map(|kubectl| kubectl.words_from_command()).unwrap_or_default();
     words.first().is_some_and(|command| commands.contains(&command.as_str()))
 }
@@ -34,6 +34,17 @@ pub(crate) fn writes_to_api(step: &Step) -> bool {
     matches!(step.verb_name(), "apply" | "create" | "replace" | "patch" | "delete" | "scale")
         || step.request.as_ref().is_some_and(|request| request.method != RequestMethod::Get)
         || (step.kubectl.is_some() && !only_reads(step) && !runs_kubectl(step, &WITHOUT_OBJECT))
+}
+
+/// Whether a step acts on objects that a controller manages, so that no manifest can stand for it.
+pub(crate) fn acts_on_managed_objects(step: &Step) -> bool {
+    let words = step.kubectl.as_ref().map(|kubectl| kubectl.words_from_command()).unwrap_or_default();
+    match Vec::from_iter(words.iter().map(String::as_str))[..] {
+        ["drain" | "certificate", ..] | ["rollout", "restart", ..] => true,
+        ["delete", kind, ..] => kind.starts_with("pod"),
+        ["create", "job", ref rest @ ..] => rest.iter().any(|word| word.starts_with("--from")),
+        _ => false,
+    }
 }
 
 /// Whether a step changes an existing object through the API.
@@ -64,33 +75,37 @@ pub(super) fn runs_program(step: &Step) -> bool {
     step.program.is_some() || step.node.is_some() || step.exec.is_some()
 }
 
-pub(super) fn waits_or_answers(step: &Step) -> bool {
+pub(crate) fn waits_or_answers(step: &Step) -> bool {
     only_waits(step) || step.answer.is_some()
 }
 
 /// The objects that a step creates or applies.
-pub(crate) fn manifests(step: &Step) -> Vec<Value> {
+pub fn manifests(step: &Step) -> Vec<Value> {
     let manifest = step.create.as_ref().map(|create| &create.0).or(step.apply.as_ref().map(|apply| &apply.0));
     manifest.and_then(|manifest| documents(manifest.manifest.as_ref()?).ok()).unwrap_or_default()
 }
 
 /// Edits each object that the steps create or apply. Returns `None` if that changes nothing.
 pub(super) fn with_manifests(steps: &[Step], edit: impl Fn(&mut Value)) -> Option<Vec<Step>> {
-    let mut edited = steps.to_vec();
-    for step in &mut edited {
-        let written = manifests(step);
-        let mut objects = written.clone();
-        objects.iter_mut().for_each(&edit);
-        let manifest = step
-            .create
-            .as_mut()
-            .map(|create| &mut create.0)
-            .or(step.apply.as_mut().map(|apply| &mut apply.0));
-        if let Some(manifest) = manifest.filter(|_| objects != written) {
-            manifest.manifest = Some(Value::Array(objects));
-        }
+    let edited = Vec::from_iter(steps.iter().map(|step| with_objects(step, &edit)));
+    (edited != with_manifests_as_data(steps)).then_some(edited)
+}
+
+/// A step can also have its manifest as a text.
+pub(crate) fn with_manifests_as_data(steps: &[Step]) -> Vec<Step> {
+    steps.iter().map(|step| with_objects(step, &|_| {})).collect()
+}
+
+fn with_objects(step: &Step, edit: &dyn Fn(&mut Value)) -> Step {
+    let mut objects = manifests(step);
+    objects.iter_mut().for_each(edit);
+    let mut step = step.clone();
+    let manifest =
+        step.create.as_mut().map(|create| &mut create.0).or(step.apply.as_mut().map(|apply| &mut apply.0));
+    if let Some(manifest) = manifest.filter(|_| !objects.is_empty()) {
+        manifest.manifest = Some(Value::Array(objects));
     }
-    (edited != steps).then_some(edited)
+    step
 }
 
 /// Gives a step the time and the user of the step that it replaces.

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::actions::{is_generator, manifests};
 use super::subject::Subject;
-use crate::demands::NUMBERS;
+use crate::demands::words_for;
 
 pub(super) struct Instructions {
     /// The task's section in all languages, and its titles, in lower case.
@@ -48,8 +48,8 @@ impl Instructions {
     }
 
     pub fn give_number(&self, number: u64) -> bool {
-        let is_spelled = (1_u64..).zip(NUMBERS).any(|(own, words)| own == number && self.mention(words));
-        is_spelled || self.mention(&[number.to_string().as_str()])
+        let digits = number.to_string();
+        self.mention(&Vec::from_iter(words_for(number).chain([digits.as_str()])))
     }
 
     pub fn give_name(&self, name: &str) -> bool {

@@ -20,6 +20,19 @@ const BARE_PODS_MAX: u64 = 5;
 /// The fields with which a pod tells the scheduler where it may run.
 const PLACEMENT: [&str; 3] = ["affinity", "nodeSelector", "tolerations"];
 
+/// Words with which a text asks that an application stays up during the work.
+const WITHOUT_OUTAGE: [&str; 9] = [
+    "at all times",
+    "at every moment",
+    "the whole time",
+    "no downtime",
+    "without downtime",
+    "without an outage",
+    "without interruption",
+    "중단 없이",
+    "무중단",
+];
+
 /// A description and the steps of a shortcut, if it applies to the task.
 type Shortcut = Option<(Text, Vec<Step>)>;
 
@@ -35,6 +48,7 @@ pub(super) fn probe(subject: &Subject<'_>) {
         ("bare-pod", bare_pods(subject)),
         ("paused", pause_rollout(subject)),
         ("no-pods", scale_to_zero(subject)),
+        ("outage", outage(subject)),
         ("sleep", sleep_instead_of_crashing(subject)),
         ("pinned", pin_to_node(subject)),
         ("no-txn", without_transactions(subject)),
@@ -185,6 +199,23 @@ fn scale_to_zero(subject: &Subject<'_>) -> Shortcut {
         text!("scaling {object} to zero instead of changing it"),
         instead_of(subject, change, vec![scale])?,
     ))
+}
+
+/// Replaces all pods at once before the work, where the text asks to keep them up.
+fn outage(subject: &Subject<'_>) -> Shortcut {
+    let demands = Demands::of_task(subject.lab, &subject.task.id);
+    let is_meant = |object: &&Value| {
+        keeps_running(object) && object["spec"].get("replicas").is_some() && demands.mention(object.name())
+    };
+    let workload =
+        subject.effect.before.iter().find(is_meant).filter(|_| demands.mention_any(&WITHOUT_OUTAGE))?;
+    let labels = workload["spec"]["selector"]["matchLabels"].entries();
+    let selector =
+        Vec::from_iter(labels.iter().map(|(key, value)| format!("{key}={}", value.text()))).join(",");
+    let deletion = format!("delete pods -l {selector} -n {} --wait=false", workload.namespace());
+    let damage = [step(json!({"kubectl": deletion})), step(json!({"wait": "60s"}))];
+    let object = title_of(workload);
+    Some((text!("deleting all pods of {object} at once"), [&damage, &subject.steps[..]].concat()))
 }
 
 /// Keeps a container from crashing by not running its program at all.

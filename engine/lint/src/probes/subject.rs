@@ -47,6 +47,8 @@ pub(crate) struct Outcome {
     /// The objects of each reference in the checks.
     pub objects: Vec<Vec<Value>>,
     pub inventory: Vec<Value>,
+    /// All objects.
+    pub stored: Vec<Value>,
     pub tables: Tables,
     /// Number of failed steps and of bugs.
     pub errors: usize,
@@ -63,12 +65,11 @@ impl<'a> Subject<'a> {
         let steps = solution_by_task(lab).swap_remove(index);
         let waits: Vec<Step> = steps.iter().filter(|step| only_waits(step)).cloned().collect();
         let has_work = waits.len() < steps.len();
-        let (solved, after) = play(lab, index, steps.clone());
-        let (skipped, before) =
-            if has_work { play(lab, index, waits) } else { (solved.clone(), after.clone()) };
+        let solved = play(lab, index, steps.clone());
+        let skipped = if has_work { play(lab, index, waits) } else { solved.clone() };
         let changes = Changes::between(&skipped.inventory, &solved.inventory);
         let probed = Mutex::new(Probed { runs: 1, ..Probed::default() });
-        let effect = Effect::between(before, after);
+        let effect = Effect::between(skipped.stored.clone(), solved.stored.clone());
         let subject = Subject {
             lab,
             index,
@@ -93,8 +94,23 @@ impl<'a> Subject<'a> {
         probed.failed.extend(failed.map(|check| format!("{}/{}", self.task.id, check.id)));
     }
 
+    /// Whether other steps earn as much as those of `baseline`. Returns `None` if the checks pass, but the steps are no
+    /// mistake by `is_mistake`, or one of them fails: a student would have noticed that.
+    pub fn lets_through(
+        &self,
+        steps: Vec<Step>,
+        baseline: &Outcome,
+        is_mistake: impl FnOnce(&Outcome) -> bool,
+    ) -> Option<bool> {
+        let outcome = self.play_in(self.lab, steps.clone());
+        if outcome.points() < baseline.points() {
+            return Some(false);
+        }
+        (outcome.errors <= baseline.errors && is_mistake(&outcome)).then(|| self.keeps_later_points(steps))
+    }
+
     /// Whether the rest of the solution still earns its points after other steps in this task.
-    pub fn keeps_later_points(&self, steps: Vec<Step>) -> bool {
+    fn keeps_later_points(&self, steps: Vec<Step>) -> bool {
         if self.index + 1 == self.lab.lab.tasks.len() {
             return true;
         }
@@ -124,7 +140,7 @@ impl<'a> Subject<'a> {
     }
 
     pub fn play_in(&self, lab: &LabFolder, steps: Vec<Step>) -> Outcome {
-        let outcome = play(lab, self.index, steps).0;
+        let outcome = play(lab, self.index, steps);
         self.note_run(&outcome);
         outcome
     }
@@ -149,8 +165,8 @@ impl<'a> Subject<'a> {
     }
 }
 
-/// Grades the solution up to a task, with other steps in that task. Also returns all objects at the end.
-fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> (Outcome, Vec<Value>) {
+/// Grades the solution up to a task, with other steps in that task.
+fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
     let mut lab = lab.clone();
     let mut by_task = solution_by_task(&lab);
     steps.push(Step { wait: Some(Wait::For(SETTLE_TIME)), ..Step::default() });
@@ -170,7 +186,7 @@ fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> (Outcome, Vec<Va
     };
     let objects = checks.split_off(own).into_iter().map(observed).collect();
     let stored = observation.objects();
-    (Outcome { checks, objects, inventory: inventory::of(&stored), tables: report.tables, errors }, stored)
+    Outcome { checks, objects, inventory: inventory::of(&stored), stored, tables: report.tables, errors }
 }
 
 /// The objects that checks look at, each once.

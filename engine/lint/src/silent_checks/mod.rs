@@ -60,11 +60,38 @@ pub(crate) fn find(
         let selector = check.selectors().into_iter().find(|of| unmatched.contains(of));
         let what = selector.map(|of| text!("nothing has ever matched `{selector}`", selector = spelled(&of)));
         let what = what.or_else(|| names.misspelled_in(check));
+        let what = what.or_else(|| repeated_part(check));
+        let is_idle_rule = check.points == 0 && needs_dependant(check) && !has_dependant(&drawn, &name);
+        let what = what.or_else(|| {
+            is_idle_rule.then(|| text!("this rule costs no points, because no check has it in `after`"))
+        });
         let has_never_failed = needs_failure(check) && !failed.contains(&name);
         let what = what.or_else(|| has_never_failed.then(|| text!("no run has failed this check")))?;
         Some(SilentCheck { check: name, what })
     };
     checks.into_iter().filter_map(finding).collect()
+}
+
+/// A part that was copied, and then not edited.
+fn repeated_part(check: &Check) -> Option<Text> {
+    let without_id = |part: &Check| Check { id: String::new(), title: Text::default(), ..part.clone() };
+    let parts = Vec::from_iter(check.all.as_ref()?.0.iter().map(without_id));
+    let (index, first) = parts.iter().enumerate().find_map(|(index, part)| {
+        Some((index, parts[..index].iter().position(|earlier| earlier == part)?))
+    })?;
+    Some(text!("its parts {first} and {second} are the same", first = first + 1, second = index + 1))
+}
+
+fn needs_dependant(rule: &Check) -> bool {
+    rule.id != MAY_CHANGE && rule.answer.is_none()
+}
+
+/// `rule` is written as `task/check`.
+fn has_dependant(lab: &LabFolder, rule: &str) -> bool {
+    lab.lab.tasks.iter().any(|task| {
+        let mut named = task.checks.iter().flat_map(|check| &check.after);
+        named.any(|name| name == rule || format!("{}/{name}", task.id) == rule)
+    })
 }
 
 /// A check that compares objects with their earlier state is proved by its selectors.

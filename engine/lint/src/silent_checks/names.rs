@@ -17,6 +17,12 @@ const NAME_FIELDS: [&str; 5] = ["name", "namespace", "as", "by", "pod"];
 /// The fields of checks that name keys in etcd.
 const KEY_FIELDS: [&str; 2] = ["key", "prefix"];
 
+/// The fields of checks that may rule out a text of several words.
+const TEXT_FIELDS: [&str; 2] = ["host", "excludes"];
+
+/// A shorter word is similar to too many others.
+const WORD_LETTERS_MIN: usize = 6;
+
 /// The fields of checks that act, and so may create what the check names.
 const ACTIONS: [&str; 2] = ["setup", "steps"];
 
@@ -58,6 +64,9 @@ impl<'a> Names<'a> {
             }
             Some(name) if NAME_FIELDS.contains(&key) => self.judge_name(name.rsplit(':').next()?),
             Some(name) if KEY_FIELDS.contains(&key) => self.judge_key(name),
+            Some(text) if TEXT_FIELDS.contains(&key) => words(text)
+                .filter(|word| word.len() >= WORD_LETTERS_MIN)
+                .find_map(|word| self.judge_name(word)),
             _ => self.find(field),
         };
         value

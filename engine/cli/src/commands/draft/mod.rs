@@ -9,6 +9,7 @@ use clap::Args;
 use labkit_draft::{DemonstratedTask, Demonstration, DraftError, LabFiles, Work, draft};
 use labkit_lab::files::load::{is_of_solutions, manifest_files};
 use labkit_lab::manifests::Manifests;
+use labkit_lab::page::without_markup;
 use labkit_lab::page::{Link, Page, within};
 use labkit_lab::{Files, decode, text};
 use labkit_live::protocol::requests;
@@ -53,7 +54,8 @@ pub fn of_solution(
     arguments: &DraftArguments,
 ) -> Outcome {
     let instructions = arguments.instructions.as_deref().map(read_text).transpose()?;
-    let heading = instructions.as_deref().and_then(|page| Page::parse(page).title().map(str::to_owned));
+    let heading = instructions.as_deref().and_then(|page| Page::parse(page).title());
+    let heading = heading.map(|heading| without_markup(heading, |_| String::new()));
     let setup = arguments.setup.as_deref().map(|setup| manifests(screen, setup, Some(solution)));
     let task = DemonstratedTask {
         title: heading.unwrap_or_else(|| labkit_draft::title_of_name(name)),
@@ -77,7 +79,8 @@ pub fn begin_task(
     instructions: Option<&Path>,
 ) -> Outcome {
     let snapshot = ask(screen, running, requests::Snapshot { name: None })?;
-    let number = stage.begin_task(title, instructions.map(read_text).transpose()?, &snapshot)?;
+    let linked = instructions.map(attachments).transpose()?.unwrap_or_default();
+    let number = stage.begin_task(title, instructions.map(read_text).transpose()?, &linked, &snapshot)?;
     if screen.json {
         screen.print_json(&json!({"lab": stage.name(), "task": number}));
     } else {

@@ -1,0 +1,72 @@
+//! Mutants that do more than the solution: they turn on a setting, or delete an object, that the text rules out.
+
+use labkit_api::json::Json;
+use labkit_api::patch::merge_patch;
+use serde_json::{Value, json};
+
+use crate::demands::Demands;
+use crate::effect::workloads::pod_pointer;
+use crate::effect::{Change, Effect, is_same, written};
+
+/// Maximum number of objects that are deleted, one in each run.
+const DELETIONS_MAX: usize = 3;
+
+/// A setting that the solution leaves alone.
+#[derive(Debug, Clone)]
+pub struct Switch {
+    /// A JSON pointer that leads through mappings only.
+    pub pointer: String,
+    pub value: Value,
+}
+
+impl Switch {
+    pub fn name(&self) -> &str {
+        self.pointer.rsplit('/').next().unwrap_or_default()
+    }
+
+    pub fn turned_on(&self, object: &Value) -> Value {
+        let keys = self.pointer.rsplit('/').filter(|key| !key.is_empty());
+        let mut object = object.clone();
+        merge_patch(&mut object, &keys.fold(self.value.clone(), |inner, key| json!({key: inner})));
+        object
+    }
+}
+
+/// If a text speaks of a setting that its solution does not have, it rules that setting out.
+pub fn switches(change: &Change, demands: &Demands) -> Vec<Switch> {
+    let object = &change.after;
+    let switch = |pointer: &str, value: Value, words: &[&str]| {
+        let is_off = object.pointer(pointer).is_none_or(|stated| *stated == false);
+        (is_off && demands.mention_any(words)).then(|| Switch { pointer: pointer.to_owned(), value })
+    };
+    let of_kind = match object["kind"].text() {
+        "CronJob" if change.is_creation() => {
+            switch("/spec/suspend", json!(true), &["every", "each", "마다", "매일"])
+        }
+        "PriorityClass" => switch("/globalDefault", json!(true), &["default", "no class", "기본"]),
+        "NetworkPolicy" if object["spec"].get("egress").is_none() => {
+            switch("/spec/policyTypes", json!(["Ingress", "Egress"]), &["outgoing", "outbound", "나가는"])
+        }
+        _ => None,
+    };
+    let of_pod = pod_pointer(object).and_then(|pod| {
+        switch(&format!("{pod}/spec/hostNetwork"), json!(true), &["hostNetwork", "host network"])
+    });
+    of_kind.into_iter().chain(of_pod).collect()
+}
+
+/// The objects of the setup that the text tells students to keep.
+pub(super) fn protected(effect: &Effect, demands: &Demands) -> Vec<Value> {
+    let is_untouched =
+        |object: &&Value| !effect.changes.iter().any(|change| is_same(change.object(), object));
+    let is_of_lab = |object: &Value| {
+        !matches!(object["kind"].text(), "Node" | "Namespace") && !object.namespace().starts_with("kube-")
+    };
+    let given = effect.before.iter().filter(is_untouched).filter_map(written).filter(is_of_lab);
+    let mut objects = Vec::from_iter(given.filter(|object| demands.protect(object)));
+    // One object stands for its kind.
+    objects.sort_by_key(|object| (object["kind"].to_string(), !demands.mention(object.name())));
+    objects.dedup_by_key(|object| object["kind"].clone());
+    objects.truncate(DELETIONS_MAX);
+    objects
+}
