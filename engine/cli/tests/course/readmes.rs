@@ -103,7 +103,17 @@ impl Walkthrough {
             } else {
                 self.run(&line, || self.shell(&line));
             }
-            self.has_job |= line.ends_with('&');
+            if line.ends_with('&') {
+                self.has_job = true;
+                self.wait_for_held_request();
+            }
+        }
+    }
+
+    /// While Raft messages are held, a student sees those of a request appear before delivering them.
+    fn wait_for_held_request(&self) {
+        if self.home.json(&["clock"])["paused"] == true {
+            wait_for("a Raft message", || self.home.json(&["raft"])["waiting"] != serde_json::json!([]));
         }
     }
 
