@@ -42,7 +42,7 @@ impl Work {
         let mut work = Work::default();
         let (mut rest, mut last_time) = (recorded, None);
         let mut is_rolling_out = false;
-        let mut has_new_objects = false;
+        let mut has_written = false;
         while let Some((time, first)) = rest.first() {
             let mut add_file = |name: &str, content: &str| work.add_file(name, content, taken);
             let command =
@@ -61,14 +61,14 @@ impl Work {
             let changes_template = changing.iter().any(|step| rolls_out(step) && is_edit(step));
             // A setup may break what has worked, and a command in a container needs that container.
             let needs_time = (is_setup && has_waited && is_edit(&first))
-                || (first.exec.is_some() && (has_waited || has_new_objects))
+                || (first.exec.is_some() && (has_waited || has_written))
                 || (is_rolling_out && changes_template);
             is_rolling_out |= changing.iter().any(|step| rolls_out(step));
             if needs_time && !steps.is_empty() {
                 work.steps.push(json!({"wait": PAUSE}));
-                has_new_objects = false;
+                has_written = false;
             }
-            has_new_objects |= changing.iter().any(|step| step.request.is_some());
+            has_written |= changing.iter().any(|step| step.request.is_some());
             last_time = if steps.is_empty() { last_time } else { Some(*time) };
             work.steps.extend(steps.iter().map(without_pod_names).map(|step| without_templates(&step)));
             rest = &rest[count..];

@@ -83,14 +83,15 @@ fn rules_that_cannot_fail_are_named() {
                   {id: true-anyway, title: Up, points: 0, up: etcd}, \
                   {id: idle, title: Idle, points: 0, unchanged: {of: [configmap/prices]}}, \
                   {id: twice, title: Twice, points: 1, all: [{has: configmap/menu}, {has: configmap/menu}]}, \
-                  {id: c, points: 1, after: [typo, kept, few, true-anyway], has: configmap/menu}";
+                  {id: c, points: 1, after: [typo, kept, few, true-anyway], has: configmap/menu}, \
+                  {id: copy, points: 1, after: [typo, kept, few, true-anyway], has: configmap/menu}";
     let menu = "{apiVersion: v1, kind: ConfigMap, metadata: {name: menu}}";
     check(
         "{kubectl: create configmap prices}",
         "Create `menu`.",
         checks,
         menu,
-        &["t/typo", "t/few", "t/true-anyway", "t/idle", "t/twice"],
+        &["t/typo", "t/few", "t/true-anyway", "t/idle", "t/twice", "t/copy"],
     );
 }
 

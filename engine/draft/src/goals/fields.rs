@@ -44,7 +44,7 @@ impl Fields<'_> {
             if goals.len() == count && change.is_creation() && self.needs_own_goal(change) {
                 goals.push(self.exists(&change.after));
             }
-            let mut ruled_out = switches(change, self.choices.demands);
+            let mut ruled_out = switches(change, self.choices.effect, self.choices.demands);
             ruled_out.retain(|switch| self.survives(change, &switch.turned_on(&change.after)));
             goals.extend(ruled_out.iter().map(|switch| self.without(&change.after, switch)));
         }
@@ -93,9 +93,13 @@ impl Fields<'_> {
                     && !self.is_free_choice(leaf)
             });
         }
-        let mut goals = self.goals(part, &values);
+        self.explained_goals(part, &values)
+    }
+
+    pub(super) fn explained_goals(&self, part: &Part<'_>, values: &[Leaf<'_>]) -> Vec<Goal> {
+        let mut goals = self.goals(part, values);
         if let Some(goal) = goals.last_mut() {
-            goal.unsaid = self.unsaid(part, &values);
+            goal.unsaid = self.unsaid(part, values);
         }
         goals
     }
@@ -104,6 +108,11 @@ impl Fields<'_> {
     fn unsaid(&self, part: &Part<'_>, values: &[Leaf<'_>]) -> Vec<Text> {
         if values.is_empty() && part.container().is_none() && !self.choices.demands.ask_for(part) {
             return facts(part, &[]);
+        }
+        // The text gives a part of the content, so only the key can be missing.
+        if values.iter().any(|leaf| !self.choices.parts_of_value(part, leaf).is_empty()) {
+            let has_key = !part.is_in_map() || self.choices.demands.mention(part.key());
+            return if has_key { Vec::new() } else { facts(part, &[]) };
         }
         let unsaid = if is_command(part) { Vec::new() } else { self.choices.unsaid(part, values) };
         unsaid.iter().flat_map(|leaf| facts(part, std::slice::from_ref(leaf))).collect()
@@ -118,7 +127,7 @@ impl Fields<'_> {
     }
 
     /// Whether the outcomes hold with another manifest for a change.
-    pub(super) fn survives(&self, change: &Change, manifest: &Value) -> bool {
+    fn survives(&self, change: &Change, manifest: &Value) -> bool {
         let effect = self.choices.effect;
         let run = self.outcomes.run(
             effect.steps(|other| Some(if std::ptr::eq(other, change) { manifest } else { &other.after })),

@@ -87,7 +87,8 @@ impl Fields<'_> {
         parts.filter(is_removed).flat_map(|part| self.goals(&part, &[])).collect()
     }
 
-    /// The values that the text gives, and that an object has after one step, but no longer at the end.
+    /// The values that the text gives, and that an object has after one step, but no longer at the end. Unless the text
+    /// prescribes an order, the author has only corrected a slip.
     fn of_stage(&self, stage: &Effect) -> Vec<Goal> {
         let Choices { effect, demands } = self.choices;
         let mut goals = Vec::new();
@@ -95,14 +96,14 @@ impl Fields<'_> {
             .changes
             .iter()
             .flat_map(Change::parts)
-            .filter(|part| demands.has_text() && demands.ask_for(part))
+            .filter(|part| demands.prescribe_order() && demands.ask_for(part))
         {
             let object = &part.change.after;
             let at_end = effect.after.iter().find(|other| is_same(other, object)).unwrap_or(&Value::Null);
             let mut values = demands.values_in(&part);
             values.retain(|leaf| at_end.pointer(&(part.pointer.clone() + &leaf.pointer)) != Some(leaf.value));
             // `of_revisions` has the images of a Deployment.
-            if values.is_empty() || part.key() == "image" {
+            if values.is_empty() || (part.key() == "image" && part.change.kind() == "Deployment") {
                 continue;
             }
             let shown = Vec::from_iter(values.iter().map(|leaf| plain_text(leaf.value))).join(", ");

@@ -39,7 +39,7 @@ impl Fields<'_> {
         let of_part = |part: Part<'_>| {
             let has_it = |leaf: &Leaf<'_>| !places_of_word(&plain_text(leaf.value), literal).is_empty();
             let leaf = leaves(&part).into_iter().find(has_it);
-            (leaf.is_some() || part.key() == literal).then(|| self.goals(&part, leaf.as_slice()))
+            (leaf.is_some() || part.key() == literal).then(|| self.explained_goals(&part, leaf.as_slice()))
         };
         changes.iter().flat_map(Change::parts).find_map(of_part).unwrap_or_default()
     }

@@ -94,10 +94,10 @@ impl Choices<'_> {
     }
 
     /// What the text gives of a script or a file whose rest is the author's choice.
-    fn parts_of_value(&self, part: &Part<'_>, leaf: &Leaf<'_>) -> Vec<&str> {
-        let is_demanded = self.values(part).iter().any(|other| other.pointer == leaf.pointer);
-        let is_partly_given = !is_demanded && (is_command(part) || part.is_in_map() || part.key() == "env");
-        if is_partly_given { self.literals_in(leaf.value.text()) } else { Vec::new() }
+    pub(super) fn parts_of_value(&self, part: &Part<'_>, leaf: &Leaf<'_>) -> Vec<&str> {
+        let has_content = is_command(part) || part.is_in_map() || part.key() == "env";
+        let is_demanded = || self.values(part).iter().any(|other| other.pointer == leaf.pointer);
+        if has_content && !is_demanded() { self.literals_in(leaf.value.text()) } else { Vec::new() }
     }
 
     /// The tag counts only if the text gives it.

@@ -60,9 +60,27 @@ const CHANGING: [&str; 13] = [
     "지우",
 ];
 
-/// Words near a number that make it a lower bound, or an upper one.
-const AT_LEAST: [&str; 4] = ["least", "minimum", "이상", "최소"];
-const AT_MOST: [&str; 6] = ["most", "maximum", "within", "exceed", "이하", "최대"];
+/// The phrases that make a number a lower bound, or an upper one. `#` stands for the number.
+const AT_LEAST: [&str; 8] =
+    ["least #", "minimum #", "minimum of #", "# or more", "최소 #", "# 이상", "#개 이상", "no fewer than #"];
+const AT_MOST: [&str; 12] = [
+    "most #",
+    "maximum #",
+    "maximum of #",
+    "up to #",
+    "no more than #",
+    "within #",
+    "exceed #",
+    "# or fewer",
+    "# or less",
+    "최대 #",
+    "# 이하",
+    "#개 이하",
+];
+
+/// Words with which a text prescribes an order.
+pub(crate) const ORDER_WORDS: [&str; 11] =
+    ["first", "then", "before", "after", "order", "먼저", "다음", "순서", "전에", "뒤", "후"];
 
 /// Words with which a text asks for the paths below the one that it gives.
 const SUBPATHS: [&str; 8] =
@@ -106,12 +124,20 @@ impl Demands {
         let digits = plain_text(number);
         let spellings =
             Vec::from_iter(number.as_u64().into_iter().flat_map(words_for).chain([digits.as_str()]));
-        let is_near = |words: &[&str]| spellings.iter().any(|spelling| self.mention_near(spelling, words));
-        match (is_near(&AT_LEAST), is_near(&AT_MOST)) {
+        let says = |phrases: &[&str]| {
+            let has =
+                |phrase: &&str| spellings.iter().any(|number| self.mention(&phrase.replace('#', number)));
+            self.has_text() && phrases.iter().any(has)
+        };
+        match (says(&AT_LEAST), says(&AT_MOST)) {
             (true, false) => Bound::AtLeast,
             (false, true) => Bound::AtMost,
             _ => Bound::Exactly,
         }
+    }
+
+    pub fn prescribe_order(&self) -> bool {
+        self.mention_any(&ORDER_WORDS)
     }
 
     /// Whether it matters that a path of an Ingress has this type.
@@ -119,15 +145,18 @@ impl Demands {
         self.mention(path_type) || (path_type == "Prefix" && self.mention_any(&SUBPATHS))
     }
 
-    /// Whether a sentence says that an object must stay. It may name the object, or forbid changes of its kind.
-    pub(crate) fn protect(&self, object: &Value) -> bool {
+    /// Whether a sentence says that an object must stay. It may name the object, or forbid changes of its kind without
+    /// naming one of `all`.
+    pub(crate) fn protect(&self, object: &Value, all: &[Value]) -> bool {
         let kind = object["kind"].text();
         let noun = &kind[kind.rfind(char::is_uppercase).unwrap_or_default()..];
         let nouns = [kind.to_owned(), noun.to_owned(), format!("{noun}s"), format!("{noun}es")];
         self.sentences().any(|sentence| {
             let is_named = sentence.mention(object.name());
-            let has_kind = nouns.iter().any(|noun| sentence.mention(noun));
-            (sentence.limit_changes() && (is_named || has_kind))
+            let is_about = |other: &Value| other["kind"] == kind && sentence.mention(other.name());
+            let is_about_kind =
+                || nouns.iter().any(|noun| sentence.mention(noun)) && !all.iter().any(is_about);
+            (sentence.limit_changes() && (is_named || is_about_kind()))
                 || (is_named && sentence.mention_near(object.name(), &["remain", "stay", "unchanged"]))
         })
     }
@@ -177,9 +206,11 @@ impl Demands {
     /// The values of a part that the text gives.
     pub fn values_in<'a>(&self, part: &Part<'a>) -> Vec<Leaf<'a>> {
         let mut leaves = leaves(part);
-        leaves.retain(|leaf| match is_local_name(part, leaf) {
-            true => leaf.key == "name" && self.call("volume", leaf.value.text()),
-            false => !self.has_text() || self.give(part, leaf),
+        leaves.retain(|leaf| {
+            if is_local_name(part, leaf) {
+                return leaf.key == "name" && self.call("volume", leaf.value.text());
+            }
+            !self.has_text() || self.give(part, leaf)
         });
         leaves
     }
@@ -310,7 +341,10 @@ impl Demands {
             ("ports", "nodePort") => !self.mention(&value),
             ("ports", "name") => {
                 let names_port = |sentence: Demands| sentence.mention("port") && sentence.call("", &value);
-                !self.sentences().any(names_port)
+                // A Service often borrows the name of the container's port.
+                let is_borrowed =
+                    object.at_pointer(&part.pointer.replace("/name", "/targetPort")) == part.after;
+                is_borrowed || !self.sentences().any(names_port)
             }
             (_, "imagePullPolicy") => !(self.has_text() && self.name_field(part.key())),
             _ => false,

@@ -1,5 +1,7 @@
 //! Finds words in the text of a task.
 
+use std::collections::BTreeSet;
+
 use labkit_lab::files::load::LabFolder;
 use labkit_lab::files::page::{Block, Kind, Page, Reader, by_task, up_to_next_section};
 
@@ -54,12 +56,13 @@ impl Demands {
     /// The values that the text sets off as code, in quotes or in bold. `KEY=VALUE` also gives its two sides.
     pub fn literals(&self) -> Vec<&str> {
         let mut literals = Vec::new();
+        let mut seen = BTreeSet::new();
         for sentence in &self.sentences {
             let spans = QUOTES.iter().flat_map(|quote| sentence.split(quote).skip(1).step_by(2));
             for span in spans.map(|span| span.trim_matches(['`', '"', '\'', ' '])) {
                 let sides = span.split_once('=').or_else(|| span.split_once(": "));
                 for literal in sides.map_or(vec![span], |sides| vec![span, sides.0, sides.1]) {
-                    if literal.len() > 1 && !literal.starts_with('-') && !literals.contains(&literal) {
+                    if literal.len() > 1 && !literal.starts_with('-') && seen.insert(literal) {
                         literals.push(literal);
                     }
                 }
@@ -163,9 +166,10 @@ fn sentences(lines: &[Line]) -> Vec<String> {
     for paragraph in lines.chunk_by(|_, next| !next.is_first) {
         let paragraph = Vec::from_iter(paragraph.iter().map(|line| line.text.as_str())).join(" ");
         let mut sentence = String::new();
+        let mut is_in_code = false;
         for piece in paragraph.split_inclusive(". ") {
             sentence += piece;
-            let is_in_code = sentence.matches('`').count() % 2 == 1;
+            is_in_code ^= piece.matches('`').count() % 2 == 1;
             if !is_in_code {
                 sentences.push(std::mem::take(&mut sentence));
             }

@@ -131,8 +131,8 @@ pub fn without_defaults(manifest: &Value) -> Value {
     let Some(whole) = with_defaults(manifest) else { return manifest.clone() };
     let mut pointers = Vec::new();
     collect_fields(manifest, "", &mut pointers);
-    // An `emptyDir` is the default volume, but everybody writes it.
-    pointers.retain(|(_, key)| key != "emptyDir");
+    // Students write these two although they have a default, and can get them wrong.
+    pointers.retain(|(_, key)| key != "emptyDir" && key != "targetPort");
     // A Job gets its default `completions` only once it has no `parallelism`.
     pointers.sort_by_key(|(_, key)| key == "completions");
     let mut shortest = manifest.clone();

@@ -43,6 +43,10 @@ pub(super) fn alternatives(
 ) -> Vec<Value> {
     match leaf.value {
         _ if part.parent() == "rules" && part.after.is_array() => Vec::new(),
+        _ if let Some(other) = other_target_port(part) => vec![other.clone()],
+        Value::String(_) if leaf.pointer.ends_with("/path/type") => {
+            vec![json!(if leaf.value == "Exact" { "PathPrefix" } else { "Exact" })]
+        }
         Value::Bool(flag) => vec![json!(!flag)],
         Value::Number(number) => {
             let others = number.as_u64().map(|number| neighbours(number, demands.bound_of(leaf.value)));
@@ -69,6 +73,13 @@ pub(super) fn alternatives(
         }
         _ => Vec::new(),
     }
+}
+
+/// The target of another port of the Service, which also answers.
+fn other_target_port<'a>(part: &Part<'a>) -> Option<&'a Value> {
+    let mut targets =
+        part.change.after["spec"]["ports"].items().iter().filter_map(|port| port.get("targetPort"));
+    targets.find(|target| part.key() == "targetPort" && *target != part.after)
 }
 
 fn other_constant(constant: &str) -> Option<&'static str> {

@@ -32,19 +32,24 @@ impl Switch {
     }
 }
 
-/// If a text speaks of a setting that its solution does not have, it rules that setting out.
-pub fn switches(change: &Change, demands: &Demands) -> Vec<Switch> {
+/// If a text speaks of a setting that its solution has nowhere, it rules that setting out.
+pub fn switches(change: &Change, effect: &Effect, demands: &Demands) -> Vec<Switch> {
     let object = &change.after;
+    let is_unused = |field: &str| {
+        let mut parts = effect.changes.iter().flat_map(Change::parts);
+        !parts.any(|part| part.key() == field)
+    };
     let switch = |pointer: &str, value: Value, words: &[&str]| {
+        let switch = Switch { pointer: pointer.to_owned(), value };
         let is_off = object.pointer(pointer).is_none_or(|stated| *stated == false);
-        (is_off && demands.mention_any(words)).then(|| Switch { pointer: pointer.to_owned(), value })
+        (is_off && demands.mention_any(words) && is_unused(switch.name())).then_some(switch)
     };
     let of_kind = match object["kind"].text() {
         "CronJob" if change.is_creation() => {
             switch("/spec/suspend", json!(true), &["every", "each", "마다", "매일"])
         }
         "PriorityClass" => switch("/globalDefault", json!(true), &["default", "no class", "기본"]),
-        "NetworkPolicy" if object["spec"].get("egress").is_none() => {
+        "NetworkPolicy" if is_unused("egress") && object["spec"].get("egress").is_none() => {
             switch("/spec/policyTypes", json!(["Ingress", "Egress"]), &["outgoing", "outbound", "나가는"])
         }
         _ => None,
@@ -63,7 +68,7 @@ pub(super) fn protected(effect: &Effect, demands: &Demands) -> Vec<Value> {
         !matches!(object["kind"].text(), "Node" | "Namespace") && !object.namespace().starts_with("kube-")
     };
     let given = effect.before.iter().filter(is_untouched).filter_map(written).filter(is_of_lab);
-    let mut objects = Vec::from_iter(given.filter(|object| demands.protect(object)));
+    let mut objects = Vec::from_iter(given.filter(|object| demands.protect(object, &effect.before)));
     // One object stands for its kind.
     objects.sort_by_key(|object| (object["kind"].to_string(), !demands.mention(object.name())));
     objects.dedup_by_key(|object| object["kind"].clone());

@@ -46,7 +46,10 @@ pub fn substitutions(
     let substitution = |literal: &str| {
         let other = other_literal(literal, demands.bound_of(&literal.into()))?;
         let changed = Vec::from_iter(steps.iter().map(|step| in_step(step, literal, &other)));
-        let is_work = |step: &Step| !only_reads(step) && !waits_or_answers(step);
+        let is_work = |step: &Step| {
+            let is_fault = matches!(step.verb_name(), "fault" | "heal" | "stop" | "start");
+            !only_reads(step) && !waits_or_answers(step) && !is_fault
+        };
         let changes_work = steps.iter().zip(&changed).any(|(step, mutant)| step != mutant && is_work(step));
         changes_work.then(|| Substitution { literal: literal.to_owned(), other, steps: changed })
     };

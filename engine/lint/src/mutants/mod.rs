@@ -130,7 +130,7 @@ fn with_other_literals(
     let mut tried = Tried::default();
     // `programs` knows the values in a program.
     let has_program = subject.steps.iter().any(|step| step.program.is_some());
-    let known = json!([Vec::from_iter(subject.lab.lab.checks()), holes]);
+    let known = json!([Vec::from_iter(subject.lab.lab.checks()), subject.lab.solution.answers, holes]);
     let substitutions = if has_program {
         Vec::new()
     } else {

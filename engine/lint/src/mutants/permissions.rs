@@ -9,22 +9,25 @@ use crate::demands::Demands;
 use crate::effect::{Part, replaced, title_of};
 
 pub(super) fn mistakes(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
-    let mut mistakes = Vec::from_iter(narrower_binding(part));
+    let mut mistakes = narrower_bindings(part);
     mistakes.extend(wider_bindings(part, demands));
     mistakes.extend(other_permissions(part, demands));
     mistakes
 }
 
-fn narrower_binding(part: &Part<'_>) -> Option<Mistake> {
+/// A check may test the permission only in the default namespace, or in that of the account.
+fn narrower_bindings(part: &Part<'_>) -> Vec<Mistake> {
     if part.key() != "roleRef" || part.change.kind() != "ClusterRoleBinding" || !part.change.is_creation() {
-        return None;
+        return Vec::new();
     }
+    let object = title_of(&part.change.after);
     let binding = replaced(&part.change.after, "/kind", &json!("RoleBinding"));
-    let what = text!(
-        "{object} is only a RoleBinding in the namespace default",
-        object = title_of(&part.change.after)
-    );
-    Some(Mistake::of_object(what, replaced(&binding, "/metadata/namespace", &json!("default"))))
+    let of_account = binding["subjects"][0]["namespace"].as_str().filter(|namespace| *namespace != "default");
+    let within = |namespace: &str| {
+        let what = text!("{object} is only a RoleBinding in the namespace {namespace}");
+        Mistake::of_object(what, replaced(&binding, "/metadata/namespace", &namespace.into()))
+    };
+    of_account.into_iter().chain(["default"]).map(within).collect()
 }
 
 fn wider_bindings(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {

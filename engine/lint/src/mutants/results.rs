@@ -57,7 +57,7 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
     if has_program || effect.changes.is_empty() || !subject.steps.iter().any(writes_to_api) {
         return Tried::default();
     }
-    let Some(trial) = Trial::new(subject, false).or_else(|| Trial::new(subject, true)) else {
+    let Some(trial) = Trial::new(subject) else {
         let reason = text!(
             "wrong fields in the task {task}, because its checks ask for more than the resulting objects"
         );
@@ -66,7 +66,16 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
     // `kubectl run` gives a replacement other labels than its predecessor had.
     let is_new_label = |part: &Part<'_>| part.change.is_replaced && part.parent() == "labels";
     let is_repair = |part: &Part<'_>| !part.change.is_creation() && !is_new_label(part);
-    let is_tried = |part: &Part<'_>| is_repair(part) || is_essential(part) || trial.demands.ask_for(part);
+    // A check that has the field shows that the text asks for it in words that lint does not know.
+    let checks = json!(subject.task.checks).to_string();
+    let is_checked = |part: &Part<'_>| {
+        part.container().is_none()
+            && part.key().contains(char::is_uppercase)
+            && checks.contains(&format!("\"{}\":", part.key()))
+    };
+    let is_tried = |part: &Part<'_>| {
+        is_repair(part) || is_essential(part) || is_checked(part) || trial.demands.ask_for(part)
+    };
     let (mut parts, unasked): (Vec<_>, Vec<_>) =
         effect.changes.iter().flat_map(Change::parts).partition(is_tried);
     let surplus = parts.split_off(parts.len().min(PARTS_MAX));
@@ -116,14 +125,16 @@ struct Trial<'a> {
 }
 
 impl<'a> Trial<'a> {
-    /// Returns `None` if the resulting objects do not earn the task. With `keeps_actions`, commands such as `kubectl
-    /// drain` still run.
-    fn new(subject: &'a Subject<'a>, keeps_actions: bool) -> Option<Trial<'a>> {
-        if keeps_actions && !subject.steps.iter().any(acts_on_managed_objects) {
-            return None;
-        }
-        let kept = subject
-            .steps_where(|step| !writes_to_api(step) || (keeps_actions && acts_on_managed_objects(step)));
+    /// Returns `None` if the resulting objects do not earn the task, not even with commands such as `kubectl drain`.
+    fn new(subject: &'a Subject<'a>) -> Option<Trial<'a>> {
+        let without_writes = subject.steps_where(|step| !writes_to_api(step));
+        let with_actions = subject.steps_where(|step| !writes_to_api(step) || acts_on_managed_objects(step));
+        let mut choices = vec![without_writes, with_actions];
+        choices.dedup();
+        choices.into_iter().find_map(|kept| Trial::keeping(subject, kept))
+    }
+
+    fn keeping(subject: &'a Subject<'a>, kept: Vec<Step>) -> Option<Trial<'a>> {
         let place = subject.steps.iter().position(writes_to_api).unwrap_or_default();
         let checks = json!(subject.task.checks).to_string();
         let mut trial = Trial {
@@ -181,7 +192,7 @@ impl<'a> Trial<'a> {
 
     fn switch_on(&self, change: &Change) -> Tried {
         let mut tried = Tried::default();
-        for switch in switches(change, &self.demands) {
+        for switch in switches(change, &self.subject.effect, &self.demands) {
             let name = switch.name();
             let object = title_of(&change.after);
             let what = text!("{object} has {other} as its {name}", other = plain_text(&switch.value));

@@ -59,7 +59,7 @@ pub fn is_essential(part: &Part<'_>) -> bool {
 
 /// Returns the mistakes, the largest first.
 pub fn mistakes(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Vec<Mistake> {
-    if is_autoscaled(part, effect) || fits_own_volume(part, effect) {
+    if is_autoscaled(part, effect) || fits_own_volume(part, effect) || is_unused_target(part) {
         return Vec::new();
     }
     let mut mistakes = Vec::from_iter(omission(part));
@@ -93,6 +93,12 @@ fn fits_own_volume(part: &Part<'_>, effect: &Effect) -> bool {
     part.name() == "requests.storage" && effect.changes.iter().any(|change| has_size(&change.after))
 }
 
+/// The clients of a headless Service connect to the pods directly, and a Service without a selector has no pods.
+fn is_unused_target(part: &Part<'_>) -> bool {
+    let spec = &part.change.after["spec"];
+    part.key() == "targetPort" && (spec["clusterIP"] == "None" || spec.get("selector").is_none())
+}
+
 /// A container's limit is also its default request.
 fn is_implied_request(part: &Part<'_>) -> bool {
     let limit = part.change.after.at_pointer(&part.pointer.replace("/requests/", "/limits/"));
@@ -102,13 +108,17 @@ fn is_implied_request(part: &Part<'_>) -> bool {
 fn values_to_change<'a>(part: &Part<'a>, demands: &Demands) -> Vec<Leaf<'a>> {
     let is_asked = demands.ask_for(part);
     let given = if is_asked { demands.values_in(part) } else { Vec::new() };
-    let is_described = |leaf: &Leaf<'_>| DESCRIBED.contains(&leaf.key) && part.key() != "tolerations";
+    let is_described = |leaf: &Leaf<'_>| {
+        (DESCRIBED.contains(&leaf.key) && part.key() != "tolerations")
+            || (leaf.pointer.ends_with("/path/type") && leaf.value == "Exact")
+    };
     let finds_objects = |leaf: &Leaf<'_>| {
         leaf.pointer.contains("/matchLabels/")
             || part.key() == "selector"
             || matches!(leaf.key, "name" | "number" | "targetPort")
     };
     let mut values = leaves(part);
+    values.retain(|leaf| part.before.pointer(&leaf.pointer) != Some(leaf.value));
     values.retain(|leaf| {
         given.iter().any(|other| other.pointer == leaf.pointer)
             || (is_asked && is_described(leaf))

@@ -204,12 +204,11 @@ fn scale_to_zero(subject: &Subject<'_>) -> Shortcut {
 /// Replaces all pods at once before the work, where the text asks to keep them up.
 fn outage(subject: &Subject<'_>) -> Shortcut {
     let demands = Demands::of_task(subject.lab, &subject.task.id);
-    let is_meant = |object: &&Value| {
-        keeps_running(object) && object["spec"].get("replicas").is_some() && demands.mention(object.name())
-    };
-    let workload =
-        subject.effect.before.iter().find(is_meant).filter(|_| demands.mention_any(&WITHOUT_OUTAGE))?;
-    let labels = workload["spec"]["selector"]["matchLabels"].entries();
+    let sentence = demands.sentences().find(|sentence| sentence.mention_any(&WITHOUT_OUTAGE))?;
+    let is_meant =
+        |object: &&Value| keeps_running(object) && object["kind"] != "Pod" && sentence.mention(object.name());
+    let workload = subject.effect.before.iter().find(is_meant)?;
+    let labels = workload["spec"]["selector"].get("matchLabels")?.entries();
     let selector =
         Vec::from_iter(labels.iter().map(|(key, value)| format!("{key}={}", value.text()))).join(",");
     let deletion = format!("delete pods -l {selector} -n {} --wait=false", workload.namespace());

@@ -14,6 +14,7 @@ use super::dry_run::writes;
 use super::instructions::Instructions;
 use super::inventory::{Changes, creation, kind, listed};
 use super::subject::{Outcome, Subject};
+use crate::demands::ORDER_WORDS;
 use crate::effect::is_same;
 
 /// A description and the steps of a variation, if it applies to the task.
@@ -24,10 +25,6 @@ const PREFIX: &str = "my-";
 
 /// The fields that hold labels.
 const LABEL_FIELDS: [&str; 3] = ["labels", "matchLabels", "selector"];
-
-/// Words with which a text prescribes an order.
-const ORDER_WORDS: [&str; 11] =
-    ["first", "then", "before", "after", "order", "먼저", "다음", "순서", "전에", "뒤", "후"];
 
 pub(super) fn probe(subject: &Subject<'_>) {
     if !subject.steps.iter().any(writes_to_api) {

@@ -61,6 +61,9 @@ pub(crate) fn find(
         let what = selector.map(|of| text!("nothing has ever matched `{selector}`", selector = spelled(&of)));
         let what = what.or_else(|| names.misspelled_in(check));
         let what = what.or_else(|| repeated_part(check));
+        let task = drawn.lab.task(name.split_once('/')?.0)?;
+        let original = original_of(check, &task.checks).map(|original| &original.id);
+        let what = what.or_else(|| original.map(|original| text!("it tests the same as `{original}`")));
         let is_idle_rule = check.points == 0 && needs_dependant(check) && !has_dependant(&drawn, &name);
         let what = what.or_else(|| {
             is_idle_rule.then(|| text!("this rule costs no points, because no check has it in `after`"))
@@ -72,10 +75,27 @@ pub(crate) fn find(
     checks.into_iter().filter_map(finding).collect()
 }
 
+/// What a check tests, without its wording and its points.
+fn condition_of(check: &Check) -> Value {
+    let mut condition = json!(check);
+    for field in ["id", "title", "points", "hint", "says", "after"] {
+        condition.remove(field);
+    }
+    condition
+}
+
+/// An earlier check that was copied, and then not edited. A rule may repeat a goal, and a goal may pay again once
+/// others have passed.
+fn original_of<'a>(check: &Check, task: &'a [Check]) -> Option<&'a Check> {
+    let is_same = |earlier: &&Check| {
+        earlier.points > 0 && earlier.after == check.after && condition_of(earlier) == condition_of(check)
+    };
+    task.iter().take_while(|earlier| earlier.id != check.id && check.points > 0).find(is_same)
+}
+
 /// A part that was copied, and then not edited.
 fn repeated_part(check: &Check) -> Option<Text> {
-    let without_id = |part: &Check| Check { id: String::new(), title: Text::default(), ..part.clone() };
-    let parts = Vec::from_iter(check.all.as_ref()?.0.iter().map(without_id));
+    let parts = Vec::from_iter(check.all.as_ref()?.0.iter().map(condition_of));
     let (index, first) = parts.iter().enumerate().find_map(|(index, part)| {
         Some((index, parts[..index].iter().position(|earlier| earlier == part)?))
     })?;

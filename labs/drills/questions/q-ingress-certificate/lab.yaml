@@ -74,7 +74,9 @@ tasks:
         points: 4
         eventually: 1m
         all:
-          - has: {of: "ingress/${app} -n ${ns}", fields: {spec: {tls: [{secretName: "${host}-tls"}]}}}
+          - has:
+              of: ingress/${app} -n ${ns}
+              fields: {spec: {tls: [{secretName: "${host}-tls", hosts: {$oneOf: [["${host}.example.com"], ["*.example.com"], null]}}]}}
           - exec:
               in: pod/client -n ${ns}
               command: "curl -sS --cacert /trust/ca.crt --connect-to ::ingress-nginx-controller.ingress-nginx: https://${host}.example.com"

@@ -95,8 +95,3 @@ steps:
           parentRefs: [{name: cafe, namespace: default, sectionName: https}]
           hostnames: [cafe.example]
           rules: [{matches: [{path: {type: PathPrefix, value: /bread}}], backendRefs: [{name: bread, port: 80}]}]
-equivalent:
-  - mutants: [HTTPRoute/cafe.rules.matches, HTTPRoute/redirect.rules.matches]
-    because:
-      en: A rule without matches gets the prefix / by default.
-      ko: matches가 없는 규칙에는 기본값으로 접두사 /가 들어갑니다.

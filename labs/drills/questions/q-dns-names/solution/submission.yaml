@@ -13,7 +13,7 @@ steps:
             kubectl replace -f -
   - kubectl: rollout restart deployment/coredns -n kube-system
 equivalent:
-  - mutants: [paused.question]
+  - mutants: [paused.question, without-step-3]
     because:
       en: CoreDNS reloads its configuration without a restart.
       ko: CoreDNS는 재시작하지 않아도 설정을 다시 읽습니다.

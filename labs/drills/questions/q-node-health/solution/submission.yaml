@@ -28,3 +28,8 @@ steps:
           ssh ${node} sed -i s/--max-pod=/--max-pods=/ /etc/default/kubelet
   - node: {name: controlplane, command: ["ssh ${node} systemctl restart kubelet"]}
   - kubectl: uncordon ${node}
+equivalent:
+  - mutants: [without-step-1]
+    because:
+      en: The command only reads the log.
+      ko: 로그를 읽기만 하는 명령입니다.
