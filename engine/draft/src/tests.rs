@@ -189,6 +189,14 @@ fn an_object_of_a_kind_that_students_define_gets_a_goal() {
 }
 
 #[test]
+fn a_service_may_name_its_target_port() {
+    let web = "{apiVersion: v1, kind: Pod, metadata: {name: web, labels: {app: web}}, \
+               spec: {containers: [{name: web, image: nginx, ports: [{name: http, containerPort: 80}]}]}}";
+    let (lab, yaml) = drafted(manifests(web), commands(&["expose pod web --name=shop --port=80"]), None);
+    assert!(passes(&lab, &["expose pod web --name=shop --port=80 --target-port=http"]), "{yaml}");
+}
+
+#[test]
 fn a_claim_gets_a_storage_class() {
     let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, \
                  spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";

@@ -12,7 +12,7 @@ use super::{Goal, Role};
 use crate::bench::Bench;
 
 /// A namespace that does not exist has no bindings, so only one for the whole cluster grants a permission there.
-const OTHER_NAMESPACE: &str = "any-namespace";
+const OTHER_NAMESPACE: &str = "anywhere";
 
 /// Maximum number of permissions that are tried for one binding.
 const PERMISSIONS_MAX: usize = 8;

@@ -114,7 +114,7 @@ impl Fields<'_> {
         let object = &part.change.after;
         let demands = self.choices.demands;
         let field = inner.split('/').nth(1).unwrap_or_default().replace("args", "command");
-        if is_alone(object) && part.key() != "name" {
+        if is_alone(object) && inner != "/name" {
             let goal = self.with_traits(object, &field, traits);
             return self.titled(goal, &Text::plain(title_of(object)), &field);
         }
@@ -130,7 +130,7 @@ impl Fields<'_> {
             traits["image"] = repository(image).into();
         }
         let label = if is_named { name } else { short_name_of_image(image) };
-        if matches!(part.key(), "image" | "name") {
+        if matches!(inner, "/image" | "/name") {
             let mut goal = self.with_traits(object, name, traits);
             let title = text!("{object} has the container {label}", object = title_of(object));
             goal.check["title"] = self.bench.title_of(&title);

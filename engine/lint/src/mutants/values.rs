@@ -144,11 +144,17 @@ fn omission(part: &Part<'_>) -> Option<Mistake> {
     let is_filled_in = || without_defaults(&part.change.after).pointer(&part.pointer).is_none();
     let is_needed = (REQUIRED.contains(&part.key()) && !part.is_in_map())
         || SERVICE_DEFAULTS.contains(&(part.key(), &plain_text(part.after)))
+        || (part.key() == "targetPort" && is_own_port(part))
         || is_filled_in();
     let is_rule =
         part.change.kind().ends_with("Role") && part.parent() == "rules" && part.key() != "resourceNames";
     (!is_needed && !is_rule && !is_default(part) && !is_implied_request(part) && *part.after != json!({}))
         .then(|| mistake(part, text!("{object} has no {name}"), &Value::Null))
+}
+
+/// A Service's port is also its default target.
+fn is_own_port(target: &Part<'_>) -> bool {
+    target.change.after.at_pointer(&target.pointer.replace("/targetPort", "/port")) == target.after
 }
 
 fn copied_value(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Option<Mistake> {

@@ -126,8 +126,9 @@ fn other_labels(subject: &Subject<'_>, instructions: &Instructions, steps: &[Ste
         for (key, value) in labels.into_iter().filter_map(Value::as_object).flatten() {
             let value = value.as_str()?;
             let label = format!("{key}={value}");
-            if !instructions.give_label(key, value) && !is_in_command(steps, value) && !free.contains(&label)
-            {
+            let is_given = instructions.give_label(key, value)
+                || (value != object.name() && instructions.give_name(value));
+            if !is_given && !is_in_command(steps, value) && !free.contains(&label) {
                 free.push(label);
             }
         }
