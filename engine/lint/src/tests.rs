@@ -67,6 +67,13 @@ fn a_bare_pod_must_not_repair_a_service() {
 }
 
 #[test]
+fn the_type_of_a_service_needs_a_check() {
+    let service = "{apiVersion: v1, kind: Service, metadata: {name: shop}, spec: {type: NodePort, ports: [{port: 80, nodePort: 30080}]}}";
+    let port = "{id: c, title: C, points: 1, has: {of: service/shop, fields: {spec: {ports: [{port: 80}]}}}}";
+    check("", "Create `shop` as a NodePort Service.", port, service, &["service/shop.type"]);
+}
+
+#[test]
 fn a_policy_must_be_checked_from_both_sides() {
     let setup = "{kubectl: run web --image=nginx --port=80 --expose}, {kubectl: run friend --image=nginx}, {kubectl: run stranger --image=nginx}";
     let policy = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: web}, \

@@ -102,6 +102,7 @@ impl Fields<'_> {
             let at_end = effect.after.iter().find(|other| is_same(other, object)).unwrap_or(&Value::Null);
             let mut values = demands.values_in(&part);
             values.retain(|leaf| at_end.pointer(&(part.pointer.clone() + &leaf.pointer)) != Some(leaf.value));
+            values.retain(|leaf| part.key() != "selector" || demands.mention(leaf.key));
             // `of_revisions` has the images of a Deployment.
             if values.is_empty() || (part.key() == "image" && part.change.kind() == "Deployment") {
                 continue;

@@ -78,7 +78,17 @@ pub fn mistakes(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Vec<Mist
         mistakes.extend(other_values(part, &leaf, effect, demands));
     }
     mistakes.truncate(MISTAKES_MAX);
+    if part.change.kind() == "Service" && part.key() == "type" {
+        mistakes.iter_mut().for_each(|mistake| remove_node_ports(&mut mistake.manifest));
+    }
     mistakes
+}
+
+/// The API server refuses node ports in a Service of the type ClusterIP.
+fn remove_node_ports(service: &mut Value) {
+    for port in service.pointer_mut("/spec/ports").and_then(Value::as_array_mut).into_iter().flatten() {
+        port.remove("nodePort");
+    }
 }
 
 /// An autoscaler corrects any number of replicas.
