@@ -44,6 +44,7 @@ tasks:
         title: {en: containerd runs on node02, ko: node02에서 containerd가 실행 중이다}
         points: 1
         exec: {in: node/node02, command: systemctl is-active containerd, output: {equals: active}}
+        says: [{en: containerd is not running., ko: containerd가 실행 중이 아닙니다.}]
       - id: swap
         title: {en: "Swap is off, also after a restart", ko: 스왑이 꺼져 있고 재부팅한 뒤에도 꺼진다}
         points: 1
