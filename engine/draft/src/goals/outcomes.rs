@@ -167,7 +167,10 @@ fn orphans(bench: &Bench, change: &Change, effect: &Effect) -> Option<Goal> {
         |pod: &&Value| is_pod_of(pod, workload) && effect.before.iter().any(|old| is_same(old, pod));
     let count = effect.after.iter().filter(is_left).count();
     let labels = workload["spec"]["selector"]["matchLabels"].entries();
-    let (key, value) = labels.first().filter(|_| change.is_deletion() && count > 0)?;
+    if !change.is_deletion() || count == 0 {
+        return None;
+    }
+    let (key, value) = labels.first()?;
     let of = format!("pods -l {key}={} -n {}", value.text(), workload.namespace());
     let title = bench.title_of(&text!("The pods of {object} keep running", object = title_of(workload)));
     let check = json!({"title": title, "pods": {"of": of, "are": "Ready", "count": count}, "always": "45s"});

@@ -107,8 +107,8 @@ fn other_object<'a>(part: &Part<'_>, leaf: &Leaf<'_>, effect: &'a Effect) -> Opt
 }
 
 fn neighbours(number: u64, bound: Bound) -> impl Iterator<Item = u64> {
-    let lower = number.checked_sub(1).filter(|lower| *lower > 0 && bound != Bound::AtMost);
-    let higher = number.checked_add(1).filter(|_| bound != Bound::AtLeast);
+    let lower = (number > 1 && bound != Bound::AtMost).then(|| number - 1);
+    let higher = (bound != Bound::AtLeast).then(|| number.saturating_add(1));
     lower.into_iter().chain(higher)
 }
 
@@ -149,7 +149,8 @@ pub(super) fn other_literal(literal: &str, bound: Bound) -> Option<String> {
     }
     let up_to_word = literal.trim_end_matches(|letter: char| !letter.is_alphanumeric());
     let start = up_to_word.trim_end_matches(char::is_alphanumeric);
-    let (word, end) = (&up_to_word[start.len()..], &literal[up_to_word.len()..]);
+    let word = &up_to_word[start.len()..];
+    let end = &literal[up_to_word.len()..];
     let other = match quantity(word) {
         Some((number, unit)) => format!("{}{unit}", neighbours(number, bound).next()?),
         None if word.is_empty() => return None,

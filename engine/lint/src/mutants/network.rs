@@ -81,7 +81,10 @@ fn separated_selectors(part: &Part<'_>) -> Vec<Mistake> {
 }
 
 fn wildcard_host(part: &Part<'_>, demands: &Demands) -> Option<Mistake> {
-    let (first, domain) = part.after.as_str().filter(|_| part.key() == "host")?.split_once('.')?;
+    if part.key() != "host" {
+        return None;
+    }
+    let (first, domain) = part.after.as_str()?.split_once('.')?;
     let other = format!("*.{domain}");
     let what =
         text!("{object} has {other} as its {name}", object = title_of(&part.change.after), name = "host");

@@ -38,7 +38,8 @@ fn wider_bindings(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
     {
         return Vec::new();
     }
-    let (binding, object) = (&part.change.after, title_of(&part.change.after));
+    let binding = &part.change.after;
+    let object = title_of(binding);
     let admin = json!({"apiGroup": part.after["apiGroup"], "kind": "ClusterRole", "name": "cluster-admin"});
     let mut mistakes = vec![mistake(part, text!("{object} grants cluster-admin"), &admin)];
     if part.change.kind() == "RoleBinding" && part.after["kind"] == "ClusterRole" {
@@ -81,7 +82,7 @@ fn other_permissions(part: &Part<'_>, demands: &Demands) -> Vec<Mistake> {
 fn is_plausible_surplus(part: &Part<'_>, surplus: &str) -> bool {
     let role = &part.change.after;
     let rule = role.at_pointer(part.pointer.rsplit_once('/').map_or("", |(rule, _)| rule));
-    let has = |rule: &Value, field: &str, item: &str| rule[field].items().iter().any(|own| own == item);
+    let has = |rule: &Value, field: &str, item: &str| rule[field].items().iter().any(|listed| listed == item);
     let is_granted = role["rules"].items().iter().any(|rule| has(rule, part.key(), surplus));
     !is_granted && (part.key() == "verbs" || has(rule, "apiGroups", ""))
 }

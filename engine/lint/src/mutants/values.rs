@@ -183,7 +183,10 @@ fn copied_value(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Option<M
 /// All variables of an `envFrom` are written out.
 fn copied_variables(part: &Part<'_>, effect: &Effect, demands: &Demands) -> Option<Mistake> {
     let object = &part.change.after;
-    let (container, inner) = part.container().filter(|_| part.key() == "envFrom")?;
+    if part.key() != "envFrom" {
+        return None;
+    }
+    let (container, inner) = part.container()?;
     let source = reference_in(object, part.after).filter(|source| demands.mention(source.name))?;
     let mut variables = container["env"].items().to_vec();
     for (key, value) in effect.find(source.kind, object.namespace(), source.name)?["data"].entries() {

@@ -102,7 +102,9 @@ fn with_objects(step: &Step, edit: &dyn Fn(&mut Value)) -> Step {
     let mut step = step.clone();
     let manifest =
         step.create.as_mut().map(|create| &mut create.0).or(step.apply.as_mut().map(|apply| &mut apply.0));
-    if let Some(manifest) = manifest.filter(|_| !objects.is_empty()) {
+    if let Some(manifest) = manifest
+        && !objects.is_empty()
+    {
         manifest.manifest = Some(Value::Array(objects));
     }
     step
