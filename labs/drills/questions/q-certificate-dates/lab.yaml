@@ -57,9 +57,10 @@ tasks:
         title: {en: The other certificates are unchanged, ko: 다른 인증서는 그대로이다}
         points: 1
         after: [renewed]
+        # Only the original files count, so that a student can keep a copy of the old certificate beside them.
         exec:
           in: node/controlplane
           command: |
-            cd /etc/kubernetes/pki
-            for file in *.crt etcd/*.crt; do diff $file /var/backups/pki/$file > /dev/null || echo $file; done | wc -l
+            cd /var/backups/pki
+            for file in *.crt etcd/*.crt; do diff $file /etc/kubernetes/pki/$file > /dev/null || echo $file; done | wc -l
           output: {equals: "1"}
