@@ -14,10 +14,10 @@ use crate::web_server::answer_http;
 
 /// Programs and builtins of most images that the shell does not have: those that end, and those that run until they are stopped.
 const TOOLS: &str = "addgroup adduser apk apt apt-get arp bc bzip2 cal chroot cksum cmp comm dmesg dnf dpkg \
-    envsubst flock fold free fuser groups gunzip gzip ifconfig install killall logger lsof md5sum mkfifo mknod \
+    envsubst flock fold free fuser groups ifconfig install killall logger lsof md5sum mkfifo mknod \
     mktemp modprobe netstat nice nl nohup nsenter od pgrep pidof pkill pstree realpath route setsid \
     split su sync telnet time traceroute tree truncate umount unzip uptime useradd usleep vi xxd xz \
-    yum zcat declare let mapfile readonly shopt typeset";
+    yum declare let mapfile readonly shopt typeset";
 const SERVERS: &str = "crond httpd ncat telnetd top";
 
 /// The scripts of built-in images call this program with a sentence about what they only pretend.

@@ -2,12 +2,11 @@
 
 use std::io::{Cursor, Read};
 
-use flate2::Compression;
-use flate2::read::{GzDecoder, GzEncoder};
 use jiff::Timestamp;
 use labkit_gaps::Gap;
 use tar::{Archive, Builder, EntryType, Header};
 
+use super::gzip;
 use crate::call::{Call, CommandResult};
 use crate::credentials::Owner;
 use crate::files::{Content, Files, absolute, base};
@@ -186,8 +185,7 @@ async fn create(call: &Call<'_>, options: &TarOptions<'_>, directory: &str) -> C
     }
     let mut bytes = archive.into_inner().expect("a vector takes every byte");
     if options.gzip {
-        let plain = Cursor::new(std::mem::take(&mut bytes));
-        GzEncoder::new(plain, Compression::fast()).read_to_end(&mut bytes).expect("a vector can be read");
+        bytes = gzip::compress(bytes);
     }
     match options.file {
         None | Some("-") => {
@@ -225,13 +223,11 @@ async fn read(call: &Call<'_>, options: &TarOptions<'_>, directory: &str) -> Com
             Err(error) => return call.print_error(format!("can't open '{name}': {error}")).await,
         },
     };
-    if options.gzip || bytes.starts_with(&[0x1f, 0x8b]) {
-        let packed = Cursor::new(std::mem::take(&mut bytes));
-        match GzDecoder::new(packed).take(ARCHIVE_MAX as u64).read_to_end(&mut bytes) {
-            Ok(ARCHIVE_MAX) => return call.print_error("archive is too long").await,
-            Ok(_) => {}
-            Err(_) => return call.print_error("invalid gzip data").await,
-        }
+    if options.gzip || bytes.starts_with(&gzip::MAGIC) {
+        bytes = match gzip::decompress(bytes) {
+            Ok(plain) => plain,
+            Err(message) => return call.print_error(message).await,
+        };
     }
     let mut code = 0;
     for member in unpack(call.files(), options, directory, bytes, call.now()) {

@@ -23,6 +23,8 @@ pub(super) fn of(tool: &str) -> &'static str {
              no-filename=h no-messages=s only-matching=o quiet=q recursive=r regexp=e silent=q text=a \
              with-filename=H word-regexp=w"
         }
+        "gunzip" => "force=f keep=k stdout=c",
+        "gzip" => "best=9 decompress=d fast=1 force=f keep=k no-name=n stdout=c",
         "head" => "bytes=c lines=n quiet=q",
         "hostname" => "all-ip-addresses=I fqdn=f ip-address=i short=s",
         "id" => "group=g groups=G name=n user=u",

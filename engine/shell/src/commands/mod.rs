@@ -16,6 +16,7 @@ mod expr;
 mod file_system;
 mod find;
 mod grep;
+mod gzip;
 mod hexdump;
 mod jobs;
 mod jq;
@@ -124,6 +125,8 @@ pub(crate) static COMMANDS: &[Command] = &[
     in_bin("getent", tool!(network::getent::run)).options("", "hosts NAME..."),
     builtin("getopts", BASH),
     grep("grep"),
+    in_bin("gunzip", tool!(gzip::run)).options("cfk", "[FILE]..."),
+    in_bin("gzip", tool!(gzip::run)).options("19cdfkn", "[FILE]..."),
     builtin("hash", CONTROL).options("r", ""),
     in_bin("head", tool!(lines::head)).options("c:n:q", "[FILE]..."),
     in_bin("hexdump", tool!(hexdump::run)).options("C", "[FILE]..."),
@@ -208,6 +211,7 @@ pub(crate) static COMMANDS: &[Command] = &[
     in_bin("whoami", SYSTEM).options("", ""),
     in_bin("xargs", XARGS).options("+0I:L:P:d:n:rt", "[PROG ARGS]"),
     in_bin("yes", tool!(text::yes)),
+    in_bin("zcat", tool!(gzip::run)).options("", "[FILE]..."),
 ];
 
 const BASH: Run = Run::InShell(|name, call| bash::run(name, call).map_ok(Flow::Next).boxed());

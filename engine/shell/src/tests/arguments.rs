@@ -22,6 +22,7 @@ fn valid_arguments(tool: &str) -> &'static str {
         "egrep" | "fgrep" | "grep" => "a f",
         "env" | "xargs" => "echo",
         "getent" => "hosts web",
+        "gunzip" | "zcat" => "z.gz",
         "hexdump" => "-C f",
         "ip" => "address show lo",
         "kill" => "$!",
@@ -45,7 +46,7 @@ fn valid_arguments(tool: &str) -> &'static str {
 /// Returns the exit code of a command, and its output followed by the files that exist afterwards.
 fn effect(command: &str) -> (i32, String) {
     let setup = "echo nameserver 10.96.0.10 > /etc/resolv.conf; echo search default.svc.cluster.local >> /etc/resolv.conf
-        mkdir -p /tmp/d /proc/sys/kernel; echo 1 > /proc/sys/kernel/x; cd /tmp; echo a > f; tar cf t f; sleep 9 &";
+        mkdir -p /tmp/d /proc/sys/kernel; echo 1 > /proc/sys/kernel/x; cd /tmp; echo a > f; tar cf t f; gzip < f > z.gz; sleep 9 &";
     let (code, printed, _) =
         result_of(&["sh", "-c", &format!("{setup} {command}; code=$?; ls; exit $code")], "");
     (code.unwrap(), printed)
@@ -59,9 +60,9 @@ fn tools() -> impl Iterator<Item = (&'static str, Option<usize>)> {
 #[test]
 fn each_tool_refuses_an_unknown_option() {
     for (tool, _) in tools() {
-        for option in ["--surplus", "-9Y"] {
+        for option in ["--surplus", "-7Y"] {
             let (code, printed) = effect(&format!("{tool} {option} {}", valid_arguments(tool)));
-            let is_named = printed.contains(["surplus", "9"][usize::from(option == "-9Y")])
+            let is_named = printed.contains(["surplus", "7"][usize::from(option == "-7Y")])
                 || printed.contains("illegal option -");
             assert!(code != 0 && is_named, "{tool} {option}: {code} {printed}");
         }
