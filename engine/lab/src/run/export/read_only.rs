@@ -64,6 +64,7 @@ const READERS: &[&str] = &[
     "wc",
     "which",
     "whoami",
+    "zcat",
 ];
 
 /// Redirections that write no file.
@@ -130,6 +131,7 @@ pub(super) fn is_read_only_script(script: &str) -> bool {
 /// Whether a program with its arguments changes nothing. A shell may still get changes as its input.
 pub fn is_read_only(words: &[String]) -> bool {
     let Some((program, arguments)) = words.split_first() else { return true };
+    let arguments = &without_discarded_output(arguments)[..];
     let verb = verb_of(arguments);
     let has_flag = |letters: &str, names: &[&str]| {
         arguments.iter().any(|argument| match argument.strip_prefix("--") {
@@ -147,6 +149,7 @@ pub fn is_read_only(words: &[String]) -> bool {
         "date" => !has_flag("s", &["set"]),
         "hostname" => verb.is_empty(),
         "journalctl" => !has_flag("", &["rotate", "vacuum"]),
+        "gzip" | "gunzip" => verb.is_empty() || has_flag("c", &["stdout"]),
         "sort" => !has_flag("o", &["output"]),
         "sed" => !has_flag("i", &["in-place"]),
         "find" => !has_word(&["-delete", "-exec"]),
@@ -168,6 +171,21 @@ pub fn is_read_only(words: &[String]) -> bool {
         "kubeadm" => has_word(&["check-expiration", "version"]),
         name => READERS.contains(&name),
     }
+}
+
+/// Leaves out `-o /dev/null`, also at the end of other flags, as in `curl -so /dev/null`.
+fn without_discarded_output(arguments: &[String]) -> Vec<String> {
+    let mut kept: Vec<String> = Vec::new();
+    for argument in arguments {
+        match kept.last_mut() {
+            Some(flag) if argument == "/dev/null" && flag == "--output" => flag.clear(),
+            Some(flags) if argument == "/dev/null" && flags.starts_with('-') && flags.ends_with('o') => {
+                flags.pop();
+            }
+            _ => kept.push(argument.clone()),
+        }
+    }
+    kept
 }
 
 /// Returns the first argument that is neither a flag nor a namespace.
@@ -192,6 +210,7 @@ mod tests {
             "ps aux 2>&1 | grep -E 'a|rm' && sudo systemctl status kubelet",
             "sh -c 'wget -qO- web; curl -s web >/dev/null'",
             "kubectl -n shop get pods",
+            "curl -so /dev/null -w '%{http_code}' web; curl --output /dev/null web",
         ] {
             assert!(is_read_only_script(script), "{script}");
         }
@@ -202,6 +221,8 @@ mod tests {
             "sed -Ei s/a/b/ c",
             "sh -c 'echo a | tee b'",
             "curl -sXPOST web",
+            "curl -o /dev/null -d a web",
+            "curl -o page web",
             "kubectl -n get delete pod a",
             "./repair",
         ] {
