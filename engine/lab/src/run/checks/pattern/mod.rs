@@ -95,13 +95,26 @@ impl Comparison {
 
     fn fields(&mut self, path: &str, expected: &Map<String, Value>, actual: &Map<String, Value>) {
         for (name, field) in expected {
-            if name == "command" && searches_text(field) && actual.contains_key("args") {
-                let words =
-                    ["command", "args"].iter().filter_map(|list| actual.get(*list)).flat_map(Json::items);
-                self.value(&below(path, name), field, Some(&words.cloned().collect()));
+            if name == "command" && searches_text(field) {
+                self.command_line(&below(path, name), field, actual);
             } else {
                 self.value(&below(path, name), field, actual.get(name));
             }
+        }
+    }
+
+    /// Searches `command` and `args` as one text. `["sleep 60"]` has the text, but names a program that does not exist.
+    fn command_line(&mut self, path: &str, search: &Value, actual: &Map<String, Value>) {
+        let command = actual.get("command");
+        if let Some(first) = command.and_then(|command| command.get(0))
+            && let Some((program, _)) = first.text().split_once(' ')
+        {
+            self.differs(&format!("{path}[0]"), &program.into(), Some(first));
+        } else if let Some(arguments) = actual.get("args") {
+            let words = command.into_iter().chain([arguments]).flat_map(Json::items);
+            self.value(path, search, Some(&words.cloned().collect()));
+        } else {
+            self.value(path, search, command);
         }
     }
 
