@@ -1,6 +1,8 @@
 //! Mutants of what a task's solution achieves. The writes of the solution are replaced by their result, and each mutant
 //! gets one part of it wrong. So these mutants are the same whichever commands the solution uses.
 
+use std::collections::BTreeSet;
+
 use labkit_api::json::Json;
 use labkit_lab::run::steps::Step;
 use labkit_syntax::template::plain_text;
@@ -20,6 +22,9 @@ const PARTS_MAX: usize = 30;
 
 /// Maximum number of survivors that are reported for one part.
 const SURVIVORS_MAX: usize = 2;
+
+/// The keys with which a check can accept a range of numbers.
+const BOUNDS: [&str; 6] = ["atLeast", "atMost", "$atLeast", "$atMost", "$not", "cel"];
 
 #[derive(Debug, Default)]
 pub(crate) struct Tried {
@@ -67,11 +72,9 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
     let is_new_label = |part: &Part<'_>| part.change.is_replaced && part.parent() == "labels";
     let is_repair = |part: &Part<'_>| !part.change.is_creation() && !is_new_label(part);
     // A check that has the field shows that the text asks for it in words that lint does not know.
-    let checks = json!(subject.task.checks).to_string();
+    let checked = keys_in(&json!(subject.task.checks));
     let is_checked = |part: &Part<'_>| {
-        part.container().is_none()
-            && part.key().contains(char::is_uppercase)
-            && checks.contains(&format!("\"{}\":", part.key()))
+        part.container().is_none() && part.key().contains(char::is_uppercase) && checked.contains(part.key())
     };
     let is_tried = |part: &Part<'_>| {
         is_repair(part) || is_essential(part) || is_checked(part) || trial.demands.ask_for(part)
@@ -136,14 +139,14 @@ impl<'a> Trial<'a> {
 
     fn keeping(subject: &'a Subject<'a>, kept: Vec<Step>) -> Option<Trial<'a>> {
         let place = subject.steps.iter().position(writes_to_api).unwrap_or_default();
-        let checks = json!(subject.task.checks).to_string();
+        let keys = keys_in(&json!(subject.task.checks));
         let mut trial = Trial {
             subject,
             kept,
             place,
             baseline: subject.solved.clone(),
             demands: Demands::of_task(subject.lab, &subject.task.id),
-            has_bounds: ["atLeast", "atMost", "$not", "cel"].iter().any(|word| checks.contains(word)),
+            has_bounds: BOUNDS.iter().any(|key| keys.contains(*key)),
         };
         trial.baseline = subject.play_in(subject.lab, trial.steps(|change| Some(&change.after)));
         (trial.baseline.points() >= subject.solved.points()).then_some(trial)
@@ -204,6 +207,15 @@ impl<'a> Trial<'a> {
             ));
         }
         tried
+    }
+}
+
+/// The keys of all maps in a value.
+fn keys_in(value: &Value) -> BTreeSet<String> {
+    match value {
+        Value::Object(fields) => fields.keys().cloned().chain(fields.values().flat_map(keys_in)).collect(),
+        Value::Array(items) => items.iter().flat_map(keys_in).collect(),
+        _ => BTreeSet::new(),
     }
 }
 
