@@ -483,6 +483,12 @@ pub fn submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<S
     read.map_err(|problems| Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
 }
 
+/// Whether the submission at `path` is one of the lab's own, whose templates are filled in.
+pub fn is_authors(path: &Path, submission: &Submission, lab: &LabFolder) -> bool {
+    let is_in_a_lab = path.canonicalize().is_ok_and(|whole| lab_around(&whole).is_some());
+    is_in_a_lab && lab.right.values().chain(lab.wrong.values()).any(|known| known == submission)
+}
+
 /// Returns `LAB` for the canonical path of `LAB/right/NAME`, `LAB/wrong/NAME` or a file in them. A student who imitates
 /// this layout can refer only to their own files.
 fn lab_around(submission: &Path) -> Option<&Path> {

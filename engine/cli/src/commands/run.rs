@@ -129,9 +129,9 @@ impl GradedSubmission {
             }
             let name = folder.file_name().map(|name| name.to_string_lossy().into_owned());
             return Ok(GradedSubmission {
+                is_students: !course::is_authors(folder, &submission, &found.folder),
                 submission,
                 name: name.unwrap_or_else(|| "submission".to_owned()),
-                is_students: true,
             });
         }
         if arguments.solution && found.folder.is_students_copy {

@@ -37,6 +37,9 @@ fn recorded_solutions_pass_lint_with_other_variants() {
     refused(&["--wrong", "same"], 1, "passes every check");
     refused(&["--right", "../start"], 2, "not a valid name");
     home.run(&["record", "--right", "same"]).exits_with(0);
+    home.run(&["run", "./mine", "--submission", "mine/right/same", "--seed", "7"]).exits_with(0);
+    home.write("copy/submission.yaml", home.read("mine/right/same/submission.yaml"));
+    home.run(&["run", "./mine", "--submission", "copy", "--seed", "7"]).exits_with(1);
 
     home.run(&["reset"]).exits_with(0);
     home.run(&["record", "--wrong", "silent"]).exits_with(0);
