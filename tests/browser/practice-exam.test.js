@@ -56,3 +56,24 @@ test("a practice exam keeps the work in each question, explains a miss, and reop
   await student.sees(".practice-question", `REGION=${region}`);
   assert.deepEqual(student.errors, []);
 });
+
+test("an exam whose time is up shows its report before a new one can replace it", async () => {
+  const page = await browser.newPage();
+  const student = new Student(page);
+  await page.goto(`${site.url}en/drills.html`);
+  await student.press("Start an exam");
+  await student.sees("h1", "question 1 of 16");
+  const [key, text] = await storedPaper(page);
+  const paper = JSON.parse(text);
+  paper.attempt.started = "2020-01-01T00:00:00Z";
+  await page.evaluate(([key, text]) => localStorage.setItem(key, text), [key, JSON.stringify(paper)]);
+
+  await page.goto(`${site.url}en/drills.html`);
+  await student.sees(".practice-offer", "Show the report");
+  assert.equal(await page.locator(".practice-offer button").count(), 0);
+  await page.locator(".practice-offer a").click();
+  await student.sees(".practice-verdict", "You did not pass: 0%");
+  await page.getByText("Back to the drills").click();
+  await student.sees(".practice-offer", /Show the last report.*Start an exam/s);
+  assert.deepEqual(student.errors, []);
+});

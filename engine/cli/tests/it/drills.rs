@@ -215,7 +215,9 @@ tasks:
     }
     std::fs::remove_dir_all(home.path().join("safe")).unwrap();
 
+    home.run(&["shell", "safe", "-c", "labkit etcdctl put place practice && labkit stop"]).exits_with(0);
     home.run(&["drill", "--exam"]).exits_with(0).out_has(&["question 1 of 1"]);
+    assert_eq!(home.run(&["etcdctl", "get", "place"]).exits_with(0).out, "");
     let task = home.run(&["task"]).out;
     let code = task.split("Store x").nth(1).unwrap().split(' ').next().unwrap().to_owned();
     home.run(&["etcdctl", "put", "code", "mine"]).exits_with(0);
@@ -229,4 +231,8 @@ tasks:
     home.run(&["etcdctl", "get", "code"]).out_has(&["mine"]);
     home.run(&["etcdctl", "put", "code", &format!("x{code}")]).exits_with(0);
     assert_eq!(home.json(&["check"])["points"], 5);
+
+    // Neither the exam nor its review has replaced the practice.
+    home.run(&["restore", "previous"]).exits_with(0);
+    home.run(&["etcdctl", "get", "place"]).out_has(&["practice"]);
 }
