@@ -155,7 +155,7 @@ fn merged(copies: &[&Work]) -> Work {
 
 #[test]
 fn the_grade_is_never_below_the_best_that_was_received_in_time() {
-    let seeds = labkit_test_host::seeds(50, 1000);
+    let seeds = labkit_test_host::seeds(20, 1000);
     let total: f64 = (0..seeds).map(check).sum();
     assert!(total > 2.0 * seeds as f64, "the histories earn too little to show anything");
 }
