@@ -136,8 +136,8 @@ tasks:
         en: "Start from the class local, without its annotation. `kubectl explain storageclass` names the field for the reclaim policy."
         ko: "클래스 local에서 어노테이션을 빼고 시작하세요. 반환 정책을 적는 필드는 `kubectl explain storageclass`에 나옵니다."
       - afterFailed: runs
-        en: "Read the events in `kubectl describe pvc books -n accounting`. You cannot correct the claim in place. It has no data yet, so delete it, and create it again."
-        ko: "`kubectl describe pvc books -n accounting`에서 이벤트를 읽으세요. 클레임을 그 자리에서 고칠 수는 없습니다. 아직 데이터가 없으니 삭제하고 다시 만드세요."
+        en: "Read the events in `kubectl describe pvc books -n accounting`. You cannot correct the claim in place. It has no data yet, so delete the PVC, and create it again."
+        ko: "`kubectl describe pvc books -n accounting`에서 이벤트를 읽으세요. 클레임을 그 자리에서 고칠 수는 없습니다. 아직 데이터가 없으니 PVC를 삭제하고 다시 만드세요."
     explanation:
       en: "The API server accepts a claim without asking whether anybody can fulfill it. Only the claim's events say that its class is missing, or that the provisioner cannot do what it asks."
       ko: "API 서버는 들어줄 수 있는 요청인지 따지지 않고 클레임을 받습니다. 클래스가 없거나 프로비저너가 할 수 없는 요청이라는 것은 클레임의 이벤트에만 나옵니다."
