@@ -128,7 +128,7 @@ tasks:
         after: [running]
         all:
           # Without the prefix in the user name, the result does not depend on the freeze.
-          - can: {as: a-developer, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: prod}
+          - can: {as: developer@example.com, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: prod}
           - can: {as: a-stranger, verb: create, resource: secrets, is: false}
       - id: frozen
         title: &everybody {en: No employee may change prod, ko: 어떤 직원도 prod를 바꿀 수 없다}

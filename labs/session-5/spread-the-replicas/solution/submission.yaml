@@ -64,3 +64,8 @@ steps:
                 podAntiAffinity:
                   requiredDuringSchedulingIgnoredDuringExecution:
                     - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: checkout}}}
+equivalent:
+  - mutants: [your-turn/untouched]
+    because:
+      en: A pod on worker4 already fails the check released, which this one waits for.
+      ko: worker4에 Pod가 있으면 선행 검사인 released가 먼저 실패합니다.

@@ -46,3 +46,7 @@ equivalent:
     because:
       en: The pod only runs sed, which other images have, too.
       ko: 실행되는 프로그램은 sed이고, 다른 이미지에도 sed가 있습니다.
+  - mutants: [repair/blog]
+    because:
+      en: The check awards the points for the rule online, which fails first if the blog is down.
+      ko: online 규칙을 지킨 데 점수를 주는 검사입니다. 블로그가 중단되면 그 규칙이 먼저 실패합니다.

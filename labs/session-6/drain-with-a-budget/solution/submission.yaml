@@ -25,3 +25,11 @@ equivalent:
     because:
       en: Two extra pods keep the shop available just as well as one.
       ko: Pod를 두 개 늘려도 하나 늘린 것과 마찬가지로 쇼핑몰이 유지됩니다.
+  - mutants: [drain/available, return/available, your-turn/available]
+    because:
+      en: These checks award the points for the rule up, which fails first if fewer than two pods are ready.
+      ko: up 규칙을 지킨 데 점수를 주는 검사입니다. 준비된 Pod가 두 개보다 적으면 그 규칙이 먼저 실패합니다.
+  - mutants: [drain/budget]
+    because:
+      en: An unchanged budget counts the two ready pods, so the rule untouched or up fails first.
+      ko: PDB를 바꾸지 않았다면 준비된 Pod 두 개가 집계되므로, untouched나 up 규칙이 먼저 실패합니다.

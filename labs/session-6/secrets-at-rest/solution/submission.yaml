@@ -84,3 +84,8 @@ steps:
           . /root/etcd.env
           etcdctl snapshot save /opt/new.db
 answers: {}
+equivalent:
+  - mutants: [encrypt/readable]
+    because:
+      en: The check encrypted, which this one waits for, also reads the password and fails first.
+      ko: 선행 검사인 encrypted도 비밀번호를 읽으므로 그 검사가 먼저 실패합니다.
