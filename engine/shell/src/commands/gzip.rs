@@ -19,7 +19,8 @@ pub(super) fn compress(plain: Vec<u8>) -> Vec<u8> {
 }
 
 pub(super) fn decompress(packed: Vec<u8>) -> Result<Vec<u8>, &'static str> {
-    let (mut packed, mut plain) = (Cursor::new(packed), Vec::new());
+    let mut packed = Cursor::new(packed);
+    let mut plain = Vec::new();
     loop {
         let room = TEXT_MAX - plain.len();
         match GzDecoder::new(&mut packed).take(room as u64).read_to_end(&mut plain) {
@@ -69,7 +70,9 @@ fn replace(call: &Call<'_>, name: &str, bytes: &[u8]) -> Result<(), String> {
     } else {
         format!("{name}{SUFFIX}")
     };
-    let (files, old, new) = (call.files(), call.path(name), call.path(&new_name));
+    let files = call.files();
+    let old = call.path(name);
+    let new = call.path(&new_name);
     if files.node(&new).is_some() && !call.has("f") {
         return Err(format!("can't open '{new_name}': File exists"));
     }
