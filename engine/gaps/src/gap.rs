@@ -150,6 +150,9 @@ impl Gap {
 
     pub fn text(&self) -> Text {
         let text = match self {
+            Gap::Program { name } if name == "labkit" => {
+                text!("the command labkit runs only in your own terminal. To return there, run exit")
+            }
             Gap::Program { name } => text!("no program {name} is simulated here. A real system may have it"),
             Gap::ExtraProgram { name, image } => {
                 text!("{name} works here, but the real image {image} does not include it")
