@@ -1,7 +1,6 @@
 //! `etcdctl` in etcd's containers, on the nodes of the control plane, and on the workstation.
 
 use std::collections::BTreeMap;
-use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,6 +14,7 @@ use labkit_shell::{Call, CommandResult, Program, StreamError, program_fn};
 use labkit_sim::{Clock, Disk};
 use tokio::sync::mpsc;
 
+use super::etcdctl_connection::{Origin, Refusal};
 use super::{etcd_lock, etcdutl};
 use crate::cluster::Inner;
 use crate::layout::{SystemComponent, address, control_plane_nodes, target_of};
@@ -29,20 +29,20 @@ const NO_OWN_MEMBER: &str = "labkit: no etcd runs at this address of the worksta
 const TIMED_OUT: &str = "Error: context deadline exceeded\n";
 /// The name in the trace by which a live lab finds the requests to record.
 const EXTERNAL_CLIENT: &str = "etcdctl";
-/// Flags with files for TLS, which etcd requires, and their variables.
-const TLS_FILES: [(&str, &str); 3] =
-    [("cacert", "ETCDCTL_CACERT"), ("cert", "ETCDCTL_CERT"), ("key", "ETCDCTL_KEY")];
 /// Maximum size of the standard input.
 const INPUT_MAX: usize = 1 << 20;
 
+#[derive(Default)]
 struct Etcdctl {
     etcd: Option<Etcd>,
     /// The members by the host names and addresses that reach them.
     hosts: BTreeMap<String, String>,
     /// The name of the client in the trace.
     client: String,
-    /// Whether it runs on the workstation, where it needs no certificates and can hold locks.
-    is_external: bool,
+    /// The URLs at which the programs on nodes reach the members, by member.
+    client_urls: BTreeMap<String, String>,
+    /// `None` on the workstation, where it needs no certificates and can hold locks.
+    origin: Option<Origin>,
 }
 
 /// Waits in real time, even if the lab's clock is paused.
@@ -55,8 +55,7 @@ pub(crate) fn external(
     clock: Clock,
     sleep: RealSleep,
 ) -> Arc<dyn Program> {
-    let etcdctl =
-        Etcdctl { etcd, hosts: BTreeMap::new(), client: EXTERNAL_CLIENT.to_owned(), is_external: true };
+    let etcdctl = Etcdctl { etcd, client: EXTERNAL_CLIENT.to_owned(), ..Etcdctl::default() };
     program_fn((etcdctl, own, clock, sleep), |(etcdctl, own, clock, sleep), call| {
         Box::pin(async move {
             let of_own = for_own_member(own, call);
@@ -78,7 +77,7 @@ fn for_own_member(own: &OwnMembers, call: &Call<'_>) -> Option<Etcdctl> {
     let port = port.parse().ok().filter(|_| ["127.0.0.1", "localhost"].contains(&host))?;
     let (etcd, name) = own.at(port).map(|member| (member.etcd, member.name)).unzip();
     let hosts = name.map(|name| (host.to_owned(), name)).into_iter().collect();
-    Some(Etcdctl { etcd, hosts, client: format!("etcdctl/{WORKSTATION}"), is_external: true })
+    Some(Etcdctl { etcd, hosts, client: format!("etcdctl/{WORKSTATION}"), ..Etcdctl::default() })
 }
 
 /// Ends when a command has timed out in real time. Like the real etcdctl, the student's does not stop with the lab's clock.
@@ -99,27 +98,25 @@ async fn timeout_while_paused(clock: &Clock, sleep: &RealSleep, call: &Call<'_>)
     }
 }
 
-pub(super) fn program(inner: &Inner, own_node: &str) -> Arc<dyn Program> {
-    let (spec, etcd, mut hosts) = (&inner.spec, inner.etcd.clone(), BTreeMap::new());
-    for (index, node) in (0..).zip(control_plane_nodes(spec)) {
-        let Some(Target::Etcd(member)) = target_of(spec, &node, SystemComponent::Etcd) else {
+pub(super) fn program(inner: &Arc<Inner>, own_node: &str) -> Arc<dyn Program> {
+    let mut etcdctl = Etcdctl {
+        etcd: inner.etcd.clone(),
+        // A replay repeats the command itself, so the recorder must be able to tell its requests from the student's.
+        client: format!("etcdctl/{own_node}"),
+        origin: Some(Origin { cluster: Arc::downgrade(inner), node: own_node.to_owned() }),
+        ..Etcdctl::default()
+    };
+    for (index, node) in (0..).zip(control_plane_nodes(&inner.spec)) {
+        let Some(Target::Etcd(member)) = target_of(&inner.spec, &node, SystemComponent::Etcd) else {
             continue;
         };
-        let target = Target::Etcd(member.clone());
-        let listens =
-            |address| inner.control_plane.certificates.listens(&target, SocketAddrV4::new(address, 2379));
-        if node == own_node && listens(Ipv4Addr::LOCALHOST) {
-            hosts.extend(["127.0.0.1", "localhost"].map(|name| (name.to_owned(), member.clone())));
+        if node == own_node {
+            etcdctl.hosts.extend(["127.0.0.1", "localhost"].map(|name| (name.to_owned(), member.clone())));
         }
-        if listens(address(index)) {
-            hosts.extend([address(index).to_string(), node].map(|name| (name, member.clone())));
-        }
+        etcdctl.hosts.extend([address(index).to_string(), node].map(|name| (name, member.clone())));
+        etcdctl.client_urls.insert(member, format!("https://{}:2379", address(index)));
     }
-    // A replay repeats the command itself, so the recorder must be able to tell its requests from the student's.
-    let client = format!("etcdctl/{own_node}");
-    program_fn(Etcdctl { etcd, hosts, client, is_external: false }, |etcdctl, call| {
-        Box::pin(run(etcdctl, call))
-    })
+    program_fn(etcdctl, |etcdctl, call| Box::pin(run(etcdctl, call)))
 }
 
 async fn run(etcdctl: &Etcdctl, call: &Call<'_>) -> CommandResult {
@@ -139,30 +136,26 @@ async fn run(etcdctl: &Etcdctl, call: &Call<'_>) -> CommandResult {
     if let Some(output) = ctl::run_unconnected(&words) {
         return print(output, call).await;
     }
-    for (flag, variable) in TLS_FILES.into_iter().filter(|_| !etcdctl.is_external) {
-        let Some(file) = flag_value(call.arguments(), flag).or_else(|| call.context.variable(variable))
-        else {
-            // Without TLS, etcd closes each connection. A watch has no timeout, and connects again and again.
-            if operands.first() == Some(&"watch") {
-                return std::future::pending().await;
-            }
+    let variable = call.context.variable("ETCDCTL_ENDPOINTS").filter(|endpoints| !endpoints.is_empty());
+    let endpoints = flag_value(call.arguments(), "endpoints").or(variable).unwrap_or(DEFAULT_ENDPOINT);
+    match etcdctl.origin.as_ref().map_or(Ok(()), |origin| origin.connect(call, endpoints)) {
+        Ok(()) => {}
+        Err(Refusal::Files(error)) => return print(failure(format!("Error: {error}\n")), call).await,
+        // A watch has no timeout, and connects again and again.
+        Err(Refusal::Connection(_)) if operands.first() == Some(&"watch") => {
+            return std::future::pending().await;
+        }
+        Err(Refusal::Connection(warning)) => {
             tokio::time::sleep(TIMEOUT).await;
-            return print(failure(TIMED_OUT), call).await;
-        };
-        if let Err(error) = call.files().read(&call.path(file)) {
-            return print(
-                failure(format!("Error: open {file}: {}\n", error.to_string().to_lowercase())),
-                call,
-            )
-            .await;
+            return print(failure(warning + TIMED_OUT), call).await;
         }
     }
-    let endpoints = call.context.variable("ETCDCTL_ENDPOINTS").filter(|endpoints| !endpoints.is_empty());
-    let endpoints = format!("--endpoints={}", endpoints.unwrap_or(DEFAULT_ENDPOINT));
+    let endpoints = format!("--endpoints={endpoints}");
     if !words.iter().any(|word| word.starts_with("--endpoints") || *word == "--cluster") {
         words.insert(words.iter().position(|word| *word == "--").unwrap_or(words.len()), &endpoints);
     }
-    if let Some(etcd) = etcdctl.etcd.as_ref().filter(|_| etcdctl.is_external && ctl::is_lock_or_elect(&words))
+    if let Some(etcd) =
+        etcdctl.etcd.as_ref().filter(|_| etcdctl.origin.is_none() && ctl::is_lock_or_elect(&words))
     {
         return print(etcd_lock::contend(&etcd.client(&etcdctl.client), &words, call).await?, call).await;
     }
@@ -210,14 +203,16 @@ impl Etcdctl {
         events: mpsc::Sender<Vec<u8>>,
     ) -> CtlOutput {
         let Some(etcd) = &self.etcd else {
-            let is_for_own = self.is_external && self.client != EXTERNAL_CLIENT;
+            let is_for_own = self.origin.is_none() && self.client != EXTERNAL_CLIENT;
             return failure([TIMED_OUT, if is_for_own { NO_OWN_MEMBER } else { "" }].concat());
         };
         let client = etcd.client(&self.client);
         if ctl::is_watch(&words) {
             return ctl::watch(&client, &self.hosts, &words, events).await;
         }
-        ctl::run_in_terminal(&Terminal { input, files, hosts: self.hosts.clone() }, &client, &words).await
+        let terminal =
+            Terminal { input, files, hosts: self.hosts.clone(), client_urls: self.client_urls.clone() };
+        ctl::run_in_terminal(&terminal, &client, &words).await
     }
 }
 

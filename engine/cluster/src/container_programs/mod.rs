@@ -12,6 +12,7 @@ mod core_dns;
 mod etcd;
 mod etcd_lock;
 pub(crate) mod etcdctl;
+mod etcdctl_connection;
 pub(crate) mod etcdutl;
 pub(crate) mod flags;
 mod kubectl;

@@ -1,5 +1,7 @@
 //! `endpoint status`, `endpoint health` and `member list`.
 
+use std::collections::BTreeMap;
+
 use labkit_sim::duration::format_duration;
 use serde_json::{Value, json};
 
@@ -113,9 +115,18 @@ pub(super) async fn health(client: &Connection, args: &Args) -> Result<String, F
 
 const MEMBER_HEADINGS: [&str; 6] = ["ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"];
 
-pub(super) async fn list(client: &Connection, args: &Args) -> Result<String, Failure> {
+pub(super) async fn list(
+    client: &Connection,
+    args: &Args,
+    client_urls: &BTreeMap<String, String>,
+) -> Result<String, Failure> {
     let format = args.format(FORMATS)?;
-    let response = client.member_list().await?;
+    let mut response = client.member_list().await?;
+    for member in &mut response.members {
+        if let Some(url) = client_urls.get(&member.name) {
+            member.client_urls = vec![url.clone()];
+        }
+    }
     let rows: Vec<Vec<String>> = response.members.iter().map(member_row).collect();
     Ok(match format {
         Format::Table => print::table(&MEMBER_HEADINGS, &rows),

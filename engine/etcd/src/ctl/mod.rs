@@ -57,6 +57,8 @@ pub struct Terminal {
     pub files: Disk,
     /// Maps host aliases that `--endpoints` may contain, such as `127.0.0.1`, to member names.
     pub hosts: BTreeMap<String, String>,
+    /// The URLs that `member list` shows instead of those for clients outside the simulation, by member name.
+    pub client_urls: BTreeMap<String, String>,
 }
 
 const COMMANDS: &[Command] = &[
@@ -116,6 +118,9 @@ async fn run_simulated(terminal: &Terminal, client: &Client, args: &[&str]) -> R
         ["snapshot", "save"] => snapshot::save(&Connection::Simulated(client), &args, files).await,
         ["snapshot", "status"] => snapshot::status(&args, |file| snapshot::read(files, file)),
         ["snapshot", "restore"] => snapshot::restore(&client, &args, files).await,
+        ["member", "list"] => {
+            members::list(&Connection::Simulated(client), &args, &terminal.client_urls).await
+        }
         _ => return dispatch(&Connection::Simulated(client), command, &args, &terminal.input).await,
     };
     text.map(String::into_bytes)
@@ -141,7 +146,7 @@ async fn dispatch(
         ["lease", "list"] => lease::list(client, args).await,
         ["endpoint", "status"] => members::status(client, args).await,
         ["endpoint", "health"] => members::health(client, args).await,
-        ["member", "list"] => members::list(client, args).await,
+        ["member", "list"] => members::list(client, args, &BTreeMap::new()).await,
         ["member", "add"] => admin::member_add(client, args).await,
         ["member", "remove"] => admin::member_remove(client, args).await,
         ["member", "promote"] => admin::member_promote(client, args).await,

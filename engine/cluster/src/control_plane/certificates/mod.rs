@@ -2,7 +2,7 @@
 //!
 //! - `list`: the certificates with kubeadm's names. `install`: writes them to new nodes. `phase`: writes missing ones.
 //! - `renewal`: their expiry dates, and new ones. `credentials`: reads them for a component.
-//! - `to_api_servers`, `to_etcd`, `to_kubelets`: the connections that they protect. `of_programs`: those of kubectl.
+//! - `to_api_servers`, `to_etcd`, `to_kubelets`: the connections that they protect. `of_programs`: those of kubectl and etcdctl.
 //! - `replacement`: wrong certificates, for faults.
 //! - `edge`: TLS for clients outside of the lab. `rotation`: kubelets renew their own certificate.
 //!
@@ -24,7 +24,6 @@ mod to_etcd;
 mod to_kubelets;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::SocketAddrV4;
 use std::sync::Arc;
 
 use jiff::Timestamp;
@@ -37,7 +36,7 @@ pub(super) use self::credentials::{Credentials, ETCD_LISTENER};
 #[cfg(feature = "edge")]
 pub(crate) use self::edge::server_tls;
 pub(super) use self::install::install;
-pub(crate) use self::of_programs::{user_of, verify_api_server};
+pub(crate) use self::of_programs::{connect_to_etcd, user_of, verify_api_server};
 pub(super) use self::phase::create_missing;
 pub(super) use self::renewal::{Expiration, Renewal, expirations, renew, renewable};
 pub(crate) use self::replacement::{SavedFile, expire, readers, restore, set_wrong_names, swap_authority};
@@ -92,11 +91,6 @@ impl Certificates {
     /// Returns the user in a component's kubeconfig.
     pub fn user(&self, target: &Target) -> Option<UserInfo> {
         Some(user_in(&self.of(target)?.for_api_servers.as_ref()?.certificate))
-    }
-
-    /// Whether the flags of an etcd member let it accept a connection that arrives at its node.
-    pub fn listens(&self, member: &Target, to: SocketAddrV4) -> bool {
-        self.of(member).is_none_or(|own| own.listeners.iter().any(|listener| listener.accepts(to)))
     }
 
     fn of(&self, target: &Target) -> Option<Arc<Credentials>> {

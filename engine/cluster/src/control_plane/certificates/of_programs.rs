@@ -1,9 +1,10 @@
-//! The certificate checks between an API server and a program that reads its own kubeconfig, such as kubectl on a node.
-//! Without a control plane, the servers have no files: they present and accept certificates of the cluster's CA.
+//! The certificate checks between a server and a program that reads its own files, such as kubectl or etcdctl on a node.
+//! Without a control plane, the API servers have no files: they present and accept certificates of the cluster's CA.
 
 use labkit_api::UserInfo;
 use labkit_pki::{Certificate, VerifyError};
 
+use super::to_etcd::{date_of, dial_etcd};
 use super::{refusal, user_in};
 use crate::cluster::Inner;
 use crate::target::Target;
@@ -34,6 +35,25 @@ pub(crate) fn user_of(inner: &Inner, index: u8, certificate: &Certificate) -> Re
     let verified = certificate.verify_client(&authorities, inner.world.clock().now());
     verified.map_err(|error| refusal(certificate, &error))?;
     Ok(user_in(certificate))
+}
+
+/// Connects from a node to the etcd member at a URL. The error is the reason that a gRPC client logs.
+pub(crate) fn connect_to_etcd(
+    inner: &Inner,
+    from: &str,
+    url: &str,
+    authorities: &[Certificate],
+    certificate: Option<&Certificate>,
+) -> Result<(), String> {
+    let (endpoint, member) = dial_etcd(inner, from, url)?;
+    let Some(server) = inner.control_plane.certificates.current(inner, &member) else { return Ok(()) };
+    let Some(serving) = server.serving.as_ref().filter(|_| endpoint.is_tls) else { return Ok(()) };
+    let failed = |why: &str| format!("authentication handshake failed: {why}");
+    let verified = serving.verify_server(&endpoint.host, authorities, inner.world.clock().now());
+    verified.map_err(|error| failed(&format!("tls: failed to verify certificate: {error}")))?;
+    let certificate = certificate.ok_or_else(|| failed("remote error: tls: certificate required"))?;
+    let verified = certificate.verify_client(&server.client_authorities, date_of(inner, &member.component()));
+    verified.map_err(|error| failed(error.alert()))
 }
 
 fn own_authority(inner: &Inner) -> Certificate {

@@ -116,34 +116,35 @@ pub(in crate::control_plane) fn find_etcd(
     let Some((urls, from)) = launch.as_ref().and_then(|launch| launch.flag("etcd-servers")).zip(from) else {
         return Ok(None);
     };
-    let dial = |url: &str| {
-        let dialing = |why: String| format!("Error while dialing: {why}");
-        let endpoint = Endpoint::parse(url, None).map_err(|why| dialing(format!("dial tcp: {why}")))?;
-        let (node, to) = endpoint.resolve(inner, &from).map_err(dialing)?;
-        let member =
-            target_of(&inner.spec, &node, SystemComponent::Etcd).ok_or_else(|| dialing(refused(to)))?;
-        // In a copy of a cluster, a member that is down has never read its flags.
-        let Some(member) = inner.control_plane.certificates.of(&member) else { return Ok(endpoint) };
-        match member.listeners.iter().find(|listener| listener.accepts(to)) {
-            None => Err(dialing(refused(to))),
-            Some(listener) if listener.is_tls == endpoint.is_tls => Ok(endpoint),
-            Some(_) if endpoint.is_tls => {
-                Err("authentication handshake failed: tls: first record does not look like a TLS handshake"
-                    .to_owned())
-            }
-            Some(_) => Err("error reading server preface: read: connection reset by peer".to_owned()),
-        }
-    };
     let mut failure = Default::default();
     for url in urls.split(',') {
-        match dial(url) {
-            Ok(endpoint) => return Ok(Some(endpoint)),
+        match dial_etcd(inner, &from, url) {
+            Ok((endpoint, _)) => return Ok(Some(endpoint)),
             Err(why) => {
                 failure = (url.trim_start_matches("https://").trim_start_matches("http://").to_owned(), why)
             }
         }
     }
     Err(failure)
+}
+
+/// Opens a connection from a node, up to the certificates. Returns the member that listens at the URL.
+pub(super) fn dial_etcd(inner: &Inner, from: &str, url: &str) -> Result<(Endpoint, Target), String> {
+    let dialing = |why: String| format!("Error while dialing: {why}");
+    let endpoint = Endpoint::parse(url, None).map_err(|why| dialing(format!("dial tcp: {why}")))?;
+    let (node, to) = endpoint.resolve(inner, from).map_err(dialing)?;
+    let member = target_of(&inner.spec, &node, SystemComponent::Etcd).ok_or_else(|| dialing(refused(to)))?;
+    // In a copy of a cluster, a member that is down has never read its flags.
+    let Some(server) = inner.control_plane.certificates.of(&member) else { return Ok((endpoint, member)) };
+    match server.listeners.iter().find(|listener| listener.accepts(to)) {
+        None => Err(dialing(refused(to))),
+        Some(listener) if listener.is_tls == endpoint.is_tls => Ok((endpoint, member)),
+        Some(_) if endpoint.is_tls => {
+            Err("authentication handshake failed: tls: first record does not look like a TLS handshake"
+                .to_owned())
+        }
+        Some(_) => Err("error reading server preface: read: connection reset by peer".to_owned()),
+    }
 }
 
 /// Checks the certificate of the member, and then that of the client. Each side has its own clock.
@@ -160,7 +161,7 @@ fn check_both(
 }
 
 /// Returns the date on a member's own clock.
-fn date_of(inner: &Inner, member: &str) -> Timestamp {
+pub(super) fn date_of(inner: &Inner, member: &str) -> Timestamp {
     let clock = inner.world.clock();
     let date = clock.date_at(clock.elapsed());
     date.saturating_add(clock.skew(member)).unwrap_or(date)

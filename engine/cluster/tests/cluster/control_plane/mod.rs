@@ -89,6 +89,25 @@ fn the_control_plane_runs_as_static_pods() {
 }
 
 #[test]
+fn etcdctl_needs_the_address_and_the_certificates_of_etcd() {
+    run(1, |cluster| async move {
+        let check = async |right: &str, wrong: &str, expected: &str| {
+            let command = format!("etcdctl {} member list", TLS.replace(right, wrong));
+            let printed = on_node(&cluster, "master", &command).await;
+            assert!(printed.contains(expected), "{command}: {printed}");
+        };
+        check("127.0.0.1", "10.0.0.1", "https://10.0.0.1:2379, false").await;
+        check("etcd/server", "apiserver-etcd-client", "started").await;
+        check("etcd/ca.crt", "ca.crt", "certificate signed by unknown authority").await;
+        check("etcd/server", "apiserver-kubelet-client", "remote error: tls: ").await;
+        check("server.key", "peer.key", "Error: tls: private key does not match public key").await;
+        check("server.key", "none.key", "none.key: no such file or directory").await;
+        check("2379", "2380", "127.0.0.1:2380: connect: connection refused").await;
+        check("https", "http", "error reading server preface").await;
+    });
+}
+
+#[test]
 fn etcdctl_answers_from_the_store() {
     run(1, |cluster| async move {
         let (healthy, code) = etcdctl(&cluster, "master", &format!("{TLS} endpoint health")).await;
@@ -105,7 +124,10 @@ fn etcdctl_answers_from_the_store() {
         let (usage, code) = etcdctl(&cluster, "master", "get / -keys-only").await;
         assert!(usage.contains("Error: unknown shorthand flag: 'k' in -keys-only\n") && code == 1, "{usage}");
         let refused = etcdctl(&cluster, "master", "endpoint health").await;
-        assert_eq!(refused, ("Error: context deadline exceeded\n".to_owned(), 1));
+        assert!(
+            refused.0.ends_with("}\nError: context deadline exceeded\n") && refused.1 == 1,
+            "{refused:?}"
+        );
         let saved = etcdctl(&cluster, "master", &format!("{TLS} snapshot save /tmp/a.db && ls /tmp")).await;
         assert!(saved.0.ends_with("a.db\n"), "{saved:?}");
     });
