@@ -12,6 +12,13 @@ image:
 nameOverride: ""
 fullnameOverride: ""
 
+serviceAccount:
+  create: false
+  # If this is empty, a new account has the name of the other objects.
+  name: ""
+  automount: true
+  annotations: {}
+
 service:
   # ClusterIP, NodePort or LoadBalancer
   type: ClusterIP
@@ -20,15 +27,48 @@ service:
 ingress:
   enabled: false
   className: ""
+  annotations: {}
   hosts:
     - host: chart-example.local
       paths:
         - path: /
           pathType: Prefix
+  tls: []
+
+# A route for the Gateway API. Each rule leads to the Service.
+httpRoute:
+  enabled: false
+  annotations: {}
+  parentRefs:
+    - name: gateway
+  hostnames:
+    - chart-example.local
+  rules:
+    - matches:
+        - path: {type: PathPrefix, value: /}
+
+# An autoscaler replaces replicaCount. It needs a request under resources.
+autoscaling:
+  enabled: false
+  minReplicas: 1
+  maxReplicas: 100
+  targetCPUUtilizationPercentage: 80
+  targetMemoryUtilizationPercentage: null
 
 # These values are copied into the Pod template.
 podAnnotations: {}
 podLabels: {}
-resources: {}
+podSecurityContext: {}
+affinity: {}
+imagePullSecrets: []
 nodeSelector: {}
 tolerations: []
+volumes: []
+
+# These values are copied into the container.
+livenessProbe: {}
+readinessProbe:
+  httpGet: {path: /, port: http}
+resources: {}
+securityContext: {}
+volumeMounts: []

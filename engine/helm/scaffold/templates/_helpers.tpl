@@ -11,6 +11,11 @@
 {{- .Values.fullnameOverride | default $name | trunc 63 | trimSuffix "-" }}
 {{- end }}
 
+{{- define "CHART_NAME.serviceAccountName" -}}
+{{- $unnamed := ternary (include "CHART_NAME.fullname" .) "default" .Values.serviceAccount.create }}
+{{- .Values.serviceAccount.name | default $unnamed }}
+{{- end }}
+
 {{/* The selector of a Deployment cannot change, so these labels contain no version. */}}
 {{- define "CHART_NAME.selectorLabels" -}}
 app.kubernetes.io/instance: {{ .Release.Name }}

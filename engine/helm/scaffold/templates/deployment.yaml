@@ -4,7 +4,9 @@ metadata:
   name: {{ include "CHART_NAME.fullname" . }}
   labels: {{- include "CHART_NAME.labels" . | nindent 4 }}
 spec:
+  {{- if not .Values.autoscaling.enabled }}
   replicas: {{ .Values.replicaCount }}
+  {{- end }}
   selector:
     matchLabels: {{- include "CHART_NAME.selectorLabels" . | nindent 6 }}
   template:
@@ -17,6 +19,7 @@ spec:
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
+      serviceAccountName: {{ include "CHART_NAME.serviceAccountName" . }}
       containers:
         - name: {{ .Chart.Name }}
           image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
@@ -24,15 +27,16 @@ spec:
           ports:
             - name: http
               containerPort: 80
-          readinessProbe:
-            httpGet:
-              port: http
-          {{- with .Values.resources }}
-          resources: {{- toYaml . | nindent 12 }}
+          {{- range $field := list "livenessProbe" "readinessProbe" "resources" "securityContext" "volumeMounts" }}
+          {{- with get $.Values $field }}
+          {{ $field }}: {{- toYaml . | nindent 12 }}
           {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{- toYaml . | nindent 8 }}
+          {{- end }}
+      {{- with .Values.podSecurityContext }}
+      securityContext: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{- toYaml . | nindent 8 }}
+      {{- range $field := list "affinity" "imagePullSecrets" "nodeSelector" "tolerations" "volumes" }}
+      {{- with get $.Values $field }}
+      {{ $field }}: {{- toYaml . | nindent 8 }}
+      {{- end }}
       {{- end }}

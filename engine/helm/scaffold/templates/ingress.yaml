@@ -4,9 +4,15 @@ kind: Ingress
 metadata:
   name: {{ include "CHART_NAME.fullname" . }}
   labels: {{- include "CHART_NAME.labels" . | nindent 4 }}
+  {{- with .Values.ingress.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   {{- if .Values.ingress.className }}
   ingressClassName: {{ .Values.ingress.className }}
+  {{- end }}
+  {{- with .Values.ingress.tls }}
+  tls: {{- toYaml . | nindent 4 }}
   {{- end }}
   rules:
     {{- range $rule := .Values.ingress.hosts }}

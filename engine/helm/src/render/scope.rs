@@ -108,7 +108,8 @@ fn metadata(metadata: &Value) -> Map {
         Data::List(items.map(|item| Data::Map(text_fields(item, fields))).collect())
     };
     let or = |field: &str, empty: Value| Data::from(metadata.get(field).unwrap_or(&empty));
-    let chart = text_fields(metadata, &TEXT_FIELDS).with_type("Metadata");
+    // Since Helm 4, this is a map, so a misspelled field is empty.
+    let chart = text_fields(metadata, &TEXT_FIELDS).with_type("map[string]Metadata");
     chart.insert("Annotations", or("annotations", json!({})));
     chart.insert("Keywords", or("keywords", json!([])));
     chart.insert("Sources", or("sources", json!([])));

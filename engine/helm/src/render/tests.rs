@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::*;
-use crate::shelf::Shelf;
+use crate::shelf::{Shelf, scaffold};
 
 fn target() -> Target {
     let capabilities = Capabilities::default();
@@ -46,6 +46,7 @@ fn templates_print_as_in_helm() {
     check(r#"{{define "a"}}<{{.}}>{{end}}{{include "a" .Release.Name | upper}}{{template "a" 1}}"#, "<R><1>");
     check(r#"{{regexMatch "^\\w{3,30}$" "web"}} {{regexReplaceAll "[\\W_]" "a한b" "-"}}"#, "true a-b");
     check(r#"{{regexReplaceAllLiteral "\\${A}" "${A}" "b"}} {{printf "%q" "❤️"}}"#, "b \"❤️\"");
+    check(r#"{{.Chart.appVersion | default "none"}}"#, "none");
     check_error("{{toJson .Chart}}", "encoding .Chart or .Capabilities as a whole");
     check(r#"{{$_ := set .Values.map "b" 2}}{{toJson .Values.map}}"#, r#"{"a":1,"b":2}"#);
     check("{{range until 9}}{{if eq . 1}}{{continue}}{{else if eq . 3}}{{break}}{{end}}{{.}}{{end}}", "02");
@@ -99,4 +100,34 @@ fn the_charts_of_the_shelf_render_in_the_order_of_installation() {
         "nginx-1.0.0.tgz: Service Deployment",
     ];
     assert_eq!(Shelf::default().charts().iter().map(describe).collect::<Vec<_>>(), expected);
+}
+
+#[test]
+fn a_new_chart_follows_the_usual_values() {
+    let chart = Chart::from_files(scaffold("web")).unwrap();
+    let objects = |values| {
+        render(&chart, &values, &target()).unwrap().documents.into_iter().map(|document| document.object)
+    };
+    let kinds = Vec::from_iter(
+        objects(json!({"serviceAccount": {"create": true}})).map(|object| object["kind"].clone()),
+    );
+    assert_eq!(kinds, ["ServiceAccount", "Service", "Deployment"]);
+
+    let all = Vec::from_iter(objects(json!({
+        "serviceAccount": {"name": "robot"},
+        "autoscaling": {"enabled": true},
+        "ingress": {"enabled": true, "tls": [{"secretName": "web"}]},
+        "httpRoute": {"enabled": true},
+        "securityContext": {"runAsUser": 7},
+        "volumes": [{"name": "cache", "emptyDir": {}}],
+    })));
+    let [_, deployment, autoscaler, ingress, route] = &all[..] else { panic!("{all:?}") };
+    let pod = &deployment["spec"]["template"]["spec"];
+    assert_eq!(deployment["spec"].get("replicas"), None);
+    assert_eq!(pod["serviceAccountName"], "robot");
+    assert_eq!(pod["volumes"][0]["name"], "cache");
+    assert_eq!(pod["containers"][0]["securityContext"]["runAsUser"], 7);
+    assert_eq!(autoscaler["spec"]["metrics"][0]["resource"]["name"], "cpu");
+    assert_eq!(ingress["spec"]["tls"][0]["secretName"], "web");
+    assert_eq!(route["spec"]["rules"][0]["backendRefs"][0]["name"], "r-web");
 }

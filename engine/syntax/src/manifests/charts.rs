@@ -69,7 +69,10 @@ impl Charts {
 }
 
 fn add_chart(manifests: &mut Manifests, folder: &str, all: &[ManifestFile]) -> Result<(), Text> {
-    let of_helm = |error: labkit_helm::Error| Text::plain(error.to_string());
+    // A report gives each problem one line.
+    let of_helm = |error: labkit_helm::Error| {
+        Text::plain(Vec::from_iter(error.to_string().lines().map(str::trim)).join(" "))
+    };
     let chart = Chart::from_files(files_in(folder, all, &mut manifests.notes)?).map_err(of_helm)?;
     let target = Target {
         name: chart.name().to_owned(),

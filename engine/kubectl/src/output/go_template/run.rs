@@ -332,7 +332,7 @@ impl<'a> Run<'a> {
     /// Returns the field at an index of a chain, or `None` if the whole chain has no value.
     fn field(&self, value: &Data, name: &str, at: usize) -> Result<Option<Data>, String> {
         let found = match value {
-            Data::Map(map) if map.type_name.is_none() => map.get(name),
+            Data::Map(map) if value.type_name().starts_with("map[") => map.get(name),
             Data::Map(map) if let Some(field) = map.get(name) => Some(field),
             Data::Nil if at > 0 => return Err(format!("nil pointer evaluating interface {{}}.{name}")),
             Data::Nil if self.missing.is_none() => return Ok(None),
