@@ -9,7 +9,7 @@ use labkit_lab::manifests::{MANIFEST_BYTES_MAX, ManifestFile, NeededFiles, has_m
 use labkit_lab::{Homework, LabFolder, Text, decode_leniently, text};
 
 use super::located::{self, Located};
-use super::names::{match_name, original_name, readable};
+use super::names::{is_set_aside, match_name, original_name, readable};
 use super::survey::survey;
 use super::{FILES_READ_MAX, SUBMISSION_MAX, is_submission_name, unreadable};
 use crate::kept::Kept;
@@ -122,7 +122,8 @@ fn list(path: &Path, beside: &[OsString]) -> Vec<Located> {
     found.sort_by_cached_key(|Located { file, .. }| {
         let original = original_name(file.name());
         let quality = match_name(&original, file.name());
-        (Reverse(file.path.matches('/').count()), file.folder().to_owned(), original, quality)
+        let depth = file.path.matches('/').count();
+        (Reverse(depth), file.folder().to_owned(), !is_set_aside(file.name()), original, quality)
     });
     found
 }

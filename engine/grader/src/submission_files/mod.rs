@@ -24,7 +24,7 @@ use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{Diagnostic, Files, Text, text};
+use labkit_lab::{Diagnostic, Files, Text, decode_leniently, text};
 
 use file_tree::{Entry, EntryKind, FileTree};
 use names::{PlatformName, is_export, match_name, readable, to_nfc};
@@ -414,7 +414,8 @@ fn choose_submission(
 /// Returns the files with a matching name. If there are none besides starting points, adds the files whose content is a
 /// submission. Starting points come last.
 fn candidates<'a>(tree: &FileTree, files: &'a [FoundFile]) -> Vec<&'a FoundFile> {
-    let (named, others): (Vec<_>, Vec<_>) = files.iter().partition(|file| is_submission_name(file.name()));
+    let is_named = |file: &&FoundFile| is_submission_name(file.name()) && !is_manifest(tree, &file.at);
+    let (named, others): (Vec<_>, Vec<_>) = files.iter().partition(is_named);
     let (starts, named): (Vec<_>, Vec<_>) = named.into_iter().partition(|file| file.folder_name() == "start");
     if !named.is_empty() {
         return [named, starts].concat();
@@ -426,6 +427,13 @@ fn candidates<'a>(tree: &FileTree, files: &'a [FoundFile]) -> Vec<&'a FoundFile>
     };
     let texts = others.into_iter().filter(is_text).take(FILES_READ_MAX);
     texts.filter(|file| is_submission_file(tree, &file.at)).chain(starts).collect()
+}
+
+/// A student may well name a manifest `submission.yaml`.
+fn is_manifest(tree: &FileTree, file: &Path) -> bool {
+    let bytes = tree.read(file, FILE_MAX).unwrap_or_default();
+    let text = decode_leniently("", &bytes).unwrap_or_default();
+    !text.contains("labkit.dev/") && text.lines().any(|line| line.starts_with("metadata:"))
 }
 
 /// Whether a file contains a line, ignoring blanks, quotes, commas and comments. Ignoring NUL bytes makes it work for

@@ -57,6 +57,11 @@ static COPY: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(&pattern).expect("a constant")
 });
 
+/// `deploy_old.yaml`, `backup-deploy.yaml`, `deploy.bak2.yaml`
+static SET_ASIDE: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"(?:^|[-_. (])(?:old|bak|backup|orig|original|copy|백업|이전)\d*[-_. )]").expect("a constant")
+});
+
 /// Whether a file was created by the operating system and not by the student.
 pub fn is_system_file(name: &OsStr) -> bool {
     let litter = [
@@ -159,6 +164,11 @@ pub fn original_name(name: &str) -> String {
     let name = normalize(name);
     let Some((stem, extension)) = name.rsplit_once('.') else { return name };
     COPY.captures(stem).map_or_else(|| name.clone(), |copy| format!("{}.{extension}", &copy["stem"]))
+}
+
+/// Whether a name marks an earlier version that a student has kept.
+pub fn is_set_aside(name: &str) -> bool {
+    SET_ASIDE.is_match(&original_name(name))
 }
 
 /// Normalizes a file name: lower case, NFC, and `.yaml` as the only ending for YAML.
@@ -271,6 +281,16 @@ mod tests {
             match_name("pod-1.yaml", "Pod-1.yml").is_some()
                 && match_name("pod-1.yaml", "pod-2.yaml").is_none()
         );
+    }
+
+    #[test]
+    fn earlier_versions_are_recognized() {
+        for name in ["web_old.yaml", "Backup-web.yml", "web.bak2.yaml", "web (백업).yaml"] {
+            assert!(is_set_aside(name), "{name}");
+        }
+        for name in ["web.yaml", "web_final.yaml", "gold.yaml", "backups.yaml"] {
+            assert!(!is_set_aside(name), "{name}");
+        }
     }
 
     #[test]
