@@ -1,6 +1,6 @@
 //! Steps and checks on a small but complete cluster.
 
-use crate::{grade_solution, printed};
+use crate::{grade_solution, printed, task};
 
 const CLUSTER: &str =
     "{etcd: {members: 1}, apiServer: {}, controllerManager: {}, scheduler: {}, nodes: {count: 2}}";
@@ -459,4 +459,17 @@ fn the_first_sentence_of_the_author_that_applies_is_shown() {
     assert_eq!(checks[1].actual, "3 run.");
     assert_eq!(checks[2].actual, "the field foo of Node worker1 is not set");
     assert_eq!(checks[2].error, None, "a student reads no error of CEL");
+}
+
+#[test]
+fn a_compaction_loses_no_acknowledged_write() {
+    let points = |key: &str, damage: &str| {
+        let setup = format!("\n  - {{id: writer, load: {{rate: 10/s, etcdctl: 'put {key} ${{n}}'}}}}");
+        let steps = format!(" [{{wait: 3s}}, {{etcdctl: compaction 20}}, {damage}]");
+        let task = task(&["load: {id: writer, acknowledgedLost: 0}"]);
+        grade_solution("{etcd: {members: 1}}", &setup, &task, &steps).points
+    };
+    assert_eq!(points("counter", ""), 1);
+    assert_eq!(points("key${n}", ""), 1);
+    assert_eq!(points("key${n}", "{etcdctl: del key5}"), 0);
 }

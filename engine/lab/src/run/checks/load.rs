@@ -22,7 +22,8 @@ use crate::text::text;
 pub struct LoadCheck {
     /// The id of the step that started the load.
     pub id: String,
-    /// The maximum number of writes that were acknowledged but are missing in etcd.
+    /// The maximum number of writes that were acknowledged but are missing in etcd. After a compaction, the writes
+    /// of a key that was deleted also count as missing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub acknowledged_lost: Option<u64>,
     /// The longest allowed period without an acknowledged write.

@@ -16,6 +16,9 @@ use crate::text::{Text, text};
 /// Number of reads in one transaction. etcd allows at most 128 operations.
 const READS_PER_TXN: usize = 100;
 
+/// A read with this revision gets the current value.
+const CURRENT_REVISION: i64 = 0;
+
 /// A load generator. Clones share the same writer.
 #[derive(Debug, Clone)]
 pub(crate) struct Load {
@@ -127,55 +130,67 @@ impl Load {
         counts
     }
 
-    /// Returns the acknowledged writes that are missing in etcd, as `key=value`. Each key is read at the revision of
-    /// its write, so later writes do not matter.
+    /// Returns the acknowledged writes that are missing in etcd, as `key=value`.
     pub async fn lost(&self, client: &etcd::Client) -> Result<Vec<String>, Text> {
-        let acknowledged: Vec<(String, String, i64)> = {
-            let log = self.log.lock();
-            let of = |write: &Write| match write.outcome {
-                Outcome::Acknowledged { revision } => {
-                    Some((write.key.clone(), write.value.clone(), revision))
-                }
-                Outcome::Failed | Outcome::Unknown => None,
-            };
-            log.writes.iter().filter_map(of).collect()
-        };
+        let acknowledged = Vec::from_iter(self.log.lock().writes.iter().filter_map(Acknowledged::of));
         let mut lost = Vec::new();
         for batch in acknowledged.chunks(READS_PER_TXN) {
-            lost.extend(missing_writes(client, batch).await?);
+            let missing = missing_writes(client, batch).await;
+            lost.extend(missing.map_err(|error| text!("reading the acknowledged writes: {error}"))?);
         }
-        Ok(lost)
+        Ok(lost.iter().map(|write| format!("{}={}", write.key, write.value)).collect())
     }
 }
 
-async fn missing_writes(client: &etcd::Client, batch: &[(String, String, i64)]) -> Result<Vec<String>, Text> {
-    let read = |(key, _, revision): &(String, String, i64)| {
-        RequestOp::Range(RangeRequest { revision: *revision, ..RangeRequest::key(key.clone()) })
+struct Acknowledged {
+    key: String,
+    value: String,
+    revision: i64,
+}
+
+impl Acknowledged {
+    fn of(write: &Write) -> Option<Acknowledged> {
+        let Outcome::Acknowledged { revision } = write.outcome else { return None };
+        Some(Acknowledged { key: write.key.clone(), value: write.value.clone(), revision })
+    }
+
+    /// Whether a response has this write, or a later one that has replaced it.
+    fn is_in(&self, response: &ResponseOp) -> bool {
+        let ResponseOp::Range(range) = response else { return false };
+        range.kvs.first().is_some_and(|found| {
+            (found.mod_revision == self.revision && found.value == self.value.as_bytes())
+                || (found.create_revision..found.mod_revision).contains(&self.revision)
+        })
+    }
+}
+
+/// Reads each key at the revision of its write, so that later changes do not matter. After a compaction, only the current
+/// values are left.
+async fn missing_writes<'a>(
+    client: &etcd::Client,
+    batch: &'a [Acknowledged],
+) -> Result<Vec<&'a Acknowledged>, EtcdError> {
+    let read_all = |revision_of: fn(&Acknowledged) -> i64| {
+        let read = |write: &Acknowledged| {
+            RequestOp::Range(RangeRequest {
+                revision: revision_of(write),
+                ..RangeRequest::key(write.key.clone())
+            })
+        };
+        client.txn(TxnRequest { success: batch.iter().map(read).collect(), ..TxnRequest::default() })
     };
-    let txn = TxnRequest { success: batch.iter().map(read).collect(), ..TxnRequest::default() };
-    match client.txn(txn).await {
-        Ok(found) => {
-            let is_lost =
-                |((_, value, revision), response): &(&(String, String, i64), &ResponseOp)| match response {
-                    ResponseOp::Range(range) => !range
-                        .kvs
-                        .first()
-                        .is_some_and(|kv| kv.mod_revision == *revision && kv.value == value.as_bytes()),
-                    _ => true,
-                };
-            let pairs = batch.iter().zip(&found.responses);
-            Ok(pairs.filter(is_lost).map(|((key, value, _), _)| format!("{key}={value}")).collect())
-        }
+    let found = match read_all(|write| write.revision).await {
+        Err(EtcdError::Compacted) => read_all(|_| CURRENT_REVISION).await?,
         // etcd has not reached a revision that it acknowledged. Split the batch to find the missing writes.
         Err(EtcdError::FutureRevision) if batch.len() > 1 => {
             let (first, second) = batch.split_at(batch.len() / 2);
             let mut lost = Box::pin(missing_writes(client, first)).await?;
             lost.extend(Box::pin(missing_writes(client, second)).await?);
-            Ok(lost)
+            return Ok(lost);
         }
-        Err(EtcdError::FutureRevision) => {
-            Ok(batch.iter().map(|(key, value, _)| format!("{key}={value}")).collect())
-        }
-        Err(error) => Err(text!("reading the acknowledged writes: {error}")),
-    }
+        Err(EtcdError::FutureRevision) => return Ok(batch.iter().collect()),
+        result => result?,
+    };
+    let pairs = batch.iter().zip(&found.responses);
+    Ok(pairs.filter(|(write, response)| !write.is_in(response)).map(|(write, _)| write).collect())
 }
