@@ -106,7 +106,10 @@ impl Comparison {
     /// Searches `command` and `args` as one text. `["sleep 60"]` has the text, but names a program that does not exist.
     fn command_line(&mut self, path: &str, search: &Value, actual: &Map<String, Value>) {
         let command = actual.get("command");
-        if let Some(first) = command.and_then(|command| command.get(0))
+        // A custom resource can have any meaning for `command`.
+        let is_executed = actual.contains_key("image") || path.ends_with("exec.command");
+        if is_executed
+            && let Some(first) = command.and_then(|command| command.get(0))
             && let Some((program, _)) = first.text().split_once(' ')
         {
             self.differs(&format!("{path}[0]"), &program.into(), Some(first));

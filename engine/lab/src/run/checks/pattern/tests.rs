@@ -144,7 +144,9 @@ fn operators_state_other_conditions() {
 fn a_text_is_searched_in_the_whole_command_line() {
     let right = ["{command: [tail], args: [-F, /a]}", "args: [sh, -c, \"tail  -F '/a'\"]"];
     check_verdicts("command: {$contains: tail -F /a}", &right, &["command: [tail, /a]", "{}"]);
-    check_verdicts("command: {$contains: [ls, /a]}", &["command: [sh, -c, ls /a]"], &["command: [ls /a]"]);
+    let right = ["{image: a, command: [sh, -c, ls /a]}", "command: [ls /a]"];
+    check_verdicts("command: {$contains: [ls, /a]}", &right, &["{image: a, command: [ls /a]}"]);
+    check_verdicts("exec: {command: {$contains: ls /a}}", &[], &["exec: {command: [ls /a]}"]);
     check_verdicts("command: {$contains: [curl, /b]}", &["command: [curl, -s, a/b]"], &["command: [curl]"]);
     check_verdicts(
         "command: {$oneOf: [{$contains: sleep 60}]}",
