@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use labkit_lab::files::load::manifest_files;
 use labkit_lab::{Lab, MemoryFiles, Submission, Text, load_submission, text, to_compact_yaml};
 use labkit_lint::{Recorded, record};
 use labkit_live::arguments::LabSelector;
@@ -21,6 +22,7 @@ use crate::arguments::Global;
 use crate::control::{ask, select_lab};
 use crate::course;
 use crate::demonstration::Stage;
+use crate::files::FolderFiles;
 use crate::progress_bar::Progress;
 
 #[derive(Debug, Args)]
@@ -72,9 +74,13 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
         let message = text!("an exam has no checks to record a solution for");
         return Err(Failure::usage(message).next(text!("to submit your work, run labkit submit")));
     }
-    let path = folder.join(target(arguments, lab.is_students_copy)?).join(submit::FILE);
-    if path.exists() && !arguments.force {
-        let shown = path.display();
+    let target = target(arguments, lab.is_students_copy)?;
+    let path = folder.join(&target).join(submit::FILE);
+    // The recording would take the place of a solution that consists of manifests.
+    let has_manifests = !manifest_files(&FolderFiles::new(&folder), "", &target.to_string_lossy()).is_empty();
+    if (path.exists() || has_manifests) && !arguments.force {
+        let existing = if path.exists() { path } else { folder.join(&target) };
+        let shown = existing.display();
         let message = text!("{shown} already exists");
         return Err(Failure::usage(message).next(text!("replace it with --force")));
     }

@@ -100,3 +100,21 @@ fn manifests_serve_as_right_and_wrong_solutions() {
     home.write("menu/wrong/same.zip", zipped(&[("all.yaml", both.as_bytes())]));
     home.run(&["lint", "menu", "--quick"]).exits_with(1).out_has(&["wrong/same", "full marks"]);
 }
+
+#[test]
+fn the_names_of_files_do_not_cost_points() {
+    let home = home_with_lab();
+    home.write("mine/submission.yaml", format!("{NAMESPACE}---\n{DEPLOYMENT}"));
+    home.write("mine/submission_old.yaml", DEPLOYMENT.replace("replicas: 2", "replicas: 1"));
+    home.run(&["run", "./menu", "--submission", "mine"]).exits_with(0);
+}
+
+#[test]
+fn a_solution_of_manifests_can_declare_what_is_equivalent() {
+    let home = home_with_lab();
+    home.write(
+        "menu/solution/submission.yaml",
+        "{apiVersion: labkit.dev/v1, kind: Submission, lab: menu, equivalent: [{mutants: [without-step-1], because: A}]}",
+    );
+    home.run(&["run", "./menu", "--solution"]).exits_with(0);
+}

@@ -117,16 +117,13 @@ fn without_ending(name: &str) -> &str {
     name.rsplit_once('.').filter(|_| is_file).map_or(name, |(stem, _)| stem)
 }
 
-/// Loads a solution that has manifests instead of a submission.yaml. Only a wrong one may have a broken file.
+/// Loads a solution that consists of manifests. Only a wrong one may have a broken file.
 fn load_manifests(
     files: &dyn Files,
     folder: &str,
     name: &str,
     lab: &Lab,
 ) -> Option<Result<Submission, Vec<Diagnostic>>> {
-    if files.list(&join(folder, name)).iter().any(|file| file == "submission.yaml") {
-        return None;
-    }
     let Homework { submission, mut problems, .. } =
         Homework::of_author(lab, &manifest_files(files, folder, name))?;
     if problems.is_empty() || name.starts_with("wrong/") {
@@ -137,18 +134,25 @@ fn load_manifests(
 }
 
 fn load_one(files: &dyn Files, folder: &str, name: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
-    if let Some(loaded) = load_manifests(files, folder, name, lab) {
+    let has_file = files.list(&join(folder, name)).iter().any(|file| file == "submission.yaml");
+    if !has_file && let Some(loaded) = load_manifests(files, folder, name, lab) {
         return loaded;
     }
     let may_derive = name.starts_with("right/") || name.starts_with("wrong/");
     let originals = may_derive.then_some(Originals { files, folder });
-    let folder = join(folder, name);
-    let submission = load(files, &folder, lab, Author::Course, originals)?;
+    let mut submission = load(files, &join(folder, name), lab, Author::Course, originals)?;
+    // A solution that consists of manifests needs the file only for its declarations.
+    if submission.steps.is_empty()
+        && !submission.equivalent.is_empty()
+        && let Some(of_manifests) = load_manifests(files, folder, name, lab)
+    {
+        submission.steps = of_manifests?.steps;
+    }
     if name.starts_with("wrong/") && submission.expect.is_none() {
         let message = text!(
             "`expect` is missing: a wrong submission must list the checks that it fails, as in expect: {{fails: [task/check]}}"
         );
-        return Err(vec![Diagnostic::of_file(&join(&folder, "submission.yaml"), message)]);
+        return Err(vec![Diagnostic::of_file(&join(folder, &format!("{name}/submission.yaml")), message)]);
     }
     Ok(submission)
 }
