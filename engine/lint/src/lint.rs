@@ -14,6 +14,7 @@ use labkit_lab::files::variants;
 use labkit_lab::run::checks::Timing;
 use labkit_lab::run::grade::{for_verdicts, grade, grade_and_observe};
 use labkit_lab::run::observation::Observation;
+use labkit_lab::run::session::task_needs;
 use labkit_results::report::{GapReport, Pasted, Report, Verdict};
 use labkit_sim::Seed;
 use labkit_syntax::template::plain_text;
@@ -22,6 +23,7 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use serde_json::Value;
 
+use crate::effect::title_of;
 use crate::executor::{self, Executor};
 use crate::mutants;
 use crate::probes::subject::Subject;
@@ -146,6 +148,7 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     let subjects = executor::map(options.executor, &Vec::from_iter(0..probed_tasks), |index| {
         Subject::new(&drawn, *index)
     });
+    result.warnings.extend(subjects.iter().flat_map(unannounced_deletions));
     if options.mutants {
         result.mutant_seeds = result.seeds.min(MUTANT_SEEDS_MAX);
         let executor = stage(text!("mutants", context = "stage of lint"));
@@ -170,6 +173,19 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     result.silent_checks = silent_checks::find(lab, failed, &solved, &mut result.runs);
     set_aside_declared(lab, options, &mut result);
     result
+}
+
+/// Reports the deletions of a solution that a live lab would take for mistakes.
+fn unannounced_deletions(subject: &Subject<'_>) -> Vec<Text> {
+    let deletions = subject.effect.changes.iter().filter(|change| change.is_deletion());
+    let needed = deletions.filter(|change| task_needs(subject.lab, subject.index, &change.before));
+    let task = &subject.task.id;
+    let warning = |object: String| {
+        text!(
+            "the solution of the task {task} deletes {object}, but a student who does so is advised to undo it. Ask for the deletion in the text or in a hint, or check it with `gone`"
+        )
+    };
+    needed.map(|change| warning(title_of(&change.before))).collect()
 }
 
 /// Takes out what the solution lists under `equivalent`, and reports the names there that have no finding.
