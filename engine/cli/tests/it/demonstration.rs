@@ -28,7 +28,10 @@ fn a_demonstration_becomes_a_lab_and_keeps_the_authors_edits() {
             .ends_with("steps:\n  - kubectl: scale deployment shop --replicas=1\n")
     );
 
-    home.write("shop/lab.yaml", home.read("shop/lab.yaml").replace("kind: Lab\n", "# Mine\nkind: Lab\n"));
+    home.write(
+        "shop/lab.yaml",
+        home.read("shop/lab.yaml").replace("kind: Lab\n", "# Mine\nkind: Lab\n").replace('\n', "\r\n"),
+    );
     home.write("shop/README.md", "# My own page\n\n{{task open-shop}}\n");
     home.write(
         "text/task.md",
@@ -40,12 +43,16 @@ fn a_demonstration_becomes_a_lab_and_keeps_the_authors_edits() {
     let recorded = type_in(&home, "kubectl apply -f prices.yaml && labkit record");
     recorded.exits_with(0).err_has(&["README.md.draft"]);
     assert!(
-        home.read("shop/lab.yaml").contains("# Mine\n") && home.read("shop/lab.yaml").contains("id: prices")
+        home.read("shop/lab.yaml").contains("# Mine\r\n")
+            && home.read("shop/lab.yaml").contains("id: prices")
     );
     assert_eq!(home.read("shop/README.md"), "# My own page\n\n{{task open-shop}}\n");
     assert_eq!(home.read("shop/solution/prices.yaml"), PRICES);
     assert_eq!(home.read("shop/menu.txt"), "tea: 4\n");
     assert!(!home.path().join("shop/solution/a.yaml").exists());
+    home.write("shop/README.md.draft", home.read("shop/README.md.draft") + "\nGood luck.\n");
+    type_in(&home, "labkit record").exits_with(0);
+    assert!(home.read("shop/README.md.draft").ends_with("Good luck.\n"));
     home.run(&["stop"]).exits_with(0);
     home.run_in("shop", &["new", "lab", "shop", "--demonstrate"]).exits_with(2).err_has(&["belongs to"]);
 

@@ -1,10 +1,10 @@
 //! Writes a draft into the lab's folder. The author's edits are merged with what has changed since the last draft.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use labkit_draft::{Draft, LabFiles};
-use labkit_lab::{Text, text};
+use labkit_lab::{Text, decode_leniently, text};
 use labkit_live::{Failure, Screen, Style};
 use serde_json::json;
 
@@ -28,13 +28,23 @@ pub(super) fn write(
             || content.clone(),
             |header| [header.trim_end().as_bytes(), b"\n", content].concat(),
         );
-        let (target, note) = write_one(path, &content, earlier.get(name))?;
-        written.push(target);
-        if let Some(note) = note {
-            has_conflict = true;
-            notes.push(note);
-            base.extend(earlier.get_key_value(name).map(|(name, old)| (name.clone(), old.clone())));
+        // If the edits conflict, the draft goes into a file beside the author's, which may have edits of its own.
+        let mut target = name.clone();
+        while !write_merged(&folder.join(&target), &content, earlier.get(&target))? {
+            base.extend(earlier.get(&target).map(|old| (target.clone(), old.clone())));
+            target += ".draft";
         }
+        let beside = folder.join(&target);
+        if target != *name {
+            has_conflict = true;
+            notes.push(text!(
+                "You have edited {file} where the new draft differs too, so it is unchanged. Copy what is new from {beside}, because the lab's other files may need it.",
+                file = shown(&path).display(),
+                beside = shown(&beside).display()
+            ));
+            base.insert(target, content);
+        }
+        written.push(beside);
     }
     for (name, content) in earlier.iter().filter(|(name, _)| !draft.files.contains_key(*name)) {
         let path = folder.join(name);
@@ -55,28 +65,25 @@ pub(super) fn write(
     Ok(base)
 }
 
-/// Returns the file that was written. If the edits conflict, that is a new file beside the author's.
-fn write_one(
-    path: PathBuf,
-    content: &[u8],
-    earlier: Option<&Vec<u8>>,
-) -> Result<(PathBuf, Option<Text>), Failure> {
-    let merged = match (fs::read(&path), earlier) {
-        (Ok(present), Some(earlier)) => diffy::merge_bytes(earlier, &present, content).ok(),
+/// Returns false, and leaves the file as it is, if the author's edits conflict with the new content.
+fn write_merged(path: &Path, content: &[u8], earlier: Option<&Vec<u8>>) -> Result<bool, Failure> {
+    let merged = match (fs::read(path), earlier) {
+        (Ok(present), Some(earlier)) => merge(earlier, &present, content),
         (Ok(present), None) => (present == content).then_some(present),
         (Err(_), _) => Some(content.to_vec()),
     };
-    if let Some(merged) = merged {
-        return write_file(&path, merged).map(|()| (path, None));
+    merged.map_or(Ok(false), |merged| write_file(path, merged).map(|()| true))
+}
+
+/// An editor may have changed the encoding and all line ends. The result keeps the line ends.
+fn merge(earlier: &[u8], present: &[u8], new: &[u8]) -> Option<Vec<u8>> {
+    if let Ok(merged) = diffy::merge_bytes(earlier, present, new) {
+        return Some(merged);
     }
-    let beside = path.with_added_extension("draft");
-    write_file(&beside, content)?;
-    let note = text!(
-        "You have edited {file} where the new draft differs too, so it is unchanged. The draft is in {beside}.",
-        file = shown(&path).display(),
-        beside = shown(&beside).display()
-    );
-    Ok((beside, Some(note)))
+    let text = |bytes: &[u8]| Some(decode_leniently("", bytes).ok()?.replace("\r\n", "\n"));
+    let merged = diffy::merge(&text(earlier)?, &text(present)?, &text(new)?).ok()?;
+    let line_end = if present.contains(&b'\r') { "\r\n" } else { "\n" };
+    Some(merged.replace('\n', line_end).into_bytes())
 }
 
 fn shown(path: &Path) -> &Path {
