@@ -2,7 +2,7 @@
 
 use std::ffi::OsStr;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use regex::Regex;
 
@@ -10,6 +10,9 @@ use crate::support::{files, repository};
 
 /// Files and folders with Korean texts, relative to the repository.
 const PLACES: &[&str] = &["README.ko.md", "book/src/ko", "engine", "labs", "tests/suite/kubectl_table"];
+
+/// These have the words of a Korean Moodle, and those of other authors.
+const QUOTING: &[&str] = &["semester/weeks.rs", "demands/glossary.rs"];
 
 /// A line of the list: `REGEX => right form   # optional reason`.
 struct Term {
@@ -43,8 +46,8 @@ fn korean_parts<'a>(file: &Path, line: &'a str) -> Vec<&'a str> {
 fn korean_texts_use_the_terms_of_the_list() {
     let terms: Vec<Term> = include_str!("../korean-terms.txt").lines().map(Term::parse).collect();
     let mut mistakes = Vec::new();
-    // This test quotes the files of a Korean Moodle.
-    for file in PLACES.iter().copied().flat_map(files).filter(|file| !file.ends_with("semester/weeks.rs")) {
+    let is_own_text = |file: &PathBuf| !QUOTING.iter().any(|quoting| file.ends_with(quoting));
+    for file in PLACES.iter().copied().flat_map(files).filter(is_own_text) {
         // Some test data is not text.
         let Ok(text) = fs::read_to_string(&file) else { continue };
         let name = file.strip_prefix(repository()).unwrap().display();

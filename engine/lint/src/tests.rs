@@ -153,7 +153,7 @@ fn a_misspelled_user_is_named() {
 fn a_decoy_may_earn_only_partial_credit() {
     let exists = "{id: exists, points: 1, has: deployment/web}";
     let runs = "{id: runs, points: 1, runs: {of: deployment/web, image: nginx}}";
-    check("", "Run `web`.", exists, WEB, &["decoy.t"]);
+    check("", "Run `web`.", exists, WEB, &["deployment/web.pending", "decoy.t"]);
     check("", "Run `web`.", &format!("{exists}, {runs}"), WEB, &[]);
 }
 
@@ -240,4 +240,20 @@ fn a_reference_must_lead_to_the_object_that_the_text_names() {
     let pod = "{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {serviceAccountName: robot, containers: [{name: web, image: nginx}]}}";
     let any = "{id: c, title: C, points: 1, runs: {of: pod/web, fields: {spec: {serviceAccountName: {$not: default}}}}}";
     check(setup, "Run `web` as `robot`.", any, pod, &["pod/web.serviceAccountName"]);
+}
+
+#[test]
+fn what_the_text_protects_must_not_change_unnoticed() {
+    let setup = "{kubectl: create deployment web --image=nginx}, {kubectl: create configmap a}, {kubectl: create configmap b}";
+    let changed = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {mode: fast}}";
+    let text = "Set the mode of one ConfigMap, and leave the others. Do not change `web`.";
+    let goal = "{id: c, title: C, points: 1, all: [{runs: deployment/web}, {has: {of: configmap/a, fields: {data: {mode: fast}}}}]}";
+    check(setup, text, goal, changed, &["deployment/web", "configmap/b"]);
+}
+
+#[test]
+fn a_misspelled_address_is_named() {
+    let account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: robot}}";
+    let checks = "{id: only, points: 0, canOnly: {as: bob@exmaple.com}}, {id: c, points: 1, after: [only], has: sa/robot}";
+    check("", "Create `robot` for `bob@example.com`.", checks, account, &["t/only"]);
 }

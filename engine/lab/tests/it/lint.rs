@@ -6,7 +6,7 @@ use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, LintResult, lint_with};
 use parking_lot::Mutex;
 
-use crate::{lab_from_yaml, lint_lab, lint_without_mutants};
+use crate::{lab_from_yaml, lint_lab, lint_without_mutants, task};
 
 /// A lab with one check, and two wrong submissions that do nothing.
 fn lab(check: &str, steps: &str) -> LabFolder {
@@ -189,4 +189,33 @@ fn checks_that_a_shortcut_passes_are_found() {
         findings(&lint_lab(&lab, 1)),
         ["dry-run.one: dry runs pass one/sent", "status.one: a patched status passes one/ready",]
     );
+}
+
+#[test]
+fn a_deletion_that_the_task_does_not_ask_for_gets_a_warning() {
+    let warnings = |text: &str| {
+        let mut lab = lab_from_yaml(
+            "{etcd: {members: 1}, apiServer: {}}",
+            " [{kubectl: create configmap old}]",
+            &task(&["count: {of: {kind: ConfigMap}, is: 0}"]),
+            " [{kubectl: delete configmap --all}]",
+        );
+        lab.readme = [(Language::Ko, format!("{{{{task one}}}}\n{text}\n"))].into();
+        lint_lab(&lab, 1).warnings
+    };
+    assert!(warnings("`old`를 살펴보세요.")[0].en.contains("deletes ConfigMap old"));
+    assert_eq!(warnings("`old`를 삭제하세요."), []);
+}
+
+#[test]
+fn objects_get_mutants_if_kubectl_on_a_node_writes_them() {
+    let mut lab = lab_from_yaml(
+        "{preset: standard, controlPlane: {}}",
+        " []",
+        &task(&["has: configmap/menu"]),
+        " [{node: {name: master, command: [kubectl create configmap menu --from-literal=tea=green]}}]",
+    );
+    lab.readme = [(Language::En, "{{task one}}\nIn `menu`, set tea to green.\n".to_owned())].into();
+    let survivors = lint_lab(&lab, 1).survivors;
+    assert_eq!(survivors[0].mutant, "configmap/menu.data.tea", "{survivors:?}");
 }

@@ -1,7 +1,8 @@
 //! What the text of a task asks for. A value that the text does not mention is the choice of the solution's author, so
 //! no check needs to demand it. Commands and hints are left out: they are a part of the solution. `reading` finds words in
-//! the text, and this file knows with which words a text asks for a field.
+//! the text, `glossary` translates Korean terms, and this file knows with which words a text asks for a field.
 
+mod glossary;
 mod reading;
 
 use labkit_api::json::Json;
@@ -22,23 +23,22 @@ const NUMBERS: [&[&str]; 5] = [
 ];
 
 /// Other words with which a text names a field. A field of several words is also found by those.
-const TOPICS: [(&str, &[&str]); 12] = [
-    ("affinity", &["affinity", "어피니티"]),
+const TOPICS: [(&str, &[&str]); 11] = [
+    ("affinity", &["affinity"]),
     ("capabilities", &["capabilities", "capability"]),
-    ("clusterIP", &["headless", "헤드리스"]),
+    ("clusterIP", &["headless"]),
     ("livenessProbe", &["liveness"]),
     ("privileged", &["privileged"]),
-    ("readOnly", &["읽기 전용"]),
     ("readinessProbe", &["readiness"]),
     ("runAsNonRoot", &["non-root", "nonroot", "as root"]),
     ("schedule", &["every", "schedule", "마다"]),
     ("suspend", &["suspend", "suspended"]),
-    ("tolerations", &["tolerate", "tolerates", "toleration", "tolerations", "톨러레이션"]),
+    ("tolerations", &["tolerate", "tolerates", "toleration", "tolerations"]),
     ("unschedulable", &["cordon", "drain", "unschedulable"]),
 ];
 
 /// Words with which a text rules out everything else.
-const RESTRICTIONS: [&str; 10] = [
+const RESTRICTIONS: [&str; 15] = [
     "only",
     "least privilege",
     "no other",
@@ -49,16 +49,23 @@ const RESTRICTIONS: [&str; 10] = [
     "must not",
     "만 ",
     "마세요",
+    "마십시오",
+    "마시오",
+    "말 것",
+    "안 된다",
+    "안 됩니다",
 ];
 
 /// Words with which a text asks to leave the rest of an object alone.
 const KEEPING: [&str; 7] = ["keep", "stays", "unchanged", "preserve", "leave", "유지", "그대로"];
 
-/// The beginnings of the words for a change.
-const CHANGING: [&str; 13] = [
-    "chang", "modif", "edit", "touch", "delet", "remov", "alter", "updat", "수정", "바꾸", "고치", "삭제",
-    "지우",
-];
+/// The beginnings of the words for an edit, and of those for a deletion.
+const EDITING: [&str; 11] =
+    ["chang", "modif", "edit", "touch", "alter", "updat", "수정", "변경", "바꾸", "고치", "건드"];
+const DELETING: [&str; 4] = ["delet", "remov", "삭제", "지우"];
+
+/// Words for the objects besides the one that a task is about.
+const OTHERS: [&str; 4] = ["other", "others", "다른", "나머지"];
 
 /// The phrases that make a number a lower bound, or an upper one. `#` stands for the number.
 const AT_LEAST: [&str; 8] =
@@ -145,13 +152,13 @@ impl Demands {
         self.mention(path_type) || (path_type == "Prefix" && self.mention_any(&SUBPATHS))
     }
 
-    /// Whether a sentence says that an object must stay. It may name the object, or forbid changes of its kind without
+    /// The sentences that say that an object must stay. Each names the object, or forbids changes of its kind without
     /// naming one of `all`.
-    pub(crate) fn protect(&self, object: &Value, all: &[Value]) -> bool {
+    pub(crate) fn protecting(&self, object: &Value, all: &[Value]) -> impl Iterator<Item = Demands> {
         let kind = object["kind"].text();
         let noun = &kind[kind.rfind(char::is_uppercase).unwrap_or_default()..];
         let nouns = [kind.to_owned(), noun.to_owned(), format!("{noun}s"), format!("{noun}es")];
-        self.sentences().any(|sentence| {
+        self.sentences().filter(move |sentence| {
             let is_named = sentence.mention(object.name());
             let is_about = |other: &Value| other["kind"] == kind && sentence.mention(other.name());
             let is_about_kind =
@@ -161,10 +168,27 @@ impl Demands {
         })
     }
 
+    /// Whether a sentence forbids a change to "the others". It may use any verb, such as "resize".
+    pub(crate) fn protect_others(&self) -> bool {
+        self.sentences().any(|sentence| {
+            sentence.mention_any(&OTHERS)
+                && (sentence.restrict() || sentence.mention_any(&KEEPING))
+                && (sentence.forbid_edits() || !sentence.forbid(&DELETING))
+        })
+    }
+
     /// Whether the text limits which objects a student may change.
     pub fn limit_changes(&self) -> bool {
+        self.forbid_edits() || self.forbid(&DELETING)
+    }
+
+    pub(crate) fn forbid_edits(&self) -> bool {
+        self.forbid(&EDITING)
+    }
+
+    fn forbid(&self, verbs: &[&str]) -> bool {
         let mut limits = RESTRICTIONS.iter().chain(&["without"]);
-        self.has_text() && limits.any(|word| self.mention_near(word, &CHANGING))
+        self.has_text() && limits.any(|word| self.mention_near(word, verbs))
     }
 
     /// Whether the text names a field, as `readinessProbe`, as "readiness probe", or in other words.
@@ -194,7 +218,7 @@ impl Demands {
     pub fn keep(&self, part: &Part<'_>) -> bool {
         let words: &[&str] = match part.parent() {
             _ if !self.has_text() => return false,
-            "limits" => &["limit", "limits", "leak", "leaks", "제한"],
+            "limits" => &["limit", "limits", "leak", "leaks"],
             "requests" => &["request", "requests"],
             "data" => return self.restrict() || KEEPING.iter().any(|word| self.mention(word)),
             "ports" => return self.mention("port") && KEEPING.iter().any(|word| self.mention(word)),
@@ -263,7 +287,7 @@ impl Demands {
     }
 
     pub fn give_port(&self, port: &str) -> bool {
-        self.mention_near(port, &["port", "포트", &format!(":{port}")])
+        self.mention_near(port, &["port", &format!(":{port}")])
     }
 
     /// Whether the text has a command word for word. A program without arguments may be there for another reason.
@@ -310,7 +334,7 @@ impl Demands {
             ("labels", key)
                 if self.has_text() || ["app", "run"].contains(&key) || key.contains("kubernetes.io") =>
             {
-                let is_named = self.mention_any(&["label", "labels", "labeled", "labelled", "레이블"])
+                let is_named = self.mention_any(&["label", "labels", "labeled", "labelled"])
                     && self.mention(key)
                     && self.mention(&value)
                     && value != object.name();
@@ -321,9 +345,7 @@ impl Demands {
                 let image = part.change.after.at_pointer(&part.pointer.replace("/name", "/image"));
                 let is_borrowed = value == object.name() || image.text().contains(&value);
                 let is_named = self.call("container", &value)
-                    || (self.has_text()
-                        && !is_borrowed
-                        && self.mention_near(&value, &["container", "컨테이너"]));
+                    || (self.has_text() && !is_borrowed && self.mention_near(&value, &["container"]));
                 value == object.name() || !is_named
             }
             _ if is_command(part) => part.after.to_string().contains("sleep") && !self.has_text(),

@@ -5,6 +5,8 @@ use std::collections::BTreeSet;
 use labkit_lab::files::load::LabFolder;
 use labkit_lab::files::page::{Block, Kind, Page, Reader, by_task, up_to_next_section};
 
+use super::glossary::with_english_terms;
+
 /// Maximum distance between two words that belong together.
 const NEAR_WORDS: usize = 4;
 
@@ -96,7 +98,8 @@ impl Demands {
     }
 
     fn places_of(&self, word: &str) -> impl Iterator<Item = usize> {
-        places_of_word(self.text.as_deref().unwrap_or_default(), &word.to_lowercase()).into_iter()
+        places_of_word(self.text.as_deref().unwrap_or_default(), &with_english_terms(word.to_lowercase()))
+            .into_iter()
     }
 
     /// Whether a word has one of the others, or a word that contains one, a few words away in its sentence.
@@ -179,9 +182,9 @@ fn sentences(lines: &[Line]) -> Vec<String> {
     sentences
 }
 
-/// In lower case, without emphasis and quotes.
+/// In lower case, with English terms, and without emphasis and quotes.
 fn plain(text: &str) -> String {
-    QUOTES.iter().fold(text.to_lowercase(), |text, quote| text.replace(quote, "")) + " "
+    QUOTES.iter().fold(with_english_terms(text.to_lowercase()), |text, quote| text.replace(quote, "")) + " "
 }
 
 fn without_examples(line: &str) -> String {
@@ -205,6 +208,15 @@ mod tests {
         let words = ["sleep", "web", "8080", "tier"];
         assert_eq!(words.map(|word| demands.mention(word)), [false, true, false, true]);
         assert_eq!(demands.literals(), ["web", "tier"]);
+    }
+
+    #[test]
+    fn korean_terms_count_as_english_ones() {
+        let demands =
+            Demands::of_text("메모리 제한을 정하고 `서비스 점검`을 출력한다. Pod는 건드리지 마세요.");
+        let words = ["memory", "limit", "서비스 점검", "cpu"];
+        assert_eq!(words.map(|word| demands.mention(word)), [true, true, true, false]);
+        assert!(demands.limit_changes());
     }
 
     #[test]

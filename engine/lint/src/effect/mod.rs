@@ -62,6 +62,11 @@ impl Effect {
         self.after.iter().find(is_wanted)
     }
 
+    /// Whether the steps change a release of Helm. Then the fields of the objects are the chart's choice.
+    pub(crate) fn has_release(&self) -> bool {
+        self.changes.iter().any(|change| change.object()["type"] == "helm.sh/release.v1")
+    }
+
     /// Steps that make the changes directly. `manifest` returns the object of each, or `None` to leave it out.
     pub fn steps<'a>(&'a self, manifest: impl Fn(&'a Change) -> Option<&'a Value>) -> Vec<Step> {
         self.changes
@@ -110,7 +115,7 @@ impl Change {
     }
 
     /// Steps that lead to `after`, which may be a mutant of the object.
-    fn steps(&self, after: &Value) -> Vec<Step> {
+    pub(crate) fn steps(&self, after: &Value) -> Vec<Step> {
         let object = self.object();
         let with_target = |mut verb: Value| {
             for field in ["apiVersion", "kind"] {
@@ -147,7 +152,7 @@ pub fn without_templates(value: &Value) -> Value {
     serde_json::from_str(&value.to_string().replace("${", "$${")).expect("only texts have changed")
 }
 
-fn merge_patch_between(before: &Value, after: &Value) -> Value {
+pub(crate) fn merge_patch_between(before: &Value, after: &Value) -> Value {
     let (Value::Object(old), Value::Object(new)) = (before, after) else { return after.clone() };
     let removed = old.keys().filter(|key| !new.contains_key(*key)).map(|key| (key.clone(), Value::Null));
     let changed = new.iter().filter(|(key, value)| old.get(*key) != Some(value));

@@ -1,15 +1,13 @@
-//! Mutants that do more than the solution: they turn on a setting, or delete an object, that the text rules out.
+//! Mutants that do more than the solution: they turn on a setting that the text rules out, or one that keeps pods from
+//! starting.
 
 use labkit_api::json::Json;
 use labkit_api::patch::merge_patch;
 use serde_json::{Value, json};
 
 use crate::demands::Demands;
-use crate::effect::workloads::pod_pointer;
-use crate::effect::{Change, Effect, is_same, written};
-
-/// Maximum number of objects that are deleted, one in each run.
-const DELETIONS_MAX: usize = 3;
+use crate::effect::workloads::{is_pod_of, keeps_running, pod_pointer};
+use crate::effect::{Change, Effect};
 
 /// A setting that the solution leaves alone.
 #[derive(Debug, Clone)]
@@ -60,18 +58,14 @@ pub fn switches(change: &Change, effect: &Effect, demands: &Demands) -> Vec<Swit
     of_kind.into_iter().chain(of_pod).collect()
 }
 
-/// The objects of the setup that the text tells students to keep.
-pub(super) fn protected(effect: &Effect, demands: &Demands) -> Vec<Value> {
-    let is_untouched =
-        |object: &&Value| !effect.changes.iter().any(|change| is_same(change.object(), object));
-    let is_of_lab = |object: &Value| {
-        !matches!(object["kind"].text(), "Node" | "Namespace") && !object.namespace().starts_with("kube-")
-    };
-    let given = effect.before.iter().filter(is_untouched).filter_map(written).filter(is_of_lab);
-    let mut objects = Vec::from_iter(given.filter(|object| demands.protect(object, &effect.before)));
-    // One object stands for its kind.
-    objects.sort_by_key(|object| (object["kind"].to_string(), !demands.mention(object.name())));
-    objects.dedup_by_key(|object| object["kind"].clone());
-    objects.truncate(DELETIONS_MAX);
-    objects
+/// Returns a new or replaced workload whose pods fit no node, if those of the solution run.
+pub(super) fn without_node(change: &Change, effect: &Effect) -> Option<Value> {
+    let workload = &change.after;
+    let runs = |pod: &Value| is_pod_of(pod, workload) && pod["status"]["phase"] == "Running";
+    let has_new_pods = change.is_creation() || change.is_replaced;
+    if !has_new_pods || !keeps_running(workload) || !effect.after.iter().any(runs) {
+        return None;
+    }
+    let pointer = format!("{}/spec/nodeSelector/no-node-has-this", pod_pointer(workload)?);
+    Some(Switch { pointer, value: json!("true") }.turned_on(workload))
 }

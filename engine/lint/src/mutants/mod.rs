@@ -4,7 +4,8 @@
 //! - `results`: an object that the steps write has a wrong field. `values`, `network` and `permissions` know the
 //!   mistakes in a field, and `alternatives` the wrong values.
 //! - `literals`: a value that the text spells out is another one throughout the steps.
-//! - `excess`: the steps also do something that the text rules out.
+//! - `excess`: the steps also turn on a setting that the text rules out.
+//! - `trespasses`: they also touch an object that has to stay as it is.
 //! - `programs`: a line of a program is changed.
 
 mod alternatives;
@@ -15,6 +16,7 @@ mod permissions;
 mod programs;
 mod results;
 mod steps;
+mod trespasses;
 pub mod values;
 
 use std::collections::BTreeSet;
@@ -28,15 +30,16 @@ use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use crate::demands::Demands;
-use crate::effect::{Effect, kubectl_name, title_of};
+use crate::effect::Effect;
 use crate::executor::{self, Executor};
 use crate::lint::{Survivor, draws};
 use crate::probes::SEED;
-use crate::probes::actions::{manifests, runs_kubectl, step, writes_to_api};
+use crate::probes::actions::{manifests, runs_kubectl, writes_to_api};
 use crate::probes::subject::Subject;
 
 use results::Tried;
 pub(crate) use steps::only_reads;
+use trespasses::Trespass;
 
 /// A solution with one mistake.
 #[derive(Debug, Clone)]
@@ -81,7 +84,7 @@ pub(crate) fn try_all(
         let mut tried = results::try_all(subject, executor);
         let demands = Demands::of_task(subject.lab, &subject.task.id);
         tried.add(with_other_literals(subject, &demands, &tried.holes, executor));
-        tried.add(without_protected_objects(subject, &demands, executor));
+        tried.add(with_trespasses(subject, &demands, executor));
         covered.extend(tried.is_covered.then_some(subject.index));
         all.mutants += tried.mutants;
         all.not_tried.extend(tried.not_tried);
@@ -151,20 +154,21 @@ fn with_other_literals(
     tried
 }
 
-fn without_protected_objects(subject: &Subject<'_>, demands: &Demands, executor: Executor<'_>) -> Tried {
+fn with_trespasses(subject: &Subject<'_>, demands: &Demands, executor: Executor<'_>) -> Tried {
     let mut tried = Tried::default();
     // With `mayChange`, the author has already stated what stays.
     if subject.task.may_change.is_some() {
         return tried;
     }
-    let try_one = |object: &Value| {
-        let deletion = step(json!({"kubectl": format!("delete {} --wait=false", kubectl_name(object))}));
-        let steps = [&subject.steps[..], &[deletion]].concat();
-        let survivor = (results::name_of(object), text!("also deletes {object}", object = title_of(object)));
+    let try_one = |Trespass { object, what, steps }: &Trespass| {
+        let steps = [&subject.steps[..], steps].concat();
+        let survivor = (results::name_of(object), what.clone());
         Tried::one(survivor, subject.lets_through(steps, &subject.solved, |_| true), object)
     };
-    let protected = excess::protected(&subject.effect, demands);
-    executor::map(executor, &protected, try_one).into_iter().for_each(|found| tried.add(found));
+    let trespasses = trespasses::generate(&subject.effect, demands);
+    executor::map(executor, &trespasses, try_one).into_iter().for_each(|found| tried.add(found));
+    // One object is one hole.
+    tried.survivors.dedup_by(|(one, _), (other, _)| one == other);
     tried
 }
 

@@ -9,12 +9,12 @@ use labkit_syntax::template::plain_text;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
-use super::excess::switches;
+use super::excess::{switches, without_node};
 use super::values::{Mistake, is_essential, mistakes, weakening};
-use crate::demands::Demands;
-use crate::effect::{Change, Part, is_same, kubectl_name, title_of, written};
+use crate::demands::{Demands, is_command, places_of_word, script_of};
+use crate::effect::{Change, Effect, Part, is_same, kubectl_name, title_of, written};
 use crate::executor::{self, Executor};
-use crate::probes::actions::{acts_on_managed_objects, writes_to_api};
+use crate::probes::actions::{acts_on_managed_objects, may_write, writes_to_api};
 use crate::probes::subject::{Outcome, Subject};
 
 /// Maximum number of parts that are tried in one task.
@@ -57,9 +57,9 @@ impl Tried {
 
 pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
     let (effect, task) = (&subject.effect, &subject.task.id);
-    // The objects of a lab with programs are those that the programs write.
-    let has_program = subject.lab.solution.programs().next().is_some();
-    if has_program || effect.changes.is_empty() || !subject.steps.iter().any(writes_to_api) {
+    // Students do not choose the fields of the objects that a program or a chart writes.
+    let is_generated = subject.lab.solution.programs().next().is_some() || effect.has_release();
+    if is_generated || effect.changes.is_empty() || !subject.steps.iter().any(may_write) {
         return Tried::default();
     }
     let Some(trial) = Trial::new(subject) else {
@@ -77,7 +77,11 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
         part.container().is_none() && part.key().contains(char::is_uppercase) && checked.contains(part.key())
     };
     let is_tried = |part: &Part<'_>| {
-        is_repair(part) || is_essential(part) || is_checked(part) || trial.demands.ask_for(part)
+        is_repair(part)
+            || is_essential(part)
+            || is_checked(part)
+            || waits_for_service(part, effect)
+            || trial.demands.ask_for(part)
     };
     let (mut parts, unasked): (Vec<_>, Vec<_>) =
         effect.changes.iter().flat_map(Change::parts).partition(is_tried);
@@ -101,7 +105,8 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
     }
     let wrong_parts = executor::map(executor, &jobs, |(part, mistakes)| trial.get_wrong(part, mistakes));
     let switched = executor::map(executor, &effect.changes, |change| trial.switch_on(change));
-    omissions.into_iter().chain(wrong_parts).chain(switched).for_each(|found| tried.add(found));
+    let stalled = executor::map(executor, &effect.changes, |change| trial.stall(change));
+    [omissions, wrong_parts, switched, stalled].into_iter().flatten().for_each(|found| tried.add(found));
     // Two containers can have the same hole.
     tried.survivors.dedup();
     let is_notable = |part: &&Part<'_>| Demands::default().ask_for(part);
@@ -116,6 +121,16 @@ pub(crate) fn try_all(subject: &Subject<'_>, executor: Executor<'_>) -> Tried {
     tried
 }
 
+/// Whether a part is the command of an init container that names a Service. A text describes it, and seldom gives it.
+fn waits_for_service(part: &Part<'_>, effect: &Effect) -> bool {
+    let mut services = effect.after.iter().filter(|object| object["kind"] == "Service");
+    part.parent() == "initContainers"
+        && is_command(part)
+        && services.any(|service| {
+            !places_of_word(&script_of(part.after).replace('.', " "), service.name()).is_empty()
+        })
+}
+
 struct Trial<'a> {
     subject: &'a Subject<'a>,
     /// The solution's steps that stay beside the resulting objects, and the place of those among them.
@@ -128,17 +143,23 @@ struct Trial<'a> {
 }
 
 impl<'a> Trial<'a> {
-    /// Returns `None` if the resulting objects do not earn the task, not even with commands such as `kubectl drain`.
+    /// Returns `None` if the resulting objects do not earn the task, whichever of the steps they replace.
     fn new(subject: &'a Subject<'a>) -> Option<Trial<'a>> {
-        let without_writes = subject.steps_where(|step| !writes_to_api(step));
-        let with_actions = subject.steps_where(|step| !writes_to_api(step) || acts_on_managed_objects(step));
-        let mut choices = vec![without_writes, with_actions];
+        // The more steps are replaced, the fewer can undo a mistake. But no manifest can stand for `kubectl drain`.
+        let replaced: [fn(&Step) -> bool; 3] =
+            [may_write, writes_to_api, |step| writes_to_api(step) && !acts_on_managed_objects(step)];
+        let choice = |is_replaced: fn(&Step) -> bool| {
+            Some((
+                subject.steps.iter().position(is_replaced)?,
+                subject.steps_where(|step| !is_replaced(step)),
+            ))
+        };
+        let mut choices = Vec::from_iter(replaced.into_iter().filter_map(choice));
         choices.dedup();
-        choices.into_iter().find_map(|kept| Trial::keeping(subject, kept))
+        choices.into_iter().find_map(|(place, kept)| Trial::keeping(subject, kept, place))
     }
 
-    fn keeping(subject: &'a Subject<'a>, kept: Vec<Step>) -> Option<Trial<'a>> {
-        let place = subject.steps.iter().position(writes_to_api).unwrap_or_default();
+    fn keeping(subject: &'a Subject<'a>, kept: Vec<Step>, place: usize) -> Option<Trial<'a>> {
         let keys = keys_in(&json!(subject.task.checks));
         let mut trial = Trial {
             subject,
@@ -191,6 +212,13 @@ impl<'a> Trial<'a> {
             }
         }
         tried
+    }
+
+    fn stall(&self, change: &Change) -> Tried {
+        let Some(manifest) = without_node(change, &self.subject.effect) else { return Tried::default() };
+        let what = text!("{object} has the right fields, but never runs", object = title_of(&manifest));
+        let survivor = (format!("{}.pending", name_of(&manifest)), what);
+        Tried::one(survivor, self.survives(change, Some(&manifest)), &Value::Null)
     }
 
     fn switch_on(&self, change: &Change) -> Tried {

@@ -11,6 +11,7 @@ use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::Mutant;
+use crate::effect::title_of;
 
 /// Maximum number of changed fields, taken in file order.
 const FIELDS_MAX: usize = 40;
@@ -31,7 +32,9 @@ pub(super) fn generate(solution: &Submission) -> Vec<Mutant> {
     let mut mutants = Vec::new();
     for (index, step) in steps.iter().enumerate().filter(|(_, step)| !is_reading_client(step)) {
         let (number, command) = (index + 1, step.command());
-        let what = if number == steps.len() {
+        let what = if let Some((object, origin)) = step.found_object() {
+            text!("leaves out {object}", object = format!("{} ({})", title_of(object), origin.place("")))
+        } else if number == steps.len() {
             text!("omits the last step, `{command}`")
         } else {
             text!("omits step {number}, `{command}`")

@@ -46,6 +46,7 @@ impl Mistake {
 /// Whether an object does not do its job without a part, so that the text need not mention the part.
 pub fn is_essential(part: &Part<'_>) -> bool {
     match part.change.kind() {
+        "Service" if part.change.after["spec"]["type"] == "ExternalName" => part.key() == "externalName",
         "Service" => matches!(part.key(), "selector" | "targetPort"),
         "NetworkPolicy" => matches!(part.key(), "podSelector" | "policyTypes" | "ingress" | "egress"),
         "PodDisruptionBudget" => part.key() == "selector",
@@ -125,7 +126,7 @@ fn values_to_change<'a>(part: &Part<'a>, demands: &Demands) -> Vec<Leaf<'a>> {
     let finds_objects = |leaf: &Leaf<'_>| {
         leaf.pointer.contains("/matchLabels/")
             || part.key() == "selector"
-            || matches!(leaf.key, "name" | "number" | "targetPort")
+            || matches!(leaf.key, "externalName" | "name" | "number" | "targetPort")
     };
     let mut values = leaves(part);
     values.retain(|leaf| part.before.pointer(&leaf.pointer) != Some(leaf.value));

@@ -36,6 +36,11 @@ pub(crate) fn writes_to_api(step: &Step) -> bool {
         || (step.kubectl.is_some() && !only_reads(step) && !runs_kubectl(step, &WITHOUT_OBJECT))
 }
 
+/// A command on a node or in a container can run kubectl, too.
+pub(crate) fn may_write(step: &Step) -> bool {
+    writes_to_api(step) || ((step.node.is_some() || step.exec.is_some()) && !only_reads(step))
+}
+
 /// Whether a step acts on objects that a controller manages, so that no manifest can stand for it.
 pub(crate) fn acts_on_managed_objects(step: &Step) -> bool {
     let words = step.kubectl.as_ref().map(|kubectl| kubectl.words_from_command()).unwrap_or_default();

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::actions::{is_generator, manifests};
 use super::subject::Subject;
-use crate::demands::words_for;
+use crate::demands::{places_of_word, words_for};
 
 pub(super) struct Instructions {
     /// The task's section in all languages, and its titles, in lower case.
@@ -38,13 +38,7 @@ impl Instructions {
 
     /// Whether the task's text has one of these words. A Korean word may have a particle.
     pub fn mention(&self, words: &[&str]) -> bool {
-        words.iter().any(|word| {
-            if word.is_ascii() {
-                self.task.split(|letter: char| !letter.is_ascii_alphanumeric()).any(|own| own == *word)
-            } else {
-                self.task.contains(*word)
-            }
-        })
+        words.iter().any(|word| !places_of_word(&self.task, word).is_empty())
     }
 
     pub fn give_number(&self, number: u64) -> bool {

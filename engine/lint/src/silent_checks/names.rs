@@ -62,11 +62,10 @@ impl<'a> Names<'a> {
             {
                 Some(missing)
             }
+            Some(address) if key == "as" && address.contains('@') => self.judge_words(address),
             Some(name) if NAME_FIELDS.contains(&key) => self.judge_name(name.rsplit(':').next()?),
             Some(name) if KEY_FIELDS.contains(&key) => self.judge_key(name),
-            Some(text) if TEXT_FIELDS.contains(&key) => words(text)
-                .filter(|word| word.len() >= WORD_LETTERS_MIN)
-                .find_map(|word| self.judge_name(word)),
+            Some(text) if TEXT_FIELDS.contains(&key) => self.judge_words(text),
             _ => self.find(field),
         };
         value
@@ -89,6 +88,10 @@ impl<'a> Names<'a> {
             "there is no ServiceAccount {name} in the namespace {namespace}, but one in {other}",
             other = other.namespace()
         ))
+    }
+
+    fn judge_words(&self, text: &str) -> Option<Text> {
+        words(text).filter(|word| word.len() >= WORD_LETTERS_MIN).find_map(|word| self.judge_name(word))
     }
 
     fn judge_name(&self, name: &str) -> Option<Text> {
