@@ -309,3 +309,18 @@ fn plain_words_name_labels_ports_and_volumes() {
         assert!(!passes_with(&lab, &pod.replace(right, wrong)), "{wrong}: {yaml}");
     }
 }
+
+#[test]
+fn a_korean_text_leaves_room_within_its_limits() {
+    let pod = |memory: &str, probe: &str| {
+        format!(
+            "{{apiVersion: v1, kind: Pod, metadata: {{name: web}}, spec: {{containers: [{{name: web, image: nginx, \
+             resources: {{limits: {{memory: {memory}}}}}, readinessProbe: {{{probe}: {{port: 80}}}}}}]}}}}"
+        )
+    };
+    let text =
+        "nginx Pod `web`을 만든다. 메모리 제한은 128Mi 이하로 한다. 80번 포트에 준비성 프로브를 설정한다.";
+    let (lab, yaml) = drafted(Work::default(), manifests(&pod("128Mi", "httpGet")), Some(text));
+    assert!(passes_with(&lab, &pod("64Mi", "tcpSocket")), "{yaml}");
+    assert!(!passes_with(&lab, &pod("256Mi", "httpGet")), "{yaml}");
+}

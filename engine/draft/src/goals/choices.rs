@@ -195,6 +195,11 @@ impl Choices<'_> {
         is_size && self.demands.bound_of(leaf.value) == Bound::AtLeast
     }
 
+    /// Whether the text accepts a lower request or limit, too.
+    pub fn is_upper_bound(&self, part: &Part<'_>, leaf: &Leaf<'_>) -> bool {
+        is_amount(part) && self.demands.bound_of(leaf.value) == Bound::AtMost
+    }
+
     /// The shortest name by which a pod in a namespace reaches the Service of a host name.
     fn service_at(&self, host: &str, namespace: &str) -> Option<String> {
         let name = host.split(['.', ':']).next()?;

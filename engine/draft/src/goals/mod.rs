@@ -133,8 +133,10 @@ pub(crate) fn choose(
     }
     goals.sort_by_key(|goal| (goal.holds_at_start, goal.role));
     let workloads = effect.changes.iter().map(|change| &change.after).filter(|object| keeps_running(object));
-    let is_lasting =
-        |object: &&Value| object["spec"]["restartPolicy"].as_str().is_none_or(|policy| policy == "Always");
+    let is_lasting = |object: &&Value| {
+        object["spec"]["replicas"] != 0
+            && object["spec"]["restartPolicy"].as_str().is_none_or(|policy| policy == "Always")
+    };
     let stalled =
         workloads.filter(is_lasting).map(kubectl_name).filter(|name| !running.contains(name)).collect();
     Ok(has_work(&goals).then_some(Chosen { goals, has_only_fields, stalled }))
@@ -263,10 +265,5 @@ fn is_named_in_text(service: &Value, effect: &Effect, demands: &Demands) -> bool
     let name = service.name();
     let is_given = effect.before.iter().any(|earlier| labkit_lint::effect::is_same(earlier, service));
     let has_namesake = effect.after.iter().any(|other| keeps_running(other) && other.name() == name);
-    is_given
-        || if has_namesake {
-            demands.mention_near(name, &["service", "서비스"])
-        } else {
-            demands.mention(name)
-        }
+    is_given || if has_namesake { demands.mention_near(name, &["service"]) } else { demands.mention(name) }
 }

@@ -61,6 +61,9 @@ impl Choices<'_> {
                     let forms = json!([{"matchLabels": items}, {"matchExpressions": [expression]}]);
                     at(list.trim_end_matches("/matchLabels"), json!({"$oneOf": forms}))
                 }
+                "port" if self.leaves_protocol_open(part, values) => {
+                    json!({"$oneOf": [{"httpGet": {"port": leaf.value}}, {"tcpSocket": {"port": leaf.value}}]})
+                }
                 "command" if items.is_array() && self.demands.give_command(items) => {
                     let script = script_of(items);
                     let forms = json!([Vec::from_iter(script.split(' ')), ["-c", {"$contains": script}]]);
@@ -72,6 +75,13 @@ impl Choices<'_> {
             merge(&mut pattern, &own);
         }
         pattern
+    }
+
+    /// Whether the text gives only the port of a probe.
+    fn leaves_protocol_open(&self, part: &Part<'_>, values: &[Leaf<'_>]) -> bool {
+        part.key().ends_with("Probe")
+            && values.iter().all(|leaf| leaf.key != "path")
+            && !self.demands.mention_any(&["http", "httpGet", "tcp", "tcpSocket", "grpc"])
     }
 
     fn value(&self, part: &Part<'_>, leaf: &Leaf<'_>) -> Value {
@@ -86,6 +96,8 @@ impl Choices<'_> {
             containing(&given_parts)
         } else if self.is_lower_bound(part, leaf) {
             json!({"$atLeast": leaf.value})
+        } else if self.is_upper_bound(part, leaf) {
+            json!({"$atMost": leaf.value})
         } else if is_file && !text.trim_end().contains('\n') {
             json!({"$oneOf": [text.trim_end(), format!("{}\n", text.trim_end())]})
         } else {
