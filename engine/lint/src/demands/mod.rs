@@ -37,24 +37,10 @@ const TOPICS: [(&str, &[&str]); 11] = [
     ("unschedulable", &["cordon", "drain", "unschedulable"]),
 ];
 
-/// Words with which a text rules out everything else.
-const RESTRICTIONS: [&str; 15] = [
-    "only",
-    "least privilege",
-    "no other",
-    "no others",
-    "nothing else",
-    "do not",
-    "don't",
-    "must not",
-    "만 ",
-    "마세요",
-    "마십시오",
-    "마시오",
-    "말 것",
-    "안 된다",
-    "안 됩니다",
-];
+/// Words with which a text rules out everything else, and those with which it forbids something.
+const RESTRICTIONS: [&str; 6] = ["only", "least privilege", "no other", "no others", "nothing else", "만 "];
+const PROHIBITIONS: [&str; 9] =
+    ["do not", "don't", "must not", "마세요", "마십시오", "마시오", "말 것", "안 된다", "안 됩니다"];
 
 /// Words with which a text asks to leave the rest of an object alone.
 const KEEPING: [&str; 7] = ["keep", "stays", "unchanged", "preserve", "leave", "유지", "그대로"];
@@ -124,7 +110,7 @@ pub enum Bound {
 
 impl Demands {
     pub fn restrict(&self) -> bool {
-        self.mention_any(&RESTRICTIONS)
+        self.mention_any(&RESTRICTIONS) || self.mention_any(&PROHIBITIONS)
     }
 
     pub fn bound_of(&self, number: &Value) -> Bound {
@@ -152,13 +138,13 @@ impl Demands {
         self.mention(path_type) || (path_type == "Prefix" && self.mention_any(&SUBPATHS))
     }
 
-    /// The sentences that say that an object must stay. Each names the object, or forbids changes of its kind without
+    /// Whether a sentence says that an object must stay. It may name the object, or forbid changes of its kind without
     /// naming one of `all`.
-    pub(crate) fn protecting(&self, object: &Value, all: &[Value]) -> impl Iterator<Item = Demands> {
+    pub(crate) fn protect(&self, object: &Value, all: &[Value]) -> bool {
         let kind = object["kind"].text();
         let noun = &kind[kind.rfind(char::is_uppercase).unwrap_or_default()..];
         let nouns = [kind.to_owned(), noun.to_owned(), format!("{noun}s"), format!("{noun}es")];
-        self.sentences().filter(move |sentence| {
+        self.sentences().any(|sentence| {
             let is_named = sentence.mention(object.name());
             let is_about = |other: &Value| other["kind"] == kind && sentence.mention(other.name());
             let is_about_kind =
@@ -172,7 +158,7 @@ impl Demands {
     pub(crate) fn protect_others(&self) -> bool {
         self.sentences().any(|sentence| {
             sentence.mention_any(&OTHERS)
-                && (sentence.restrict() || sentence.mention_any(&KEEPING))
+                && (sentence.mention_any(&PROHIBITIONS) || sentence.mention("leave"))
                 && (sentence.forbid_edits() || !sentence.forbid(&DELETING))
         })
     }
@@ -182,12 +168,17 @@ impl Demands {
         self.forbid_edits() || self.forbid(&DELETING)
     }
 
-    pub(crate) fn forbid_edits(&self) -> bool {
+    /// Whether a sentence forbids edits of what a word names.
+    pub(crate) fn forbid_edits_of(&self, word: &str) -> bool {
+        self.sentences().any(|sentence| sentence.forbid_edits() && sentence.mention_near(word, &EDITING))
+    }
+
+    fn forbid_edits(&self) -> bool {
         self.forbid(&EDITING)
     }
 
     fn forbid(&self, verbs: &[&str]) -> bool {
-        let mut limits = RESTRICTIONS.iter().chain(&["without"]);
+        let mut limits = RESTRICTIONS.iter().chain(&PROHIBITIONS).chain(&["without"]);
         self.has_text() && limits.any(|word| self.mention_near(word, verbs))
     }
 

@@ -156,8 +156,8 @@ fn with_other_literals(
 
 fn with_trespasses(subject: &Subject<'_>, demands: &Demands, executor: Executor<'_>) -> Tried {
     let mut tried = Tried::default();
-    // With `mayChange`, the author has already stated what stays.
-    if subject.task.may_change.is_some() {
+    // With `mayChange`, the author has already stated what stays. In a lab with a program, the text speaks of the program.
+    if subject.task.may_change.is_some() || subject.lab.solution.programs().next().is_some() {
         return tried;
     }
     let try_one = |Trespass { object, what, steps }: &Trespass| {

@@ -45,7 +45,7 @@ fn untouched_objects(effect: &Effect) -> Vec<Value> {
 
 fn protected<'a>(untouched: &'a [Value], effect: &Effect, demands: &Demands) -> Vec<&'a Value> {
     let mut objects = Vec::from_iter(untouched);
-    objects.retain(|object| demands.protecting(object, &effect.before).next().is_some());
+    objects.retain(|object| demands.protect(object, &effect.before));
     // One object stands for its kind.
     objects.sort_by_key(|object| (object["kind"].to_string(), !demands.mention(object.name())));
     objects.dedup_by_key(|object| object["kind"].clone());
@@ -64,8 +64,12 @@ fn deletion(object: &Value) -> Trespass {
 /// Other checks often notice that a workload is gone, but not that it has changed.
 fn new_pod_label(workload: &Value, effect: &Effect, demands: &Demands) -> Option<Trespass> {
     let has_template = keeps_running(workload) && workload["kind"] != "Pod";
-    if !has_template || !demands.protecting(workload, &effect.before).any(|sentence| sentence.forbid_edits())
-    {
+    // "The budget `web`" is not the Deployment.
+    let is_ambiguous =
+        effect.before.iter().any(|other| other.name() == workload.name() && !is_same(other, workload));
+    let is_forbidden = demands.forbid_edits_of(workload["kind"].text())
+        || (!is_ambiguous && demands.forbid_edits_of(workload.name()));
+    if !has_template || !is_forbidden {
         return None;
     }
     let label = json!({"spec": {"template": {"metadata": {"labels": {"edited": "true"}}}}});

@@ -62,7 +62,13 @@ impl<'a> Names<'a> {
             {
                 Some(missing)
             }
-            Some(address) if key == "as" && address.contains('@') => self.judge_words(address),
+            // A check may make up a user, but not the domain.
+            Some(user)
+                if key == "as"
+                    && let Some((_, domain)) = user.split_once('@') =>
+            {
+                self.judge_words(domain)
+            }
             Some(name) if NAME_FIELDS.contains(&key) => self.judge_name(name.rsplit(':').next()?),
             Some(name) if KEY_FIELDS.contains(&key) => self.judge_key(name),
             Some(text) if TEXT_FIELDS.contains(&key) => self.judge_words(text),
