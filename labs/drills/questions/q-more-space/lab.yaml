@@ -66,4 +66,4 @@ tasks:
         after: [grown]
         all:
           - exec: {in: "deployment/${app} -n ${ns}", command: cat /data/index, output: {equals: 4 entries}}
-          - has: {of: "pvc/${other} -n ${ns}", fields: {spec: {resources: {requests: {storage: 1Gi}}}}}
+          - has: {of: "pvc/${other} -n ${ns}", fields: {metadata: {deletionTimestamp: null}, spec: {resources: {requests: {storage: 1Gi}}}}}
