@@ -10,7 +10,7 @@ import { Student } from "../tests/browser/student.js";
 import { usage } from "./browser-usage.js";
 
 const SITE = process.argv[2] ?? assert.fail("usage: node scripts/browser-cost.js BOOK");
-const MODULE_BYTES_MAX = 10_700_000;
+const MODULE_BYTES_MAX = 9_700_000;
 const PAGE_BYTES_MAX = 500_000;
 const LABS = ["labs/session-2/kill-the-leader/", "labs/session-1/the-first-pod/", "playground.html"];
 
