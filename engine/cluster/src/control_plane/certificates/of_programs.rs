@@ -47,7 +47,10 @@ pub(crate) fn connect_to_etcd(
 ) -> Result<(), String> {
     let (endpoint, member) = dial_etcd(inner, from, url)?;
     let Some(server) = inner.control_plane.certificates.current(inner, &member) else { return Ok(()) };
-    let Some(serving) = server.serving.as_ref().filter(|_| endpoint.is_tls) else { return Ok(()) };
+    if !endpoint.is_tls {
+        return Ok(());
+    }
+    let Some(serving) = &server.serving else { return Ok(()) };
     let failed = |why: &str| format!("authentication handshake failed: {why}");
     let verified = serving.verify_server(&endpoint.host, authorities, inner.world.clock().now());
     verified.map_err(|error| failed(&format!("tls: failed to verify certificate: {error}")))?;
