@@ -16,8 +16,8 @@ fn main() -> Result<ExitCode, Box<dyn Error>> {
     let only_checks = std::env::args().any(|argument| argument == "--check");
     std::env::set_current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../.."))?;
     let mut files = etcd_messages()?;
-    let descriptors = compile("engine/api/proto", false)?.encode_file_descriptor_set();
-    files.insert("engine/api/src/protobuf/kubernetes.binpb".into(), descriptors);
+    let descriptors = compile("engine/kubernetes/api/proto", false)?.encode_file_descriptor_set();
+    files.insert("engine/kubernetes/api/src/protobuf/kubernetes.binpb".into(), descriptors);
     files.retain(|path, content| fs::read(path).ok().as_ref() != Some(content));
     for (path, content) in &files {
         if only_checks {
@@ -42,13 +42,13 @@ fn compile(folder: &str, keeps_comments: bool) -> Result<Compiler, Box<dyn Error
 
 /// Returns a Rust file for each package of etcd's API.
 fn etcd_messages() -> Result<Files, Box<dyn Error>> {
-    let descriptors = compile("engine/etcd/proto", true)?.file_descriptor_set();
+    let descriptors = compile("engine/kubernetes/etcd/proto", true)?.file_descriptor_set();
     let output = tempfile::tempdir()?;
     prost_build::Config::new().bytes(["."]).out_dir(output.path()).compile_fds(descriptors)?;
     let mut files = Files::new();
     for entry in fs::read_dir(output.path())? {
         let entry = entry?;
-        let path = Path::new("engine/etcd/src/grpc/generated").join(entry.file_name());
+        let path = Path::new("engine/kubernetes/etcd/src/grpc/generated").join(entry.file_name());
         files.insert(path, fs::read(entry.path())?);
     }
     Ok(files)

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { appendWithParticles } from "../../book/theme/book/particles.js";
 
-const cases = readFileSync(new URL("../../engine/text/testdata/particles.txt", import.meta.url), "utf8");
+const cases = readFileSync(new URL("../../engine/base/text/testdata/particles.txt", import.meta.url), "utf8");
 
 for (const line of cases.split("\n").filter((line) => /^[^#]/.test(line))) {
   const [expected, words] = line.split(" | ");

@@ -1,5 +1,5 @@
-// Chooses the Korean particles that depend on the sound before them. `engine/text/src/particles.rs` explains the rule, and
-// both are tested with the words in `engine/text/testdata/particles.txt`.
+// Chooses the Korean particles that depend on the sound before them. `engine/base/text/src/particles.rs` explains the rule, and
+// both are tested with the words in `engine/base/text/testdata/particles.txt`.
 
 /** @typedef {"vowel" | "rieul" | "consonant"} Sound */
 

@@ -1,5 +1,5 @@
 // Sends the member's work to the class server: the lines that are new since the last receipt, or all of them if the server
-// asks. Counterpart: `engine/class/src/work`.
+// asks. Counterpart: `engine/kit/class/src/work`.
 
 import { member } from "../book/membership.js";
 import { isDrill } from "../engine/edition.js";

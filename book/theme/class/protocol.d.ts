@@ -1,4 +1,4 @@
-// The messages between a page and the class server, generated from the types in engine/class/src/protocol.
+// The messages between a page and the class server, generated from the types in engine/kit/class/src/protocol.
 // Do not edit. To update: LABKIT_BLESS=1 cargo test -p labkit-class typescript
 
 /** `POST pulse` */

@@ -1,5 +1,5 @@
 // A browser loses the cookie that opens an exam's pages when it restarts. The server then answers with a page that has only
-// this script, which gets a new cookie with the member's link. Counterpart: `engine/class/src/routes/exams.rs`.
+// this script, which gets a new cookie with the member's link. Counterpart: `engine/kit/class/src/routes/exams.rs`.
 
 /** If the browser refuses cookies, the page must not reload forever. */
 const RETRY_MS = 5000;

@@ -8,7 +8,7 @@ import { chooseFiles, download, openDialog, prose } from "./controls.js";
 /** @import { Notices } from "./notices.js" */
 /** @import { Session } from "./session.js" */
 
-/** The lab has the same limit, in engine/live/src/lab/files.rs. */
+/** The lab has the same limit, in engine/kit/live/src/lab/files.rs. */
 export const UPLOAD_MIB_MAX = 1;
 
 export class FileActions {

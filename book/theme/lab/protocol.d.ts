@@ -1,4 +1,4 @@
-// The messages between a page and its lab, generated from the types in engine/live/src/protocol and engine/live/src/page.
+// The messages between a page and its lab, generated from the types in engine/kit/live/src/protocol and engine/kit/live/src/page.
 // Do not edit. To update: LABKIT_BLESS=1 cargo test -p labkit-live typescript
 
 export type Requests = {

@@ -7,7 +7,7 @@ import { whyControls } from "./why.js";
 
 /** @import { ObjectRow, Objects } from "../lab/protocol" */
 
-/** The resources that engine/live/src/lab/dashboard.rs allows. */
+/** The resources that engine/kit/live/src/lab/dashboard.rs allows. */
 const RESOURCES = `Pods Deployments ReplicaSets StatefulSets DaemonSets Jobs CronJobs Services Ingresses
   NetworkPolicies ConfigMaps PersistentVolumeClaims PersistentVolumes StorageClasses Events Nodes Namespaces`.split(
   /\s+/,

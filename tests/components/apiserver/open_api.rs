@@ -6,7 +6,7 @@ use super::*;
 
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
 /// The definition of the kind Gadget, encoded by protoc.
-const DEFINITION: &[u8] = include_bytes!("../../../engine/api/src/protobuf/definition.k8s.pb");
+const DEFINITION: &[u8] = include_bytes!("../../../engine/kubernetes/api/src/protobuf/definition.k8s.pb");
 
 /// Creates the kind Gadget and waits until it is served.
 async fn gadgets(cluster: &TestCluster) -> Value {

@@ -14,7 +14,7 @@ use sha2::{Digest, Sha256};
 use crate::files::{lab_folders, lab_name};
 
 /// The file has one line for each lab, in the order of their folders.
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../lab/testdata/digests.txt");
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../kit/lab/testdata/digests.txt");
 
 pub fn check(lab: &str, report: &Report, recording: &Recording) {
     let found = format!("{lab:24} {}", digests(report, recording));

@@ -1,0 +1,95 @@
+//! Reference tables of kubectl commands, with their output. The end-to-end tests run each command with the real kubectl.
+
+use std::collections::BTreeMap;
+
+use labkit_lab::{Language, Text, text};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+/// Name and content of each table, in the order of the page.
+const TABLES: [(&str, &str); 7] = [
+    ("reads", include_str!("../../../../book/kubectl/reads.yaml")),
+    ("writes", include_str!("../../../../book/kubectl/writes.yaml")),
+    ("workloads", include_str!("../../../../book/kubectl/workloads.yaml")),
+    ("nodes", include_str!("../../../../book/kubectl/nodes.yaml")),
+    ("access", include_str!("../../../../book/kubectl/access.yaml")),
+    ("streams", include_str!("../../../../book/kubectl/streams.yaml")),
+    ("metrics", include_str!("../../../../book/kubectl/metrics.yaml")),
+];
+
+/// The parts of a table file that are shown.
+#[derive(Debug, Deserialize)]
+struct Table {
+    title: Text,
+    rows: Vec<Line>,
+}
+
+#[derive(Debug, Deserialize)]
+struct Line {
+    run: String,
+    #[serde(default)]
+    files: BTreeMap<String, String>,
+    #[serde(default)]
+    code: i32,
+    #[serde(default)]
+    out: String,
+    #[serde(default)]
+    err: String,
+}
+
+/// Returns a table for the template. The error message lists all tables.
+pub fn commands(name: &str, language: Language) -> Result<Value, Text> {
+    let Some((_, source)) = TABLES.iter().find(|(known, _)| *known == name) else {
+        let known = TABLES.map(|(name, _)| name).join(", ");
+        return Err(text!("unknown table {name}; available: {known}"));
+    };
+    let table: Table = serde_yaml::from_str(source).expect("the tables are checked by a test");
+    let rows = table.rows.iter().map(|Line { run, files, code, out, err }| {
+        let files = files.iter().map(|(name, text)| json!({"name": name, "text": text.trim_end()}));
+        let printed = aligned(format!("{out}{err}").trim_end());
+        json!({"run": run, "files": Vec::from_iter(files), "printed": printed, "code": code})
+    });
+    Ok(json!({"title": table.title.for_language(language), "rows": Vec::from_iter(rows)}))
+}
+
+/// Aligns columns, which are separated by two spaces in the table files. Consecutive lines belong together if they have
+/// the same indentation and number of columns.
+fn aligned(text: &str) -> String {
+    let rows: Vec<(&str, Vec<&str>)> = text
+        .lines()
+        .map(|line| line.split_at(line.len() - line.trim_start().len()))
+        .map(|(indent, rest)| (indent, rest.split("  ").collect()))
+        .collect();
+    let mut lines = Vec::new();
+    for block in rows.chunk_by(|one, next| one.0 == next.0 && one.1.len() == next.1.len()) {
+        let width = |column: usize| block.iter().map(|(_, cells)| cells[column].chars().count()).max();
+        let widths: Vec<usize> = (0..block[0].1.len()).map(|column| width(column).unwrap_or(0)).collect();
+        for (indent, cells) in block {
+            let padded = cells.iter().zip(&widths).map(|(cell, width)| format!("{cell:width$}"));
+            let line = format!("{indent}{}", padded.collect::<Vec<_>>().join("   "));
+            lines.push(line.trim_end().to_owned());
+        }
+    }
+    lines.join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn columns_are_aligned() {
+        let text = "NAME  READY  AGE\nweb-1  1/1  <age>\n\none line\n  Name:  x\n  Labels:  y";
+        let expected = "NAME    READY   AGE\nweb-1   1/1     <age>\n\none line\n  Name:     x\n  Labels:   y";
+        assert_eq!(aligned(text), expected);
+    }
+
+    #[test]
+    fn every_table_has_rows_and_a_title_in_both_languages() {
+        for (name, _) in TABLES {
+            let [en, ko] = [Language::En, Language::Ko].map(|language| commands(name, language).unwrap());
+            assert!(en["title"] != ko["title"] && en["rows"][0].is_object(), "{name}");
+        }
+        assert!(commands("nope", Language::En).unwrap_err().en.contains("available: reads, writes"));
+    }
+}

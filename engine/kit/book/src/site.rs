@@ -1,0 +1,316 @@
+//! Writes the book to disk: one folder per language, shared files, and a start page with links to the languages. The
+//! new book is written next to the old one and then replaces it, so that readers never see an incomplete book.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use mdbook_driver::MDBook;
+use mdbook_driver::config::Config;
+use mdbook_preprocessor::book::Book;
+use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
+use serde_json::json;
+
+use crate::Language;
+use crate::chapters::{Contents, complete};
+use crate::disk::{cannot_write, list_files, read_file, remove, write_file};
+use crate::error::BookError;
+use crate::playable::{self, Engine};
+use crate::templates::Templates;
+use crate::{assets, custom_course, redirects, search};
+
+/// Name of the preprocessor, as in `[preprocessor.labkit]` of book.toml.
+const PREPROCESSOR: &str = "labkit";
+
+/// File that marks a folder as a book. Other folders are never replaced.
+const MARKER: &str = ".labkit-book";
+
+pub(crate) fn build(
+    root: &Path,
+    out: &Path,
+    languages: Vec<Contents>,
+    engine: Option<&Engine>,
+) -> Result<PathBuf, BookError> {
+    let out = std::path::absolute(out).map_err(cannot_write(out))?;
+    check_output_folder(&out)?;
+    let folder = out.parent().unwrap_or(&out).to_owned();
+    let name = out.file_name().unwrap_or_default().to_string_lossy().into_owned();
+    let (fresh, old) = (folder.join(format!(".{name}.new")), folder.join(format!(".{name}.old")));
+    remove(&fresh)?;
+    remove(&old)?;
+    fs::create_dir_all(fresh.join("assets")).map_err(cannot_write(&fresh))?;
+    let written = write(root, &fresh, languages).and_then(|()| playable::write(&fresh, engine));
+    if written.is_err() {
+        remove(&fresh)?;
+    }
+    written?;
+    if out.exists() {
+        fs::rename(&out, &old).map_err(cannot_write(&out))?;
+    }
+    fs::rename(&fresh, &out).map_err(cannot_write(&out))?;
+    remove(&old)?;
+    Ok(out.join("index.html"))
+}
+
+fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookError> {
+    let languages: Vec<Language> = contents.iter().map(|contents| contents.language).collect();
+    let sources: Vec<Language> = contents.iter().map(|contents| contents.chapters_in).collect();
+    let own = contents.first().filter(|contents| contents.pages.is_some());
+    let (is_own, title) = (own.is_some(), own.map(|contents| contents.course.title.clone()));
+    let title = title.unwrap_or_else(|| "labkit".to_owned());
+    let mut files: Vec<(PathBuf, Vec<u8>)> = Vec::new();
+    for mut contents in contents {
+        let folder = fresh.join(contents.language.code());
+        let taken = std::mem::take(&mut contents.files).into_iter();
+        files.extend(taken.map(|(place, bytes)| (folder.join(place), bytes)));
+        build_language(root, fresh, contents)?;
+    }
+    for (language, other) in languages.iter().flat_map(|one| sources.iter().map(move |other| (one, other))) {
+        let (source, built) = (root.join("src").join(other.code()), fresh.join(language.code()));
+        share_files(&source, &built)?;
+        if is_own {
+            remove_omitted_chapters(&source, &built)?;
+        }
+    }
+    // Written last, because the course's files replace files of labkit's chapters with the same name.
+    for (path, bytes) in files {
+        write_file(&path, &bytes)?;
+    }
+    assets::write(root, fresh, &languages)?;
+    let languages: Vec<_> =
+        languages.iter().map(|language| json!({"tag": language.code(), "name": language.name()})).collect();
+    let index = json!({"title": title, "languages": languages});
+    write_file(&fresh.join("index.html"), Templates::new(Language::En).render("index", &index).as_bytes())?;
+    write_file(&fresh.join(MARKER), b"")
+}
+
+/// Copies pictures from one language to another, unless they exist there already.
+fn share_files(from: &Path, to: &Path) -> Result<(), BookError> {
+    for path in list_files(from)? {
+        if path.extension().is_none_or(|extension| extension != "md") && !to.join(&path).exists() {
+            write_file(&to.join(&path), &read_file(&from.join(&path))?)?;
+        }
+    }
+    Ok(())
+}
+
+/// Removes files that belong to omitted chapters. mdBook copies all files from the source folder.
+fn remove_omitted_chapters(source: &Path, built: &Path) -> Result<(), BookError> {
+    for path in list_files(source)? {
+        let folders =
+            Vec::from_iter(path.ancestors().skip(1).filter(|folder| !folder.as_os_str().is_empty()));
+        if folders.last().is_none_or(|top| custom_course::has_student_chapters(top)) {
+            continue;
+        }
+        let copy = built.join(&path);
+        if copy.is_file() {
+            fs::remove_file(&copy).map_err(cannot_write(&copy))?;
+        }
+        // This fails for a folder that contains other files, which must be kept.
+        let _ = folders.iter().try_for_each(|folder| fs::remove_dir(built.join(folder)));
+    }
+    Ok(())
+}
+
+fn build_language(root: &Path, fresh: &Path, contents: Contents) -> Result<(), BookError> {
+    let mut config = config(root, fresh, &contents).map_err(BookError::MdBook)?;
+    let theme = fresh.join("theme");
+    assets::write_frame(
+        &config.html_config().unwrap_or_default().theme_dir(root),
+        &theme,
+        contents.language,
+    )?;
+    config.set("output.html.theme", &theme).map_err(BookError::MdBook)?;
+    let mut book = MDBook::load_with_config(root, config).map_err(BookError::MdBook)?;
+    // Replaces the preprocessor command from book.toml.
+    book.with_preprocessor(InProcess { contents, site: fresh.to_owned() });
+    book.build().map_err(|error| match error.downcast::<BookError>() {
+        Ok(ours) => ours,
+        Err(error) => BookError::MdBook(error),
+    })?;
+    remove(&theme)
+}
+
+fn config(root: &Path, fresh: &Path, contents: &Contents) -> anyhow::Result<Config> {
+    let tag = contents.language.code();
+    let mut config = Config::from_disk(root.join("book.toml"))?;
+    config.book.language = Some(tag.to_owned());
+    config.book.src = ["src", contents.chapters_in.code()].iter().collect();
+    config.book.title = Some(contents.course.title.clone());
+    if contents.pages.is_some() {
+        // The description in book.toml is about labkit's own course.
+        config.book.description = None;
+    }
+    config.build.build_dir = fresh.join(tag);
+    let source = root.join(&config.book.src);
+    let is_kept =
+        |chapter: &str| contents.pages.is_none() || custom_course::has_student_chapters(chapter.as_ref());
+    redirects::select(&mut config, |chapter| is_kept(chapter) && source.join(chapter).is_file())?;
+    Ok(config)
+}
+
+/// Runs the preprocessor in this process instead of as a command.
+struct InProcess {
+    contents: Contents,
+    site: PathBuf,
+}
+
+impl Preprocessor for InProcess {
+    fn name(&self) -> &str {
+        PREPROCESSOR
+    }
+
+    fn run(&self, _: &PreprocessorContext, book: Book) -> anyhow::Result<Book> {
+        let book = complete(book, &self.contents)?;
+        search::write(&book, self.contents.language, &self.site)?;
+        Ok(book)
+    }
+}
+
+/// Refuses to replace a folder that is not a book.
+fn check_output_folder(out: &Path) -> Result<(), BookError> {
+    let is_empty = fs::read_dir(out).map_or(!out.exists(), |mut entries| entries.next().is_none());
+    if is_empty || out.join(MARKER).exists() { Ok(()) } else { Err(BookError::NotABook(out.to_owned())) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sample;
+
+    /// Source folder of labkit's own book.
+    fn book() -> PathBuf {
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../book")
+    }
+
+    fn built(out: &Path) -> Result<PathBuf, BookError> {
+        build(&book(), out, Language::built_in().map(sample::contents_for_home).collect(), None)
+    }
+
+    fn pages(folder: &Path) -> Vec<PathBuf> {
+        let mut files = list_files(folder).unwrap();
+        files.retain(|path| path.extension().is_some_and(|extension| extension == "html"));
+        files
+    }
+
+    #[test]
+    fn the_book_replaces_the_old_one_and_has_all_pages_and_no_broken_links() {
+        let folder = tempfile::tempdir().unwrap();
+        let out = folder.path().join("book");
+        for old in [MARKER, "en/stale.html"] {
+            write_file(&out.join(old), b"").unwrap();
+        }
+        assert!(built(&out).unwrap().is_file());
+        assert!(out.join(MARKER).is_file() && !out.join("en/stale.html").exists());
+        assert_eq!(pages(&out.join("en")), pages(&out.join("ko")), "both languages have the same pages");
+        assert!(out.join("ko/labs/session-2/kill-the-leader/index.html").is_file());
+        for tag in ["en", "ko"] {
+            let home = fs::read_to_string(out.join(tag).join("index.html")).unwrap();
+            for part in ["basics/index.html\">0.1</a>", "the-first-pod/index.html\">1.1</a>", "player.js"] {
+                assert!(home.contains(part), "the home page in {tag} lacks {part}");
+            }
+        }
+        needs_no_network(&out);
+        every_link_leads_somewhere(&out);
+        released_addresses_lead_somewhere(&out);
+        assert!(out.join("assets/book/main.js").is_file() && !out.join("assets/css").exists());
+        let left: Vec<_> =
+            fs::read_dir(folder.path()).unwrap().map(|entry| entry.unwrap().file_name()).collect();
+        assert_eq!(left, ["book"], "nothing is left beside the book");
+    }
+
+    #[track_caller]
+    fn released_addresses_lead_somewhere(out: &Path) {
+        let read = |tag: &str, page: &str| fs::read_to_string(out.join(tag).join(page)).expect(page);
+        for page in include_str!("../testdata/released-pages.txt").lines() {
+            assert!(["en", "ko"].iter().all(|tag| !read(tag, page).is_empty()));
+        }
+        let config = Config::from_disk(book().join("book.toml")).unwrap();
+        let table: std::collections::BTreeMap<String, String> =
+            config.get(redirects::TABLE).unwrap().unwrap();
+        for (old, new) in table {
+            let (page, id) = new
+                .trim_start_matches("../")
+                .split_once('#')
+                .unwrap_or((new.trim_start_matches("../"), "book-text"));
+            assert!(
+                ["en", "ko"].iter().any(|tag| read(tag, page).contains(&format!(" id=\"{id}\""))),
+                "{old}"
+            );
+        }
+    }
+
+    #[track_caller]
+    fn needs_no_network(out: &Path) {
+        let loads = regex::Regex::new(r#"<(?:script|link|img|iframe|source)[^>]*(?:src|href)="(?:https?:)?//[^"]*"|url\(['"]?(?:https?:)?//|@import"#).unwrap();
+        for path in list_files(out).unwrap() {
+            let is_text = path
+                .extension()
+                .is_some_and(|extension| ["html", "css"].iter().any(|text| extension == *text));
+            if is_text {
+                let text = fs::read_to_string(out.join(&path)).unwrap();
+                assert_eq!(loads.find(&text).map(|found| found.as_str()), None, "{}", path.display());
+            }
+        }
+    }
+
+    #[track_caller]
+    fn every_link_leads_somewhere(out: &Path) {
+        let link = regex::Regex::new(r#"(?:href|src)="([^"]*)""#).unwrap();
+        let result = regex::Regex::new(r#""url":"([^"]*)""#).unwrap();
+        let id = regex::Regex::new(r#"<\w[^<>]*\sid="([^"]+)"#).unwrap();
+        let mut broken = Vec::new();
+        for path in pages(out) {
+            let text = fs::read_to_string(out.join(&path)).unwrap();
+            let mut ids = std::collections::BTreeSet::new();
+            let twice = id.captures_iter(&text).map(|id| id[1].to_owned()).find(|id| !ids.insert(id.clone()));
+            assert_eq!(twice, None, "{} has this id twice", path.display());
+            // The results of the search are relative to the first page of each language.
+            let index = path
+                .to_str()
+                .unwrap()
+                .strip_suffix("/index.html")
+                .map(|tag| format!("assets/search-{tag}.js"));
+            let index = index.and_then(|index| fs::read_to_string(out.join(index)).ok()).unwrap_or_default();
+            for found in link.captures_iter(&text).chain(result.captures_iter(&index)) {
+                let target = &found[1];
+                if target.contains("://") || target.starts_with("data:") || target.starts_with("javascript:")
+                {
+                    continue;
+                }
+                let (file, fragment) = target.split_once('#').unwrap_or((target, ""));
+                let file = if file.is_empty() {
+                    out.join(&path)
+                } else {
+                    out.join(&path).parent().unwrap().join(file)
+                };
+                let there = (!fragment.is_empty()).then(|| fs::read_to_string(&file).ok()).flatten();
+                let has_id = there.is_none_or(|text| text.contains(&format!(" id=\"{fragment}\"")));
+                if !file.exists() || !has_id {
+                    broken.push(format!("{} -> {target}", path.display()));
+                }
+            }
+        }
+        assert_eq!(broken, Vec::<String>::new());
+    }
+
+    #[test]
+    fn other_folders_are_not_replaced() {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("thesis.tex"), "years of work").unwrap();
+        assert!(matches!(built(folder.path()), Err(BookError::NotABook(_))));
+        assert!(folder.path().join("thesis.tex").exists());
+    }
+
+    #[test]
+    fn a_failed_build_leaves_no_files() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut contents = sample::contents_for_home(Language::En);
+        contents.course.sessions[0].labs[0].prose = "{{task nope}}".to_owned();
+        let error = build(&book(), &folder.path().join("book"), vec![contents], None).unwrap_err();
+        assert_eq!(
+            error.to_string(),
+            "labs/session-2/kill-the-leader/README.md:1: kill-the-leader has no task nope; available: survive"
+        );
+        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);
+    }
+}

@@ -1,0 +1,148 @@
+//! Decides whether a value is valid, and compiles only those definitions of the schema that the value uses.
+//!
+//! A lab uses a few of its schema's hundred definitions. Compiling all of them would take a fifth of a short run.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock, Weak};
+
+use jsonschema::{Keyword, ValidationError, Validator};
+use serde_json::Value;
+
+use super::schema::options;
+
+/// Replaces `$ref`, which `jsonschema` would follow while it compiles.
+const LAZY_REF: &str = "x-lazy-ref";
+/// The reference to the schema itself.
+const ROOT: &str = "#";
+
+/// The parts of a schema by their reference, each with its validator.
+pub(super) struct LazySchema(BTreeMap<String, (Value, OnceLock<Validator>)>);
+
+impl LazySchema {
+    pub fn new(mut schema: Value) -> Arc<LazySchema> {
+        rename_references(&mut schema);
+        let definitions = match schema.as_object_mut().and_then(|fields| fields.shift_remove("$defs")) {
+            Some(Value::Object(definitions)) => definitions,
+            _ => Default::default(),
+        };
+        let parts = definitions.into_iter().map(|(name, part)| (format!("#/$defs/{name}"), part));
+        let parts = parts.chain([(ROOT.to_owned(), schema)]);
+        Arc::new(LazySchema(parts.map(|(reference, part)| (reference, (part, OnceLock::new()))).collect()))
+    }
+
+    pub fn is_valid(self: &Arc<Self>, value: &Value) -> bool {
+        self.validator(ROOT).is_valid(value)
+    }
+
+    fn validator(self: &Arc<Self>, reference: &str) -> &Validator {
+        let (part, validator) = &self.0[reference];
+        validator.get_or_init(|| {
+            let schema = Arc::downgrade(self);
+            let options = options().with_keyword(LAZY_REF, move |_parent, target, _path| {
+                Ok(Box::new(Reference(schema.clone(), target.as_str().unwrap_or_default().to_owned())))
+            });
+            options.build(part).expect("the schemas are generated from the Rust types")
+        })
+    }
+}
+
+fn rename_references(schema: &mut Value) {
+    match schema {
+        Value::Object(fields) => {
+            fields.values_mut().for_each(rename_references);
+            if let Some(target) = fields.shift_remove("$ref") {
+                fields.insert(LAZY_REF.to_owned(), target);
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(rename_references),
+        _ => {}
+    }
+}
+
+struct Reference(Weak<LazySchema>, String);
+
+impl Keyword for Reference {
+    fn validate<'i>(&self, instance: &'i Value) -> Result<(), ValidationError<'i>> {
+        self.is_valid(instance).then_some(()).ok_or_else(|| ValidationError::custom(&self.1))
+    }
+
+    fn is_valid(&self, instance: &Value) -> bool {
+        self.0.upgrade().is_some_and(|schema| schema.validator(&self.1).is_valid(instance))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::PathBuf;
+
+    use serde_json::json;
+
+    use super::*;
+    use crate::document::Document;
+    use crate::template::escaped;
+
+    #[test]
+    fn only_the_definitions_in_use_are_compiled() {
+        let schema = LazySchema::new(json!({
+            "properties": {"size": {"$ref": "#/$defs/Size"}, "name": {"$ref": "#/$defs/Name"}, "next": {"$ref": "#"}},
+            "$defs": {"Size": {"minimum": 1}, "Name": {"type": "string"}},
+        }));
+        assert!(schema.is_valid(&json!({"size": 1, "next": {"size": 2}})));
+        assert!(!schema.is_valid(&json!({"size": 1, "next": {"size": 0}})));
+        assert!(schema.0["#/$defs/Name"].1.get().is_none());
+    }
+
+    fn published(name: &str) -> Value {
+        let path = format!("{}/../../../schemas/{name}.schema.json", env!("CARGO_MANIFEST_DIR"));
+        serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap()
+    }
+
+    /// The value, and each variation of it in which one part is replaced.
+    fn variations(value: &Value) -> Vec<Value> {
+        let parts: Vec<String> = match value {
+            Value::Object(fields) => fields.keys().map(|name| format!("/{}", escaped(name))).collect(),
+            Value::Array(items) => (0..items.len()).map(|index| format!("/{index}")).collect(),
+            _ => Vec::new(),
+        };
+        let mut all = vec![value.clone(), json!(null), json!(-1), json!(""), json!({}), json!({"x": 1})];
+        for pointer in parts {
+            for part in variations(value.pointer(&pointer).unwrap()).into_iter().skip(1) {
+                let mut varied = value.clone();
+                *varied.pointer_mut(&pointer).unwrap() = part;
+                all.push(varied);
+            }
+        }
+        all
+    }
+
+    #[test]
+    fn the_test_data_gets_the_same_verdicts_as_from_the_whole_schema() {
+        let testdata = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../lab/testdata");
+        let read =
+            |path: PathBuf| Some(Document::parse("", &std::fs::read_to_string(path).ok()?).ok()?.value());
+        let bad = std::fs::read_dir(testdata.join("bad")).unwrap().map(|entry| entry.unwrap().path());
+        let mut values: Vec<Value> =
+            bad.filter(|path| path.extension().unwrap() == "yaml").filter_map(read).collect();
+        for good in ["good/lab.yaml", "good/solution/submission.yaml", "good/wrong/one/submission.yaml"] {
+            values.extend(variations(&read(testdata.join(good)).unwrap()));
+        }
+        for schema in ["lab", "submission"].map(published) {
+            let (whole, lazy) = (options().build(&schema).unwrap(), LazySchema::new(schema));
+            for value in &values {
+                assert_eq!(lazy.is_valid(value), whole.is_valid(value), "{value}");
+            }
+            assert!((1..values.len()).contains(&values.iter().filter(|value| whole.is_valid(value)).count()));
+        }
+    }
+
+    #[test]
+    fn every_reference_of_the_real_schemas_has_a_definition_that_compiles() {
+        let target = regex::Regex::new(r#""\$ref":"([^"]*)""#).unwrap();
+        for schema in ["cause", "course", "grading", "lab", "submission"].map(published) {
+            let (text, lazy) = (schema.to_string(), LazySchema::new(schema));
+            for found in target.captures_iter(&text) {
+                lazy.validator(&found[1]);
+            }
+        }
+    }
+}
