@@ -1,4 +1,4 @@
-// The frames of a run, as engine/kit/results/src/picture writes them, and the state of the cluster after each of them.
+// The frames of a run, as engine/kit/reports/src/picture writes them, and the state of the cluster after each of them.
 
 /** @typedef {import("../lab/protocol").Part} Part */
 /** @typedef {import("../lab/protocol").Frame} Frame */

@@ -17,7 +17,7 @@ pub struct RelayArguments {
 }
 
 pub fn run(RelayArguments { server, socket, command }: &RelayArguments) -> Outcome {
-    match labkit_operator::relay::run(*server, socket, &command[0], &command[1..]) {
+    match labkit_operator_trials::relay::run(*server, socket, &command[0], &command[1..]) {
         Ok(code) => std::process::exit(code),
         Err(error) => Err(Failure::failed(text!(
             "cannot start the command: {error}",

@@ -6,7 +6,7 @@ use labkit_lab::grade::{for_verdicts, grade_and_observe, steps_by_task};
 use labkit_lab::steps::Step;
 use labkit_lab::{LabFolder, Language, MemoryFiles, Report, Submission, to_compact_yaml};
 use labkit_lint::effect::Effect;
-use labkit_syntax::diagnostic::Diagnostic;
+use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

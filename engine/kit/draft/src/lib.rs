@@ -23,7 +23,7 @@ mod work;
 use std::collections::BTreeMap;
 
 use labkit_lint::demands::Demands;
-use labkit_syntax::diagnostic::Diagnostic;
+use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Language, Text, text};
 use serde_json::Value;
 

@@ -92,7 +92,7 @@ fn page_of(lab: &LabFolder) -> &str {
 }
 
 fn passes_with(lab: &LabFolder, manifest: &str) -> bool {
-    let manifest = labkit_syntax::document::Document::parse("", manifest).unwrap().value();
+    let manifest = labkit_notation::document::Document::parse("", manifest).unwrap().value();
     let steps = serde_json::from_value(json!([{"apply": {"manifest": manifest}}])).unwrap();
     grade(lab, &Submission { steps, ..Submission::new("made") }, &trusted("other", 1)).passed()
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_lab::steps::Step;
-use labkit_syntax::shell_words::quoted;
+use labkit_notation::shell_words::quoted;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

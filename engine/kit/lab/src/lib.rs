@@ -5,7 +5,7 @@
 //! - `run`: steps, faults and checks, in a graded replay and in a live session.
 //!
 //! A verb keeps its fields and its behaviour in one file, so both folders are in one crate. The notations of lab files are
-//! in `labkit_syntax`, and the reports in `labkit_results`.
+//! in `labkit_notation`, and the reports in `labkit_reports`.
 //!
 //! Invariants: this crate opens no files but reads them through [`Files`]. The same lab, submission and seed give the
 //! same bytes. A student's mistake fails a check; an engine bug is listed separately in the report.
@@ -32,20 +32,20 @@ pub use files::translations;
 pub use files::variants::{starting_seed, student_seed};
 pub use files::{drills, kubeadm, page, policy, schema};
 pub use labkit_cluster::programs;
-pub use labkit_results::exam_attempt::ExamAttempt;
-pub use labkit_results::query::{ObjectOrKey, Query};
-pub use labkit_results::report::{
+pub use labkit_notation::diagnostic::{Diagnostic, render_plain};
+pub use labkit_notation::document::{decode, decode_leniently, did_you_mean, to_compact_yaml, to_yaml};
+pub use labkit_notation::keyboard::in_latin_layout;
+pub use labkit_notation::shell_words::quoted as shell_quoted;
+pub use labkit_notation::{cel, duration, manifests};
+pub use labkit_reports::exam_attempt::ExamAttempt;
+pub use labkit_reports::query::{ObjectOrKey, Query};
+pub use labkit_reports::report::{
     CheckReport, CheckStatistics, ClassReport, Divergence, FaultReport, GradedSubmission, Outcome, Pasted,
     Report, StepOutcome, StepReport, TaskReport, TimelineGap, Verdict,
 };
-pub use labkit_results::request_stages::{RequestStages, request_stages};
-pub use labkit_results::store_history::{KeyAtRevision, StoreAtRevision, StoreHistory};
-pub use labkit_results::{application, copies, picture, report};
-pub use labkit_syntax::diagnostic::{Diagnostic, render_plain};
-pub use labkit_syntax::document::{decode, decode_leniently, did_you_mean, to_compact_yaml, to_yaml};
-pub use labkit_syntax::keyboard::in_latin_layout;
-pub use labkit_syntax::shell_words::quoted as shell_quoted;
-pub use labkit_syntax::{cel, duration, manifests};
+pub use labkit_reports::request_stages::{RequestStages, request_stages};
+pub use labkit_reports::store_history::{KeyAtRevision, StoreAtRevision, StoreHistory};
+pub use labkit_reports::{application, copies, picture, report};
 pub use labkit_text::{self as text, Language, Text, text};
 pub use labkit_why as why;
 pub use labkit_work::{NewerRelease, Release};

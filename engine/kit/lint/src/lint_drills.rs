@@ -6,8 +6,8 @@ use labkit_lab::files::load::{LabFolder, load_lab};
 use labkit_lab::files::submission::Submission;
 use labkit_lab::run::grade::{grade, trusted};
 use labkit_lab::run::steps::Step;
-use labkit_results::report::Report;
-use labkit_syntax::diagnostic::render_plain;
+use labkit_notation::diagnostic::render_plain;
+use labkit_reports::report::Report;
 use labkit_text::{Language, Text, text};
 
 use crate::executor::{self, Executor};

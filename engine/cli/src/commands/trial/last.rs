@@ -9,7 +9,7 @@ use labkit_lab::text;
 use labkit_live::protocol::replies::{TrialView, Trials};
 use labkit_live::protocol::{Request, TypedRequest};
 use labkit_live::{Client, Failure, trial_view};
-use labkit_operator::{Findings, TrialFinding};
+use labkit_operator_trials::{Findings, TrialFinding};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

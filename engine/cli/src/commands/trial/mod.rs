@@ -13,7 +13,7 @@ use labkit_lab::real_time::{Finding, LIVE_SEEDS, Samples, Scenario};
 use labkit_lab::{LabFolder, Report, Verdict, shell_quoted, text};
 use labkit_live::commands::trial::{self, CommandArguments, TrialArguments};
 use labkit_live::{Exit, Failure, Outcome, Screen, Style};
-use labkit_operator::{
+use labkit_operator_trials::{
     Bench, BenchOptions, Findings, JOBS, LocalCommand, PATIENCE_SECONDS, Selection, compare, try_lab,
 };
 use labkit_sim::Seed;

@@ -15,7 +15,7 @@ use labkit_grader::class_folder::{Member, describe_problems, enrolled, shown_pat
 use labkit_grader::{KnownLab, Roster, Rules};
 use labkit_lab::policy::GradingPolicy;
 use labkit_lab::{Diagnostic, MemoryFiles, PolicyFile, Text, text};
-use labkit_syntax::document::Document;
+use labkit_notation::document::Document;
 
 pub(crate) use yaml::Edit;
 

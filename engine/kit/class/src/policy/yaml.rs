@@ -3,8 +3,8 @@
 
 use std::ops::Range;
 
-use labkit_syntax::document::{Document, Part, to_compact_yaml};
-use labkit_syntax::template::escaped;
+use labkit_notation::document::{Document, Part, to_compact_yaml};
+use labkit_notation::template::escaped;
 use serde_json::{Value, json};
 
 /// Null removes what it is set to.

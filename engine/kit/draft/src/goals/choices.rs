@@ -11,7 +11,7 @@ use labkit_lint::demands::{
 use labkit_lint::effect::workloads::{containers, pod_pointer};
 use labkit_lint::effect::{Change, Effect, Part, replaced, without_defaults, written};
 use labkit_lint::is_essential;
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use serde_json::Value;
 
 /// The fields that most manifests have for their own reasons. They count only as far as the text gives them.

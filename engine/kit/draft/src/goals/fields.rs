@@ -4,7 +4,7 @@ use labkit_api::json::Json;
 use labkit_lint::demands::{Demands, Leaf, is_command, leaves};
 use labkit_lint::effect::{Change, Part, kubectl_name, title_of};
 use labkit_lint::{Switch, is_essential, mistakes, switches};
-use labkit_syntax::objects::is_built_in;
+use labkit_notation::objects::is_built_in;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

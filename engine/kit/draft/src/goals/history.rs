@@ -4,7 +4,7 @@ use labkit_api::json::Json;
 use labkit_lab::steps::Step;
 use labkit_lint::effect::{Change, Effect, Part, is_same, kubectl_name, title_of};
 use labkit_lint::manifests;
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use labkit_text::text;
 use serde_json::{Value, json};
 

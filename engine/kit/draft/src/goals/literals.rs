@@ -5,7 +5,7 @@ use labkit_api::json::Json;
 use labkit_lint::demands::{Leaf, leaves, places_of_word};
 use labkit_lint::effect::{Change, Part};
 use labkit_lint::substitutions;
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use serde_json::{Value, json};
 
 use super::Goal;

@@ -3,7 +3,7 @@
 use labkit_api::json::Json;
 use labkit_lint::demands::{DEFAULT_CLASS, Leaf, is_command, own_storage, script_of};
 use labkit_lint::effect::{Part, decoded, title_of};
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

@@ -4,7 +4,7 @@ use labkit_api::Scope;
 use labkit_api::json::Json;
 use labkit_lint::demands::Demands;
 use labkit_lint::effect::{Effect, is_same, written};
-use labkit_syntax::objects::built_in_kind;
+use labkit_notation::objects::built_in_kind;
 use labkit_text::text;
 use serde_json::{Value, json};
 

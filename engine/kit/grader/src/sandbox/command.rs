@@ -7,7 +7,7 @@ use std::process::Command;
 use std::{env, fs, io};
 
 use labkit_lab::{Text, text};
-use labkit_operator::{Access, Launched, Launcher, Surroundings, relay, start};
+use labkit_operator_trials::{Access, Launched, Launcher, Surroundings, relay, start};
 use serde::{Deserialize, Serialize};
 
 use super::{LABKIT, SYSTEM_FOLDERS, bubblewrap, hide, shown};

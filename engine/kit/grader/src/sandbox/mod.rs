@@ -26,7 +26,7 @@ use std::thread;
 use std::time::Duration;
 
 use labkit_lab::{MemoryFiles, Outcome, Text, text};
-use labkit_operator::process_tree::Usage;
+use labkit_operator_trials::process_tree::Usage;
 use tempfile::{NamedTempFile, TempDir};
 
 use crate::limits::Limits;

@@ -1,6 +1,6 @@
 //! Exams: the part of a handout that replaces the checks.
 
-use labkit_results::exam_attempt::ExamAttempt;
+use labkit_reports::exam_attempt::ExamAttempt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use labkit_cluster::ClusterSpec;
-use labkit_results::exam_attempt::ExamAttempt;
-use labkit_syntax::duration::LabDuration;
+use labkit_notation::duration::LabDuration;
+use labkit_reports::exam_attempt::ExamAttempt;
 use schemars::{JsonSchema, Schema};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::json;

@@ -130,7 +130,7 @@ mod tests {
         for (name, definition) in lab()["$defs"].as_object().unwrap() {
             let fields: Vec<&String> =
                 definition["properties"].as_object().into_iter().flat_map(Map::keys).collect();
-            let listed = labkit_syntax::document::list_of(fields.iter().map(|field| field.as_str())).en;
+            let listed = labkit_notation::document::list_of(fields.iter().map(|field| field.as_str())).en;
             assert_eq!(listed.matches('`').count(), 2 * fields.len(), "{name}: {listed}");
         }
     }

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use labkit_syntax::manifests::ManifestFile;
+use labkit_notation::manifests::ManifestFile;
 
 use crate::text::{Text, text};
 
-pub use labkit_syntax::FILE_BYTES_MAX;
+pub use labkit_notation::FILE_BYTES_MAX;
 
 /// The files of a course or a lab. Paths are relative and use `/` as the separator.
 pub trait Files {

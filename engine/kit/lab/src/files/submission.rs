@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use labkit_results::exam_attempt::ExamAttempt;
-use labkit_results::report::Tries;
-use labkit_syntax::duration::{LabDuration, SkippedTime};
-use labkit_syntax::template::{Pass, substitute};
+use labkit_notation::duration::{LabDuration, SkippedTime};
+use labkit_notation::template::{Pass, substitute};
+use labkit_reports::exam_attempt::ExamAttempt;
+use labkit_reports::report::Tries;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -108,7 +108,7 @@ pub struct Played {
 pub struct PlayedTask {
     pub id: String,
     /// Time from the start of the task to its end.
-    #[serde(deserialize_with = "labkit_syntax::duration::recorded")]
+    #[serde(deserialize_with = "labkit_notation::duration::recorded")]
     #[schemars(with = "SkippedTime")]
     pub lasted: LabDuration,
     /// Whether all checks had passed when the task ended.
@@ -116,12 +116,12 @@ pub struct PlayedTask {
     pub done: bool,
     /// Time from the end of the task to the setup of the next one, for example the rest of a fast-forward.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(deserialize_with = "labkit_syntax::duration::optional_recorded")]
+    #[serde(deserialize_with = "labkit_notation::duration::optional_recorded")]
     #[schemars(with = "Option<SkippedTime>")]
     pub pause: Option<LabDuration>,
     /// Time from the start of the task at which only its questions were left. Later work also counts for the next task.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(deserialize_with = "labkit_syntax::duration::optional_recorded")]
+    #[serde(deserialize_with = "labkit_notation::duration::optional_recorded")]
     #[schemars(with = "Option<SkippedTime>")]
     pub ahead: Option<LabDuration>,
     /// The answers of webhooks on the student's computer. The replay uses them instead of calling the webhooks.
@@ -221,6 +221,6 @@ impl Submission {
 
     /// Formats the submission as YAML, as `labkit submit` writes it.
     pub fn to_yaml(&self) -> String {
-        labkit_syntax::document::to_yaml(self)
+        labkit_notation::document::to_yaml(self)
     }
 }

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::decode;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::decode;
 use labkit_text::Catalogue;
 
 use crate::files::source::{Files, is_absent, join};

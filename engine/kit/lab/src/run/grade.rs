@@ -7,11 +7,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_cluster::{RequestReport, StateChange};
-use labkit_results::picture::{Excerpt, Extractor, Sources, Writes, is_pictured_key};
-use labkit_results::report::{CheckReport, ComponentRow, Report, Tables, TaskReport, timeline_excerpt};
-use labkit_results::store_history::{self, READ_TIMEOUT, StoreHistory};
+use labkit_notation::duration::millis;
+use labkit_reports::picture::{Excerpt, Extractor, Sources, Writes, is_pictured_key};
+use labkit_reports::report::{CheckReport, ComponentRow, Report, Tables, TaskReport, timeline_excerpt};
+use labkit_reports::store_history::{self, READ_TIMEOUT, StoreHistory};
 use labkit_sim::{Pace, Record, RecordId, Seed, World};
-use labkit_syntax::duration::millis;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use labkit_results::report::Report;
+use labkit_reports::report::Report;
 use labkit_sim::{Record, RecordId};
 
 use crate::files::lab::Lab;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use labkit_cluster::Cluster;
-use labkit_syntax::object_name::ALL_KINDS;
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::object_name::ALL_KINDS;
+use labkit_notation::objects::ObjectRef;
 use parking_lot::Mutex;
 use serde_json::Value;
 

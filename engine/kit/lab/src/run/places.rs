@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use labkit_results::report::{Report, Verdict};
+use labkit_reports::report::{Report, Verdict};
 
 use crate::files::lab::Lab;
 use crate::files::submission::Submission;

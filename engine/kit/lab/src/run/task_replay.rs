@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_results::report::CheckReport;
-use labkit_syntax::duration::LabDuration;
+use labkit_notation::duration::LabDuration;
+use labkit_reports::report::CheckReport;
 use serde_json::Value;
 use tokio::time::Instant;
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared, join_all};
-use labkit_results::report::{CheckReport, Verdict};
-use labkit_syntax::duration::millis;
+use labkit_notation::duration::millis;
+use labkit_reports::report::{CheckReport, Verdict};
 use serde_json::Value;
 
 use crate::files::lab::Task;

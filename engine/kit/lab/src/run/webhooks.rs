@@ -7,10 +7,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use labkit_notation::duration::{LabDuration, millis};
 use labkit_sim::Clock;
 use labkit_sim::outside::{Answer, Outside};
 use labkit_sim::seed::fnv1a;
-use labkit_syntax::duration::{LabDuration, millis};
 use parking_lot::Mutex;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

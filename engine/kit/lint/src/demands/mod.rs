@@ -6,7 +6,7 @@ mod glossary;
 mod reading;
 
 use labkit_api::json::Json;
-use labkit_syntax::template::{escaped, plain_text};
+use labkit_notation::template::{escaped, plain_text};
 use serde_json::Value;
 
 use crate::effect::workloads::reference_in;

@@ -10,7 +10,7 @@ mod written;
 
 use labkit_api::json::Json;
 use labkit_lab::run::steps::Step;
-use labkit_syntax::manifests::stage;
+use labkit_notation::manifests::stage;
 use serde_json::{Map, Value, json};
 
 pub use parts::{Part, decoded, replaced};
@@ -176,7 +176,7 @@ fn identity(object: &Value) -> Value {
 /// `deployment/web`, or `deployment/web -n shop`. A custom kind keeps its spelling, because labs name it so.
 pub fn kubectl_name(object: &Value) -> String {
     let kind = object["kind"].text();
-    let kind = if labkit_syntax::objects::is_built_in(object["apiVersion"].text()) {
+    let kind = if labkit_notation::objects::is_built_in(object["apiVersion"].text()) {
         kind.to_lowercase()
     } else {
         kind.to_owned()

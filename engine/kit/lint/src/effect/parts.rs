@@ -3,7 +3,7 @@
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_api::json::Json;
-use labkit_syntax::template::escaped;
+use labkit_notation::template::escaped;
 use serde_json::Value;
 
 use super::workloads::{containers, reference_in};

@@ -4,8 +4,8 @@
 use labkit_api::Object;
 use labkit_api::json::{Json, controller_of};
 use labkit_api::patch::{LAST_APPLIED, last_applied, merge_patch};
-use labkit_syntax::objects::{built_in_kind, is_built_in};
-use labkit_syntax::template::escaped;
+use labkit_notation::objects::{built_in_kind, is_built_in};
+use labkit_notation::template::escaped;
 use serde_json::{Map, Value, json};
 
 use super::identity;

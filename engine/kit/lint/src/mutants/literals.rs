@@ -4,7 +4,7 @@
 
 use labkit_api::json::Json;
 use labkit_lab::run::steps::Step;
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use serde_json::{Map, Value, json};
 
 use super::alternatives::other_literal;

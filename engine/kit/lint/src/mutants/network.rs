@@ -1,7 +1,7 @@
 //! Network policies and Ingresses that let too much through.
 
 use labkit_api::json::Json;
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use labkit_text::text;
 use serde_json::{Value, json};
 

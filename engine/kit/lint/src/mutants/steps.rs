@@ -6,7 +6,7 @@ use std::time::Duration;
 use labkit_lab::files::submission::Submission;
 use labkit_lab::is_read_only;
 use labkit_lab::run::steps::{Kubectl, Step, with_tasks};
-use labkit_syntax::template::escaped;
+use labkit_notation::template::escaped;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

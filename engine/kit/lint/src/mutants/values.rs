@@ -1,7 +1,7 @@
 //! The mistakes that a student can make in one part of an object.
 
 use labkit_api::json::Json;
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

@@ -3,9 +3,9 @@
 
 use labkit_api::json::Json;
 use labkit_lab::run::steps::Step;
-use labkit_results::report::CheckReport;
-use labkit_syntax::objects::{ObjectRef, resource};
-use labkit_syntax::shell_words::{quoted, split};
+use labkit_notation::objects::{ObjectRef, resource};
+use labkit_notation::shell_words::{quoted, split};
+use labkit_reports::report::CheckReport;
 use labkit_text::text;
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use labkit_lab::run::checks::{AnswerType, Check};
 use labkit_lab::run::steps::Step;
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use labkit_text::text;
 use serde_json::Value;
 

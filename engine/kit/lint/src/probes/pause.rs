@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use labkit_lab::run::grade::{for_verdicts, grade};
 use labkit_lab::run::steps::Step;
-use labkit_syntax::duration::SkippedTime;
+use labkit_notation::duration::SkippedTime;
 use labkit_text::text;
 
 use super::subject::Subject;

@@ -3,7 +3,7 @@
 use labkit_api::json::Json;
 use labkit_lab::run::checks::Check;
 use labkit_lab::run::steps::Step;
-use labkit_results::report::Verdict;
+use labkit_reports::report::Verdict;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

@@ -10,9 +10,9 @@ use labkit_lab::files::submission::{Expect, Played, Submission};
 use labkit_lab::files::variants::{replace_word, template_names, template_values};
 use labkit_lab::run::grade::{grade, trusted};
 use labkit_lab::run::steps::Step;
-use labkit_results::report::Report;
+use labkit_notation::template::{escaped, plain_text};
+use labkit_reports::report::Report;
 use labkit_sim::Seed;
-use labkit_syntax::template::{escaped, plain_text};
 use serde_json::{Value, json};
 
 pub use readable::{only_looks, readable};

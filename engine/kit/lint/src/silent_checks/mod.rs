@@ -12,7 +12,7 @@ use labkit_lab::run::checks::{Check, MAY_CHANGE};
 use labkit_lab::run::grade::{for_verdicts, grade, grade_and_observe, steps_by_task};
 use labkit_lab::run::observation::Observation;
 use labkit_lab::run::steps::Step;
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::objects::ObjectRef;
 use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::{Value, json};

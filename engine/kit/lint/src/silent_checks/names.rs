@@ -7,7 +7,7 @@ use labkit_api::json::Json;
 use labkit_lab::files::load::LabFolder;
 use labkit_lab::run::checks::Check;
 use labkit_lab::run::observation::Observation;
-use labkit_syntax::document::did_you_mean;
+use labkit_notation::document::did_you_mean;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! Adds a lab to `course.yaml`. The file is edited as text, so that its comments and its layout stay.
 
-use labkit_syntax::document::{Document, Part};
+use labkit_notation::document::{Document, Part};
 use serde_json::Value;
 
 use crate::files::course::{Course, LabEntry};

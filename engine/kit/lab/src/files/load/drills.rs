@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::Part;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::Part;
 
 use super::reader::{self, FileKind, LoadedFile};
 use super::{inline, read_lab, readme, references};

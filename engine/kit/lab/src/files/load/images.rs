@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use labkit_cluster::node::Catalogue;
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::Part;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::Part;
 
 use super::reader::{self, FileKind, LoadedFile};
 use crate::files::source::Files;

@@ -1,8 +1,8 @@
 //! Replaces the file names in steps by the content of the files. After loading, the folder is no longer needed.
 
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Document, PROBLEMS_MAX, Part, decode, parse_manifest};
-use labkit_syntax::manifests::{Manifests, OBJECTS_MAX};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Document, PROBLEMS_MAX, Part, decode, parse_manifest};
+use labkit_notation::manifests::{Manifests, OBJECTS_MAX};
 use serde_json::Value;
 
 use super::manifests::{escape_templates, manifest_files};

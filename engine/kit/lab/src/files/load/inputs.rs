@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use labkit_syntax::template::{Pass, substitute};
+use labkit_notation::template::{Pass, substitute};
 use serde_json::Value;
 
 use crate::files::variants::{Variant, draw_inputs};

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::manifests::{FoundObject, ManifestFile, Manifests, NeededFiles, has_manifest_ending};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::manifests::{FoundObject, ManifestFile, Manifests, NeededFiles, has_manifest_ending};
 use serde_json::Value;
 
 use crate::files::lab::{Lab, Task};

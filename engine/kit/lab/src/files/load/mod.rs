@@ -26,10 +26,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use labkit_cluster::ClusterSpec;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::Part;
+use labkit_notation::template::{self, Pass};
 use labkit_sim::Seed;
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::Part;
-use labkit_syntax::template::{self, Pass};
 use serde_json::Value;
 
 use crate::files::course::{BUILT_IN_FOLDER, Course, LabEntry};

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_syntax::diagnostic::Diagnostic;
+use labkit_notation::diagnostic::Diagnostic;
 
 use super::readme::load_translations;
 use crate::files::source::{Files, join};

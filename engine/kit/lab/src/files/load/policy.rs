@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::Part;
-use labkit_syntax::template::escaped;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::Part;
+use labkit_notation::template::escaped;
 
 use super::reader::{self, FileKind, LoadedFile};
 use crate::files::policy::GradingPolicy;

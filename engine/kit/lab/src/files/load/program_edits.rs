@@ -5,8 +5,8 @@
 
 use std::ops::Range;
 
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Document, Part};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Document, Part};
 use serde_json::{Value, json};
 
 use super::programs::{decode_source, read_source};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use labkit_cluster::programs::{SOURCE_BYTES_MAX, too_large};
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Document, Part, decode_leniently};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Document, Part, decode_leniently};
 
 use crate::files::lab::Lab;
 use crate::files::source::{Files, read_within};

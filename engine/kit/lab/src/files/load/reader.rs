@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Document, Part, SchemaValidator, add_quote_help, with_plain_spaces};
-use labkit_syntax::template::{self, Pass};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Document, Part, SchemaValidator, add_quote_help, with_plain_spaces};
+use labkit_notation::template::{self, Pass};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 

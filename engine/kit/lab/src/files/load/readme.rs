@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-use labkit_results::picture::{Figure, Selection};
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{decode, list_of, suggestion};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{decode, list_of, suggestion};
+use labkit_reports::picture::{Figure, Selection};
 
 use crate::files::lab::Lab;
 use crate::files::page::{Block, Directive, Kind, Link, Page, within};

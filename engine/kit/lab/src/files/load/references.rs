@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_syntax::cel::VARIABLES;
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Document, PROBLEMS_MAX, Part, list_of, suggestion};
-use labkit_syntax::objects::{CustomKinds, collect_custom_kinds};
-use labkit_syntax::template::{escaped, plain_text, with_escape_help};
+use labkit_notation::cel::VARIABLES;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Document, PROBLEMS_MAX, Part, list_of, suggestion};
+use labkit_notation::objects::{CustomKinds, collect_custom_kinds};
+use labkit_notation::template::{escaped, plain_text, with_escape_help};
 use serde_json::Value;
 
 use super::names::known_names;
@@ -251,7 +251,7 @@ impl Validator<'_> {
     /// Validates all templates. Outside the setup steps, only variants are available.
     fn templates(&mut self, value: &Value, lab: &Lab) {
         let mut found = Vec::new();
-        labkit_syntax::template::expressions(value, "", &mut found);
+        labkit_notation::template::expressions(value, "", &mut found);
         for (pointer, name) in found.iter().filter(|(_, name)| lab.inputs.contains_key(name)) {
             self.use_of_input(pointer, name, lab);
         }

@@ -3,10 +3,10 @@
 //! `request`, in which earlier releases wrote strings such as `off` without quotes.
 
 use labkit_api::GroupVersionKind;
-use labkit_syntax::document::{
+use labkit_notation::document::{
     Document, built_in_kind, keep_as_written, read_fields_as_kubectl, read_manifest_as_kubectl,
 };
-use labkit_syntax::template::{escaped, expressions};
+use labkit_notation::template::{escaped, expressions};
 use serde_json::{Value, json};
 
 /// The fields of a lab that take a fraction.
@@ -170,7 +170,7 @@ fn read_choices(lab: &mut Value, spellings: &Value, field: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use labkit_syntax::document::to_yaml;
+    use labkit_notation::document::to_yaml;
 
     #[track_caller]
     fn check(yaml: &str, pointer: &str, expected: Value) {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use labkit_syntax::cel::Condition;
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Part, decode};
-use labkit_syntax::manifests::has_manifest_ending;
-use labkit_syntax::template;
+use labkit_notation::cel::Condition;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Part, decode};
+use labkit_notation::manifests::has_manifest_ending;
+use labkit_notation::template;
 use serde_json::Value;
 
 use super::manifests::{Homework, manifest_files};

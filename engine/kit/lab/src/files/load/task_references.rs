@@ -1,6 +1,6 @@
 //! Validates a task beyond its JSON schema: its faults, its hints, and how its checks are put together.
 
-use labkit_syntax::document::{Part, list_of};
+use labkit_notation::document::{Part, list_of};
 
 use crate::files::lab::{Lab, Task};
 use crate::run::checks::may_change::MAY_CHANGE;

@@ -10,9 +10,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use labkit_api::duration::format_duration;
+use labkit_notation::duration::{LabDuration, millis};
+use labkit_notation::template::plain_text;
 use labkit_sim::Seed;
-use labkit_syntax::duration::{LabDuration, millis};
-use labkit_syntax::template::plain_text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

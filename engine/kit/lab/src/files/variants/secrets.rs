@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_syntax::template::{Piece, expressions, pieces, plain_text};
+use labkit_notation::template::{Piece, expressions, pieces, plain_text};
 use serde_json::Value;
 
 use super::replace_word;

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::image::is_ready;
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

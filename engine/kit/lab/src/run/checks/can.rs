@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use http::Method;
-use labkit_syntax::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
+use labkit_notation::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 
 use jiff::Timestamp;
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::objects::ObjectRef;
 
 use super::outcomes::{All, SETTLING_TIME};
 use super::words::{Words, as_title};

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::etcd::{MemberStatus, RangeRequest};
-use labkit_results::clients::GRADER;
+use labkit_notation::document::did_you_mean;
+use labkit_reports::clients::GRADER;
 use labkit_sim::ComponentState;
-use labkit_syntax::document::did_you_mean;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -36,7 +36,7 @@ pub struct ExecCheck {
 }
 
 impl CheckVerb for ExecCheck {
-    fn selectors(&self) -> Vec<labkit_syntax::objects::ObjectRef> {
+    fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
         vec![self.place.selector()]
     }
 

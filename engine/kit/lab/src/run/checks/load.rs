@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::duration::format_duration;
-use labkit_results::clients::GRADER;
-use labkit_syntax::duration::LabDuration;
+use labkit_notation::duration::LabDuration;
+use labkit_reports::clients::GRADER;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -29,7 +29,7 @@ pub struct LogsCheck {
 }
 
 impl CheckVerb for LogsCheck {
-    fn selectors(&self) -> Vec<labkit_syntax::objects::ObjectRef> {
+    fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
         vec![self.of.selector()]
     }
 

@@ -1,6 +1,6 @@
 //! `mayChange`: the one rule of a task, which protects the lab's other objects.
 
-use labkit_syntax::object_name::ALL_KINDS;
+use labkit_notation::object_name::ALL_KINDS;
 
 use super::Check;
 use super::selection::Selection;

@@ -36,8 +36,8 @@ mod wrote;
 
 use std::time::Duration;
 
-use labkit_syntax::duration::LabDuration;
-use labkit_syntax::objects::{ObjectRef, collect_events};
+use labkit_notation::duration::LabDuration;
+use labkit_notation::objects::{ObjectRef, collect_events};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::node::PodContainer;
 use labkit_cluster::{PreviewError, PreviewHost};
-use labkit_syntax::object_name::{ObjectName, or_name};
-use labkit_syntax::objects::ObjectRef;
-use labkit_syntax::string_or_mapping;
+use labkit_notation::object_name::{ObjectName, or_name};
+use labkit_notation::objects::ObjectRef;
+use labkit_notation::string_or_mapping;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -8,7 +8,7 @@ use http::header::{HOST, HeaderValue};
 use labkit_api::json::Json;
 use labkit_cluster::network::{ConnectError, Message, Reply};
 use labkit_cluster::{Call, CallEnd, PreviewError, PreviewHost, Probe, Unreachable};
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::{HttpRequest, HttpResponse};
-use labkit_results::clients::{GRADER, is_external_user};
-use labkit_results::request_info::{METHODS, RequestInfo, VERBS, is_client, is_dry_run};
+use labkit_notation::objects::RbacTarget;
+use labkit_reports::clients::{GRADER, is_external_user};
+use labkit_reports::request_info::{METHODS, RequestInfo, VERBS, is_client, is_dry_run};
 use labkit_sim::{Record, RecordId};
-use labkit_syntax::objects::RbacTarget;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use labkit_syntax::cel::{Cel, Condition};
-use labkit_syntax::objects::ObjectRef;
-use labkit_syntax::template::{Pass, Piece, escaped, pieces, plain_text, substitute};
+use labkit_notation::cel::{Cel, Condition};
+use labkit_notation::objects::ObjectRef;
+use labkit_notation::template::{Pass, Piece, escaped, pieces, plain_text, substitute};
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};

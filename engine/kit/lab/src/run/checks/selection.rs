@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_syntax::object_name::{ALL_KINDS, ObjectName, or_name};
-use labkit_syntax::objects::ObjectRef;
-use labkit_syntax::string_or_mapping;
+use labkit_notation::object_name::{ALL_KINDS, ObjectName, or_name};
+use labkit_notation::objects::ObjectRef;
+use labkit_notation::string_or_mapping;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

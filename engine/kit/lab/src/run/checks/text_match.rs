@@ -1,6 +1,6 @@
 //! Conditions on a log, on the output of a command, or on the body of a response.
 
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use regex::{Regex, RegexBuilder};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};

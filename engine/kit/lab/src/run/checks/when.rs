@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::objects::ObjectRef;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};

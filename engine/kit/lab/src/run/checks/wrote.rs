@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::HttpResponse;
-use labkit_results::report::FaultReport;
-use labkit_results::request_info::RequestInfo;
+use labkit_reports::report::FaultReport;
+use labkit_reports::request_info::RequestInfo;
 use labkit_sim::Record;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

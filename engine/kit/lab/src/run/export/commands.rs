@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_cluster::etcd::{self, request_of};
-use labkit_results::request_info::RequestInfo;
+use labkit_reports::request_info::RequestInfo;
 use labkit_sim::Record;
 use percent_encoding::percent_decode_str;
 

@@ -1,7 +1,7 @@
 //! Converts requests to etcd to steps.
 
 use labkit_cluster::etcd::{Request, etcdctl_args, is_change, request_of};
-use labkit_results::report::StepOutcome;
+use labkit_reports::report::StepOutcome;
 use labkit_sim::Record;
 use serde_json::{Value, json};
 
@@ -91,7 +91,7 @@ mod tests {
     fn quoting_and_splitting_words_round_trips() {
         for word in ["a", "", "a b", r#"say "hi" \n"#, "리더", "${n}"] {
             assert_eq!(
-                labkit_syntax::shell_words::split(&format!("put -- {}", quoted(word))).unwrap()[2],
+                labkit_notation::shell_words::split(&format!("put -- {}", quoted(word))).unwrap()[2],
                 word
             );
         }

@@ -10,8 +10,8 @@ use futures::future::OptionFuture;
 use futures::stream::FuturesUnordered;
 use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_cluster::etcd::{Request, request_of};
-use labkit_results::clients::ETCDCTL;
-use labkit_results::request_info::{RequestInfo, is_dry_run};
+use labkit_reports::clients::ETCDCTL;
+use labkit_reports::request_info::{RequestInfo, is_dry_run};
 use labkit_sim::{Record, RecordId};
 
 use super::{Command, Recorder, etcd, requests};

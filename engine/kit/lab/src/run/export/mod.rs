@@ -21,10 +21,10 @@ use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use labkit_results::exam_attempt::ExamAttempt;
+use labkit_notation::duration::{LabDuration, millis};
+use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_sim::RecordId;
 use labkit_sim::watch;
-use labkit_syntax::duration::{LabDuration, millis};
 use parking_lot::Mutex;
 use regex::Regex;
 use serde::{Deserialize, Serialize};

@@ -10,9 +10,9 @@ use futures::future::BoxFuture;
 use labkit_cluster::client::{Input, Session};
 use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
-use labkit_results::report::StepOutcome;
+use labkit_notation::duration::{LAB_DURATION_MAX, LabDuration};
+use labkit_reports::report::StepOutcome;
 use labkit_sim::RecordId;
-use labkit_syntax::duration::{LAB_DURATION_MAX, LabDuration};
 use parking_lot::Mutex;
 
 use super::read_only::{TypedLines, is_read_only_script};

@@ -7,7 +7,7 @@ use std::time::Duration;
 use labkit_cluster::client::{HttpRequest, Input, Session};
 use labkit_cluster::shell::TypedInput;
 use labkit_cluster::{SessionObserver, SessionRequest};
-use labkit_results::report::StepOutcome;
+use labkit_reports::report::StepOutcome;
 use labkit_sim::RecordId;
 use parking_lot::Mutex;
 

@@ -1,7 +1,7 @@
 //! Recognizes shell commands that only look at a node or a container. They are recorded, but undo passes over them.
 //! An unknown command counts as a change.
 
-use labkit_syntax::shell_words;
+use labkit_notation::shell_words;
 
 /// Programs that change nothing. An editor counts when it saves, and a shell by its input.
 const READERS: &[&str] = &[

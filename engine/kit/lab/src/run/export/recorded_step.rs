@@ -1,6 +1,6 @@
 //! A step as saved work stores it. It never changes once it is recorded.
 
-use labkit_results::report::StepOutcome;
+use labkit_reports::report::StepOutcome;
 use serde::{Deserialize, Serialize};
 
 use crate::run::steps::Step;

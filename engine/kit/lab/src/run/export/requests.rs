@@ -2,9 +2,9 @@
 
 use http::Method;
 use labkit_cluster::client::HttpRequest;
-use labkit_results::clients::KUBECTL;
-use labkit_results::report::StepOutcome;
-use labkit_results::request_info::{RequestInfo, is_dry_run, parse_body};
+use labkit_reports::clients::KUBECTL;
+use labkit_reports::report::StepOutcome;
+use labkit_reports::request_info::{RequestInfo, is_dry_run, parse_body};
 use serde_json::Value;
 
 use crate::run::steps::{Identity, Request, RequestMethod, RequestPatch, Step};

@@ -1,6 +1,6 @@
 //! Keeps a recording within the limits of a file, so that `labkit submit` always writes a submission that can be read.
 
-use labkit_syntax::document::{DEPTH_MAX, VALUES_MAX};
+use labkit_notation::document::{DEPTH_MAX, VALUES_MAX};
 use serde_json::Value;
 
 use crate::files::source::FILE_BYTES_MAX;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use labkit_cluster::client::{Input, Output, ServerSession, Session};
 use labkit_cluster::shell::TypedInput;
-use labkit_results::report::StepOutcome;
+use labkit_reports::report::StepOutcome;
 use labkit_sim::Component;
 use parking_lot::Mutex;
 

@@ -2,8 +2,8 @@
 
 use jiff::SignedDuration;
 use labkit_cluster::{Fault, WriteEffect, WriteFault};
-use labkit_syntax::duration::{LabDuration, Offset};
-use labkit_syntax::template::plain_text;
+use labkit_notation::duration::{LabDuration, Offset};
+use labkit_notation::template::plain_text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -3,9 +3,9 @@
 mod kinds;
 pub(crate) mod schedule;
 
-use labkit_syntax::cel::Condition;
-use labkit_syntax::duration::LabDuration;
-use labkit_syntax::template::plain_text;
+use labkit_notation::cel::Condition;
+use labkit_notation::duration::LabDuration;
+use labkit_notation::template::plain_text;
 
 use crate::run::verbs::{FaultVerb, Validator, exclusive_fields, verbs};
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use labkit_results::report::{Divergence, StepOutcome};
-use labkit_syntax::duration::millis;
+use labkit_notation::duration::millis;
+use labkit_reports::report::{Divergence, StepOutcome};
 
 use crate::run::state::Run;
 use crate::run::steps::Step;

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_api::duration::format_duration;
-use labkit_results::report::{StepReport, shortened};
-use labkit_syntax::cel::{Cel, Condition};
-use labkit_syntax::duration::{SkippedTime, millis};
-use labkit_syntax::template;
+use labkit_notation::cel::{Cel, Condition};
+use labkit_notation::duration::{SkippedTime, millis};
+use labkit_notation::template;
+use labkit_reports::report::{StepReport, shortened};
 use serde_json::Value;
 use tokio::task::{JoinError, JoinHandle};
 

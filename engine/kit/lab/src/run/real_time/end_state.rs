@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_api::json::Json;
 use labkit_cluster::Cluster;
-use labkit_syntax::objects::is_built_in;
+use labkit_notation::objects::is_built_in;
 use serde_json::Value;
 
 use crate::run::state::store::REGISTRY;

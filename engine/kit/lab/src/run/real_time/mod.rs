@@ -12,7 +12,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use labkit_cluster::programs::{Program, ProgramSpec};
 use labkit_cluster::{Cluster, TimelineEntry};
-use labkit_results::report::{CheckReport, TaskReport, Verdict};
+use labkit_reports::report::{CheckReport, TaskReport, Verdict};
 
 use crate::files::lab::Task;
 use crate::run::checks::{Check, TrialCheck};

@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use labkit_notation::duration::{LAB_DURATION_MAX, millis};
 use labkit_sim::World;
-use labkit_syntax::duration::{LAB_DURATION_MAX, millis};
 
 use super::Session;
 use super::snapshot::Snapshot;

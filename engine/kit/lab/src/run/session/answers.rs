@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use futures::future::BoxFuture;
-use labkit_syntax::document::list_of;
+use labkit_notation::document::list_of;
 use serde_json::Value;
 
 use super::{AcceptedAnswer, Session};

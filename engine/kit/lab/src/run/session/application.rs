@@ -7,7 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_cluster::{Cluster, Target};
-use labkit_results::application::{ApplicationGraph, PodCall};
+use labkit_reports::application::{ApplicationGraph, PodCall};
 use labkit_sim::ComponentState;
 use schemars::JsonSchema;
 use serde::Serialize;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_syntax::duration::millis;
+use labkit_notation::duration::millis;
 
 use super::Session;
 use super::snapshot::Snapshot;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_results::report::{CheckReport, Tries, Verdict};
+use labkit_reports::report::{CheckReport, Tries, Verdict};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

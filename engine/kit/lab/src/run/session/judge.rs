@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_results::report::{CheckReport, Report, Verdict};
+use labkit_reports::report::{CheckReport, Report, Verdict};
 use labkit_sim::RecordId;
 use serde_json::json;
 

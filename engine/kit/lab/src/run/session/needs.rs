@@ -3,7 +3,7 @@
 //! checks can tell. If they leave a doubt, the task does not need the object.
 
 use labkit_api::json::Json;
-use labkit_syntax::objects::{ObjectRef, built_in_kind};
+use labkit_notation::objects::{ObjectRef, built_in_kind};
 use serde_json::Value;
 
 use crate::files::lab::Task;

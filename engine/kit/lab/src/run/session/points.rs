@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use labkit_results::report::CheckReport;
+use labkit_reports::report::CheckReport;
 
 use super::Session;
 use crate::run::verdicts::{judge_now, verdicts};

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_results::report::CheckReport;
+use labkit_reports::report::CheckReport;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

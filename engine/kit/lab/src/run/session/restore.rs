@@ -6,9 +6,9 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::SignedDuration;
 use labkit_cluster::{BootError, Cluster, ClusterSpec};
-use labkit_results::report::{Divergence, StepOutcome};
+use labkit_notation::duration::millis;
+use labkit_reports::report::{Divergence, StepOutcome};
 use labkit_sim::{Pace, World};
-use labkit_syntax::duration::millis;
 
 use super::Session;
 use super::snapshot::{RecordedStep, Snapshot};

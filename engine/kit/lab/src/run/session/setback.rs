@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use labkit_results::report::{CheckReport, Verdict};
-use labkit_syntax::duration::millis;
+use labkit_notation::duration::millis;
+use labkit_reports::report::{CheckReport, Verdict};
 use labkit_why::Deletion;
 
 use super::Session;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use labkit_results::exam_attempt::ExamAttempt;
-use labkit_results::report::CheckReport;
+use labkit_reports::exam_attempt::ExamAttempt;
+use labkit_reports::report::CheckReport;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -17,8 +17,8 @@ use crate::run::export::{Omission, Recording};
 use crate::run::state::TryLog;
 use crate::run::steps::Step;
 use crate::run::webhooks::RecordedAnswer;
-use labkit_results::report::StepOutcome;
-use labkit_syntax::duration::millis;
+use labkit_notation::duration::millis;
+use labkit_reports::report::StepOutcome;
 
 /// All steps and results of a live lab.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

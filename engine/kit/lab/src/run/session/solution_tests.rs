@@ -4,8 +4,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use labkit_notation::duration::millis;
 use labkit_sim::Pace;
-use labkit_syntax::duration::millis;
 use serde_json::json;
 
 use super::{Session, boot_cluster};

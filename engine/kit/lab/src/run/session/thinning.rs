@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use labkit_cluster::client::HttpResponse;
 use labkit_cluster::etcd::records::is_commit_update;
-use labkit_results::clients::GRADER;
+use labkit_reports::clients::GRADER;
 use labkit_sim::Record;
 
 use crate::run::play::LIVE_READ_INTERVAL;

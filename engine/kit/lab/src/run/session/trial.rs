@@ -6,12 +6,12 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::timeline::timeline_of;
-use labkit_results::picture::{Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key};
-use labkit_results::program_timeline::program_timeline;
-use labkit_results::query::Query;
-use labkit_results::report::{Report, TaskReport, timeline_excerpt};
-use labkit_results::store_history::{self, READ_TIMEOUT};
-use labkit_syntax::duration::millis;
+use labkit_notation::duration::millis;
+use labkit_reports::picture::{Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key};
+use labkit_reports::program_timeline::program_timeline;
+use labkit_reports::query::Query;
+use labkit_reports::report::{Report, TaskReport, timeline_excerpt};
+use labkit_reports::store_history::{self, READ_TIMEOUT};
 
 use super::Session;
 use crate::files::variants::Secrets;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use labkit_results::report::{CheckReport, Verdict};
+use labkit_reports::report::{CheckReport, Verdict};
 use serde_json::Value;
 
 use super::Session;

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use labkit_cluster::RequestReport;
-use labkit_results::query::Query;
-use labkit_results::report::{FaultReport, Report};
+use labkit_reports::query::Query;
+use labkit_reports::report::{FaultReport, Report};
 use labkit_sim::{Record, RecordId};
 use serde_json::json;
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use labkit_cluster::Cluster;
-use labkit_syntax::document::{did_you_mean, list_of, suggestion};
+use labkit_notation::document::{did_you_mean, list_of, suggestion};
 use labkit_why::{ChangeLog, Circumstances, Explanation, Fault, Link, NotFound, Question, State};
 
 use super::Session;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use labkit_cluster::client::{HttpRequest, HttpResponse};
-use labkit_results::clients::{GRADER, is_from_student};
+use labkit_reports::clients::{GRADER, is_from_student};
 use labkit_sim::watch;
 use labkit_sim::{Component, Record, RecordId};
 

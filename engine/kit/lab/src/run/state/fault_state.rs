@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use labkit_cluster::InjectedFault;
-use labkit_results::report::{FaultReport, is_translated};
-use labkit_syntax::duration::millis;
+use labkit_notation::duration::millis;
+use labkit_reports::report::{FaultReport, is_translated};
 
 use crate::text::Text;
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use labkit_cluster::{Cluster, Gaps, ObjectGap};
-use labkit_results::report::GapReport;
+use labkit_reports::report::GapReport;
 use parking_lot::Mutex;
 
 /// The most gaps of objects that a run keeps.

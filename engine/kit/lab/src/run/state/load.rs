@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use labkit_cluster::Cluster;
 use labkit_cluster::etcd::{self, EtcdError, PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest};
+use labkit_notation::duration::millis;
 use labkit_sim::{Clock, Component};
-use labkit_syntax::duration::millis;
 use parking_lot::Mutex;
 use tokio::time::{Instant, MissedTickBehavior};
 

@@ -28,10 +28,10 @@ use std::time::Duration;
 use jiff::Timestamp;
 use labkit_cluster::client::Client;
 use labkit_cluster::{Cluster, Gaps};
-use labkit_results::clients::{ETCDCTL, GRADER, KUBECTL};
-use labkit_results::report::{CheckReport, Divergence, FaultReport, StepReport};
+use labkit_notation::objects::ObjectRef;
+use labkit_reports::clients::{ETCDCTL, GRADER, KUBECTL};
+use labkit_reports::report::{CheckReport, Divergence, FaultReport, StepReport};
 use labkit_sim::{Component, RecordId};
-use labkit_syntax::objects::ObjectRef;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 

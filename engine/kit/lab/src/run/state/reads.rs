@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use labkit_syntax::objects::{ObjectRef, Response};
+use labkit_notation::objects::{ObjectRef, Response};
 use parking_lot::Mutex;
 use serde_json::Value;
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use labkit_api::{FieldSelector, LabelSelector};
 use labkit_cluster::etcd::{Client, KeyValue, WatchFilter, WatchRequest};
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::objects::ObjectRef;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 

@@ -12,7 +12,7 @@ use labkit_cluster::client::HttpRequest;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use labkit_cluster::image::is_routine_key;
 use labkit_cluster::timeline::request_of_write;
-use labkit_results::clients::is_from_student;
+use labkit_reports::clients::is_from_student;
 use labkit_sim::{RecordId, Trace};
 use parking_lot::{Mutex, MutexGuard};
 use schemars::JsonSchema;

@@ -8,9 +8,9 @@ use bytes::Bytes;
 use labkit_api::json::Fields;
 use labkit_cluster::etcd::MemberStatus;
 use labkit_expr::Expression;
-use labkit_results::key_history::key_history;
+use labkit_notation::cel::{Cel, Condition, not_a_boolean};
+use labkit_reports::key_history::key_history;
 use labkit_sim::ComponentState;
-use labkit_syntax::cel::{Cel, Condition, not_a_boolean};
 use serde_json::{Map, Value, json};
 use tokio::time::Instant;
 

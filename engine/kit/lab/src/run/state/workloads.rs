@@ -9,8 +9,8 @@ use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_api::{ObjectKey, Scope};
 use labkit_cluster::image::is_ready;
 use labkit_cluster::node::Machine;
-use labkit_syntax::objects::{ObjectRef, built_in_kind};
-use labkit_syntax::template::plain_text;
+use labkit_notation::objects::{ObjectRef, built_in_kind};
+use labkit_notation::template::plain_text;
 use serde_json::Value;
 
 use super::Run;

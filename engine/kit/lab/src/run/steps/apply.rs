@@ -8,7 +8,7 @@ use http::{Method, StatusCode};
 use labkit_api::patch::apply_patch;
 use labkit_api::{Object, Resource, Status};
 use labkit_cluster::client::{Client, DeleteOptions, Error, PatchKind};
-use labkit_syntax::objects::is_built_in;
+use labkit_notation::objects::is_built_in;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

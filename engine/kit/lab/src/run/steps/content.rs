@@ -65,7 +65,7 @@ impl JsonSchema for Content {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use labkit_syntax::document::Document;
+    use labkit_notation::document::Document;
 
     #[test]
     fn any_bytes_survive_a_round_trip_through_a_file() {
@@ -77,7 +77,7 @@ mod tests {
         let texts = pairs.flat_map(|pair| ["", "\n", "x\n\n"].map(|end| format!("{pair}{end}").into_bytes()));
         for bytes in texts.chain([(0..=255).collect()]) {
             let written = serde_json::json!({"steps": [{"stdin": Content(bytes.clone())}], "answers": {}});
-            let file = labkit_syntax::document::to_yaml(&written);
+            let file = labkit_notation::document::to_yaml(&written);
             let read = Document::parse("a.yaml", &file).unwrap_or_else(|_| panic!("{file}")).value();
             assert_eq!(Content::deserialize(&read["steps"][0]["stdin"]).unwrap().0, bytes, "{file}");
         }

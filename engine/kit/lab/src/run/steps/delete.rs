@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_api::Resource;
 use labkit_cluster::client::{Client, DeleteOptions};
-use labkit_syntax::objects::{ObjectRef, discover, namespace};
+use labkit_notation::objects::{ObjectRef, discover, namespace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use labkit_api::json::Json;
 use labkit_cluster::client::DeleteOptions;
-use labkit_syntax::objects::{ObjectRef, resource};
+use labkit_notation::objects::{ObjectRef, resource};
 use serde_json::Value;
 use tokio::time::Instant;
 

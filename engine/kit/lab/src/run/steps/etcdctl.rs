@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::etcd::ctl::{self, CtlOutput, Terminal};
-use labkit_syntax::shell_words;
+use labkit_notation::shell_words;
 
 use super::lock_and_elect::{self, files};
 use crate::run::state::Run;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_notation::duration::SkippedTime;
 use labkit_sim::date_shift::parts;
-use labkit_syntax::duration::SkippedTime;
 
 use crate::run::state::Run;
 use crate::run::verbs::{StepContext, StepResult, StepVerb};

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_flags::{FlagSet, Syntax};
-use labkit_syntax::identity::Identity;
-use labkit_syntax::shell_words::{self, quoted};
+use labkit_notation::identity::Identity;
+use labkit_notation::shell_words::{self, quoted};
 
 use crate::run::state::Run;
 use crate::run::verbs::{

@@ -3,8 +3,8 @@
 use std::sync::{Arc, LazyLock};
 
 use futures::future::BoxFuture;
-use labkit_syntax::duration::{LabDuration, Rate};
-use labkit_syntax::shell_words;
+use labkit_notation::duration::{LabDuration, Rate};
+use labkit_notation::shell_words;
 use regex::Regex;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

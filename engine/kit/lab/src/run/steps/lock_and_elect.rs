@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use labkit_cluster::etcd::ctl::{Contender, CtlOutput};
-use labkit_results::clients::ETCDCTL;
+use labkit_reports::clients::ETCDCTL;
 use labkit_sim::{ComponentState, Disk};
 use tokio::sync::oneshot;
 

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use labkit_api::{Object, Resource};
 use labkit_cluster::client::Client;
-use labkit_syntax::document::parse_manifest;
-use labkit_syntax::manifests::Origin;
-use labkit_syntax::objects::{discover, is_built_in, namespace, resource};
+use labkit_notation::document::parse_manifest;
+use labkit_notation::manifests::Origin;
+use labkit_notation::objects::{discover, is_built_in, namespace, resource};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -33,11 +33,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_results::report::StepOutcome;
-use labkit_syntax::cel::Cel;
-use labkit_syntax::duration::{LabDuration, SkippedTime};
-use labkit_syntax::manifests::Origin;
-use labkit_syntax::template::{expressions, plain_text};
+use labkit_notation::cel::Cel;
+use labkit_notation::duration::{LabDuration, SkippedTime};
+use labkit_notation::manifests::Origin;
+use labkit_notation::template::{expressions, plain_text};
+use labkit_reports::report::StepOutcome;
 use serde_json::{Value, json};
 
 use crate::run::faults::FaultSpec;
@@ -55,7 +55,7 @@ pub use exec::{ExecStep, InputStep, SessionPart};
 pub use file_edit::FileEdit;
 pub use heal::Heal;
 pub use kubectl::Kubectl;
-pub use labkit_syntax::identity::Identity;
+pub use labkit_notation::identity::Identity;
 pub use load::LoadStep;
 pub use manifest::Manifest;
 pub use manifest::documents;
@@ -88,7 +88,7 @@ verbs! {
         /// The earliest time at which the step runs, measured from the start of its task. `labkit submit` writes it, so
         /// that a replay has the same timing.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        #[serde(deserialize_with = "labkit_syntax::duration::optional_recorded")]
+        #[serde(deserialize_with = "labkit_notation::duration::optional_recorded")]
         #[schemars(with = "Option<SkippedTime>")]
         pub at: Option<LabDuration>,
         /// Whether the step was accepted or refused in the live lab. `labkit submit` writes it, so that the report can

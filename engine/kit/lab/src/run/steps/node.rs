@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::{Input, Output, Session};
-use labkit_syntax::duration::LabDuration;
+use labkit_notation::duration::LabDuration;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

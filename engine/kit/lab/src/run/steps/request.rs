@@ -6,7 +6,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use http::Method;
 use labkit_cluster::client::Client;
-use labkit_results::clients::KUBECTL;
+use labkit_reports::clients::KUBECTL;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::PatchKind;
-use labkit_syntax::objects::{discover, namespace};
+use labkit_notation::objects::{discover, namespace};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use http::Method;
-use labkit_results::request_info::RequestInfo;
+use labkit_reports::request_info::RequestInfo;
 use serde_json::Value;
 
 use super::request::{Request, RequestMethod, RequestPatch};

@@ -4,9 +4,9 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_syntax::cel::Condition;
-use labkit_syntax::duration::LabDuration;
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::cel::Condition;
+use labkit_notation::duration::LabDuration;
+use labkit_notation::objects::ObjectRef;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

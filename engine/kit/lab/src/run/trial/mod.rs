@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use labkit_cluster::Cluster;
-use labkit_results::report::{CheckReport, Verdict};
+use labkit_reports::report::{CheckReport, Verdict};
 use labkit_sim::World;
 use labkit_sim::seed::fnv1a;
 use serde_json::json;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use labkit_cluster::client::HttpRequest;
 use labkit_cluster::programs::{Program, Role};
 use labkit_cluster::{Fault, WriteEffect, WriteFault, is_housekeeping};
-use labkit_results::request_info::RequestInfo;
+use labkit_reports::request_info::RequestInfo;
 use labkit_sim::{ComponentState, RecordId};
 use tokio::time::timeout;
 

@@ -1,7 +1,7 @@
 //! Names that are available in a lab's expressions, and validation of expressions against them.
 
-use labkit_syntax::cel::{Cel, VARIABLES};
-use labkit_syntax::document::suggestion;
+use labkit_notation::cel::{Cel, VARIABLES};
+use labkit_notation::document::suggestion;
 
 use crate::text::{Text, text};
 

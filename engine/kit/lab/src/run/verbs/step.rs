@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::Client;
-use labkit_results::report::{StepReport, is_translated, shortened};
-use labkit_syntax::identity::Identity;
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::identity::Identity;
+use labkit_notation::objects::ObjectRef;
+use labkit_reports::report::{StepReport, is_translated, shortened};
 
 use super::validator::Validator;
 use crate::run::checks::words::Words;

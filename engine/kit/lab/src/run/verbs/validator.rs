@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_cluster::ClusterSpec;
-use labkit_syntax::cel::Condition;
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Document, PROBLEMS_MAX, Part, did_you_mean, suggestion};
-use labkit_syntax::objects::{CustomKinds, ObjectRef, RbacTarget};
-use labkit_syntax::template::escaped;
+use labkit_notation::cel::Condition;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Document, PROBLEMS_MAX, Part, did_you_mean, suggestion};
+use labkit_notation::objects::{CustomKinds, ObjectRef, RbacTarget};
+use labkit_notation::template::escaped;
 
 use super::names::KnownNames;
 use crate::run::state::workloads::KINDS_WITH_PODS;
@@ -96,7 +96,7 @@ impl<'a> Validator<'a> {
         self.kind(&format!("{at}/kind"), &object.kind, object.api_version.as_deref());
         let mut templates = Vec::new();
         let value = serde_json::to_value(object).expect("a reference is plain data");
-        labkit_syntax::template::expressions(&value, "", &mut templates);
+        labkit_notation::template::expressions(&value, "", &mut templates);
         if !templates.is_empty() {
             return;
         }
@@ -124,10 +124,10 @@ impl<'a> Validator<'a> {
     /// Validates a kind, which must be built in or defined by the lab.
     pub fn kind(&mut self, at: &str, kind: &str, api_version: Option<&str>) {
         let is_custom = match api_version {
-            Some(version) => !labkit_syntax::objects::is_built_in(version),
+            Some(version) => !labkit_notation::objects::is_built_in(version),
             None => self.custom.kinds.contains(kind),
         };
-        if !is_custom && let Err(error) = labkit_syntax::objects::resource(kind, api_version) {
+        if !is_custom && let Err(error) = labkit_notation::objects::resource(kind, api_version) {
             let near = did_you_mean(kind, self.custom.kinds.iter().map(String::as_str));
             let help = near.map(|near| text!("did you mean `{near}`?"));
             self.report(at, help.map_or(error, |help| text!("unknown kind `{kind}`; {help}")));

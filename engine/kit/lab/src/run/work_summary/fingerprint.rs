@@ -1,13 +1,13 @@
-//! Extracts the values that identify the run of a submission, for [`labkit_results::copies`].
+//! Extracts the values that identify the run of a submission, for [`labkit_reports::copies`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-use labkit_results::copies::{Fingerprint, Passages, StepTime, Times};
-use labkit_results::report::Report;
-use labkit_syntax::cel::Condition;
-use labkit_syntax::duration::millis;
-use labkit_syntax::template::contains_template;
+use labkit_notation::cel::Condition;
+use labkit_notation::duration::millis;
+use labkit_notation::template::contains_template;
+use labkit_reports::copies::{Fingerprint, Passages, StepTime, Times};
+use labkit_reports::report::Report;
 use regex::Regex;
 use serde_json::json;
 

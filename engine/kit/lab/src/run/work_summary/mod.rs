@@ -4,9 +4,9 @@ mod fingerprint;
 
 use std::collections::BTreeMap;
 
-use labkit_results::report::{Report, StepReport, Tries, Verdict, Work, WorkStep, WrittenAnswer};
-use labkit_syntax::one_line::one_line;
-use labkit_syntax::template::plain_text;
+use labkit_notation::one_line::one_line;
+use labkit_notation::template::plain_text;
+use labkit_reports::report::{Report, StepReport, Tries, Verdict, Work, WorkStep, WrittenAnswer};
 use serde_json::Value;
 
 use crate::files::lab::Lab;

@@ -41,8 +41,10 @@ fn tables(is_korean: bool) -> String {
 #[test]
 fn the_page_on_fidelity_has_the_current_tables() {
     for language in ["en", "ko"] {
-        let path =
-            format!("{}/../../../book/src/{language}/reference/fidelity/fields.md", env!("CARGO_MANIFEST_DIR"));
+        let path = format!(
+            "{}/../../../book/src/{language}/reference/fidelity/fields.md",
+            env!("CARGO_MANIFEST_DIR")
+        );
         let page = std::fs::read_to_string(&path).unwrap();
         let (before, after) = (page.split_once(START).unwrap().0, page.split_once(END).unwrap().1);
         labkit_test_host::check_golden(

@@ -1,6 +1,6 @@
 //! Gives the files of a lab another name. They are edited as text, so that their comments and their layout stay.
 
-use labkit_syntax::document::{Document, Part, to_yaml};
+use labkit_notation::document::{Document, Part, to_yaml};
 use regex::Regex;
 use serde_json::{Value, json};
 

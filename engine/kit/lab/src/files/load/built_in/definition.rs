@@ -3,7 +3,7 @@
 use std::io;
 
 use labkit_api::json::list;
-use labkit_syntax::document::{suggestion, to_yaml};
+use labkit_notation::document::{suggestion, to_yaml};
 use regex::Regex;
 use serde_json::{Value, json};
 

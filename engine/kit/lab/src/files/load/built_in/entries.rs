@@ -3,8 +3,8 @@
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::{Part, did_you_mean};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Part, did_you_mean};
 
 use super::{BuiltInCourse, ReferredLab, definition};
 use crate::files::course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use labkit_notation::document::to_yaml;
 use labkit_sim::seed::fnv1a;
-use labkit_syntax::document::to_yaml;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -18,8 +18,8 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::io;
 
-use labkit_syntax::diagnostic::Diagnostic;
-use labkit_syntax::document::to_yaml;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::to_yaml;
 use serde_json::Value;
 
 use super::reader::{self, FileKind};
@@ -196,7 +196,7 @@ impl Files for CourseFiles {
         }
     }
 
-    fn manifests_in_archive(&self, path: &str) -> Vec<labkit_syntax::manifests::ManifestFile> {
+    fn manifests_in_archive(&self, path: &str) -> Vec<labkit_notation::manifests::ManifestFile> {
         self.own.manifests_in_archive(path)
     }
 

@@ -1,6 +1,6 @@
 //! Limits on the answers to a question: a number of tries, or a penalty for each wrong answer.
 
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use serde_json::Value;
 
 use super::{AnswerCheck, reading};

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use labkit_syntax::cel::{Cel, Condition};
+use labkit_notation::cel::{Cel, Condition};
 use serde_json::Value;
 
 use super::AnswerCheck;

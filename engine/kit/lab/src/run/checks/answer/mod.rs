@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::duration::parse_duration;
-use labkit_syntax::cel::{Cel, Condition};
-use labkit_syntax::template::plain_text;
+use labkit_notation::cel::{Cel, Condition};
+use labkit_notation::template::plain_text;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};

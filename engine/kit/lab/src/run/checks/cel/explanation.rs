@@ -1,8 +1,8 @@
 //! Explains why an expression has the wrong result. It states the values that the deciding conditions read, and never
 //! what they are compared with.
 
-use labkit_syntax::cel::Condition;
-use labkit_syntax::template::plain_text;
+use labkit_notation::cel::Condition;
+use labkit_notation::template::plain_text;
 use serde_json::Value;
 
 use super::findings::{Finding, Scope};

@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use labkit_syntax::cel::{Condition, not_a_boolean};
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::cel::{Condition, not_a_boolean};
+use labkit_notation::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_results::request_info::is_client;
+use labkit_reports::request_info::is_client;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -112,7 +112,7 @@ struct Sighting {
 }
 
 impl CheckVerb for ChangedCheck {
-    fn selectors(&self) -> Vec<labkit_syntax::objects::ObjectRef> {
+    fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
         self.of.iter().map(Selection::selector).collect()
     }
 

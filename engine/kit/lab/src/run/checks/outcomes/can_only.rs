@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_api::json::Json;
-use labkit_syntax::identity::Identity;
-use labkit_syntax::objects::{ObjectRef, RbacTarget};
+use labkit_notation::identity::Identity;
+use labkit_notation::objects::{ObjectRef, RbacTarget};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

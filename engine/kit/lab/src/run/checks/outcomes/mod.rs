@@ -15,7 +15,7 @@ mod pod_traits;
 mod pods;
 mod runs;
 
-use labkit_syntax::duration::LabDuration;
+use labkit_notation::duration::LabDuration;
 
 pub use can_only::CanOnly;
 pub use combined::{All, Any};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use labkit_api::json::Json;
 use labkit_cluster::node::ImageName;
-use labkit_syntax::objects::ObjectRef;
-use labkit_syntax::template::plain_text;
+use labkit_notation::objects::ObjectRef;
+use labkit_notation::template::plain_text;
 use serde_json::{Value, json};
 
 use super::containers::{forms, shares, source_of};

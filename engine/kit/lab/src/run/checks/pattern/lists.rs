@@ -1,6 +1,6 @@
 //! Compares lists. Each expected item needs an item of its own, in any place unless Kubernetes gives the place a meaning.
 
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use serde_json::Value;
 
 use super::fields::{has_place, has_variants};

@@ -2,7 +2,7 @@
 
 use labkit_api::Quantity;
 use labkit_api::json::Json;
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use serde_json::Value;
 
 use super::fields::means_absent;

@@ -67,7 +67,7 @@ fn lists_are_sets() {
 /// All values are in YAML.
 #[track_caller]
 fn check_verdicts(pattern: &str, right: &[&str], wrong: &[&str]) {
-    let parse = |text: &str| labkit_syntax::document::Document::parse("", text).unwrap().value();
+    let parse = |text: &str| labkit_notation::document::Document::parse("", text).unwrap().value();
     for actual in right.iter().chain(wrong) {
         assert_eq!(matches_at("", &parse(pattern), Some(&parse(actual))), right.contains(actual), "{actual}");
     }

@@ -2,9 +2,9 @@
 
 use labkit_api::json::Json;
 use labkit_api::protobuf::shape::Shape;
-use labkit_syntax::document::Part;
-use labkit_syntax::objects::{ObjectRef, resource};
-use labkit_syntax::template::escaped;
+use labkit_notation::document::Part;
+use labkit_notation::objects::{ObjectRef, resource};
+use labkit_notation::template::escaped;
 use serde_json::Value;
 
 use super::operators::{OPERATORS, Operator};

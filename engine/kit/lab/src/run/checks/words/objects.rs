@@ -2,8 +2,8 @@
 
 use labkit_api::json::Json;
 use labkit_api::selector::{FieldRequirement, FieldSelector, LabelSelector, Operator, Requirement};
-use labkit_syntax::objects::ObjectRef;
-use labkit_syntax::template::plain_text;
+use labkit_notation::objects::ObjectRef;
+use labkit_notation::template::plain_text;
 use serde_json::Value;
 
 use super::values::fitting;

@@ -1,8 +1,8 @@
 //! States what pods do. Like `kubectl get`, it names the symptom. The cause is for the student to find.
 
 use labkit_api::json::Json;
-use labkit_results::picture::{is_ready, pod_status};
-use labkit_syntax::objects::ObjectRef;
+use labkit_notation::objects::ObjectRef;
+use labkit_reports::picture::{is_ready, pod_status};
 use serde_json::Value;
 
 use super::Words;

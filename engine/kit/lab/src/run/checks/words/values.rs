@@ -1,6 +1,6 @@
 //! Formats values for a sentence: on one line, short, and without the paths of nested fields.
 
-use labkit_syntax::template::plain_text;
+use labkit_notation::template::plain_text;
 use serde_json::Value;
 
 use super::{Words, is_condition};

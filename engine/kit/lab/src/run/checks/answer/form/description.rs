@@ -1,6 +1,6 @@
 //! Tells a student, and the page, which answers a question takes.
 
-use labkit_syntax::objects::built_in_kind;
+use labkit_notation::objects::built_in_kind;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -14,9 +14,9 @@ mod validation;
 
 use std::collections::BTreeMap;
 
-use labkit_syntax::keyboard::in_latin_layout;
-use labkit_syntax::one_line::one_line;
-use labkit_syntax::template::plain_text;
+use labkit_notation::keyboard::in_latin_layout;
+use labkit_notation::one_line::one_line;
+use labkit_notation::template::plain_text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

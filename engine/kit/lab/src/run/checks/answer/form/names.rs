@@ -1,8 +1,8 @@
 //! Finds the candidate that a name means. A misspelled name is never corrected silently: the wrong correction would cost
 //! a try.
 
-use labkit_syntax::document::did_you_mean;
-use labkit_syntax::keyboard::in_latin_layout;
+use labkit_notation::document::did_you_mean;
+use labkit_notation::keyboard::in_latin_layout;
 
 use super::{AnswerForm, AnswerType, components, objects};
 use crate::run::checks::answer::reading::{NOUNS_AFTER, normalized};

@@ -1,7 +1,7 @@
 //! The names of objects and of their kinds, as kubectl takes and prints them.
 
 use labkit_api::Scope;
-use labkit_syntax::objects::built_in_kind;
+use labkit_notation::objects::built_in_kind;
 
 use super::AnswerForm;
 

@@ -1,6 +1,6 @@
 //! Finds the mistakes in a form that would keep students from answering.
 
-use labkit_syntax::template::escaped;
+use labkit_notation::template::escaped;
 
 use super::{AnswerForm, AnswerType, shapes};
 use crate::run::verbs::Validator;

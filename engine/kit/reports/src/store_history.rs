@@ -289,7 +289,7 @@ fn default_key(wanted: &ObjectOrKey) -> Option<String> {
     match wanted {
         ObjectOrKey::Key(key) => Some(key.clone()),
         ObjectOrKey::Object { resource, name } => {
-            let namespace = labkit_syntax::objects::namespace(resource, None);
+            let namespace = labkit_notation::objects::namespace(resource, None);
             let between = if namespace.is_empty() { String::new() } else { format!("{namespace}/") };
             Some(format!("{}{between}{name}", wanted.prefix()))
         }

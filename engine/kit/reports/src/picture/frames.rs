@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use labkit_cluster::TimelineEntry;
+use labkit_notation::document::list_of;
 use labkit_sim::RecordId;
-use labkit_syntax::document::list_of;
 use labkit_text::{Text, text};
 
 use super::excerpt::{Excerpt, Position, Stage};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use labkit_syntax::duration::LabDuration;
+use labkit_notation::duration::LabDuration;
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -6,7 +6,7 @@ use labkit_api::Verb;
 use labkit_api::protobuf;
 use labkit_api::resource_path::{self, ResourcePath};
 use labkit_cluster::client::HttpRequest;
-use labkit_syntax::objects::RbacTarget;
+use labkit_notation::objects::RbacTarget;
 use percent_encoding::percent_decode_str;
 use serde_json::Value;
 

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_cluster::RequestReport;
 use labkit_cluster::client::HttpRequest;
+use labkit_notation::document::list_of;
 use labkit_sim::Record;
-use labkit_syntax::document::list_of;
 use labkit_text::{Text, text};
 
 use super::selection::is_named;

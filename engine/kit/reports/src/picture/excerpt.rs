@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use labkit_cluster::etcd::records::is_commit_update;
 use labkit_cluster::timeline::timeline_of;
 use labkit_cluster::{StateChange, TimelineEntry};
+use labkit_notation::duration::millis;
 use labkit_sim::{Record, RecordId};
-use labkit_syntax::duration::millis;
 
 use super::label::cut;
 use super::scene::Scene;

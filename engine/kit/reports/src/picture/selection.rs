@@ -1,6 +1,6 @@
 //! The part of a run that an author wants to show: the options of `{{picture}}` and `{{diagram}}`.
 
-use labkit_syntax::document::{list_of, suggestion};
+use labkit_notation::document::{list_of, suggestion};
 use labkit_text::{Text, text};
 
 const OPTIONS: [&str; 3] = ["task", "check", "components"];
