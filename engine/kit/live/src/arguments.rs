@@ -3,7 +3,7 @@
 use std::fmt;
 
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
-use labkit_lab::why::Kind;
+use labkit_kinds::stored::StoredKind;
 use labkit_lab::{Language, Text, text};
 
 // `help::EarlyOptions` reads these options.
@@ -39,7 +39,7 @@ impl std::error::Error for InvalidValue {}
 
 /// Returns `web` for `pod/web` or `po/web`, if `Pod` is among the built-in `kinds`. Any other word stays as it is.
 pub(crate) fn without_kind<'a>(word: &'a str, kinds: &[&str]) -> &'a str {
-    let mut expected = Kind::built_in().iter().filter(|kind| kinds.contains(&kind.name.as_str()));
+    let mut expected = StoredKind::built_in().iter().filter(|kind| kinds.contains(&kind.name.as_str()));
     match word.split_once('/') {
         Some((typed, name)) if expected.any(|kind| kind.is_named(typed)) => name,
         _ => word,

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use labkit_api::{GroupVersionKind, Object, ObjectList, Resource};
-use labkit_cluster::client::discovery;
-use labkit_cluster::client::{Client, Decode, Error, ListParams};
+use labkit_client::discovery;
+use labkit_client::{Client, Decode, Error, ListParams};
 use labkit_kinds::groups::KINDS;
 use labkit_kinds::kind::Kind;
 use labkit_text::{Text, text};
@@ -192,7 +192,7 @@ pub fn built_in_kind(resource: &str) -> Option<&'static Kind> {
 pub fn resource(kind: &str, api_version: Option<&str>) -> Result<Resource, Text> {
     built_in(kind, api_version).ok_or_else(|| {
         let (mut kinds, mut versions) = (BTreeSet::new(), Vec::new());
-        for resource in labkit_cluster::resources() {
+        for resource in labkit_kinds::stored::resources() {
             kinds.insert(resource.gvk.kind.as_str());
             versions.extend((resource.gvk.kind == kind).then(|| resource.gvk.api_version()));
         }
@@ -210,7 +210,7 @@ fn built_in(kind: &str, api_version: Option<&str>) -> Option<Resource> {
     let wanted = api_version.map(|version| GroupVersionKind::parse(version, kind));
     let is_meant =
         |resource: &&Resource| wanted.as_ref().map_or(resource.gvk.kind == kind, |gvk| resource.gvk == *gvk);
-    labkit_cluster::resources().iter().find(is_meant).cloned()
+    labkit_kinds::stored::resources().iter().find(is_meant).cloned()
 }
 
 /// Finds the resource of a kind. Custom kinds are looked up in the API server's discovery documents.
@@ -239,7 +239,7 @@ pub async fn discover_plural(
     let is_meant = |resource: &&Resource| {
         resource.plural == plural && group.is_none_or(|group| resource.gvk.group == group)
     };
-    if let Some(found) = labkit_cluster::resources().iter().find(is_meant) {
+    if let Some(found) = labkit_kinds::stored::resources().iter().find(is_meant) {
         return Ok(Some(found.clone()));
     }
     let mut versions = custom_versions(client).await?;
@@ -258,13 +258,15 @@ async fn find_served(
 }
 
 async fn custom_versions(client: &Client) -> Result<Vec<String>, String> {
-    discovery::custom_versions(client, labkit_cluster::resources()).await.map_err(|error| error.to_string())
+    discovery::custom_versions(client, labkit_kinds::stored::resources())
+        .await
+        .map_err(|error| error.to_string())
 }
 
 /// Whether the group of an API version contains built-in kinds.
 pub fn is_built_in(api_version: &str) -> bool {
     let group = api_version.rsplit_once('/').map_or("", |(group, _)| group);
-    labkit_cluster::resources().iter().any(|resource| resource.gvk.group == group)
+    labkit_kinds::stored::resources().iter().any(|resource| resource.gvk.group == group)
 }
 
 /// Names that CustomResourceDefinitions define.

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use labkit_api::{GroupVersionKind, Resource, Scope};
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::timeline::timeline_of;
+use labkit_kinds::stored::StoredKind;
 use labkit_notation::document::suggestion;
 use labkit_sim::{Record, RecordId};
 use labkit_text::{Text, text};
-use labkit_why::Kind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -38,7 +38,7 @@ pub enum ObjectOrKey {
 impl ObjectOrKey {
     /// Parses `KIND/NAME`, with any of kubectl's names for the kind. A custom kind that is not among `custom_kinds`
     /// needs its group: `gadget.example.com/a`. An etcd key is written as `key/NAME`, or begins with a slash.
-    pub fn parse(text: &str, custom_kinds: &[Kind]) -> Result<ObjectOrKey, Text> {
+    pub fn parse(text: &str, custom_kinds: &[StoredKind]) -> Result<ObjectOrKey, Text> {
         if text.starts_with('/') {
             return Ok(ObjectOrKey::Key(text.to_owned()));
         }
@@ -49,7 +49,7 @@ impl ObjectOrKey {
             return Ok(ObjectOrKey::Key(name.to_owned()));
         }
         let kind = kind.to_ascii_lowercase();
-        let served = || Kind::built_in().iter().chain(custom_kinds);
+        let served = || StoredKind::built_in().iter().chain(custom_kinds);
         let found = served().find(|served| served.is_named(&kind)).map(resource_of);
         let resource = found.or_else(|| guess_custom(&kind)).ok_or_else(|| {
             let kinds: BTreeSet<String> = served().map(|served| served.name.to_ascii_lowercase()).collect();
@@ -92,7 +92,10 @@ impl ObjectOrKey {
             ObjectOrKey::Object { resource, .. } => {
                 let group = &resource.gvk.group;
                 let plural = &resource.plural;
-                match Kind::built_in().iter().find(|kind| kind.group == *group && kind.plural == *plural) {
+                match StoredKind::built_in()
+                    .iter()
+                    .find(|kind| kind.group == *group && kind.plural == *plural)
+                {
                     Some(kind) => kind.folder.clone(),
                     None => format!("/registry/{group}/{plural}/"),
                 }
@@ -112,7 +115,7 @@ fn is_custom(group: &str) -> bool {
 }
 
 /// Leaves out the version, on which messages and keys are not matched.
-fn resource_of(kind: &Kind) -> Resource {
+fn resource_of(kind: &StoredKind) -> Resource {
     let gvk = GroupVersionKind { group: kind.group.clone(), version: String::new(), kind: kind.name.clone() };
     let scope = if kind.is_namespaced { Scope::Namespaced } else { Scope::Cluster };
     Resource { gvk, plural: kind.plural.clone(), scope }

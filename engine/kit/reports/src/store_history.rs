@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use labkit_cluster::Cluster;
 use labkit_cluster::etcd::{Client, EtcdError, EventKind, KeyValue, RangeRequest, WatchRequest};
+use labkit_kinds::stored::StoredKind;
 use labkit_text::{Text, text};
-use labkit_why::Kind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -257,10 +257,10 @@ impl StoreHistory {
     }
 
     /// Returns the custom kinds that were ever defined, the latest first.
-    pub fn custom_kinds(&self) -> Vec<Kind> {
-        let folder = Kind::definitions_folder();
+    pub fn custom_kinds(&self) -> Vec<StoredKind> {
+        let folder = StoredKind::definitions_folder();
         let definitions = self.writes.iter().rev().filter(|write| write.key.starts_with(folder));
-        definitions.filter_map(|write| Kind::of_definition(write.value.as_bytes())).collect()
+        definitions.filter_map(|write| StoredKind::of_definition(write.value.as_bytes())).collect()
     }
 
     /// Revisions at which a key was written since it was last created.

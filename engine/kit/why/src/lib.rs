@@ -1,7 +1,7 @@
 //! Answers `labkit why`: why an object is stuck, or why it was created, changed, restarted or deleted.
 //!
 //! - `answer`: [`Explanation`], a chain of [`Link`]s from the object to its cause.
-//! - `objects`: the objects as etcd stores them. `lookup`: finds the one that a user names. `kind`: the names of kinds.
+//! - `objects`: the objects as etcd stores them. `lookup`: finds the one that a user names.
 //! - `changes`: [`ChangeLog`], the writes to etcd with their authors. `fields`: what a write changed.
 //! - `stuck`: walks down from an object to what it waits for, one file for each area.
 //! - `past`: walks back from a write to a person, a fault or a timer. `triggers`: what made a component write.
@@ -15,7 +15,6 @@
 mod answer;
 mod changes;
 mod fields;
-mod kind;
 mod lookup;
 mod objects;
 mod outside;
@@ -39,7 +38,6 @@ use parking_lot::Mutex;
 use answer::{Chain, chain};
 pub use answer::{Explanation, FieldChange, Link, PastWrite, Proof, State};
 pub use changes::{ChangeLog, Deletion};
-pub use kind::Kind;
 pub use lookup::NotFound;
 use objects::{Id, Object, Objects};
 

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::kind::Kind;
+use labkit_kinds::stored::StoredKind;
+
 use crate::objects::Id;
 use crate::{Inquiry, Question};
 
@@ -50,19 +51,19 @@ impl Inquiry<'_> {
         })
     }
 
-    fn kind_named(&self, typed: &str) -> Result<&Kind, NotFound> {
+    fn kind_named(&self, typed: &str) -> Result<&StoredKind, NotFound> {
         let found = self.objects.kinds.iter().find(|kind| kind.is_named(typed));
         let known = self.objects.kinds.iter().map(|kind| kind.name.to_lowercase());
         found.ok_or_else(|| NotFound::Kind { kind: typed.to_lowercase(), known: known.collect() })
     }
 
     /// Returns the objects of a kind that exist, and those that the student may know to have existed.
-    fn ids_of(&self, kind: &Kind) -> Vec<Id> {
+    fn ids_of(&self, kind: &StoredKind) -> Vec<Id> {
         let prefix = kind.prefix("");
         let last_writes = self.changes.last_writes(&prefix);
         let past = last_writes.filter(|write| write.after.is_some() || !self.is_hidden(write));
         let keys =
             BTreeSet::from_iter(self.objects.keys(&prefix).chain(past.map(|write| write.key.as_str())));
-        keys.into_iter().filter_map(|key| kind.id_of(key)).collect()
+        keys.into_iter().filter_map(|key| Id::of_key(kind, key)).collect()
     }
 }

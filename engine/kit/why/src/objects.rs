@@ -10,12 +10,12 @@ use labkit_api::ObjectKey;
 use labkit_api::json::{Json, controller_of};
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::Cluster;
+use labkit_kinds::stored::{REGISTRY, StoredKind};
 use labkit_text::Text;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::answer::{Link, Origin};
-use crate::kind::{Kind, REGISTRY};
 
 /// Names an object, which need not exist.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,7 +37,7 @@ pub(crate) struct Object {
 
 #[derive(Debug)]
 pub(crate) struct Objects {
-    pub kinds: Vec<Kind>,
+    pub kinds: Vec<StoredKind>,
     stored: BTreeMap<String, (Bytes, i64, OnceLock<Object>)>,
 }
 
@@ -47,6 +47,19 @@ pub(crate) fn as_selector(labels: &BTreeMap<String, String>) -> String {
 }
 
 impl Id {
+    fn new(kind: &StoredKind, namespace: &str, name: &str) -> Id {
+        let namespace = if kind.is_namespaced { namespace } else { "" };
+        let key = format!("{}{name}", kind.prefix(namespace));
+        Id { kind: kind.name.clone(), namespace: namespace.to_owned(), name: name.to_owned(), key }
+    }
+
+    /// Returns the id of the object with a key, if it has this kind.
+    pub fn of_key(kind: &StoredKind, key: &str) -> Option<Id> {
+        let rest = key.strip_prefix(&kind.folder)?;
+        let (namespace, name) = if kind.is_namespaced { rest.split_once('/')? } else { ("", rest) };
+        Some(Id::new(kind, namespace, name))
+    }
+
     /// Such as `pod/web`.
     pub fn reference(&self) -> String {
         format!("{}/{}", self.kind.to_lowercase(), self.name)
@@ -153,7 +166,7 @@ impl Objects {
         let stored = keys.map(|kv| {
             (String::from_utf8_lossy(&kv.key).into_owned(), (kv.value, kv.mod_revision, OnceLock::new()))
         });
-        let kinds = [Kind::built_in(), &Kind::custom(cluster)].concat();
+        let kinds = [StoredKind::built_in(), &cluster.custom_kinds()].concat();
         Objects { kinds, stored: stored.collect() }
     }
 
@@ -165,10 +178,10 @@ impl Objects {
     pub fn id(&self, kind: &str, namespace: &str, name: &str) -> Id {
         let unknown =
             || Id { kind: kind.into(), namespace: namespace.into(), name: name.into(), key: String::new() };
-        self.kind(kind).map_or_else(unknown, |kind| kind.id(namespace, name))
+        self.kind(kind).map_or_else(unknown, |kind| Id::new(kind, namespace, name))
     }
 
-    pub fn kind(&self, name: &str) -> Option<&Kind> {
+    pub fn kind(&self, name: &str) -> Option<&StoredKind> {
         self.kinds.iter().find(|kind| kind.name == name)
     }
 
@@ -186,7 +199,7 @@ impl Objects {
     }
 
     pub fn id_of(&self, key: &str) -> Option<Id> {
-        self.kinds.iter().find_map(|kind| kind.id_of(key))
+        self.kinds.iter().find_map(|kind| Id::of_key(kind, key))
     }
 
     pub fn get(&self, id: &Id) -> Option<&Object> {
@@ -207,7 +220,7 @@ impl Objects {
     /// The empty namespace stands for all.
     pub fn list(&self, kind: &str, namespace: &str) -> Vec<&Object> {
         let Some(kind) = self.kind(kind) else { return Vec::new() };
-        self.keys(&kind.prefix(namespace)).filter_map(|key| self.get(&kind.id_of(key)?)).collect()
+        self.keys(&kind.prefix(namespace)).filter_map(|key| self.get(&Id::of_key(kind, key)?)).collect()
     }
 
     /// Returns the objects of a kind that an object controls, oldest first.

@@ -2,13 +2,12 @@
 
 use std::convert::Infallible;
 use std::net::IpAddr;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_api::{Resource, Status};
+use labkit_api::Status;
 use labkit_client::{Request, Response, Transport};
-use labkit_kinds::groups::KINDS;
 use labkit_kinds::groups::admissionregistration::{
     mutating_admission_policy_bindings, mutating_webhook_configurations,
     validating_admission_policy_bindings, validating_webhook_configurations,
@@ -190,11 +189,4 @@ async fn create_default_objects(
     lease.reconcile().await?;
     registry.component.spawn(lease.run());
     Ok(())
-}
-
-/// Returns the resources of all stored built-in kinds.
-pub fn resources() -> &'static [Resource] {
-    static RESOURCES: LazyLock<Vec<Resource>> =
-        LazyLock::new(|| KINDS.iter().filter(|kind| kind.is_stored()).map(|kind| kind.resource()).collect());
-    &RESOURCES
 }

@@ -9,6 +9,7 @@ use labkit_apiserver::{Refusals, RequestReports};
 use labkit_client::Client;
 use labkit_controllers::ControllerManagerConfig;
 use labkit_etcd::Etcd;
+use labkit_kinds::stored::StoredKind;
 use labkit_node::Machine;
 use labkit_pki::{Authority, Leaf, LeafSpec, kubeconfig};
 use labkit_programs::Programs;
@@ -134,6 +135,12 @@ impl Cluster {
     /// Panics if the spec names an external etcd ([`crate::spec::ExternalEtcd`]), which lab files cannot do.
     pub fn etcd(&self) -> &Etcd {
         self.inner.etcd.as_ref().expect("the store is in this world")
+    }
+
+    /// Reads the custom kinds. This sends no request, so it works while the API server is down.
+    pub fn custom_kinds(&self) -> Vec<StoredKind> {
+        let definitions = self.etcd().peek(StoredKind::definitions_folder()).into_iter().flatten();
+        definitions.filter_map(|stored| StoredKind::of_definition(&stored.value)).collect()
     }
 
     /// Returns an etcd client. `from` is the client's name in the trace. Panics like [`Cluster::etcd`].

@@ -5,7 +5,6 @@ use std::time::Duration;
 use labkit_cluster::RaftView;
 use labkit_lab::duration::SkippedTime;
 use labkit_lab::steps::Raft;
-use labkit_lab::why::Kind;
 use labkit_lab::{hidden_setup_notice, text};
 use serde_json::Value;
 
@@ -103,7 +102,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
             it.reply(requests)
         }
         Request::ControlPlaneNodes(it) => it.reply(cluster.spec().control_plane_nodes()),
-        Request::CustomKinds(it) => it.reply(Kind::custom(cluster)),
+        Request::CustomKinds(it) => it.reply(cluster.custom_kinds()),
         Request::Timeline(it) => it.reply(session.timeline_report(&it.query)),
         Request::Past(it) => it.reply(live.with_host_timeout(inspection::past(session, it)).await??),
         Request::Frames(it) => it.reply(live.with_host_timeout(session.frames(it.since)).await?),

@@ -194,7 +194,7 @@ requests! {
     /// Returns the names of the control-plane nodes.
     "controlPlaneNodes": ControlPlaneNodes {} -> Vec<String>;
     /// Returns the kinds that CustomResourceDefinitions define, with their names.
-    "customKinds": CustomKinds {} -> Vec<labkit_lab::why::Kind>;
+    "customKinds": CustomKinds {} -> Vec<labkit_kinds::stored::StoredKind>;
     /// Returns the report so far, with the messages that match the query.
     "timeline": Timeline { #[cfg_attr(test, schemars(with = "Value"))] query: Query } -> Report;
     /// Returns the store, or one object, at a revision.

@@ -137,7 +137,7 @@ pub fn read_fields_as_kubectl(kind: Option<&GroupVersionKind>, fields: &mut Valu
 
 /// Returns the built-in kind that the fields `kind` and `apiVersion` name. `apiVersion` is optional.
 pub fn built_in_kind(names: &Value) -> Option<&'static GroupVersionKind> {
-    let mut kinds = labkit_cluster::resources().iter().map(|resource| &resource.gvk);
+    let mut kinds = labkit_kinds::stored::resources().iter().map(|resource| &resource.gvk);
     if let Some(name) = names.as_str() {
         let named = crate::objects::ObjectRef::parse(name).ok()?;
         return kinds.find(|gvk| gvk.kind == named.kind);

@@ -1,21 +1,28 @@
-//! The names by which a user can refer to a kind, which are those of kubectl, and the keys of its objects in etcd.
+//! The kinds whose objects are in etcd: the names by which a user can refer to them, which are kubectl's, and their keys.
 
 use std::sync::LazyLock;
 
+use labkit_api::Resource;
 use labkit_api::json::Json;
-use labkit_cluster::Cluster;
-use labkit_kinds::groups::KINDS;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::objects::Id;
+use crate::groups::KINDS;
 
-pub(crate) const REGISTRY: &str = "/registry/";
+/// The prefix of all keys that the API server writes.
+pub const REGISTRY: &str = "/registry/";
+
+/// Returns the resources of all stored built-in kinds.
+pub fn resources() -> &'static [Resource] {
+    static RESOURCES: LazyLock<Vec<Resource>> =
+        LazyLock::new(|| KINDS.iter().filter(|kind| kind.is_stored()).map(|kind| kind.resource()).collect());
+    &RESOURCES
+}
 
 /// A built-in or custom kind.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Kind {
+pub struct StoredKind {
     pub name: String,
     pub group: String,
     pub plural: String,
@@ -26,12 +33,12 @@ pub struct Kind {
     pub folder: String,
 }
 
-impl Kind {
+impl StoredKind {
     /// Returns the built-in kinds that are stored in etcd.
-    pub fn built_in() -> &'static [Kind] {
-        static BUILT_IN: LazyLock<Vec<Kind>> = LazyLock::new(|| {
+    pub fn built_in() -> &'static [StoredKind] {
+        static BUILT_IN: LazyLock<Vec<StoredKind>> = LazyLock::new(|| {
             let stored = KINDS.iter().filter(|kind| kind.is_stored());
-            let kinds = stored.map(|kind| Kind {
+            let kinds = stored.map(|kind| StoredKind {
                 name: kind.kind.to_owned(),
                 group: kind.group.to_owned(),
                 plural: kind.plural.to_owned(),
@@ -46,24 +53,18 @@ impl Kind {
 
     /// Returns the prefix of the CustomResourceDefinitions in etcd.
     pub fn definitions_folder() -> &'static str {
-        let kind = Kind::built_in().iter().find(|kind| kind.name == "CustomResourceDefinition");
+        let kind = StoredKind::built_in().iter().find(|kind| kind.name == "CustomResourceDefinition");
         &kind.expect("it is a built-in kind").folder
     }
 
-    /// Reads the custom kinds of a cluster. This sends no request, so it works while the API server is down.
-    pub fn custom(cluster: &Cluster) -> Vec<Kind> {
-        let definitions = cluster.etcd().peek(Kind::definitions_folder()).into_iter().flatten();
-        definitions.filter_map(|stored| Kind::of_definition(&stored.value)).collect()
-    }
-
     /// Reads a stored CustomResourceDefinition. Returns `None` if it is not JSON, as when it is encrypted.
-    pub fn of_definition(stored: &[u8]) -> Option<Kind> {
+    pub fn of_definition(stored: &[u8]) -> Option<StoredKind> {
         let definition: Value = serde_json::from_slice(stored).ok()?;
         let names = &definition["spec"]["names"];
         let group = definition["spec"]["group"].text();
         let plural = names["plural"].text();
         let short_names = names["shortNames"].items().iter().map(Json::text);
-        Some(Kind {
+        Some(StoredKind {
             name: names["kind"].text().to_owned(),
             group: group.to_owned(),
             plural: plural.to_owned(),
@@ -83,21 +84,8 @@ impl Kind {
         has_name && (self.group.starts_with(group) || without_version(group) == Some(self.group.as_str()))
     }
 
-    pub(crate) fn id(&self, namespace: &str, name: &str) -> Id {
-        let namespace = if self.is_namespaced { namespace } else { "" };
-        let key = format!("{}{name}", self.prefix(namespace));
-        Id { kind: self.name.clone(), namespace: namespace.to_owned(), name: name.to_owned(), key }
-    }
-
-    /// Returns the id of the object with a key, if it has this kind.
-    pub(crate) fn id_of(&self, key: &str) -> Option<Id> {
-        let rest = key.strip_prefix(&self.folder)?;
-        let (namespace, name) = if self.is_namespaced { rest.split_once('/')? } else { ("", rest) };
-        Some(self.id(namespace, name))
-    }
-
     /// The empty namespace stands for all.
-    pub(crate) fn prefix(&self, namespace: &str) -> String {
+    pub fn prefix(&self, namespace: &str) -> String {
         let slash = if self.is_namespaced && !namespace.is_empty() { "/" } else { "" };
         format!("{}{}{slash}", self.folder, if self.is_namespaced { namespace } else { "" })
     }
