@@ -15,7 +15,7 @@ fix:
     cargo clippy --workspace --all-targets --features labkit-tests/kube --fix --allow-dirty --allow-staged
     cargo run --quiet -p labkit-cli -- schema
 
-# Compiles the .proto files of etcd and Kubernetes. Commit the result.
+# Compiles the .proto files of etcd and Kubernetes, and writes the OpenAPI schemas of the kinds. Commit the result.
 protos:
     cargo run --quiet --manifest-path scripts/protos/Cargo.toml --target-dir target/protos
 

@@ -1,5 +1,7 @@
-//! Compiles the `.proto` files: those of etcd to Rust types, those of Kubernetes to a descriptor set. With `--check` it
-//! writes nothing, and fails if a committed file is out of date.
+//! Compiles the `.proto` files: those of etcd to Rust types, those of Kubernetes to a descriptor set. It also
+//! writes the OpenAPI schemas of the kinds. With `--check` it writes nothing, and fails if a committed file is out of date.
+
+mod schemas;
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -18,6 +20,7 @@ fn main() -> Result<ExitCode, Box<dyn Error>> {
     let mut files = etcd_messages()?;
     let descriptors = compile("engine/kubernetes/api/proto", false)?.encode_file_descriptor_set();
     files.insert("engine/kubernetes/api/src/protobuf/kubernetes.binpb".into(), descriptors);
+    files.insert("engine/kubernetes/kinds/src/schemas/k8s-openapi.txt".into(), schemas::lines().into_bytes());
     files.retain(|path, content| fs::read(path).ok().as_ref() != Some(content));
     for (path, content) in &files {
         if only_checks {

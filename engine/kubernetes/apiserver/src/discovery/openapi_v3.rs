@@ -8,20 +8,12 @@ use std::sync::LazyLock;
 
 use bytes::Bytes;
 use http::{HeaderMap, HeaderValue};
-use k8s_openapi::api::authentication::v1::TokenRequest;
-use k8s_openapi::api::autoscaling::v1::Scale;
-use k8s_openapi::api::core::v1::Binding;
-use k8s_openapi::api::policy::v1::Eviction;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::{
-    self as meta, DeleteOptions, ListMeta, ObjectMeta, Patch, WatchEvent,
-};
 use labkit_api::patch::{PatchSchema, PatchStrategy};
 use labkit_api::{GroupVersionKind, Verb};
 use labkit_client::Response;
 use labkit_kinds::groups::group_versions;
-use labkit_kinds::kind::{Kind, Subresource, add_schema};
-use schemars::SchemaGenerator;
-use schemars::generate::SchemaSettings;
+use labkit_kinds::kind::{Kind, Subresource};
+use labkit_kinds::schemas;
 use serde_json::{Map, Value, json};
 use sha2::{Digest, Sha256};
 
@@ -33,7 +25,7 @@ use crate::extensions::served_kinds::ServedKinds;
 use crate::storage::entry::to_json;
 
 /// Prefix of references to schemas.
-pub(crate) const SCHEMAS: &str = "#/components/schemas/";
+pub(crate) const SCHEMAS: &str = schemas::REFERENCE;
 /// Prefix of the names of shared schemas.
 const META: &str = "io.k8s.apimachinery.pkg.apis.meta.v1";
 
@@ -215,23 +207,14 @@ pub(crate) fn gvk(kind: &Kind) -> Value {
     gvk_value(&kind.gvk())
 }
 
-/// Adds the schemas of subresources' request and response bodies.
-fn add_subresources(
-    kinds: &[&'static Kind],
-    generator: &mut SchemaGenerator,
-) -> Vec<(String, GroupVersionKind)> {
-    type Add = fn(&mut SchemaGenerator) -> String;
-    let types: [(Subresource, Add); 4] = [
-        (Subresource::Scale, add_schema::<Scale>),
-        (Subresource::Binding, add_schema::<Binding>),
-        (Subresource::Eviction, add_schema::<Eviction>),
-        (Subresource::Token, add_schema::<TokenRequest>),
-    ];
-    let served = types.into_iter().filter_map(|(subresource, add)| {
+/// Returns the kinds of the subresources' request and response bodies.
+fn subresource_bodies(kinds: &[&'static Kind]) -> Vec<GroupVersionKind> {
+    let with_body = [Subresource::Scale, Subresource::Binding, Subresource::Eviction, Subresource::Token];
+    let body = |subresource: Subresource| {
         let kind = kinds.iter().find(|kind| kind.subresources.contains(&subresource))?;
-        Some((add, subresource.gvk(kind)))
-    });
-    served.map(|(add, gvk)| (add(generator), gvk)).collect()
+        Some(subresource.gvk(kind))
+    };
+    with_body.into_iter().filter_map(body).collect()
 }
 
 /// Returns the schema of a list whose items have the schema `name`.
@@ -257,25 +240,22 @@ fn list_schema(kind: &Kind, name: &str) -> Value {
 
 /// Returns the schemas of the kinds and of all types that they refer to.
 pub(crate) fn schemas(kinds: &[&'static Kind]) -> Map<String, Value> {
-    let mut generator = SchemaSettings::openapi3().into_generator();
-    let below = add_subresources(kinds, &mut generator);
-    for add in [
-        add_schema::<DeleteOptions>,
-        add_schema::<ListMeta>,
-        add_schema::<Patch>,
-        add_schema::<meta::Status>,
-        add_schema::<WatchEvent<()>>,
-    ] {
-        add(&mut generator);
+    let mut schemas = Map::new();
+    let bodies = subresource_bodies(kinds);
+    for gvk in &bodies {
+        schemas::add(&mut schemas, schemas::name_of(gvk));
+    }
+    for name in ["DeleteOptions", "ListMeta", "Patch", "Status", "WatchEvent"] {
+        schemas::add(&mut schemas, &format!("{META}.{name}"));
     }
     let (custom_kinds, built_in): (Vec<&Kind>, Vec<&Kind>) =
         kinds.iter().copied().partition(|kind| kind.custom.is_some());
-    let roots: Vec<(String, &Kind)> =
-        built_in.into_iter().map(|kind| ((kind.schema)(&mut generator), kind)).collect();
-    if !custom_kinds.is_empty() {
-        generator.subschema_for::<ObjectMeta>();
+    for kind in &built_in {
+        schemas::add(&mut schemas, schemas::name_of(&kind.gvk()));
     }
-    let mut schemas = generator.take_definitions(true);
+    if !custom_kinds.is_empty() {
+        schemas::add(&mut schemas, &format!("{META}.ObjectMeta"));
+    }
     for schema in schemas.values_mut() {
         if let Some(required) = schema.get_mut("required").and_then(Value::as_array_mut) {
             // k8s-openapi marks `metadata` as required; the API does not require it.
@@ -286,14 +266,15 @@ pub(crate) fn schemas(kinds: &[&'static Kind]) -> Map<String, Value> {
         }
     }
     let mut seen = BTreeSet::new();
-    for (name, gvk) in below {
-        schemas[&name]["x-kubernetes-group-version-kind"] = json!([gvk_value(&gvk)]);
+    for gvk in bodies {
+        schemas[schemas::name_of(&gvk)]["x-kubernetes-group-version-kind"] = json!([gvk_value(&gvk)]);
     }
-    for (name, kind) in roots {
-        schemas[&name]["x-kubernetes-group-version-kind"] = json!([gvk(kind)]);
-        add_merge_keys(&mut schemas, &name, PatchSchema::of(&kind.gvk()), &mut seen);
+    for kind in built_in {
+        let name = schemas::name_of(&kind.gvk());
+        schemas[name]["x-kubernetes-group-version-kind"] = json!([gvk(kind)]);
+        add_merge_keys(&mut schemas, name, PatchSchema::of(&kind.gvk()), &mut seen);
         if kind.verbs().contains(&Verb::List) {
-            schemas.insert(format!("{name}List"), list_schema(kind, &name));
+            schemas.insert(format!("{name}List"), list_schema(kind, name));
         }
     }
     for kind in custom_kinds {

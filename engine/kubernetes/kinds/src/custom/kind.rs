@@ -159,7 +159,6 @@ fn build_kind(
         returns_deleted_object: false,
         orphans_by_default: false,
         has_ttl: false,
-        schema: |_| String::new(),
         strategy: custom,
         custom: Some(definition),
     }));

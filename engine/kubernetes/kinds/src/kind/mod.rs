@@ -10,7 +10,6 @@ mod strategy;
 mod subresource;
 
 use labkit_api::{GroupVersionKind, Object, Resource, Scope, Verb};
-use schemars::{JsonSchema, SchemaGenerator};
 
 pub use column::Column;
 pub(crate) use column::{AGE, CREATED_AT};
@@ -25,7 +24,7 @@ pub(crate) use strategy::errors_not_in;
 pub use subresource::Subresource;
 
 /// A kind that the server has an endpoint for. Each kind has a file that passes its Rust type to [`Kind::defaults_for`]
-/// and overrides the fields that differ. The type determines group, version, plural, scope and schema.
+/// and overrides the fields that differ. The type determines group, version, plural and scope.
 pub struct Kind {
     pub group: &'static str,
     pub version: &'static str,
@@ -58,8 +57,6 @@ pub struct Kind {
     pub orphans_by_default: bool,
     /// Whether stored objects expire after `--event-ttl`.
     pub has_ttl: bool,
-    /// Adds the kind's schema to an OpenAPI document and returns its name there.
-    pub schema: fn(&mut SchemaGenerator) -> String,
     pub strategy: &'static dyn Strategy,
     pub source: Source,
     /// The storage version, if objects are stored as another kind.
@@ -94,12 +91,6 @@ impl InScope for k8s_openapi::ClusterResourceScope {
     const SCOPE: Scope = Scope::Cluster;
 }
 
-/// Adds the schema of a type to an OpenAPI document and returns its name there.
-pub fn add_schema<T: JsonSchema>(generator: &mut SchemaGenerator) -> String {
-    generator.subschema_for::<T>();
-    T::schema_name().into_owned()
-}
-
 /// Verbs of a collection, in the order of discovery.
 const COLLECTION_VERBS: &[Verb] = &[
     Verb::Create,
@@ -120,7 +111,7 @@ impl Kind {
     /// Defaults for a type: no short names, the columns NAME and CREATED AT, no subresources.
     pub const fn defaults_for<T>(strategy: &'static dyn Strategy) -> Kind
     where
-        T: k8s_openapi::Resource + JsonSchema,
+        T: k8s_openapi::Resource,
         T::Scope: InScope,
     {
         Kind {
@@ -143,7 +134,6 @@ impl Kind {
             returns_deleted_object: false,
             orphans_by_default: false,
             has_ttl: false,
-            schema: add_schema::<T>,
             strategy,
             source: Source::Stored,
             stored_as: None,

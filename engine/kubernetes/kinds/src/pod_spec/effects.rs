@@ -102,12 +102,12 @@ mod tests {
             .map(|field| field.split(['.', '=']).collect())
             .collect();
         let mut missing = Vec::new();
-        for (parent, schema) in [
-            (&[][..], schemars::schema_for!(v1::PodSpec)),
-            (&["containers"], schemars::schema_for!(v1::EphemeralContainer)),
-            (&["securityContext"], schemars::schema_for!(v1::PodSecurityContext)),
-            (&["securityContext"], schemars::schema_for!(v1::SecurityContext)),
-            (&["volumes"], schemars::schema_for!(v1::Volume)),
+        for (parent, type_name) in [
+            (&[][..], "PodSpec"),
+            (&["containers"], "EphemeralContainer"),
+            (&["securityContext"], "PodSecurityContext"),
+            (&["securityContext"], "SecurityContext"),
+            (&["volumes"], "Volume"),
         ] {
             let is_listed = |name: &str| {
                 listed
@@ -115,7 +115,8 @@ mod tests {
                     .filter_map(|steps| steps.strip_prefix(parent)?.first())
                     .any(|step| is_named(name, step))
             };
-            let fields = schema.as_value()["properties"].as_object().unwrap().keys();
+            let schema = crate::schemas::parse(&format!("io.k8s.api.core.v1.{type_name}"));
+            let fields = schema["properties"].as_object().unwrap().keys();
             missing.extend(fields.filter(|name| !is_listed(name)).map(|name| format!("{parent:?} {name}")));
         }
         assert_eq!(missing, [""; 0]);

@@ -56,21 +56,19 @@ mod tests {
     use regex::Regex;
 
     use super::JsonName;
+    use crate::schemas;
 
     /// A validator would skip a field whose name is converted wrongly.
     #[test]
     fn every_field_of_every_kind_gets_its_name() {
-        let mut generator = schemars::SchemaGenerator::default();
+        let mut all = serde_json::Map::new();
         for kind in crate::groups::KINDS.iter().filter(|kind| kind.group != "apiextensions.k8s.io") {
-            (kind.schema)(&mut generator);
+            schemas::add(&mut all, schemas::name_of(&kind.gvk()));
         }
         let before_word = Regex::new("([a-z0-9])([A-Z])").unwrap();
         let after_acronym = Regex::new("([A-Z])([A-Z][a-z]{2})").unwrap();
         let mut wrong = Vec::new();
-        let types = generator
-            .definitions()
-            .iter()
-            .filter(|(name, _)| !name.contains("Node") || name.ends_with("Spec"));
+        let types = all.iter().filter(|(name, _)| !name.contains("Node") || name.ends_with("Spec"));
         for (name, _) in types.filter_map(|(_, schema)| schema["properties"].as_object()).flatten() {
             let field = before_word.replace_all(name, "${1}_$2");
             let field = after_acronym.replace_all(&field, "${1}_$2").to_lowercase();
