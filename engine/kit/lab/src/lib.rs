@@ -18,7 +18,7 @@ pub use files::lab::{Lab, PictureView, Task};
 pub use files::load::{BuiltInCourse, Lock, renamed_copy, with_built_in};
 pub use files::load::{
     Homework, LabFolder, LabOutline, LoadedCourse, Page, PolicyFile, SessionPages, load_course, load_lab,
-    load_lab_by_name, load_lab_names, load_outline, load_pages, load_submission, load_submission_in_lab,
+    load_lab_by_name, load_lab_names, load_outline, load_pages,
 };
 pub use files::load::{
     add_lab_to_course, decode_source, drill_files, load_course_file, load_drills, load_images, parse_answer,
@@ -55,7 +55,7 @@ pub use run::grade::{
 };
 pub use run::hidden_setup::notice as hidden_setup_notice;
 pub use run::session::snapshot::Snapshot;
-pub use run::session::{Session, boot_cluster};
+pub use run::session::{Session, boot_cluster, load_submission, load_submission_in_lab};
 pub use run::webhooks::WebhookAnswer;
 pub use run::work_summary::{summarize_work, written_answers};
 pub use run::{checks, faults, real_time, session, steps};

@@ -1,6 +1,7 @@
 //! `submission.yaml`: a student's steps and answers. `start/`, `solution/`, `right/*` and `wrong/*` use the same format.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_notation::duration::{LabDuration, SkippedTime};
@@ -15,7 +16,6 @@ use crate::files::lab::ApiVersion;
 use crate::files::mode::Mode;
 use crate::files::variants::{starting_seed, template_values};
 use crate::run::steps::{ProgramStep, Step};
-use crate::run::webhooks::{ANSWERS_MAX, WebhookAnswer};
 use crate::text::Text;
 
 /// Maximum number of steps in a submission.
@@ -165,7 +165,24 @@ impl Played {
     }
 }
 
+const HALF_HOUR: Duration = Duration::from_secs(30 * 60);
+
+/// A submission gets no more processor time for being longer than this many half hours.
+const HALF_HOURS_MAX: u32 = 14;
+
 impl Submission {
+    /// The duration of the recorded run, or zero if the submission was written by hand.
+    pub(crate) fn played_time(&self) -> Duration {
+        let tasks = self.played.iter().flat_map(|played| &played.tasks);
+        let times = tasks.flat_map(|task| [task.lasted.0, task.pause.unwrap_or_default().0]);
+        times.fold(Duration::ZERO, Duration::saturating_add)
+    }
+
+    /// The duration of the recorded run in half hours, rounded up, by which a grader multiplies its time limits.
+    pub fn half_hours(&self) -> u32 {
+        (self.played_time().div_duration_f64(HALF_HOUR).ceil() as u32).clamp(1, HALF_HOURS_MAX)
+    }
+
     /// Creates an empty submission for a lab.
     pub fn new(lab: &str) -> Submission {
         Submission {
@@ -223,4 +240,31 @@ impl Submission {
     pub fn to_yaml(&self) -> String {
         labkit_notation::document::to_yaml(self)
     }
+}
+
+/// Maximum number of answers of webhooks in a recording.
+pub(crate) const ANSWERS_MAX: usize = 2000;
+
+/// An answer of a webhook outside the cluster. Without `code` and `error`, the call timed out.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct WebhookAnswer {
+    /// The webhook's URL.
+    pub url: String,
+    /// The subject of the call, such as CREATE pods default/web.
+    pub about: String,
+    /// The number of earlier calls about this subject in the task.
+    pub after: u32,
+    /// The time of the answer since the start of the task.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at: Option<LabDuration>,
+    /// The HTTP status code.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<u16>,
+    /// The response body.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub body: String,
+    /// The error, if the connection failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
 }

@@ -124,9 +124,3 @@ pub(crate) fn hide_in_report(report: &mut Report, lab: &Lab, hidden: &[usize], i
         report.warnings.push(notice());
     }
 }
-
-impl Lab {
-    pub(crate) fn hides_fault(&self, id: &str) -> bool {
-        self.hides_faults && self.faults().any(|fault| fault.id == id)
-    }
-}

@@ -147,7 +147,7 @@ pub(crate) fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> 
             let expected = match &check.answer {
                 // A skipped check must not give a verdict that costs no try.
                 Some(answer) if !check.is_revealed => answer.expected_without_verdict(),
-                _ => check.secrets.hide(judged.result.clone()).expected,
+                _ => judged.result.clone().without_secrets(&check.secrets).expected,
             };
             let actual = text!("this check waits for {titles}");
             CheckReport {
@@ -185,7 +185,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
         Some(after) => violated(after, check.is_in_trial, &found),
         None => found,
     };
-    let result = check.secrets.hide(CheckResult { actual, error, ..result });
+    let result = CheckResult { actual, error, ..result }.without_secrets(&check.secrets);
     let points = match (passed, check.partial) {
         (true, _) => earned,
         (false, true) if result.total > 0 => check.points * result.held / result.total,

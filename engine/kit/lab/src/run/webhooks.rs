@@ -12,44 +12,18 @@ use labkit_sim::Clock;
 use labkit_sim::outside::{Answer, Outside};
 use labkit_sim::seed::fnv1a;
 use parking_lot::Mutex;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+pub(crate) use crate::files::submission::ANSWERS_MAX;
 use crate::files::submission::PlayedTask;
-
-/// Maximum number of answers in a recording.
-pub(crate) const ANSWERS_MAX: usize = 2000;
+pub use crate::files::submission::WebhookAnswer;
 
 /// An answer is recorded when it arrives, and a replay asks for it earlier by the time that the webhook took.
 const ANSWER_TIME_MS: u64 = 1000;
 
 /// Stands for the uid of the review, which an answer must repeat.
 const UID: &str = "(uid of the request)";
-
-/// An answer of a webhook outside the cluster. Without `code` and `error`, the call timed out.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields, rename_all = "camelCase")]
-pub struct WebhookAnswer {
-    /// The webhook's URL.
-    pub url: String,
-    /// The subject of the call, such as CREATE pods default/web.
-    pub about: String,
-    /// The number of earlier calls about this subject in the task.
-    pub after: u32,
-    /// The time of the answer since the start of the task.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub at: Option<LabDuration>,
-    /// The HTTP status code.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub code: Option<u16>,
-    /// The response body.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub body: String,
-    /// The error, if the connection failed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub error: Option<String>,
-}
 
 /// An answer as saved work stores it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -78,6 +78,11 @@ pub fn controller_of(object: &Value) -> Option<&Value> {
     object["metadata"]["ownerReferences"].items().iter().find(|owner| owner["controller"] == true)
 }
 
+/// Whether an object is being deleted.
+pub fn is_terminating(object: &Value) -> bool {
+    !object["metadata"]["deletionTimestamp"].is_null()
+}
+
 /// Returns the spec of an object; null if it has none.
 pub fn spec_of(object: &Object) -> &Value {
     object.rest.field("spec").unwrap_or(&Value::Null)

@@ -8,6 +8,6 @@ mod getters;
 
 pub use fields::{Fields, drop_nulls, equal, is_identical};
 pub use getters::{
-    Json, controller_of, flag, items_mut, items_of, list, spec_of, status_of, string_list, string_map, text,
-    texts,
+    Json, controller_of, flag, is_terminating, items_mut, items_of, list, spec_of, status_of, string_list,
+    string_map, text, texts,
 };

@@ -53,7 +53,7 @@ pub use programs::decode_source;
 use reader::{FileKind, LoadedFile};
 pub use scalars::{parse_answer, parse_lab};
 use submissions::CourseSubmissions;
-pub use submissions::{is_of_solutions, load_submission, load_submission_in_lab};
+pub use submissions::{is_of_solutions, load_student_submission};
 
 /// A lab with its README files and submissions.
 #[derive(Debug, Clone)]

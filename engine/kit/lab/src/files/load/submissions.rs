@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use labkit_notation::cel::Condition;
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::{Part, decode};
+use labkit_notation::document::Part;
 use labkit_notation::manifests::has_manifest_ending;
 use labkit_notation::template;
 use serde_json::Value;
@@ -14,9 +14,8 @@ use super::names::known_names;
 use super::program_edits::Originals;
 use super::reader::{self, FileKind, LoadedFile};
 use super::{inline, references};
-use crate::Release;
 use crate::files::lab::Lab;
-use crate::files::source::{Files, MemoryFiles, is_absent, join};
+use crate::files::source::{Files, is_absent, join};
 use crate::files::submission::Submission;
 use crate::files::variants::template_names;
 use crate::text::text;
@@ -33,45 +32,17 @@ enum Author {
     Student,
 }
 
-/// Loads a student's submission from the folder that contains submission.yaml. Templates are not evaluated, and fields
-/// for the course's own submissions are ignored. The file may also be a journal or a snapshot.
-pub fn load_submission(files: &dyn Files, folder: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
-    load_as_student(files, folder, lab, None)
-}
-
-/// Like [`load_submission`], for a folder in a lab's `right/` or `wrong/`. Its programs can be derived from any of
-/// `lab_files`, so do not use this for a student's work.
-pub fn load_submission_in_lab(
-    files: &dyn Files,
-    lab_files: &dyn Files,
-    lab: &Lab,
-) -> Result<Submission, Vec<Diagnostic>> {
-    load_as_student(files, "", lab, Some(Originals { files: lab_files, folder: "" }))
-}
-
-fn load_as_student(
+/// Loads a student's submission.yaml from `folder`. Templates are not evaluated, and fields for the course's own
+/// submissions are ignored. Its programs can be derived from any of `lab_files`, so pass them only for a folder in a lab's
+/// `right/` or `wrong/`.
+pub fn load_student_submission(
     files: &dyn Files,
     folder: &str,
     lab: &Lab,
-    originals: Option<Originals<'_>>,
+    lab_files: Option<&dyn Files>,
 ) -> Result<Submission, Vec<Diagnostic>> {
-    let path = join(folder, "submission.yaml");
-    let text = files.read(&path).ok().and_then(|bytes| decode(&path, &bytes).ok());
-    if let Some(text) = &text
-        && let Err(newer) = Release::check_file(text.as_bytes())
-    {
-        let problem = Diagnostic::of_file(&path, newer.message(text!("the submission")));
-        return Err(vec![problem.with_help(newer.advice())]);
-    }
-    let loaded = match text.and_then(|text| Submission::of_saved_work(&text, lab)) {
-        Some(Err(error)) => Err(vec![Diagnostic::of_file(&path, error.message(text!("the submission")))]),
-        Some(Ok(saved)) => {
-            let files = MemoryFiles([(path, saved.to_yaml().into_bytes())].into());
-            load(&files, folder, lab, Author::Student, originals)
-        }
-        None => load(files, folder, lab, Author::Student, originals),
-    };
-    loaded.map(Submission::without_course_fields)
+    let originals = lab_files.map(|files| Originals { files, folder: "" });
+    load(files, folder, lab, Author::Student, originals).map(Submission::without_course_fields)
 }
 
 /// The submissions in a lab's folder. One that is missing or invalid is empty or left out.

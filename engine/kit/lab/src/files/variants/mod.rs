@@ -19,7 +19,7 @@ use serde_json::Value;
 use unicode_normalization::UnicodeNormalization;
 
 pub(crate) use secrets::MASK;
-pub use secrets::Secrets;
+pub use secrets::{Secrets, replace_word};
 pub use templates::{template_names, template_values};
 
 /// A pseudorandom value, derived from the names of the lab and the student.
@@ -150,21 +150,6 @@ pub(crate) fn fill_in(page: &str, values: &BTreeMap<String, Value>) -> String {
     })
 }
 
-/// Replaces `word` wherever it is not part of a longer word or number.
-pub fn replace_word(text: &str, word: &str, replacement: &str) -> String {
-    let is_inner = |letter: char| letter.is_ascii_alphanumeric();
-    let (mut replaced, mut end) = (String::new(), 0);
-    for (start, _) in text.match_indices(word).filter(|_| !word.is_empty()) {
-        let continues_before = word.starts_with(is_inner) && text[..start].ends_with(is_inner);
-        let continues_after = word.ends_with(is_inner) && text[start + word.len()..].starts_with(is_inner);
-        if !continues_before && !continues_after {
-            replaced.extend([&text[end..start], replacement]);
-            end = start + word.len();
-        }
-    }
-    replaced + &text[end..]
-}
-
 /// Mixes the bits with SplitMix64's final steps, so that neighbouring seeds give unrelated values.
 pub(crate) fn mix_bits(mut bits: u64) -> u64 {
     bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -183,13 +168,6 @@ mod tests {
         assert_ne!(apart, "한지우 É");
         assert_eq!(student_seed("lab", &apart), student_seed("lab", "한지우 É"));
         assert_ne!(student_seed("lab", "kim"), student_seed("lab", "Kim"));
-    }
-
-    #[test]
-    fn only_whole_words_are_replaced() {
-        assert_eq!(replace_word("1 /v1/web-1 12 1", "1", "N"), "N /v1/web-N 12 N");
-        assert_eq!(replace_word("a-7-b", "7-", "N-"), "a-N-b");
-        assert_eq!(replace_word("a b", "", "N"), "a b");
     }
 
     #[test]

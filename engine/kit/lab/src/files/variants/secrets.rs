@@ -10,8 +10,6 @@ use std::collections::BTreeMap;
 use labkit_notation::template::{Piece, expressions, pieces, plain_text};
 use serde_json::Value;
 
-use super::replace_word;
-use crate::run::verbs::CheckResult;
 use crate::text::{Text, text};
 
 pub(crate) const MASK: &str = "***";
@@ -35,6 +33,10 @@ impl Secrets {
         let secret = |name: &str| values.get(name).filter(|_| public.iter().all(|(_, shown)| shown != name));
         let texts = used.iter().filter_map(|(pointer, _)| check.pointer(pointer)?.as_str());
         Secrets { words: texts.flat_map(|text| words(&pieces(text).unwrap_or_default(), secret)).collect() }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.words.is_empty()
     }
 
     /// Masks a text from the check, such as a name, a selector or a key.
@@ -82,20 +84,6 @@ impl Secrets {
             masked.for_language(language).replace(MASK, words.for_language(language))
         })
     }
-
-    /// Removes the expected value and the evidence of a result, and masks the error that the cluster returned.
-    pub(crate) fn hide(&self, result: CheckResult) -> CheckResult {
-        if self.words.is_empty() {
-            return result;
-        }
-        CheckResult {
-            expected: text!("not shown, because it differs for each student"),
-            actual: self.in_words(result.actual),
-            error: result.error.map(|error| self.in_words(error.map(|error| self.found(error)))),
-            evidence: Default::default(),
-            ..result
-        }
-    }
 }
 
 /// Returns the words of a text that contain a secret, each with its masked form.
@@ -115,6 +103,21 @@ fn words<'a>(pieces: &[Piece], secret: impl Fn(&str) -> Option<&'a Value>) -> Ve
     pieces.iter().enumerate().filter_map(word).collect()
 }
 
+/// Replaces `word` wherever it is not part of a longer word or number.
+pub fn replace_word(text: &str, word: &str, replacement: &str) -> String {
+    let is_inner = |letter: char| letter.is_ascii_alphanumeric();
+    let (mut replaced, mut end) = (String::new(), 0);
+    for (start, _) in text.match_indices(word).filter(|_| !word.is_empty()) {
+        let continues_before = word.starts_with(is_inner) && text[..start].ends_with(is_inner);
+        let continues_after = word.ends_with(is_inner) && text[start + word.len()..].starts_with(is_inner);
+        if !continues_before && !continues_after {
+            replaced.extend([&text[end..start], replacement]);
+            end = start + word.len();
+        }
+    }
+    replaced + &text[end..]
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::json;
@@ -130,5 +133,12 @@ mod tests {
             "*** /orders/*** ports[port=***] 170"
         );
         assert_eq!(secrets.found("17 /orders/17 app=17 /orders/170"), "17 /orders/*** app=*** /orders/170");
+    }
+
+    #[test]
+    fn only_whole_words_are_replaced() {
+        assert_eq!(replace_word("1 /v1/web-1 12 1", "1", "N"), "N /v1/web-N 12 N");
+        assert_eq!(replace_word("a-7-b", "7-", "N-"), "a-N-b");
+        assert_eq!(replace_word("a b", "", "N"), "a b");
     }
 }

@@ -52,7 +52,7 @@ impl CheckVerb for AvailableCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let (words, count) = (Words::new(run, secrets), self.at_least.unwrap_or(1));
+            let (words, count) = (run.words(secrets), self.at_least.unwrap_or(1));
             let owner = words.selection(&self.of, false);
             let expected =
                 text!("{owner} has at least {count} ready pod" | "{owner} has at least {count} ready pods");

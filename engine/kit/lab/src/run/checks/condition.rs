@@ -74,7 +74,7 @@ impl CheckVerb for ConditionCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = Words::new(run, secrets);
+            let words = run.words(secrets);
             let mut owner = words.selection(&self.of, false);
             if self.of.name.is_none() {
                 owner = text!("each {owner}");

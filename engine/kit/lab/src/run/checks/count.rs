@@ -43,7 +43,7 @@ impl CheckVerb for Count {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = Words::new(run, secrets);
+            let words = run.words(secrets);
             let expected = there_are(self.is, self.at_least, self.at_most, |is_plural| {
                 words.selection(&self.of, is_plural)
             });

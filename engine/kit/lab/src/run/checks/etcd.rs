@@ -86,7 +86,7 @@ impl CheckVerb for EtcdCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = Words::new(run, secrets);
+            let words = run.words(secrets);
             let began = run.task_start();
             let members = run.cluster.etcd().members();
             let leader = run.cluster.etcd().leader();

@@ -42,7 +42,7 @@ impl CheckVerb for EventCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = Words::new(run, secrets);
+            let words = run.words(secrets);
             let event = self.description(words);
             let expected = text!("the cluster has recorded an {event}");
             match run.read(&ObjectRef::all_events()).await {

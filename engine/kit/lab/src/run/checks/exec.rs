@@ -9,13 +9,15 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::pod_or_node::PodOrNode;
-use super::says::OUTPUT;
 use super::text_match::TextMatch;
 use super::words::{Words, sentences};
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
+
+/// The variable, and the field of the evidence, with the output of the command.
+pub(crate) const OUTPUT: &str = "output";
 
 /// `exec: {in: {pod: web}, command: cat /etc/app/mode, output: {equals: fast}}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -56,7 +58,7 @@ impl CheckVerb for ExecCheck {
         let preview = move |host: &PreviewHost| {
             run.cluster.preview_command(host, ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec())
         };
-        let words = Words::new(run, secrets);
+        let words = run.words(secrets);
         let judge = move |output: CommandOutput, place: &Text| self.judge(&output, place, words);
         Box::pin(self.place.judge_each(run, words, self.expected(words), preview, judge))
     }

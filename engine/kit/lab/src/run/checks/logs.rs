@@ -43,7 +43,7 @@ impl CheckVerb for LogsCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = Words::new(run, secrets);
+            let words = run.words(secrets);
             let place = self.of.description_of_any(words);
             let subject = if self.previous {
                 text!("the previous log of {place}")

@@ -19,13 +19,14 @@ mod load;
 mod logs;
 pub(crate) mod may_change;
 pub(crate) mod outcomes;
-mod pattern;
+pub(crate) mod pattern;
 mod pod_or_node;
 mod reach;
 mod requests;
 mod resource;
 mod says;
 mod selection;
+pub(crate) mod task;
 mod text_match;
 pub(crate) mod trace;
 mod trial;
@@ -45,13 +46,14 @@ use crate::files::variants::Secrets;
 use crate::run::verbs::{CheckVerb, Input, verbs};
 use crate::text::Text;
 
+pub(crate) use crate::run::state::answer_key::answer_key;
+pub use crate::run::verbs::MessagePattern;
 pub use answer::{AnswerCheck, AnswerForm, AnswerLimit, AnswerType, QuestionForm, as_text_list};
-pub(crate) use answer::{WRITTEN_MAX, answer_key, earlier_wrong_answers};
+pub(crate) use answer::{WRITTEN_MAX, earlier_wrong_answers};
 pub use cel::CelCheck;
 pub use during::During;
 pub use may_change::MAY_CHANGE;
 pub use selection::Selection;
-pub use trace::MessagePattern;
 pub use trial::{Ground, Inputs, NodeFile, TrialCheck};
 
 /// The period that `throughout` and `sometime` cover: the whole task.

@@ -64,7 +64,7 @@ impl CheckVerb for ReachCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = Words::new(run, secrets);
+            let words = run.words(secrets);
             let pods = self.server.iter().flat_map(|server| run.pods(server).unwrap_or_default());
             let addresses =
                 Vec::from_iter(pods.filter_map(|pod| pod["status"]["podIP"].as_str()?.parse().ok()));

@@ -108,7 +108,7 @@ impl CheckVerb for RequestsCheck {
             let (count, shown) = run.trace_folds().fold(self, add, |exchanges| self.count(exchanges));
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let at_least = if is_any { Some(1) } else { self.at_least };
-            let what = |is_plural: bool| self.description(Words::new(run, secrets), is_plural);
+            let what = |is_plural: bool| self.description(run.words(secrets), is_plural);
             let description = there_are(self.is, at_least, self.at_most, what);
             let holds = within(count, self.is, at_least, self.at_most);
             let evidence = json!({"requests": shown});

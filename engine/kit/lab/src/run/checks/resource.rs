@@ -41,7 +41,7 @@ impl CheckVerb for ResourceCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = Words::new(run, secrets);
+            let words = run.words(secrets);
             let owner = words.selection(&self.of, false);
             let exists =
                 |does: bool| if does { text!("{owner} exists") } else { text!("{owner} does not exist") };

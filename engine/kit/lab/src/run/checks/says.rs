@@ -10,12 +10,10 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
 
 use super::Check;
+use super::exec::OUTPUT;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, Validator};
 use crate::text::{Language, Message, Text, from_string_or_mapping, with_languages};
-
-/// The variable, and the field of the evidence, with the output of an `exec` check.
-pub(super) const OUTPUT: &str = "output";
 
 /// A sentence about what a failed check has found, as a string or a mapping. Each `${...}` in it is a variant or a CEL
 /// expression. Expressions can use the objects of the check, and in an `exec` check the variable `output`.

@@ -63,7 +63,7 @@ impl CheckVerb for UnchangedCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             // The title says what must stay.
-            match self.changes(run, Words::new(run, secrets)) {
+            match self.changes(run, run.words(secrets)) {
                 changes if changes.is_empty() => CheckResult::one(true, "", text!("nothing has changed")),
                 changes => CheckResult::one(
                     false,
@@ -83,7 +83,7 @@ impl CheckVerb for UnchangedCheck {
     }
 
     fn broken_at(&self, run: &Run) -> Option<Duration> {
-        self.changes(run, Words::new(run, &Secrets::default())).into_iter().filter_map(|(_, at)| at).min()
+        self.changes(run, run.words(&Secrets::default())).into_iter().filter_map(|(_, at)| at).min()
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {

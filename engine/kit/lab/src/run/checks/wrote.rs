@@ -73,7 +73,7 @@ impl CheckVerb for WroteCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let what = |is_plural: bool| self.description(run, Words::new(run, secrets), is_plural);
+            let what = |is_plural: bool| self.description(run, run.words(secrets), is_plural);
             let description = there_are(self.is, self.at_least, self.at_most, what);
             // The writer and the period may depend on a fault that has not been injected yet, so all writes are kept.
             let add = |writes: &mut Vec<Write>, record: &Record| writes.extend(accepted_write(record));

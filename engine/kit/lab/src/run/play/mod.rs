@@ -9,10 +9,10 @@ mod work_ahead;
 
 pub(crate) use outcome::outcome_of;
 pub(crate) use reaction::await_reaction;
-pub(crate) use setup::{run_setup, run_task_setup, run_unlisted};
+pub(crate) use setup::{run_setup, run_task_setup};
 #[cfg(test)]
 pub(crate) use steps::with_templates_evaluated;
-pub(crate) use steps::{StepProgress, await_deletion, perform, run_step};
+pub(crate) use steps::{StepProgress, await_deletion, perform, run_step, run_unlisted};
 pub(crate) use timing::{
     Judgement, LIVE_READ_INTERVAL, Watch, begin_checks, evaluate_once, judge, judgement, watch,
 };

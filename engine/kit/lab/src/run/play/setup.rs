@@ -4,11 +4,10 @@ use std::sync::Arc;
 
 use labkit_cluster::Gaps;
 
-use super::steps::{StepProgress, perform, run_step, with_templates_evaluated};
+use super::steps::{run_step, run_unlisted};
 use crate::files::lab::Lab;
 use crate::run::checks::Check;
 use crate::run::state::Run;
-use crate::run::steps::Step;
 use crate::text::{Text, text};
 
 /// Runs the lab's setup. A step that fails is reported as a bug of the lab.
@@ -53,12 +52,4 @@ pub(crate) async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> O
         failure
     })
     .await
-}
-
-/// Runs a step that the report does not list.
-pub(crate) async fn run_unlisted(run: &Arc<Run>, step: &Step) -> Result<(), Text> {
-    match perform(run, &with_templates_evaluated(run, step).await?, None).await {
-        StepProgress::Done(Err(failure)) => Err(failure.error),
-        _ => Ok(()),
-    }
 }

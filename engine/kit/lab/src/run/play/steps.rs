@@ -163,3 +163,11 @@ async fn evaluate_templates(run: &Run, value: &mut Value) -> Result<(), Text> {
     template::substitute(value, &known, template::Pass::Second);
     Ok(())
 }
+
+/// Runs a step that the report does not list.
+pub(crate) async fn run_unlisted(run: &Arc<Run>, step: &Step) -> Result<(), Text> {
+    match perform(run, &with_templates_evaluated(run, step).await?, None).await {
+        StepProgress::Done(Err(failure)) => Err(failure.error),
+        _ => Ok(()),
+    }
+}

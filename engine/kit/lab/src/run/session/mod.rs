@@ -21,6 +21,7 @@ pub(crate) mod snapshot;
 mod snapshot_submission;
 #[cfg(test)]
 mod solution_tests;
+mod submission_file;
 mod thinning;
 pub(crate) mod trial;
 mod tries;
@@ -71,6 +72,7 @@ use picture::LivePicture;
 pub use picture::NewFrames;
 pub use restore::boot_cluster;
 pub use setback::Setback;
+pub use submission_file::{load_submission, load_submission_in_lab};
 pub use trial::OpenedTrial;
 
 /// How long a lab that ends waits for the open requests of its clients.

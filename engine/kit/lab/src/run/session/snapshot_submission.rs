@@ -3,26 +3,12 @@
 use std::time::Duration;
 
 use labkit_notation::duration::LabDuration;
-use labkit_work::{Parsed, Work, WorkError};
 
 use super::snapshot::Snapshot;
 use crate::files::lab::Lab;
 use crate::files::submission::{Played, Submission};
 use crate::run::checks::answer_key;
 use crate::run::export::{Recording, TaskEnd, TaskRecord};
-
-impl Submission {
-    /// Converts the best version in a file of saved work. Returns `None` for any other text.
-    pub(crate) fn of_saved_work(text: &str, lab: &Lab) -> Option<Result<Submission, WorkError>> {
-        let Parsed { work, version, .. } = match Work::parse(text.as_bytes()) {
-            Ok(parsed) => parsed,
-            Err(WorkError::Malformed(_)) => return None,
-            Err(error) => return Some(Err(error)),
-        };
-        let journal = work.journal::<Snapshot>(work.best().map_or(version, |best| best.version));
-        Some(journal.map(|journal| journal.snapshot.into_submission(lab, journal.header.student)))
-    }
-}
 
 impl Snapshot {
     pub fn into_submission(self, lab: &Lab, student: Option<String>) -> Submission {

@@ -1,6 +1,7 @@
 //! The state of a running lab: its cluster, faults, loads and answers. Grading and live sessions both use it. Steps and
 //! checks import this module, which imports none of them.
 
+pub(crate) mod answer_key;
 mod cel_results;
 mod change_notifier;
 mod fault_state;
@@ -35,6 +36,8 @@ use labkit_sim::{Component, RecordId};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 
+use crate::files::variants::Secrets;
+use crate::run::checks::words::Words;
 use crate::run::verbs::{StepResult, set_outcome};
 use crate::text::{Text, text};
 use cel_results::CelResults;
@@ -161,6 +164,11 @@ impl Run {
         let run = Run::new(cluster, true, false, Duration::MAX);
         run.state.lock().is_trial = true;
         run
+    }
+
+    /// The context for the sentences of a check or a step with these secrets.
+    pub fn words<'a>(&self, secrets: &'a Secrets) -> Words<'a> {
+        Words { secrets, task_began: self.task_start_date(), is_in_trial: self.is_trial() }
     }
 
     pub fn is_trial(&self) -> bool {

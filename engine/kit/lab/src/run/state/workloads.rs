@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use labkit_api::json::Json;
+use labkit_api::json::{Json, is_terminating};
 use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_api::{ObjectKey, Scope};
 use labkit_cluster::image::is_ready;
@@ -80,10 +80,6 @@ impl Run {
         let Some(prefix) = prefix(kind, of) else { return Ok(Vec::new()) };
         Ok(current(&self.cluster, &prefix)?.iter().map(|stored| self.store.decode(stored)).collect())
     }
-}
-
-pub(crate) fn is_terminating(object: &Value) -> bool {
-    !object["metadata"]["deletionTimestamp"].is_null()
 }
 
 pub(crate) fn key_of(object: &Value) -> ObjectKey {

@@ -6,51 +6,12 @@ use futures::future::BoxFuture;
 use labkit_cluster::client::Client;
 use labkit_notation::identity::Identity;
 use labkit_notation::objects::ObjectRef;
-use labkit_reports::report::{StepReport, is_translated, shortened};
 
+use super::step_result::StepResult;
 use super::validator::Validator;
 use crate::run::checks::words::Words;
 use crate::run::state::Run;
 use crate::text::{Text, text};
-
-/// Output of a step, or its error. Both have the wording of the tool that the step replaces. Only labkit's own errors are
-/// translated.
-pub(crate) type StepResult = Result<String, StepFailure>;
-
-/// The error of a failed step, and its output before the error.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct StepFailure {
-    pub output: String,
-    pub error: Text,
-}
-
-impl From<Text> for StepFailure {
-    fn from(error: Text) -> StepFailure {
-        StepFailure { output: String::new(), error }
-    }
-}
-
-impl From<String> for StepFailure {
-    fn from(error: String) -> StepFailure {
-        Text::plain(error).into()
-    }
-}
-
-impl From<labkit_cluster::client::Error> for StepFailure {
-    fn from(error: labkit_cluster::client::Error) -> StepFailure {
-        error.to_string().into()
-    }
-}
-
-pub(crate) fn set_outcome(report: &mut StepReport, outcome: StepResult) {
-    let (output, error) = match outcome {
-        Ok(output) => (output, None),
-        Err(failure) => (failure.output, Some(failure.error.map(|error| shortened(error.to_owned())))),
-    };
-    report.output = shortened(output);
-    report.error = error.clone().map(String::from);
-    report.localized_error = error.filter(is_translated);
-}
 
 /// The server that a step sends requests to. Such steps may have to wait while Raft messages are held.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

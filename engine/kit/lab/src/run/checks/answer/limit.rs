@@ -1,11 +1,8 @@
 //! Limits on the answers to a question: a number of tries, or a penalty for each wrong answer.
 
-use labkit_notation::template::plain_text;
-use serde_json::Value;
-
-use super::{AnswerCheck, reading};
-use crate::files::lab::Task;
+use super::AnswerCheck;
 use crate::run::state::Run;
+use crate::run::state::answer_key::answer_key;
 use crate::run::verbs::CheckResult;
 use crate::text::{Text, text};
 
@@ -78,47 +75,6 @@ fn describe_penalty(points: u32, free_tries_left: u32) -> Text {
     Text::joined([&free, &later], " ")
 }
 
-impl Task {
-    /// The limits of a question of this task, if it has any.
-    pub fn answer_limit(&self, question: &str) -> Option<AnswerLimit> {
-        let checks = || self.answer_checks().filter(|answer| answer.id == question);
-        let tries = checks().filter_map(|answer| answer.tries).min();
-        let penalty = checks().filter_map(|answer| answer.penalty).reduce(u32::saturating_add);
-        let free_tries = checks().map(|answer| answer.free_tries.unwrap_or(0)).min()?;
-        let survives_reset = tries.is_some() && checks().any(|answer| answer.form.is_some());
-        tries.or(penalty).map(|_| AnswerLimit { tries, penalty, free_tries, survives_reset })
-    }
-
-    /// The questions that have limits, in order.
-    pub(crate) fn limited_questions(&self) -> Vec<&str> {
-        let mut questions = Vec::new();
-        for answer in self.answer_checks().filter(|answer| answer.is_limited()) {
-            if !questions.contains(&answer.id.as_str()) {
-                questions.push(answer.id.as_str());
-            }
-        }
-        questions
-    }
-
-    /// Appends the task's rule and the limits of its questions to its instructions. `wrong` counts a question's wrong answers.
-    pub fn with_limits(&self, instructions: Text, wrong: impl Fn(&str) -> u32) -> Text {
-        let line = |id: &str| {
-            let limit = self.answer_limit(id).map(|limit| limit.describe(wrong(id))).unwrap_or_default();
-            text!("Question `{id}`: {limit}")
-        };
-        let rule = self.rule.iter().map(|rule| rule.map(|rule| format!("{rule}.")));
-        let limits: Vec<Text> = rule.chain(self.limited_questions().into_iter().map(line)).collect();
-        if limits.is_empty() {
-            return instructions;
-        }
-        Text::joined(&[instructions, Text::joined(&limits, "\n")], "\n\n")
-    }
-
-    pub(crate) fn answer_checks(&self) -> impl Iterator<Item = &AnswerCheck> {
-        self.checks.iter().filter_map(|check| check.answer.as_ref())
-    }
-}
-
 impl AnswerCheck {
     pub(crate) fn is_limited(&self) -> bool {
         self.tries.is_some() || self.penalty.is_some()
@@ -131,11 +87,6 @@ impl AnswerCheck {
         let penalty = charged.saturating_mul(self.penalty.unwrap_or(0));
         points.saturating_sub(penalty).max(points.min(1))
     }
-}
-
-/// An answer as the log of tries has it.
-pub(crate) fn answer_key(answer: &Value) -> String {
-    reading::normalized(&plain_text(answer))
 }
 
 /// The number of wrong answers to a question, apart from the current one.

@@ -17,12 +17,13 @@ use serde_json::{Value, json};
 
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
+use crate::run::state::answer_key::normalized;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
 
 pub use form::{AnswerForm, AnswerType, QuestionForm, as_text_list};
 pub use limit::AnswerLimit;
-pub(crate) use limit::{answer_key, earlier_wrong_answers};
+pub(crate) use limit::earlier_wrong_answers;
 
 /// `answer: {id: leader, equals: "etcd.leader.name"}`. The comparison ignores case, surrounding whitespace and quotes,
 /// and a kind prefix as in etcd/etcd2. Numbers can be written as 1,250, 3 members or three, and durations as 1400ms,
@@ -360,7 +361,7 @@ impl AnswerCheck {
 
 /// Whether an answer is not blank. A blank answer must not match an empty result.
 fn is_not_blank(answer: &Value) -> bool {
-    !(answer.is_null() || answer.as_str().is_some_and(|text| reading::normalized(text).is_empty()))
+    !(answer.is_null() || answer.as_str().is_some_and(|text| normalized(text).is_empty()))
 }
 
 /// Number in a text from the run: etcd values are text, and so are durations such as 1m30s. Codes such as 0042 and

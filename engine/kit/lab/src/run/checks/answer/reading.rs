@@ -2,7 +2,8 @@
 //! ambiguous number such as `1,234` has several readings.
 
 use labkit_api::duration::parse_duration;
-use unicode_normalization::UnicodeNormalization;
+
+use crate::run::state::answer_key::normalized;
 
 /// Time units in seconds.
 pub(super) const TIME_UNITS: [(&[&str], f64); 7] = [
@@ -43,27 +44,6 @@ const WORDS_BEFORE: [&str; 14] = [
     "화살표",
 ];
 const WORDS_AFTER: [&str; 7] = ["입니다", "이에요", "예요", "이다", "정도", "쯤", "동안"];
-
-/// Quotation marks and parentheses that are removed from both ends.
-const QUOTES: [(char, char); 8] =
-    [('"', '"'), ('\'', '\''), ('`', '`'), ('“', '”'), ('‘', '’'), ('「', '」'), ('«', '»'), ('(', ')')];
-
-/// Normalizes a text for comparison: Unicode NFKC, lower case, single spaces, without surrounding quotes or a final
-/// full stop. A text that consists only of such characters is not emptied.
-pub(super) fn normalized(text: &str) -> String {
-    let text: String = text.nfkc().filter(|c| !matches!(c, '\u{200b}' | '\u{2060}' | '\u{feff}')).collect();
-    let text = text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
-    // Students may copy an entry of a YAML list together with its dash.
-    let mut bare = text.strip_prefix("- ").unwrap_or(&text);
-    loop {
-        let inner = QUOTES.iter().find_map(|(open, close)| bare.strip_prefix(*open)?.strip_suffix(*close));
-        let inner = inner.or_else(|| bare.strip_suffix(['.', '。'])).map(str::trim);
-        match inner {
-            Some(inner) if !inner.is_empty() => bare = inner,
-            _ => return bare.to_owned(),
-        }
-    }
-}
 
 /// Nouns that may follow a name, as in `the DELETE event`.
 pub(super) const NOUNS_AFTER: [&str; 6] = [" event", " message", " member", " 이벤트", " 메시지", " 멤버"];

@@ -134,7 +134,7 @@ impl CheckVerb for ChangedCheck {
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let holds = within(seen.count, self.is, self.at_least.or(is_any.then_some(1)), self.at_most);
             // The title says what was wanted.
-            CheckResult::one(holds, Text::default(), self.describe(&seen, Words::new(run, secrets)))
+            CheckResult::one(holds, Text::default(), self.describe(&seen, run.words(secrets)))
         })
     }
 

@@ -76,7 +76,7 @@ impl CheckVerb for CanOnly {
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
-        Box::pin(async move { CheckResult::of_outcome(self.problem(run, Words::new(run, secrets)).await) })
+        Box::pin(async move { CheckResult::of_outcome(self.problem(run, run.words(secrets)).await) })
     }
 
     fn place_in(&self, manifest: &Value) -> Option<String> {

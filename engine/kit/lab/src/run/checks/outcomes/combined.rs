@@ -102,7 +102,7 @@ async fn evaluate_part(part: &Check, run: &Arc<Run>, secrets: &Secrets) -> Check
         return CheckResult::one(true, "", result.actual);
     }
     let sentence = part.sentence(run, &result).await;
-    match sentence.or_else(|| verb.explain(&result, Words::new(run, secrets))) {
+    match sentence.or_else(|| verb.explain(&result, run.words(secrets))) {
         Some(explanation) => CheckResult::one(false, "", explanation),
         None => CheckResult { error: result.error, ..CheckResult::one(false, "", result.actual) },
     }

@@ -32,13 +32,9 @@ macro_rules! component_state {
                 Box::pin(async move {
                     let is_down = outage(&self.0).holds(run);
                     if !is_down && !exists(&self.0, run) {
-                        return missing(&self.0, Words::new(run, secrets));
+                        return missing(&self.0, run.words(secrets));
                     }
-                    CheckResult::one(
-                        is_down == $is_down,
-                        "",
-                        statement(&self.0, is_down, Words::new(run, secrets)),
-                    )
+                    CheckResult::one(is_down == $is_down, "", statement(&self.0, is_down, run.words(secrets)))
                 })
             }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_api::json::is_terminating;
 use labkit_notation::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -10,7 +11,6 @@ use serde_json::Value;
 
 use crate::files::variants::Secrets;
 use crate::run::checks::words::Words;
-use crate::run::state::workloads::is_terminating;
 use crate::run::state::{Run, objects_of};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
@@ -42,7 +42,7 @@ impl CheckVerb for Gone {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let remains = |object: &Value| {
-                let owner = Words::new(run, secrets).object(object);
+                let owner = run.words(secrets).object(object);
                 if is_terminating(object) {
                     text!("{owner} is being deleted, but still exists")
                 } else {

@@ -68,9 +68,7 @@ impl CheckVerb for Has {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let found = run.read(&self.of).await;
-            CheckResult::of_outcome(
-                found.map(|found| self.problem(objects_of(&found), Words::new(run, secrets))),
-            )
+            CheckResult::of_outcome(found.map(|found| self.problem(objects_of(&found), run.words(secrets))))
         })
     }
 

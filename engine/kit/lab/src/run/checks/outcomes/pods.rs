@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
-use labkit_api::json::Json;
+use labkit_api::json::{Json, is_terminating};
 use labkit_notation::objects::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -16,7 +16,7 @@ use super::pod_traits::{PodTraits, with_pod_traits};
 use crate::files::variants::Secrets;
 use crate::run::checks::words::{Words, sentences};
 use crate::run::state::Run;
-use crate::run::state::workloads::{Workload, is_terminating};
+use crate::run::state::workloads::Workload;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
 
@@ -160,7 +160,7 @@ impl CheckVerb for Pods {
         Box::pin(async move {
             let workloads = run.workloads(&self.of);
             CheckResult::of_outcome(
-                workloads.map(|workloads| self.problem(&workloads, run, Words::new(run, secrets))),
+                workloads.map(|workloads| self.problem(&workloads, run, run.words(secrets))),
             )
         })
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use labkit_api::json::Json;
+use labkit_api::json::{Json, is_terminating};
 use labkit_notation::object_name::or_name;
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::string_or_mapping;
@@ -17,7 +17,7 @@ use super::pod_traits::with_pod_traits;
 use crate::files::variants::Secrets;
 use crate::run::checks::words::Words;
 use crate::run::state::Run;
-use crate::run::state::workloads::{Workload, is_terminating};
+use crate::run::state::workloads::Workload;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};
 use crate::text::{Text, text};
 
@@ -86,7 +86,7 @@ impl CheckVerb for Runs {
         Box::pin(async move {
             let workloads = run.workloads(&self.of);
             CheckResult::of_outcome(
-                workloads.map(|workloads| self.problem(&workloads, run, Words::new(run, secrets))),
+                workloads.map(|workloads| self.problem(&workloads, run, run.words(secrets))),
             )
         })
     }

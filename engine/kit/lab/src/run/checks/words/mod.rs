@@ -20,7 +20,6 @@ use labkit_api::duration::format_duration;
 use serde_json::Value;
 
 use crate::files::variants::Secrets;
-use crate::run::state::Run;
 use crate::text::{Text, text};
 
 pub(super) use objects::{is_condition, is_event};
@@ -41,10 +40,6 @@ pub(crate) struct Words<'a> {
 }
 
 impl<'a> Words<'a> {
-    pub fn new(run: &Run, secrets: &'a Secrets) -> Words<'a> {
-        Words { secrets, task_began: run.task_start_date(), is_in_trial: run.is_trial() }
-    }
-
     /// A text from the check, such as a name or a key.
     pub fn written(&self, text: &str) -> Text {
         self.secrets.in_words(self.secrets.written(text).into())

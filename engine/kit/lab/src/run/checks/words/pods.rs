@@ -1,13 +1,12 @@
 //! States what pods do. Like `kubectl get`, it names the symptom. The cause is for the student to find.
 
-use labkit_api::json::Json;
+use labkit_api::json::{Json, is_terminating};
 use labkit_notation::objects::ObjectRef;
 use labkit_reports::picture::{is_ready, pod_status};
 use serde_json::Value;
 
 use super::Words;
 use crate::files::variants::MASK;
-use crate::run::state::workloads::is_terminating;
 use crate::text::{Text, text};
 
 impl Words<'_> {

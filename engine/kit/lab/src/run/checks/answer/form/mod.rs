@@ -23,6 +23,7 @@ use serde_json::Value;
 
 use super::reading;
 use crate::run::state::Run;
+use crate::run::state::answer_key::normalized;
 use crate::text::{Text, text};
 
 pub use description::QuestionForm;
@@ -232,7 +233,7 @@ impl AnswerForm {
     /// Sorts items such as `worker2=csi` and `cri/worker1` by `for_each`, if they all say where they belong.
     fn in_order<'a>(&self, mut items: Vec<&'a str>) -> Vec<&'a str> {
         let position = |item: &&str| {
-            let item = reading::normalized(item);
+            let item = normalized(item);
             let mut words = item.split(['=', ':', '/', ' ']);
             words.find_map(|word| self.for_each.iter().position(|name| name.eq_ignore_ascii_case(word)))
         };

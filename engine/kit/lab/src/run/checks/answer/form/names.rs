@@ -5,7 +5,8 @@ use labkit_notation::document::did_you_mean;
 use labkit_notation::keyboard::in_latin_layout;
 
 use super::{AnswerForm, AnswerType, components, objects};
-use crate::run::checks::answer::reading::{NOUNS_AFTER, normalized};
+use crate::run::checks::answer::reading::NOUNS_AFTER;
+use crate::run::state::answer_key::normalized;
 
 impl AnswerForm {
     pub(super) fn find_name<'a>(&self, typed: &str, candidates: &'a [String]) -> Option<&'a str> {

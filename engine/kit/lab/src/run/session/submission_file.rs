@@ -1,0 +1,63 @@
+//! Loads the file that a student has submitted, which is a submission or saved work.
+
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::decode;
+use labkit_work::{Parsed, Release, Work, WorkError};
+
+use super::snapshot::Snapshot;
+use crate::files::lab::Lab;
+use crate::files::load::load_student_submission;
+use crate::files::source::{Files, MemoryFiles, join};
+use crate::files::submission::Submission;
+use crate::text::text;
+
+/// Loads a student's submission from the folder that contains submission.yaml. Templates are not evaluated, and fields
+/// for the course's own submissions are ignored. The file may also be a journal or a snapshot.
+pub fn load_submission(files: &dyn Files, folder: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
+    load(files, folder, lab, None)
+}
+
+/// Like [`load_submission`], for a folder in a lab's `right/` or `wrong/`. Its programs can be derived from any of
+/// `lab_files`, so do not use this for a student's work.
+pub fn load_submission_in_lab(
+    files: &dyn Files,
+    lab_files: &dyn Files,
+    lab: &Lab,
+) -> Result<Submission, Vec<Diagnostic>> {
+    load(files, "", lab, Some(lab_files))
+}
+
+fn load(
+    files: &dyn Files,
+    folder: &str,
+    lab: &Lab,
+    lab_files: Option<&dyn Files>,
+) -> Result<Submission, Vec<Diagnostic>> {
+    let path = join(folder, "submission.yaml");
+    let text = files.read(&path).ok().and_then(|bytes| decode(&path, &bytes).ok());
+    if let Some(text) = &text
+        && let Err(newer) = Release::check_file(text.as_bytes())
+    {
+        let problem = Diagnostic::of_file(&path, newer.message(text!("the submission")));
+        return Err(vec![problem.with_help(newer.advice())]);
+    }
+    match text.and_then(|text| of_saved_work(&text, lab)) {
+        Some(Err(error)) => Err(vec![Diagnostic::of_file(&path, error.message(text!("the submission")))]),
+        Some(Ok(saved)) => {
+            let files = MemoryFiles([(path, saved.to_yaml().into_bytes())].into());
+            load_student_submission(&files, folder, lab, lab_files)
+        }
+        None => load_student_submission(files, folder, lab, lab_files),
+    }
+}
+
+/// Converts the best version in a file of saved work. Returns `None` for any other text.
+fn of_saved_work(text: &str, lab: &Lab) -> Option<Result<Submission, WorkError>> {
+    let Parsed { work, version, .. } = match Work::parse(text.as_bytes()) {
+        Ok(parsed) => parsed,
+        Err(WorkError::Malformed(_)) => return None,
+        Err(error) => return Some(Err(error)),
+    };
+    let journal = work.journal::<Snapshot>(work.best().map_or(version, |best| best.version));
+    Some(journal.map(|journal| journal.snapshot.into_submission(lab, journal.header.student)))
+}
