@@ -36,7 +36,7 @@ fn a_replay_elects_the_winner_of_a_run_that_had_split_votes() {
             let winner = etcd.members().into_iter().filter(|member| member.name != old).nth(place).unwrap();
             let mut winners = world.winners();
             winners.insert(format!("etcd, term {}", winner.term + 3), winner.name.clone());
-            world.reproduce_winners(winners);
+            world.reproduce(world.edition(), winners);
             etcd.kill(&old).await.unwrap();
             assert_eq!(new_leader(&world, &etcd, &old).await.0, winner.name);
         });

@@ -42,6 +42,7 @@ pub use clock::{Clock, Pace};
 pub use disk::{Disk, DiskError, Hang, Unsynced};
 pub use inherited::{inherited, with_inherited};
 pub use jiff::SignedDuration;
+pub use labkit_edition::{Difference, Edition};
 pub use log::{LogFormat, LogSink, log_error, log_info, log_info_at, log_warning};
 pub use network::{HeldMessage, LinkError, Network, Rule, RuleId};
 pub use seed::{Rng, Seed};

@@ -3,12 +3,13 @@
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::future::Future;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::LocalBoxFuture;
+use labkit_edition::{Difference, Edition};
 use parking_lot::Mutex;
 
 use crate::aside::{Aside, Jobs};
@@ -39,6 +40,8 @@ struct Inner {
     /// Number of values drawn from each series, by the hash of its name.
     series: Mutex<BTreeMap<u64, u32>>,
     races: Mutex<Races>,
+    edition: Mutex<Edition>,
+    skips_latencies: AtomicBool,
     /// Number of polls of component tasks.
     polls: AtomicU64,
     jobs: Jobs,
@@ -60,19 +63,7 @@ struct Races {
     /// The winners to reproduce, by race.
     expected_winners: BTreeMap<String, String>,
     won: BTreeMap<String, String>,
-    skips_latencies: bool,
-    /// Whether the world continues a run whose winners lack [`LATENCIES`].
-    predates_latencies: bool,
-    /// Whether the world continues a run whose winners lack [`SLEEP`].
-    predates_sleep: bool,
 }
-
-/// The entry among the winners of a run in which [`World::latency`] took time. It is no field of its own, so that earlier
-/// releases can read the recording.
-const LATENCIES: &str = "latencies";
-
-/// The entry among the winners of a run by a release in which worlds can sleep.
-const SLEEP: &str = "sleep";
 
 /// Number of consecutive rounds without a poll after which the world is considered settled.
 const IDLE_ROUNDS: u32 = 3;
@@ -177,6 +168,8 @@ impl World {
             registry,
             series,
             races,
+            edition: Mutex::new(Edition::CURRENT),
+            skips_latencies: AtomicBool::new(false),
             polls,
             jobs,
             sleep,
@@ -190,16 +183,6 @@ impl World {
 
     pub fn sleep(&self) -> &Sleep {
         &self.inner.sleep
-    }
-
-    /// Whether the run with these [winners](World::winners) was made by a release in which worlds did not sleep.
-    pub fn winners_predate_sleep(winners: &BTreeMap<String, String>) -> bool {
-        !winners.contains_key(SLEEP)
-    }
-
-    /// Whether this world continues a run of a release in which worlds did not sleep.
-    pub fn predates_sleep(&self) -> bool {
-        self.inner.races.lock().predates_sleep
     }
 
     pub fn seed(&self) -> Seed {
@@ -235,30 +218,25 @@ impl World {
         }
     }
 
-    /// Sets the expected winners of races. `winners` comes from [`World::winners`] of another world.
-    pub fn reproduce_winners(&self, winners: BTreeMap<String, String>) {
-        let mut races = self.inner.races.lock();
-        races.predates_latencies = !winners.contains_key(LATENCIES);
-        races.skips_latencies = races.predates_latencies;
-        races.predates_sleep = World::winners_predate_sleep(&winners);
-        races.expected_winners = winners;
+    /// Makes the world behave like a recorded one. `winners` comes from [`World::winners`] of that world.
+    pub fn reproduce(&self, edition: Edition, winners: BTreeMap<String, String>) {
+        *self.inner.edition.lock() = edition;
+        self.inner.races.lock().expected_winners = winners;
     }
 
-    /// Returns how long an operation takes that earlier releases completed at once: `usual`, or zero in the replay of
-    /// their runs, whose steps rely on that.
+    pub fn edition(&self) -> Edition {
+        *self.inner.edition.lock()
+    }
+
+    /// Returns how long an operation takes: `usual`, or zero in a world without latencies.
     pub fn latency(&self, usual: Duration) -> Duration {
-        if self.inner.races.lock().skips_latencies { Duration::ZERO } else { usual }
+        let is_skipped = self.inner.skips_latencies.load(Ordering::Relaxed);
+        if self.edition().has(Difference::Latencies) && !is_skipped { usual } else { Duration::ZERO }
     }
 
-    /// Makes every [`World::latency`] zero.
+    /// Makes every [`World::latency`] zero, for steps whose times leave no room for them.
     pub fn skip_latencies(&self) {
-        self.inner.races.lock().skips_latencies = true;
-    }
-
-    /// Whether the world repeats a run from before [`World::latency`] took time. The edits of such a run have only line
-    /// numbers, so nodes need the files of that release.
-    pub fn replays_early_release(&self) -> bool {
-        self.inner.races.lock().predates_latencies
+        self.inner.skips_latencies.store(true, Ordering::Relaxed);
     }
 
     /// Sets what keeps the answers of programs on the host. Only the first call has an effect.
@@ -288,13 +266,7 @@ impl World {
 
     /// Returns the winners of all races so far.
     pub fn winners(&self) -> BTreeMap<String, String> {
-        let races = self.inner.races.lock();
-        let mut winners = races.won.clone();
-        winners.extend((!races.skips_latencies).then(|| (LATENCIES.to_owned(), "simulated".to_owned())));
-        if !races.predates_sleep {
-            winners.insert(SLEEP.to_owned(), "simulated".to_owned());
-        }
-        winners
+        self.inner.races.lock().won.clone()
     }
 
     pub fn trace(&self) -> &Trace {

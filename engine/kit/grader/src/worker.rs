@@ -11,9 +11,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use labkit_lab::copies::Fingerprint;
+use labkit_lab::session::newer_release_of;
 use labkit_lab::{
-    Diagnostic, Files, GradeOptions, LabFolder, Language, MemoryFiles, Outcome, Release, Report, Submission,
-    Text, decode, grade, grade_with_excerpt, load_submission, summarize_work, text,
+    Diagnostic, Files, GradeOptions, LabFolder, Language, MemoryFiles, Outcome, Report, Submission, Text,
+    decode, grade, grade_with_excerpt, load_submission, summarize_work, text,
 };
 
 use crate::history::{SavedWork, Unreadable};
@@ -232,7 +233,7 @@ fn failed(error: &Unreadable, language: Language) -> Answer {
 
 fn is_from_newer_release(files: &dyn Files) -> bool {
     let Ok(bytes) = files.read("submission.yaml") else { return false };
-    decode("", &bytes).is_ok_and(|text| Release::check_file(text.as_bytes()).is_err())
+    decode("", &bytes).is_ok_and(|text| newer_release_of(&text).is_some())
 }
 
 fn replay(lab: &LabFolder, submission: &Submission, request: GradeRequest, limits: Limits) -> Replay {

@@ -7,6 +7,7 @@
 use std::fmt;
 use std::sync::{LazyLock, OnceLock};
 
+use labkit_edition::Edition;
 use labkit_text::{Text, text};
 use semver::Version;
 use serde::{Deserialize, Serialize};
@@ -28,14 +29,31 @@ pub struct Release {
 
 /// The error for a file that a newer release has written. Reading it could lose the parts that this release does not know.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewerRelease(Version);
+pub enum NewerRelease {
+    Version(Version),
+    /// The file has a recording that this labkit cannot replay.
+    Edition(Edition),
+}
 
 /// The parts of a JSON file that can hold its stamp. A journal has that of its snapshot.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct StampedFile {
     made_with: Option<Release>,
+    edition: Option<Edition>,
     snapshot: Option<Box<StampedFile>>,
+}
+
+impl StampedFile {
+    fn check(&self) -> Result<(), NewerRelease> {
+        if let Some(release) = &self.made_with {
+            release.check()?;
+        }
+        if let Some(edition) = self.edition {
+            NewerRelease::check_edition(edition)?;
+        }
+        self.snapshot.as_ref().map_or(Ok(()), |snapshot| snapshot.check())
+    }
 }
 
 impl Release {
@@ -74,7 +92,10 @@ impl Release {
 
     /// Fails if a JSON file or a submission is from a newer release. A damaged file passes, and its reader reports it.
     pub fn check_file(content: &[u8]) -> Result<(), NewerRelease> {
-        Release::of_file(content).map_or(Ok(()), |release| release.check())
+        match serde_json::from_slice::<StampedFile>(content) {
+            Ok(file) => file.check(),
+            Err(_) => Release::of_comment(content).map_or(Ok(()), |release| release.check()),
+        }
     }
 
     pub(crate) fn without_build(self) -> Release {
@@ -85,15 +106,12 @@ impl Release {
         let version = &self.version;
         let current = Release::current().version;
         if (version.major, version.minor) > (current.major, current.minor) {
-            return Err(NewerRelease(version.clone()));
+            return Err(NewerRelease::Version(version.clone()));
         }
         Ok(())
     }
 
-    fn of_file(content: &[u8]) -> Option<Release> {
-        if let Ok(StampedFile { made_with, snapshot }) = serde_json::from_slice(content) {
-            return made_with.or_else(|| snapshot?.made_with);
-        }
+    fn of_comment(content: &[u8]) -> Option<Release> {
         let mut comments = str::from_utf8(content).ok()?.lines().take_while(|line| line.starts_with('#'));
         let stamp = comments.find_map(|line| line.strip_prefix(COMMENT_PREFIX))?;
         serde_json::from_str(stamp).ok()
@@ -110,21 +128,45 @@ impl fmt::Display for Release {
 }
 
 impl NewerRelease {
-    pub fn version(&self) -> &Version {
-        &self.0
+    pub fn check_edition(edition: Edition) -> Result<(), NewerRelease> {
+        if edition.is_known() { Ok(()) } else { Err(NewerRelease::Edition(edition)) }
+    }
+
+    pub fn version(&self) -> Option<&Version> {
+        match self {
+            NewerRelease::Version(version) => Some(version),
+            NewerRelease::Edition(_) => None,
+        }
     }
 
     pub fn message(&self, file: impl Into<Text>) -> Text {
-        text!(
-            "{file} is from labkit {newer}, which is newer than this labkit ({current})",
-            file = file.into(),
-            newer = self.0.to_string(),
-            current = Release::current().version.to_string()
-        )
+        let file = file.into();
+        match self {
+            NewerRelease::Version(newer) => text!(
+                "{file} is from labkit {newer}, which is newer than this labkit ({current})",
+                newer = newer.to_string(),
+                current = Release::current().version.to_string()
+            ),
+            NewerRelease::Edition(edition) => text!(
+                "{file} was recorded in edition {edition} of the simulation, and this labkit has only editions 1 to {current}",
+                edition = edition.to_string(),
+                current = Edition::CURRENT.to_string()
+            ),
+        }
     }
 
     pub fn advice(&self) -> Text {
-        text!("the file is not at fault; open it with labkit {newer} or later", newer = self.0.to_string())
+        match self {
+            NewerRelease::Version(newer) => {
+                text!(
+                    "the file is not at fault; open it with labkit {newer} or later",
+                    newer = newer.to_string()
+                )
+            }
+            NewerRelease::Edition(_) => {
+                text!("the file is not at fault; open it with the labkit that wrote it, or a later one")
+            }
+        }
     }
 }
 
@@ -135,7 +177,7 @@ mod tests {
     #[track_caller]
     fn check(content: &str, newer: Option<&str>) {
         let found = Release::check_file(content.as_bytes()).err();
-        assert_eq!(found, newer.map(|version| NewerRelease(version.parse().unwrap())));
+        assert_eq!(found, newer.map(|version| NewerRelease::Version(version.parse().unwrap())));
     }
 
     #[test]
@@ -143,6 +185,17 @@ mod tests {
         check(r#"{"madeWith": {"labkit": "99.0.0", "more": 1}, "steps": 7}"#, Some("99.0.0"));
         check(r#"{"snapshot": {"madeWith": {"labkit": "0.100.0"}}}"#, Some("0.100.0"));
         check("# mine\r\n# madeWith: {\"labkit\": \"99.0.0-rc.1\"}\r\nmore: [", Some("99.0.0-rc.1"));
+    }
+
+    #[test]
+    fn a_snapshot_of_an_unknown_edition_is_refused_by_its_number() {
+        for content in
+            [r#"{"edition": 99}"#, r#"{"snapshot": {"madeWith": {"labkit": "0.1.0"}, "edition": 99}}"#]
+        {
+            let newer = Release::check_file(content.as_bytes()).unwrap_err();
+            assert!(newer.message("it").en.starts_with("it was recorded in edition 99 "));
+        }
+        check(r#"{"edition": 1}"#, None);
     }
 
     #[test]

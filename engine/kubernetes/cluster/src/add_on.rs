@@ -16,7 +16,7 @@ pub(crate) fn storage_classes(spec: &ClusterSpec) -> Vec<Value> {
         "provisioner": "kubernetes.io/host-path",
         "allowVolumeExpansion": true,
     })];
-    // Released work was recorded in clusters that have neither a version nor this class.
+    // A lab gets the class of the exam's clusters by declaring a version. In other labs, it would change what students find.
     if spec.has_packages() {
         classes.push(json!({
             "apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": {"name": "local-path"},

@@ -1,5 +1,6 @@
 //! Files of a newer release. Each test lets labkit write a file, and then raises the version in its stamp.
 
+use labkit_sim::Edition;
 use labkit_stamp::BUILD;
 use serde_json::json;
 
@@ -112,4 +113,38 @@ fn a_submission_or_an_export_stays_pending_and_the_others_are_graded() {
         assert!([file, "99.0.0", "not at fault"].iter().all(|part| problem.contains(part)), "{problem}");
     }
     assert_eq!(home.read("new/gradebook.csv").matches(",,,keys: not graded yet").count(), 2);
+}
+
+#[test]
+fn work_of_an_unknown_edition_is_refused_by_its_number_and_left_unchanged() {
+    let home = course();
+    let work = "labkit etcdctl put a b && labkit snapshot half && labkit submit --out in/1001";
+    home.run(&["shell", "keys", "-c", work]).exits_with(0);
+    home.run(&["stop"]).exits_with(0);
+    let raise = |file: &str, written: &str| {
+        let content = home.read(file);
+        assert!(content.contains(&format!("{written}{}", Edition::CURRENT)), "{file} names no edition");
+        home.write(file, content.replace(written, &format!("{written}9")));
+    };
+    let edition = format!("edition 9{}", Edition::CURRENT);
+
+    raise("in/1001/submission.yaml", "edition: ");
+    home.run(&["run", "keys", "--submission", "in/1001"]).exits_with(2).err_has(&[&edition]);
+    let graded = home.run(&["grade", "keys", "in", "--out", "new", "--json"]).exits_with(1);
+    let class = serde_json::from_str(&graded.out).unwrap();
+    assert_eq!(row(&class, "1001")["outcome"], "newerRelease");
+
+    let snapshot = format!("{DATA}/snapshots/keys/half.json");
+    raise(&snapshot, r#""edition":"#);
+    home.run(&["start", "keys"]).exits_with(0);
+    home.run(&["restore", "half"]).exits_with(2).err_has(&[&edition]);
+    home.run(&["stop"]).exits_with(0);
+
+    let files = ["work.jsonl", "work-copy.jsonl"].map(|name| format!("{DATA}/journals/keys/{name}"));
+    files.iter().for_each(|file| raise(file, r#""edition":{"replace":"#));
+    let before = files.each_ref().map(|file| home.read(file));
+    for command in [&["start", "keys"][..], &["start", "keys", "--continue"]] {
+        home.run(command).exits_with(2).err_has(&[&edition]);
+        assert_eq!(files.each_ref().map(|file| home.read(file)), before);
+    }
 }

@@ -8,11 +8,12 @@ use labkit_notation::duration::{LabDuration, SkippedTime};
 use labkit_notation::template::{Pass, substitute};
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_reports::report::Tries;
+use labkit_sim::Edition;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
-use crate::files::lab::ApiVersion;
+use crate::files::lab::{ApiVersion, Lab};
 use crate::files::mode::Mode;
 use crate::files::variants::{starting_seed, template_values};
 use crate::run::steps::{ProgramStep, Step};
@@ -45,7 +46,7 @@ pub struct Submission {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub observed: BTreeMap<String, Value>,
     /// Details of the live run, for an exact replay. `labkit submit` writes them. They earn no points.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default, deserialize_with = "with_edition", skip_serializing_if = "Option::is_none")]
     pub played: Option<Played>,
     /// The checks that must fail. Used only in `wrong/*`; ignored in a student's submission.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -86,6 +87,9 @@ pub struct Played {
     /// Time from that date to the start of the lab's setup.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub boot: Option<LabDuration>,
+    /// The edition of the simulation in which the work was done. The replay behaves like that edition.
+    #[serde(default)]
+    pub edition: Edition,
     /// Outcomes that depended on timing, such as the winners of elections. The replay has the same outcomes.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub winners: BTreeMap<String, String>,
@@ -152,6 +156,14 @@ pub struct Equivalent {
     pub because: Text,
 }
 
+fn with_edition<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Played>, D::Error> {
+    let mut played = Option::<Played>::deserialize(deserializer)?;
+    if let Some(played) = &mut played {
+        played.edition = played.edition.with_marks(&mut played.winners);
+    }
+    Ok(played)
+}
+
 impl Played {
     /// The seed of the variants that the student worked with.
     pub fn seed(&self, lab: &str) -> u64 {
@@ -171,6 +183,35 @@ const HALF_HOUR: Duration = Duration::from_secs(30 * 60);
 const HALF_HOURS_MAX: u32 = 14;
 
 impl Submission {
+    /// The edition that a student's submission is replayed in. The first recordings have times, but no `played`.
+    pub fn edition(&self) -> Edition {
+        match &self.played {
+            Some(played) => played.edition,
+            None if self.has_timed_steps() => Edition::FIRST,
+            None => Edition::CURRENT,
+        }
+    }
+
+    pub fn has_timed_steps(&self) -> bool {
+        self.steps.iter().any(|step| step.at.is_some())
+    }
+
+    /// Whether the submission was made for an earlier version of the lab. Such a submission has no `played`. It either has
+    /// `observed` values from `labkit submit`, or refers to a fault that the earlier version injected.
+    pub fn is_for_earlier_version_of(&self, lab: &Lab) -> bool {
+        if self.played.is_some() {
+            return false;
+        }
+        let faults = |steps: &[Step]| -> Vec<String> {
+            steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect()
+        };
+        let made = faults(&self.steps);
+        let refers_to = |fault: &String| {
+            !made.contains(fault) && self.steps.iter().any(|step| step.reads("faults", fault))
+        };
+        !self.observed.is_empty() || faults(&lab.submission.earlier).iter().any(refers_to)
+    }
+
     /// The duration of the recorded run, or zero if the submission was written by hand.
     pub(crate) fn played_time(&self) -> Duration {
         let tasks = self.played.iter().flat_map(|played| &played.tasks);

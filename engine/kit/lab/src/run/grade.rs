@@ -329,11 +329,12 @@ fn play_at_best_date(inputs: Replay<'_>) -> Report {
 async fn play(world: World, inputs: Replay<'_>) -> (Report, Vec<Dating>) {
     let Replay { lab, variants, submission, options, until, dating, recording, .. } = inputs;
     let mut report = empty(lab, options.seed, &options.submission);
-    if let Some(played) = &submission.played {
-        world.reproduce_winners(played.winners.clone());
-    } else if submission.steps.iter().any(|step| step.at.is_some()) {
-        // The first releases recorded the times of steps, but no `played`. A lab's own submissions keep only their timing.
-        if options.trusted { world.skip_latencies() } else { world.reproduce_winners(BTreeMap::new()) }
+    match &submission.played {
+        Some(played) => world.reproduce(played.edition, played.winners.clone()),
+        None if !options.trusted => world.reproduce(submission.edition(), BTreeMap::new()),
+        // A lab's own submissions follow the lab into every edition, and keep only their timing.
+        None if submission.has_timed_steps() => world.skip_latencies(),
+        None => {}
     }
     let date = match dating {
         Dating::Inferred(date) => Some(date),
@@ -422,7 +423,7 @@ async fn replay(run: &Arc<Run>, inputs: Replay<'_>, report: &mut Report) {
     let webhooks = Arc::new(SubmittedWebhooks::of(played_tasks, run.cluster.world().clock().clone()));
     run.cluster.world().set_outside(webhooks.clone());
     let mut steps = steps_by_task(lab, &submission.steps);
-    if is_for_earlier_version(lab, submission) {
+    if submission.is_for_earlier_version_of(lab) {
         steps.entry(0).or_default().splice(0..0, lab.submission.earlier.clone());
     }
     let mut work_ahead = WorkAhead::default();
@@ -476,22 +477,6 @@ async fn replay(run: &Arc<Run>, inputs: Replay<'_>, report: &mut Report) {
             set_back_to(run, run.task_start().at + lasted.0 + pause.unwrap_or_default().0).await;
         }
     }
-}
-
-/// Whether a submission was made for an earlier version of the lab. Such a submission has no `played`. It either has
-/// `observed` values from an older `labkit submit`, or refers to a fault that the earlier version injected.
-fn is_for_earlier_version(lab: &Lab, submission: &Submission) -> bool {
-    if submission.played.is_some() {
-        return false;
-    }
-    let faults = |steps: &[Step]| -> Vec<String> {
-        steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect()
-    };
-    let made = faults(&submission.steps);
-    let refers_to = |fault: &String| {
-        !made.contains(fault) && submission.steps.iter().any(|step| step.reads("faults", fault))
-    };
-    !submission.observed.is_empty() || faults(&lab.submission.earlier).iter().any(refers_to)
 }
 
 fn task_report(task: &Task, checks: Vec<CheckReport>) -> TaskReport {

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use labkit_notation::duration::{LabDuration, millis};
+use labkit_notation::duration::millis;
 use labkit_sim::Clock;
 use labkit_sim::outside::{Answer, Outside};
 use labkit_sim::seed::fnv1a;

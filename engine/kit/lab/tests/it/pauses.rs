@@ -109,7 +109,7 @@ fn only_the_absences_in_released_work_are_limited() {
         snapshot.into_submission(&lab.lab, None).played.unwrap().tasks[0].lasted.0.as_secs() / HOUR
     };
     assert_eq!(hours(&saved), 125);
-    saved["winners"] = json!({});
+    saved["edition"] = json!(1);
     saved["date"] = Value::Null;
     assert_eq!(hours(&saved), 8 + 24 + 1);
 }

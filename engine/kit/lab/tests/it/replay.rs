@@ -402,7 +402,7 @@ fn work_from_releases_whose_pods_stopped_at_once_is_replayed_with_their_timing()
     let is_new = "resource: {of: {kind: Pod, name: web}, object: {spec: {containers: [{image: nginx}]}}}";
     let lab = lab("{etcd: {members: 1}, apiServer: {}, nodes: {count: 1}}", &setup.to_string(), &[is_new]);
     let mut submission = check(&lab, async |session| {
-        session.cluster().world().reproduce_winners(Default::default());
+        session.cluster().world().reproduce(labkit_sim::Edition::FIRST, Default::default());
         send(session, Method::DELETE, "/api/v1/namespaces/default/pods/web", Value::Null).await;
         session.cluster().world().settle().await;
         send(session, Method::POST, "/api/v1/namespaces/default/pods", pod("nginx")).await;
@@ -415,6 +415,6 @@ fn work_from_releases_whose_pods_stopped_at_once_is_replayed_with_their_timing()
         wait(1).await;
         send(session, Method::POST, "/api/v1/namespaces/default/pods", pod("nginx")).await;
     });
-    submission.played.as_mut().unwrap().winners = new.played.unwrap().winners;
+    submission.played.as_mut().unwrap().edition = new.played.unwrap().edition;
     assert_eq!(grade_file(&lab, &submission, 1).points, 0);
 }

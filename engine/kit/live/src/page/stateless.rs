@@ -159,7 +159,7 @@ fn latest(work: &Work) -> Version {
 fn refusal(error: &WorkError, language: Language) -> WorkAnswer {
     let message = error.message(text!("the saved work")).for_language(language).to_owned();
     let newer_release = match error {
-        WorkError::Newer(newer) => Some(newer.version().to_string()),
+        WorkError::Newer(newer) => newer.version().map(ToString::to_string),
         _ => None,
     };
     WorkAnswer::Refused { message, newer_release }

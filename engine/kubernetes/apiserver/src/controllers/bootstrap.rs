@@ -12,6 +12,7 @@ use labkit_api::{Object, Status, Time};
 use labkit_kinds::groups::core::{config_maps, namespaces, services};
 use labkit_kinds::groups::rbac::{cluster_role_bindings, cluster_roles, role_bindings, roles};
 use labkit_kinds::kind::Kind;
+use labkit_sim::Difference;
 use serde_json::{Value, json};
 
 use super::{cluster_ips, endpoint_lease};
@@ -65,8 +66,7 @@ pub(crate) async fn restore_service(
     range: AddressRange,
     public_address: Option<(IpAddr, u16)>,
 ) {
-    // Earlier releases did not, and their replays rely on the revisions.
-    if registry.world.predates_sleep() {
+    if !registry.world.edition().has(Difference::RestoredKubernetesService) {
         return;
     }
     let address = public_address.unwrap_or(SINGLE_SERVER_ADDRESS);

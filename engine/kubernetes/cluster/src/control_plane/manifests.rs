@@ -1,12 +1,12 @@
 //! The manifests of the control plane's static pods. Counterpart: kubeadm's `phases/controlplane`, `phases/etcd`.
 //!
-//! Released work edits these files by line number, so its replay gets the lines that its release had.
+//! Work of the first edition edits these files by line number, so its replay gets the lines of that edition.
 
 use std::net::Ipv4Addr;
 
 use labkit_apiserver::AuthorizationMode;
 use labkit_node::Version;
-use labkit_sim::World;
+use labkit_sim::{Difference, World};
 use serde_json::{Value, json};
 
 use super::certificates::list::{KUBERNETES, PKI};
@@ -42,7 +42,7 @@ pub(super) fn flags(
     node: &str,
     program: SystemComponent,
 ) -> ComponentFlags {
-    let is_early_release = world.replays_early_release();
+    let has_longer_files = world.edition().has(Difference::LongerNodeFiles);
     let index = control_plane_nodes(spec)
         .iter()
         .position(|name| name == node)
@@ -51,7 +51,7 @@ pub(super) fn flags(
     let file = |name: &str| format!("{PKI}/{name}");
     let kubeconfigs = |name: &str| {
         let mut flags = vec!["kubeconfig"];
-        if !is_early_release {
+        if has_longer_files {
             flags.extend(["authentication-kubeconfig", "authorization-kubeconfig"]);
         }
         flags.into_iter().map(|flag| (flag, format!("{KUBERNETES}/{name}.conf"))).collect::<Vec<_>>()
@@ -99,7 +99,7 @@ pub(super) fn flags(
             ];
             let is_simulated = spec.etcd.as_ref().is_some_and(|etcd| etcd.external.is_none());
             let is_local = target_of(spec, node, SystemComponent::Etcd).is_some();
-            if is_simulated && (is_local || !is_early_release) {
+            if is_simulated && (is_local || has_longer_files) {
                 let host = if is_local { Ipv4Addr::LOCALHOST } else { layout::address(0) };
                 connecting.push(("etcd-servers", format!("https://{host}:2379")));
                 connecting.push(("etcd-cafile", file("etcd/ca.crt")));
@@ -226,7 +226,7 @@ pub(super) fn manifest(
             "volumes": volumes,
         },
     });
-    if world.replays_early_release() {
+    if !world.edition().has(Difference::LongerNodeFiles) {
         manifest["spec"].as_object_mut().expect("it was just made").shift_remove("securityContext");
     }
     manifest

@@ -7,7 +7,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use labkit_etcd::Etcd;
-use labkit_sim::{ComponentState, World};
+use labkit_sim::{ComponentState, Difference, World};
 
 use crate::cluster::{Cluster, Inner};
 use crate::target::Target;
@@ -15,8 +15,8 @@ use crate::target::Target;
 /// How long a cluster stays awake after a disturbance. At the defaults, every Lease is renewed in this time.
 const SETTLE_TIME: Duration = Duration::from_secs(15);
 
-/// The same for work of releases that did not sleep. It replays message by message, except in long breaks.
-const RELEASED_SETTLE_TIME: Duration = Duration::from_secs(3600);
+/// The same without [`Difference::EarlySleep`]. Such work replays message by message, except in long breaks.
+const LONG_SETTLE_TIME: Duration = Duration::from_secs(3600);
 
 /// With these flags, an API server shows each request to an observer.
 const OBSERVER_FLAGS: [&str; 4] =
@@ -71,7 +71,8 @@ async fn sleep_when_settled(world: World, cluster: Weak<Inner>) {
     let mut wait = SETTLE_TIME;
     loop {
         tokio::time::sleep(wait).await;
-        let settle_time = if world.predates_sleep() { RELEASED_SETTLE_TIME } else { SETTLE_TIME };
+        let sleeps_early = world.edition().has(Difference::EarlySleep);
+        let settle_time = if sleeps_early { SETTLE_TIME } else { LONG_SETTLE_TIME };
         wait = (sleep.disturbed_at() + settle_time).saturating_sub(world.clock().elapsed());
         if !wait.is_zero() {
             continue;

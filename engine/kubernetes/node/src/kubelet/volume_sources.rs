@@ -4,6 +4,7 @@
 use k8s_openapi::api::core::v1::HostPathVolumeSource;
 use labkit_gaps::Gap;
 use labkit_shell::absolute;
+use labkit_sim::Difference;
 use labkit_text::{Language, text};
 use serde_json::Value;
 
@@ -79,10 +80,10 @@ impl PodWorker {
             (None, "DirectoryOrCreate") => {}
             // The directory of a socket or a device is the placeholder that an earlier pod left.
             (None | Some(true), _) if is_system_path(&path) => {
-                // A real kubelet creates an empty file, too. The replays of earlier releases need their event.
+                // A real kubelet creates an empty file, too.
                 if type_ != "FileOrCreate" {
                     self.say_placeholder(&path);
-                } else if machine.world().predates_sleep() {
+                } else if !machine.world().edition().has(Difference::QuietPlaceholderFiles) {
                     self.warn_once("Simulated", placeholder(&path).line(Language::En));
                 }
                 if expected == "file" {

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::selection::labels;
-use super::words::{Words, sentences};
+use super::words::sentences;
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::state::store::current;

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::pod_or_node::PodOrNode;
 use super::text_match::TextMatch;
-use super::words::{Words, sentences};
+use super::words::sentences;
 use crate::files::variants::Secrets;
 use crate::run::state::Run;
 use crate::run::verbs::{CheckResult, CheckVerb, Input, Validator};

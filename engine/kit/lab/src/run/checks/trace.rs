@@ -15,7 +15,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::during::During;
-use super::words::Words;
 use crate::files::variants::Secrets;
 use crate::run::state::{FoldKey, Run};
 use crate::run::verbs::{CheckResult, CheckVerb, Input, MessagePattern, Validator};

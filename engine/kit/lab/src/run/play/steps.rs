@@ -9,6 +9,7 @@ use labkit_notation::cel::{Cel, Condition};
 use labkit_notation::duration::{SkippedTime, millis};
 use labkit_notation::template;
 use labkit_reports::report::{StepReport, shortened};
+use labkit_sim::Difference;
 use serde_json::Value;
 use tokio::task::{JoinError, JoinHandle};
 
@@ -98,9 +99,8 @@ pub(crate) async fn await_deletion(run: &Run, previous: &Step, step: &Step) {
 pub(crate) async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duration>) -> StepProgress {
     let (_, verb) = step.verb();
     let is_held = run.cluster.holds_messages();
-    // Released work has recorded its later steps after the whole jump.
     let is_jump = step.fast_forward.is_some_and(SkippedTime::suspends_machines)
-        && !run.cluster.world().predates_sleep();
+        && run.cluster.world().edition().has(Difference::StepsDuringDateJumps);
     let may_continue = is_jump || verb.request_target() != RequestTarget::None;
     if !may_continue || (!is_held && timeout.is_none()) {
         return StepProgress::Done(run_and_compare(run, step).await);

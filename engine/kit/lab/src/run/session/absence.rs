@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use labkit_notation::duration::{LAB_DURATION_MAX, millis};
-use labkit_sim::World;
+use labkit_sim::Difference;
 
 use super::Session;
 use super::snapshot::Snapshot;
@@ -56,10 +56,10 @@ impl Session {
 }
 
 impl Snapshot {
-    /// Applies the same rule to work that an earlier release has saved, whose clock ran on in any absence.
+    /// Applies the same rule to work of an earlier edition, whose clock ran on in any absence.
     pub(super) fn with_limited_absences(&self) -> Cow<'_, Snapshot> {
         // Such work gets a date when it is first resumed.
-        if !World::winners_predate_sleep(&self.winners) || self.date.is_some() {
+        if self.edition.has(Difference::LimitedAbsences) || self.date.is_some() {
             return Cow::Borrowed(self);
         }
         let mut limited = self.clone();

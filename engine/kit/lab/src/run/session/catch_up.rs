@@ -88,7 +88,7 @@ impl Session {
         let rest = Snapshot { steps: steps.to_vec(), ..snapshot.clone() };
         let divergence = run.divergence();
         self.inner.state.lock().is_restoring = true;
-        world.reproduce_winners(snapshot.winners.clone());
+        world.reproduce(snapshot.edition, snapshot.winners.clone());
         recorder.begin_repetition(run.moment().1, &[]);
         world.clock().run_accelerated(self.replay(&rest, &[])).await;
         recorder.end_repetition(run.moment().1);

@@ -72,7 +72,7 @@ use picture::LivePicture;
 pub use picture::NewFrames;
 pub use restore::boot_cluster;
 pub use setback::Setback;
-pub use submission_file::{load_submission, load_submission_in_lab};
+pub use submission_file::{load_submission, load_submission_in_lab, newer_release_of};
 pub use trial::OpenedTrial;
 
 /// How long a lab that ends waits for the open requests of its clients.
@@ -462,6 +462,7 @@ impl Session {
                 chance: self.cluster().world().seed().0,
                 date: Some(self.cluster().world().clock().start_date()),
                 boot: recording.boot.map(LabDuration),
+                edition: self.cluster().world().edition(),
                 winners: self.cluster().world().winners(),
                 tasks,
                 hints,

@@ -38,7 +38,7 @@ pub fn boot_cluster<'a>(
     Box::pin(async move {
         let mut date = None;
         if let Some(snapshot) = snapshot {
-            world.reproduce_winners(snapshot.winners.clone());
+            world.reproduce(snapshot.edition, snapshot.winners.clone());
             let steps = snapshot.steps().into_iter().chain(snapshot.later_steps());
             let of_job = || Some(ScheduledJob::named_in(steps, snapshot.answers.values())?.start_as_first());
             date = snapshot.date.or_else(of_job);
@@ -62,7 +62,7 @@ impl Session {
         let saved = snapshot.recording(self.lab());
         self.inner.state.lock().is_restoring = true;
         self.warn_of_future_date();
-        self.cluster().world().reproduce_winners(snapshot.winners.clone());
+        self.cluster().world().reproduce(snapshot.edition, snapshot.winners.clone());
         recorder.begin_repetition(run.moment().1, &snapshot.webhooks);
         self.cluster().world().clock().run_accelerated(self.replay(snapshot, &saved.tasks)).await;
         recorder.end_repetition(run.moment().1);

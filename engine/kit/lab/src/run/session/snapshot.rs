@@ -6,7 +6,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_reports::report::CheckReport;
-use serde::{Deserialize, Serialize};
+use labkit_sim::Edition;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
 use super::reset::LaterWork;
@@ -22,7 +23,7 @@ use labkit_reports::report::StepOutcome;
 
 /// All steps and results of a live lab.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(remote = "Self", rename_all = "camelCase")]
 pub struct Snapshot {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) made_with: Option<Release>,
@@ -42,6 +43,8 @@ pub struct Snapshot {
     pub(super) date: Option<Timestamp>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) boot_ms: Option<u64>,
+    #[serde(default)]
+    pub(super) edition: Edition,
     /// Outcomes that depended on timing, such as the winners of elections.
     #[serde(default)]
     pub(super) winners: BTreeMap<String, String>,
@@ -98,6 +101,21 @@ pub(super) struct RecordedEnd {
     pub done: bool,
 }
 
+// With `remote = "Self"`, serde derives inherent functions, which these implementations wrap.
+impl<'de> Deserialize<'de> for Snapshot {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Snapshot, D::Error> {
+        let mut snapshot = Snapshot::deserialize(deserializer)?;
+        snapshot.edition = snapshot.edition.with_marks(&mut snapshot.winners);
+        Ok(snapshot)
+    }
+}
+
+impl Serialize for Snapshot {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        Snapshot::serialize(self, serializer)
+    }
+}
+
 impl Snapshot {
     /// All steps, in order.
     pub fn steps(&self) -> Vec<&Step> {
@@ -127,6 +145,7 @@ impl Session {
             chance: Some(self.cluster().world().seed().0),
             date: Some(self.cluster().world().clock().start_date()),
             boot_ms: boot.map(millis),
+            edition: self.cluster().world().edition(),
             winners: self.cluster().world().winners(),
             at_ms: since(self.inner.run.now()),
             tasks: tasks.iter().map(|task| since(task.began)).collect(),

@@ -26,6 +26,7 @@ impl Snapshot {
             chance: self.chance.unwrap_or(self.seed),
             date: self.date,
             boot: self.boot_ms.map(|boot_ms| LabDuration(Duration::from_millis(boot_ms))),
+            edition: self.edition,
             winners: self.winners.clone(),
             tasks,
             hints: self.effort.hints.clone(),

@@ -1,8 +1,10 @@
 //! Loads the file that a student has submitted, which is a submission or saved work.
 
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::decode;
-use labkit_work::{Parsed, Release, Work, WorkError};
+use labkit_notation::document::{Document, decode};
+use labkit_sim::Edition;
+use labkit_work::{NewerRelease, Parsed, Release, Work, WorkError};
+use serde::Deserialize;
 
 use super::snapshot::Snapshot;
 use crate::files::lab::Lab;
@@ -35,19 +37,22 @@ fn load(
 ) -> Result<Submission, Vec<Diagnostic>> {
     let path = join(folder, "submission.yaml");
     let text = files.read(&path).ok().and_then(|bytes| decode(&path, &bytes).ok());
-    if let Some(text) = &text
-        && let Err(newer) = Release::check_file(text.as_bytes())
-    {
+    let refusal = |newer: NewerRelease| {
         let problem = Diagnostic::of_file(&path, newer.message(text!("the submission")));
-        return Err(vec![problem.with_help(newer.advice())]);
+        vec![problem.with_help(newer.advice())]
+    };
+    if let Some(text) = &text {
+        Release::check_file(text.as_bytes()).map_err(refusal)?;
     }
-    match text.and_then(|text| of_saved_work(&text, lab)) {
+    match text.as_deref().and_then(|text| of_saved_work(text, lab)) {
         Some(Err(error)) => Err(vec![Diagnostic::of_file(&path, error.message(text!("the submission")))]),
         Some(Ok(saved)) => {
             let files = MemoryFiles([(path, saved.to_yaml().into_bytes())].into());
             load_student_submission(&files, folder, lab, lab_files)
         }
-        None => load_student_submission(files, folder, lab, lab_files),
+        // The other problems of a newer edition's file would only mislead.
+        None => load_student_submission(files, folder, lab, lab_files)
+            .map_err(|problems| text.as_deref().and_then(newer_release_of).map_or(problems, refusal)),
     }
 }
 
@@ -60,4 +65,14 @@ fn of_saved_work(text: &str, lab: &Lab) -> Option<Result<Submission, WorkError>>
     };
     let journal = work.journal::<Snapshot>(work.best().map_or(version, |best| best.version));
     Some(journal.map(|journal| journal.snapshot.into_submission(lab, journal.header.student)))
+}
+
+/// Returns the reason if the text of a submitted file needs a newer labkit.
+pub fn newer_release_of(text: &str) -> Option<NewerRelease> {
+    if let Err(newer) = Release::check_file(text.as_bytes()) {
+        return Some(newer);
+    }
+    let content = Document::parse("", text).ok()?.value();
+    let edition = Edition::deserialize(content.pointer("/played/edition")?).ok()?;
+    NewerRelease::check_edition(edition).err()
 }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_notation::duration::SkippedTime;
+use labkit_sim::Difference;
 use labkit_sim::date_shift::parts;
 
 use crate::run::state::Run;
@@ -13,8 +14,8 @@ impl StepVerb for SkippedTime {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let world = run.cluster.world();
-            // The later steps of released work have times that do not include `EXPIRY_TIME`.
-            let parts = if world.predates_sleep() { parts(self.0) } else { self.parts() };
+            let includes_expiry = world.edition().has(Difference::ExpiryTimeInDateJumps);
+            let parts = if includes_expiry { self.parts() } else { parts(self.0) };
             world.clock().fast_forward_in_parts(&parts).await;
             Ok(String::new())
         })

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use labkit_node::Machine;
 use labkit_pki::token::service_account_key;
 use labkit_pki::{Authority, Leaf, kubeconfig};
+use labkit_sim::Difference;
 
 use super::list::{
     AUTHORITIES, CERTIFICATES, CertificateEntry, KUBELET_CONF, NodeNames, PKI, contents, kubelet_contents,
@@ -71,10 +72,10 @@ pub(in crate::control_plane) fn install(inner: &Inner) {
         let leaf = authority.issue(&spec);
         put(machine, &format!("{PKI}/ca.crt"), authority.cert_pem());
         let config = kubeconfig(CLUSTER, &server, authority.cert_pem(), &spec.common_name, &leaf);
-        if inner.world.replays_early_release() {
-            put(machine, KUBELET_CONF, &config);
-        } else {
+        if inner.world.edition().has(Difference::LongerNodeFiles) {
             put(machine, KUBELET_CONF, &format!("{KUBELET_NOTE}\n{config}"));
+        } else {
+            put(machine, KUBELET_CONF, &config);
         }
     }
 }

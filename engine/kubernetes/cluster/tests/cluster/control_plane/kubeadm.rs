@@ -154,7 +154,7 @@ fn a_replay_with_other_keys_accepts_the_recorded_hash() {
             if let Some((recorded, winners)) = recorded {
                 join = recorded;
                 check(&cluster, "new", &join, &["are pinned"]).await;
-                cluster.world().reproduce_winners(winners);
+                cluster.world().reproduce(cluster.world().edition(), winners);
             }
             check(&cluster, "new", &join, &["has joined"]).await;
             (join, cluster.world().winners())
