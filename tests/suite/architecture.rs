@@ -1,130 +1,202 @@
-//! Checks the dependencies between crates against the architecture page of the book. A crate may depend only on
-//! the crates that are listed there.
+//! Checks the crates against the architecture page of the book: their groups, their dependencies and their sizes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use labkit_test_host::isolated;
 
-use crate::support::{entries, repository};
+use crate::support::{crates, files, repository};
 
-/// Each crate with its dependencies, in the order of the layers.
-const LAYERS: &[(&str, &[&str])] = &[
-    ("sim", &[]),
-    ("flags", &["sim"]),
-    ("text", &["placeholders"]),
-    ("gaps", &["sim", "text"]),
-    ("templates", &["text"]),
-    ("work", &["text"]),
-    ("api", &["sim"]),
-    ("etcd", &["sim", "flags"]),
-    ("client", &["api", "sim"]),
-    ("pki", &["sim"]),
-    ("expr", &["api"]),
-    ("kustomize", &["api"]),
-    ("kinds", &["api", "expr", "pki"]),
-    ("apiserver", &["api", "sim", "etcd", "client", "expr", "pki", "kinds"]),
-    ("controllers", &["api", "sim", "client", "pki"]),
-    ("scheduler", &["api", "sim", "client"]),
-    ("programs", &["api", "sim", "text", "client", "scheduler"]),
-    ("network", &["api", "sim", "flags", "gaps", "client"]),
-    ("shell", &["sim", "text", "gaps", "client", "network"]),
-    ("kubectl", &["sim", "flags", "api", "client", "kustomize", "pki", "shell"]),
-    ("helm", &["flags", "text", "gaps", "api", "shell", "kubectl"]),
-    ("images", &["api", "sim", "flags", "text", "gaps", "pki", "shell"]),
-    ("node", &["api", "sim", "flags", "text", "gaps", "client", "pki", "network", "shell", "images"]),
+/// A crate, and the crates to which the diagrams have an arrow from it. It can use all that it reaches by arrows.
+type Arrows = (&'static str, &'static [&'static str]);
+
+/// The folders below `engine/`, from the lowest to the highest. Every crate above `base` can use all of it.
+const GROUPS: &[(&str, &[Arrows])] = &[
     (
-        "cluster",
+        "base",
         &[
-            "sim",
-            "flags",
-            "text",
-            "gaps",
-            "api",
-            "etcd",
-            "client",
-            "pki",
-            "apiserver",
-            "controllers",
-            "scheduler",
-            "programs",
-            "network",
-            "shell",
-            "kubectl",
-            "helm",
-            "images",
-            "node",
+            ("edition", &[]),
+            ("sim", &["edition"]),
+            ("flags", &["sim"]),
+            ("text", &[]),
+            ("gaps", &["sim", "text"]),
+            ("templates", &["text"]),
+            ("stamp", &[]),
         ],
     ),
-    ("why", &["cluster", "kinds", "api", "sim", "text"]),
-    ("notation", &["sim", "cluster", "kinds", "kustomize", "helm", "api", "text", "expr"]),
-    ("reports", &["notation", "work", "cluster", "why", "api", "sim", "text"]),
-    ("lab", &["notation", "reports", "work", "cluster", "why", "api", "sim", "flags", "text", "expr"]),
-    ("operator-trials", &["lab", "cluster", "sim"]),
-    ("draft", &["notation", "lab", "lint", "cluster", "api", "text"]),
-    ("lint", &["notation", "reports", "lab", "api", "sim", "text"]),
-    ("book", &["lab", "sim", "templates"]),
-    ("live", &["work", "lab", "cluster", "sim"]),
-    ("grader", &["work", "operator-trials", "lab", "sim", "templates"]),
-    ("class", &["work", "grader", "lab", "notation"]),
-    ("stamp", &[]),
-    ("web", &["stamp", "live", "lab", "sim"]),
     (
-        "cli",
+        "kubernetes",
         &[
-            "work",
-            "stamp",
-            "book",
-            "live",
-            "class",
-            "grader",
-            "draft",
-            "lint",
-            "operator-trials",
-            "lab",
-            "cluster",
-            "kubectl",
-            "helm",
-            "sim",
-            "flags",
+            ("api", &[]),
+            ("etcd", &[]),
+            ("pki", &[]),
+            ("client", &["api"]),
+            ("expr", &["api"]),
+            ("kustomize", &["api"]),
+            ("kinds", &["expr", "pki"]),
+            ("apiserver", &["etcd", "kinds", "client"]),
+            ("controllers", &["client", "pki"]),
+            ("scheduler", &["client"]),
+            ("programs", &["scheduler"]),
+            ("network", &["client"]),
+            ("shell", &["network"]),
+            ("kubectl", &["shell", "pki", "kustomize"]),
+            ("helm", &["kubectl"]),
+            ("images", &["shell", "pki"]),
+            ("node", &["images"]),
+            ("cluster", &["apiserver", "controllers", "programs", "node", "helm"]),
         ],
     ),
+    (
+        "kit",
+        &[
+            ("work", &[]),
+            ("notation", &["kinds", "helm"]),
+            ("why", &["cluster"]),
+            ("reports", &["notation", "work", "cluster"]),
+            ("screen", &["notation", "work", "cluster"]),
+            ("run", &["reports"]),
+            ("steps", &["run"]),
+            ("checks", &["steps"]),
+            ("course", &["checks"]),
+            ("book", &["course"]),
+            ("replay", &["course"]),
+            ("live", &["replay", "why", "screen"]),
+            ("commands", &["live"]),
+            ("workbench", &["commands"]),
+            ("lint", &["live"]),
+            ("draft", &["lint"]),
+            ("operator-trials", &["live"]),
+            ("grader", &["operator-trials"]),
+            ("class", &["grader"]),
+        ],
+    ),
+    ("", &[("web", &["workbench"]), ("cli", &["workbench", "book", "draft", "class"])]),
 ];
 
-fn dependencies(manifest: &str) -> BTreeSet<String> {
+/// The most lines of a crate of the kit, and of the command line, without their tests.
+const KIT_LINES_MAX: usize = 15_000;
+const CLI_LINES_MAX: usize = 12_000;
+
+fn folder(group: &str, name: &str) -> PathBuf {
+    repository().join("engine").join(group).join(name)
+}
+
+/// Returns the names of the dependencies that the product has, without those of tests.
+fn dependencies(folder: &Path) -> BTreeSet<String> {
+    let manifest = std::fs::read_to_string(folder.join("Cargo.toml")).unwrap();
     let mut found = BTreeSet::new();
-    let mut within = false;
+    let mut is_within = false;
     for line in manifest.lines() {
         if line.starts_with('[') {
-            within = line == "[dependencies]" || line.ends_with(".dependencies]");
-        } else if within && let Some(rest) = line.strip_prefix("labkit-") {
-            let name: String = rest.chars().take_while(char::is_ascii_lowercase).collect();
-            found.insert(name);
+            is_within = line == "[dependencies]" || line.ends_with(".dependencies]");
+        } else if is_within && line.starts_with(|first: char| first.is_ascii_lowercase()) {
+            found.extend(line.split(['.', ' ']).next().map(str::to_owned));
         }
     }
     found
 }
 
+fn reachable(name: &str) -> BTreeSet<&'static str> {
+    let (_, arrows) = GROUPS.iter().flat_map(|(_, crates)| *crates).find(|(from, _)| *from == name).unwrap();
+    arrows.iter().flat_map(|target| reachable(target).into_iter().chain([*target])).collect()
+}
+
+/// Returns the Rust files of a crate's product, each without the tests at its end.
+fn product(folder: &Path) -> Vec<(PathBuf, String)> {
+    let source = folder.join("src");
+    let is_product = |path: &PathBuf| {
+        let mut parts = path.strip_prefix(&source).unwrap().iter().map(|part| part.to_str().unwrap());
+        path.extension().is_some_and(|ending| ending == "rs")
+            && !parts.any(|part| part == "tests" || part.ends_with("tests.rs"))
+    };
+    let read = |path: PathBuf| {
+        let text = std::fs::read_to_string(&path).unwrap();
+        (path, text.split("#[cfg(test)]\nmod tests {").next().unwrap().to_owned())
+    };
+    files(source.to_str().unwrap()).into_iter().filter(is_product).map(read).collect()
+}
+
 #[test]
-fn crates_depend_only_on_lower_layers() {
-    let allowed: BTreeMap<&str, &[&str]> = LAYERS.iter().copied().collect();
-    let mut seen = BTreeSet::new();
-    for path in entries("engine") {
-        let Ok(manifest) = std::fs::read_to_string(path.join("Cargo.toml")) else { continue };
-        let name = path.file_name().unwrap().to_str().unwrap().to_owned();
-        let allowed = allowed.get(name.as_str()).unwrap_or_else(|| panic!("{name} is in no layer"));
-        let allowed: BTreeSet<String> = allowed.iter().map(|name| (*name).to_owned()).collect();
-        let found = dependencies(&manifest);
-        let excess: Vec<&String> = found.difference(&allowed).collect();
-        assert!(excess.is_empty(), "{name} must not depend on {excess:?}");
-        seen.insert(name);
+fn every_crate_is_in_the_folder_of_its_group() {
+    let listed = GROUPS.iter().flat_map(|(group, crates)| crates.iter().map(|(name, _)| folder(group, name)));
+    assert_eq!(BTreeSet::from_iter(crates()), listed.collect());
+}
+
+#[test]
+fn arrows_lead_only_to_earlier_crates_and_lower_groups() {
+    let mut earlier = BTreeSet::new();
+    for (name, arrows) in GROUPS.iter().flat_map(|(_, crates)| *crates) {
+        assert!(arrows.iter().all(|target| earlier.contains(target)), "{name}");
+        earlier.insert(name);
     }
-    assert_eq!(seen.len(), LAYERS.len());
+}
+
+#[test]
+fn crates_depend_only_on_what_their_arrows_reach() {
+    for (group, crates) in GROUPS {
+        for (name, _) in *crates {
+            let mut allowed = reachable(name);
+            if *group != "base" {
+                allowed.extend(GROUPS[0].1.iter().map(|(name, _)| *name));
+            }
+            if *name == "text" {
+                allowed.insert("placeholders");
+            }
+            // Every edit rebuilds the crates that use it.
+            if !group.is_empty() {
+                allowed.remove("stamp");
+            }
+            let used = dependencies(&folder(group, name));
+            let ours = used.iter().filter_map(|dependency| dependency.strip_prefix("labkit-"));
+            let excess: Vec<&str> = ours.filter(|dependency| !allowed.contains(dependency)).collect();
+            assert!(excess.is_empty(), "{name} must not depend on {excess:?}");
+        }
+    }
+}
+
+#[test]
+fn the_crates_of_the_kit_and_the_command_line_stay_small() {
+    let kit = crates().into_iter().filter(|path| path.parent().unwrap().ends_with("kit"));
+    for (path, max) in kit.map(|path| (path, KIT_LINES_MAX)).chain([(folder("", "cli"), CLI_LINES_MAX)]) {
+        let lines: usize = product(&path).iter().map(|(_, text)| text.lines().count()).sum();
+        assert!(lines <= max, "{} has {lines} lines", path.display());
+    }
 }
 
 #[test]
 fn only_the_cli_has_a_binary() {
-    let binaries = entries("engine").into_iter().filter(|path| path.join("src/main.rs").exists());
-    assert_eq!(Vec::from_iter(binaries), [repository().join("engine/cli")]);
+    let binaries = crates().into_iter().filter(|path| path.join("src/main.rs").exists());
+    assert_eq!(Vec::from_iter(binaries), [folder("", "cli")]);
+}
+
+/// Clippy bans the wall clock in the whole workspace.
+#[test]
+fn the_crates_of_a_running_lab_do_no_io() {
+    let libraries = "async-trait base64 bytes clap futures http jiff parking_lot percent-encoding regex schemars serde \
+        serde_json serde_yaml textwrap tokio";
+    let modules = [
+        (
+            "std::",
+            "borrow cmp collections error ffi fmt future hash iter marker mem num ops path pin str sync task time",
+        ),
+        ("tokio::", "join select sync task time"),
+    ];
+    let forbidden = ["print!", "println!", "dbg!", "disallowed_methods"];
+    for folder in ["screen", "live", "commands", "workbench"].map(|name| folder("kit", name)) {
+        for library in dependencies(&folder).iter().filter(|name| !name.starts_with("labkit-")) {
+            assert!(libraries.split(' ').any(|allowed| allowed == library), "{folder:?} uses {library}");
+        }
+        for (path, text) in product(&folder) {
+            assert_eq!(forbidden.iter().find(|word| text.contains(*word)), None, "{path:?}");
+            for (library, allowed) in modules {
+                for rest in text.split(library).skip(1) {
+                    let module: String = rest.chars().take_while(char::is_ascii_lowercase).collect();
+                    assert!(allowed.split(' ').any(|name| name == module), "{path:?} uses {library}{module}");
+                }
+            }
+        }
+    }
 }
 
 /// Fails if a Rust file below these paths matches a regular expression.
@@ -138,10 +210,11 @@ fn check_absent(pattern: &str, paths: &str) {
 
 #[test]
 fn tests_start_programs_and_skip_only_through_labkit_test_host() {
-    check_absent(r"Command::new\(|SKIP[P]ED", "engine/*/tests tests/components tests/suite tests/support");
+    let paths = "engine/cli/tests engine/*/*/tests tests/components tests/kit tests/suite tests/support";
+    check_absent(r"Command::new\(|SKIP[P]ED", paths);
 }
 
 #[test]
 fn the_product_includes_no_file_of_the_tests() {
-    check_absent(r"include_\w+!.*\.\./\.\./tests/", "engine/*/src");
+    check_absent(r"include_\w+!.*\.\./\.\./tests/", "engine/*/src engine/*/*/src");
 }

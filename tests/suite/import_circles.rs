@@ -1,6 +1,7 @@
-//! Files of a crate that import each other in a circle can only be understood together, so circles stay small.
+//! Files of a crate that import each other in a circle can only be understood together, so circles stay small. In
+//! the kit, no circle passes through a folder.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use petgraph::algo::tarjan_scc;
@@ -8,7 +9,7 @@ use petgraph::graphmap::DiGraphMap;
 use syn::visit::{self, Visit};
 use syn::{Item, ItemMod, ItemUse, UseTree, Visibility};
 
-use crate::support::entries;
+use crate::support::{crates, entries};
 
 /// Largest number of files in one circle.
 const FILES_MAX: usize = 20;
@@ -38,11 +39,23 @@ fn modules(folder: &Path, module: &Module, found: &mut BTreeMap<Module, syn::Fil
 struct Imports<'a> {
     module: &'a Module,
     all: &'a BTreeMap<Module, syn::File>,
+    /// The paths of the items that the crate's root exports, by name.
+    exports: &'a BTreeMap<String, Module>,
     found: Vec<&'a Module>,
 }
 
 impl Imports<'_> {
     fn add(&mut self, path: &[String]) {
+        if let [root, name, ..] = path
+            && root == "crate"
+            && let Some(exported) = self.exports.get(name)
+        {
+            return self.add_file(exported);
+        }
+        self.add_file(path);
+    }
+
+    fn add_file(&mut self, path: &[String]) {
         let supers = path.iter().take_while(|part| *part == "super").count();
         let (base, rest) = match path.first().map(String::as_str) {
             Some("crate") => (&[][..], &path[1..]),
@@ -59,28 +72,24 @@ impl Imports<'_> {
             self.found.push(file);
         }
     }
+}
 
-    fn add_tree(&mut self, tree: &UseTree, path: &mut Vec<String>) {
-        match tree {
-            UseTree::Path(inner) => {
-                path.push(inner.ident.to_string());
-                self.add_tree(&inner.tree, path);
-                path.pop();
-            }
-            UseTree::Group(group) => group.items.iter().for_each(|inner| self.add_tree(inner, path)),
-            UseTree::Name(syn::UseName { ident }) | UseTree::Rename(syn::UseRename { ident, .. }) => {
-                path.push(ident.to_string());
-                self.add(path);
-                path.pop();
-            }
-            UseTree::Glob(_) => self.add(path),
+/// Returns the paths that a `use` item names.
+fn paths(tree: &UseTree, prefix: &[String]) -> Vec<Module> {
+    let with = |ident: &syn::Ident| [prefix, &[ident.to_string()]].concat();
+    match tree {
+        UseTree::Path(inner) => paths(&inner.tree, &with(&inner.ident)),
+        UseTree::Group(group) => group.items.iter().flat_map(|inner| paths(inner, prefix)).collect(),
+        UseTree::Name(syn::UseName { ident }) | UseTree::Rename(syn::UseRename { ident, .. }) => {
+            vec![with(ident)]
         }
+        UseTree::Glob(_) => vec![prefix.to_vec()],
     }
 }
 
 impl Visit<'_> for Imports<'_> {
     fn visit_item_use(&mut self, item: &ItemUse) {
-        self.add_tree(&item.tree, &mut Vec::new());
+        paths(&item.tree, &[]).iter().for_each(|path| self.add(path));
     }
 
     fn visit_item_mod(&mut self, item: &ItemMod) {
@@ -101,25 +110,59 @@ impl Visit<'_> for Imports<'_> {
     }
 }
 
-/// The circles of a crate that have too many files.
-fn large_circles(source: &Path) -> Vec<Vec<String>> {
+/// Returns each file of a crate with a file that it imports.
+fn imports(source: &Path) -> Vec<(Module, Module)> {
     let mut all = BTreeMap::new();
     modules(source, &Vec::new(), &mut all);
-    let mut graph: DiGraphMap<&Module, ()> = DiGraphMap::new();
-    for (module, file) in &all {
-        let mut imports = Imports { module, all: &all, found: Vec::new() };
-        file.items.iter().for_each(|item: &Item| imports.visit_item(item));
-        for other in imports.found.into_iter().filter(|other| *other != module) {
-            graph.add_edge(module, other, ());
+    let mut exports = BTreeMap::new();
+    for item in &all[&Vec::new()].items {
+        if let Item::Use(item) = item {
+            let exported = paths(&item.tree, &["crate".to_owned()]);
+            exports.extend(exported.into_iter().map(|path| (path.last().unwrap().clone(), path)));
         }
     }
-    let named = |circle: Vec<&Module>| circle.iter().map(|module| module.join("::")).collect();
-    tarjan_scc(&graph).into_iter().filter(|circle| circle.len() > FILES_MAX).map(named).collect()
+    let mut arrows = Vec::new();
+    for (module, file) in &all {
+        let mut imports = Imports { module, all: &all, exports: &exports, found: Vec::new() };
+        file.items.iter().for_each(|item| imports.visit_item(item));
+        arrows.extend(imports.found.into_iter().map(|other| (module.clone(), other.clone())));
+    }
+    arrows
+}
+
+/// Returns the groups of modules that reach each other by the arrows.
+fn circles<'a>(arrows: impl Iterator<Item = (&'a [String], &'a [String])>) -> Vec<Vec<String>> {
+    let graph: DiGraphMap<&[String], ()> = arrows.collect();
+    let named = |circle: Vec<&[String]>| circle.iter().map(|module| module.join("/")).collect();
+    tarjan_scc(&graph).into_iter().filter(|circle| circle.len() > 1).map(named).collect()
 }
 
 #[test]
 fn circles_of_imports_stay_small() {
-    let crates = entries("engine").into_iter().map(|path| (large_circles(&path.join("src")), path));
-    let large = Vec::from_iter(crates.filter(|(circles, _)| !circles.is_empty()));
-    assert!(large.is_empty(), "{large:?}");
+    for folder in crates() {
+        let arrows = imports(&folder.join("src"));
+        for circle in circles(arrows.iter().map(|(from, to)| (&from[..], &to[..]))) {
+            assert!(circle.len() <= FILES_MAX, "{}: {circle:?}", folder.display());
+        }
+    }
+}
+
+/// Returns the two entries of one folder that contain the ends of an arrow, unless one end contains the other.
+fn between_siblings<'a>(from: &'a [String], to: &'a [String]) -> Option<(&'a [String], &'a [String])> {
+    let parting = from.iter().zip(to).position(|(one, other)| one != other)?;
+    Some((&from[..=parting], &to[..=parting]))
+}
+
+#[test]
+fn no_circle_of_imports_passes_through_a_folder_of_the_kit() {
+    let mut found = BTreeSet::new();
+    for source in entries("engine/kit").iter().map(|folder| folder.join("src")) {
+        let arrows = imports(&source);
+        for circle in circles(arrows.iter().filter_map(|(from, to)| between_siblings(from, to))) {
+            if circle.iter().any(|entry| source.join(entry).is_dir()) {
+                found.insert((source.clone(), circle));
+            }
+        }
+    }
+    assert!(found.is_empty(), "{found:?}");
 }

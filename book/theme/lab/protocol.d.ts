@@ -1,5 +1,5 @@
-// The messages between a page and its lab, generated from the types in engine/kit/live/src/protocol and engine/kit/live/src/page.
-// Do not edit. To update: LABKIT_BLESS=1 cargo test -p labkit-live typescript
+// The messages between a page and its lab, generated from the types in engine/kit/live/src/protocol and engine/kit/workbench/src/page.
+// Do not edit. To update: LABKIT_BLESS=1 cargo test -p labkit-workbench typescript
 
 export type Requests = {
   status: {};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use labkit_live::arguments::OutputOptions;
+use labkit_commands::arguments::OutputOptions;
 
 /// Options shared by all commands.
 #[derive(Debug, Clone, Args)]

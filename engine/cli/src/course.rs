@@ -2,16 +2,19 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_grader::{FoundHomework, SubmissionFiles, find_command, find_sources};
-use labkit_lab::drills::{self, Drills};
-use labkit_lab::translations::install_catalogues;
-use labkit_lab::{
-    BUILT_IN_PREFIX, BuiltInCourse, Course, CourseSession, Diagnostic, Files, LabEntry, LabFolder,
-    LabOutline, LoadedCourse, Submission, Text, did_you_mean, load_course, load_course_file, load_drills,
-    load_lab, load_lab_by_name, load_lab_names, load_outline, load_submission, load_submission_in_lab, text,
-    with_built_in,
+use labkit_course::drills::{self, Drills};
+use labkit_course::translations::install_catalogues;
+use labkit_course::{
+    BUILT_IN_PREFIX, BuiltInCourse, Course, CourseSession, Files, LabEntry, LabFolder, LabOutline,
+    LoadedCourse, Submission, load_course, load_course_file, load_drills, load_lab, load_lab_by_name,
+    load_lab_names, load_outline, with_built_in,
 };
-use labkit_live::{Failure, Screen};
+use labkit_grader::{FoundHomework, SubmissionFiles, find_command, find_sources};
+use labkit_live::session::{load_submission, load_submission_in_lab};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::did_you_mean;
+use labkit_screen::{Failure, Screen};
+use labkit_text::{Text, text};
 
 use crate::arguments::Global;
 use crate::course_key::CourseKey;
@@ -191,7 +194,7 @@ impl Outline {
             similar = list(&|name| Some(name) == nearest);
         }
         if (1..=SUGGESTIONS_MAX).contains(&similar.len()) {
-            let similar = labkit_live::layout::alternatives(&similar);
+            let similar = labkit_screen::layout::alternatives(&similar);
             return text!("did you mean {similar}?");
         }
         text!("run labkit to list the labs, or pass the path to a lab folder")

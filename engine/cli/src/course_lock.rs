@@ -4,8 +4,9 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
 
-use labkit_lab::{Lock, load_course_file, text};
-use labkit_live::Screen;
+use labkit_course::{Lock, load_course_file};
+use labkit_screen::Screen;
+use labkit_text::text;
 
 use crate::course;
 use crate::files::{FolderFiles, cannot_write, write_atomically};

@@ -6,14 +6,16 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path, PathBuf};
 
 use include_dir::{Dir, DirEntry, include_dir};
-use labkit_lab::manifests::ManifestFile;
-use labkit_lab::{Files, Release, Text, text};
-use labkit_live::Failure;
+use labkit_course::Files;
+use labkit_notation::manifests::ManifestFile;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
+use labkit_work::Release;
 
 static EMBEDDED: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../labs");
 
 /// Maximum size of a file of a course, in bytes.
-const FILE_MAX: u64 = labkit_lab::FILE_BYTES_MAX as u64;
+const FILE_MAX: u64 = labkit_notation::FILE_BYTES_MAX as u64;
 
 /// Maximum number of entries that are read from a folder.
 const ENTRIES_MAX: usize = 10_000;
@@ -177,13 +179,13 @@ mod tests {
         let full = cannot_write(path, &ErrorKind::StorageFull.into());
         assert_eq!(full.message.en, "cannot write /x: no storage space");
         assert_eq!(
-            full.message.for_language(labkit_lab::Language::Ko),
+            full.message.for_language(labkit_text::Language::Ko),
             "/x: 쓸 수 없습니다: 디스크가 가득 찼습니다"
         );
         assert!(full.next.unwrap().en.starts_with("free up space"));
         let denied = io::Error::from(ErrorKind::PermissionDenied);
         assert_eq!(
-            cannot_create(path, &denied).next.unwrap().for_language(labkit_lab::Language::Ko),
+            cannot_create(path, &denied).next.unwrap().for_language(labkit_text::Language::Ko),
             "쓸 수 있는 폴더에서 실행하세요"
         );
         assert_eq!(cannot_read(path, &denied).next, None);

@@ -1,13 +1,13 @@
-//! Parses the command line of the `labkit` program, with the help of [`labkit_live::help`].
+//! Parses the command line of the `labkit` program, with the help of [`labkit_commands::help`].
 
 use std::ffi::OsString;
 
 use clap::builder::{StringValueParser, TypedValueParser};
 use clap::{Arg, Command, CommandFactory};
-use labkit_lab::text;
-use labkit_live::arguments::{LabSelector, OutputOptions};
-use labkit_live::help::{self, EarlyOptions};
-use labkit_live::{Exit, Failure, Screen};
+use labkit_commands::arguments::{LabSelector, OutputOptions};
+use labkit_commands::help::{self, EarlyOptions};
+use labkit_screen::{Exit, Failure, Screen};
+use labkit_text::text;
 
 use crate::arguments::Global;
 use crate::commands::{Arguments, etcd};
@@ -92,7 +92,7 @@ mod tests {
     #[derive(Debug, Default)]
     struct Errors(parking_lot::Mutex<String>);
 
-    impl labkit_live::Terminal for Errors {
+    impl labkit_screen::Terminal for Errors {
         fn write_output(&self, _: &str) {}
 
         fn write_error(&self, text: &str) {
@@ -103,7 +103,7 @@ mod tests {
     #[track_caller]
     fn check_error(line: &str, expected: &[&str]) {
         let errors = std::sync::Arc::new(Errors::default());
-        let screen = Screen::new(errors.clone(), labkit_lab::Language::Ko);
+        let screen = Screen::new(errors.clone(), labkit_text::Language::Ko);
         let words: Vec<OsString> =
             std::iter::once("labkit").chain(line.split(' ')).map(OsString::from).collect();
         help::parse::<Arguments>(&screen, &words, command).unwrap_err();

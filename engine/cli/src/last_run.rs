@@ -4,9 +4,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
-use labkit_lab::{Report, StoreHistory, Text, text};
-use labkit_live::protocol::{Request, TypedRequest};
-use labkit_live::{Client, Failure};
+use labkit_live::protocol::{Client, Request, TypedRequest};
+use labkit_reports::report::Report;
+use labkit_reports::store_history::StoreHistory;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use serde_json::Value;
 
 use crate::files::{cannot_read, write_atomically};

@@ -47,8 +47,9 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use labkit_lab::{Release, text};
-use labkit_live::Failure;
+use labkit_screen::Failure;
+use labkit_text::text;
+use labkit_work::Release;
 
 fn main() -> ExitCode {
     Release::set_build(labkit_stamp::BUILD);

@@ -1,7 +1,7 @@
 //! Raises the limit on open files. Each connection and each watch needs one.
 
-use labkit_lab::text;
-use labkit_live::Screen;
+use labkit_screen::Screen;
+use labkit_text::text;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
 /// Enough for a class of clients with a few thousand watches.

@@ -9,10 +9,12 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{LabOutline, Release};
-use labkit_live::commands::status::Scores;
+use labkit_commands::status::Scores;
+use labkit_course::LabOutline;
 use labkit_live::protocol::replies::Status;
-use labkit_live::{BestScore, BestScores, Failure, Screen};
+use labkit_live::{BestScore, BestScores};
+use labkit_screen::{Failure, Screen};
+use labkit_work::Release;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -65,7 +67,7 @@ pub fn scores_of_running(status: &Status) -> Option<Scores> {
         return Some(Scores { lab, course: best.values().map(BestScore::counted).collect() });
     }
     let folder = state.lab(&status.lab).occupant()?.owner.course.folder;
-    let (_, labs) = labkit_lab::load_outline(crate::course::files(folder.as_deref()).as_ref()).ok()?;
+    let (_, labs) = labkit_course::load_outline(crate::course::files(folder.as_deref()).as_ref()).ok()?;
     let points = |lab: &LabOutline| Some(best.get(lab.name())?.points.min(lab.lab.points_max()));
     Some(Scores { lab, course: labs.iter().filter_map(points).collect() })
 }

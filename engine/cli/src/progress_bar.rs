@@ -5,8 +5,8 @@ use std::io::IsTerminal;
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
-use labkit_lab::Language;
-use labkit_live::{Localize, Screen};
+use labkit_screen::{Localize, Screen};
+use labkit_text::Language;
 use parking_lot::Mutex;
 
 use crate::real_time;

@@ -13,8 +13,9 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsE
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-use labkit_lab::{Mode, text};
-use labkit_live::Failure;
+use labkit_course::Mode;
+use labkit_screen::Failure;
+use labkit_text::text;
 use serde::{Deserialize, Serialize};
 
 use crate::files::{cannot_create, cannot_write};

@@ -4,8 +4,8 @@
 use std::process::Command;
 use std::time::Duration;
 
-use labkit_lab::text;
-use labkit_live::Failure;
+use labkit_screen::Failure;
+use labkit_text::text;
 
 use crate::state::LabState;
 

@@ -3,8 +3,8 @@
 use std::io::{ErrorKind, IsTerminal, Write, stderr, stdout};
 use std::sync::Arc;
 
-use labkit_lab::{Language, text};
-use labkit_live::{Screen, Terminal};
+use labkit_screen::{Screen, Terminal};
+use labkit_text::{Language, text};
 
 /// Exit code of a process that SIGPIPE has ended, as shells report it.
 const EXIT_READER_GONE: i32 = 141;

@@ -1,8 +1,8 @@
 //! Finds and describes labs that have ended and can continue.
 
 use jiff::Timestamp;
-use labkit_lab::{Text, text};
-use labkit_live::arguments::LabSelector;
+use labkit_commands::arguments::LabSelector;
+use labkit_text::{Text, text};
 use labkit_work::EndReason;
 
 use crate::real_time;
@@ -83,9 +83,9 @@ mod tests {
         let texts = [-5, 61, 7_300, 8 * 86_400].map(since);
         let in_language = |language| texts.each_ref().map(|text| text.for_language(language));
         assert_eq!(
-            in_language(labkit_lab::Language::En),
+            in_language(labkit_text::Language::En),
             ["a moment ago", "1 minute ago", "2 hours ago", "8 days ago"]
         );
-        assert_eq!(in_language(labkit_lab::Language::Ko), ["방금", "1분 전에", "2시간 전에", "8일 전에"]);
+        assert_eq!(in_language(labkit_text::Language::Ko), ["방금", "1분 전에", "2시간 전에", "8일 전에"]);
     }
 }

@@ -5,7 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{GradeOptions, MemoryFiles, Release, grade, load_lab};
+use labkit_course::{MemoryFiles, load_lab};
+use labkit_replay::{GradeOptions, grade};
+use labkit_work::Release;
 use serde::Deserialize;
 
 #[derive(Deserialize)]

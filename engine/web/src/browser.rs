@@ -3,7 +3,7 @@
 use std::hash::{BuildHasher, RandomState};
 use std::time::{Duration, Instant};
 
-use labkit_live::page::Platform;
+use labkit_workbench::page::Platform;
 
 pub(crate) struct Browser {
     started: Instant,

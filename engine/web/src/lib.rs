@@ -8,7 +8,7 @@
 //! - `files`: loads a lab from the file that `labkit book build` writes.
 //!
 //! Invariants: an instance runs one lab, or grades one submission. The crate is empty for other targets, so all logic
-//! belongs in `labkit_live::page`, where native tests reach it.
+//! belongs in `labkit_workbench::page`, where native tests reach it.
 #![cfg(target_family = "wasm")]
 #![expect(unsafe_code, reason = "an exported function needs `no_mangle`")]
 
@@ -19,10 +19,10 @@ mod output;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use labkit_lab::Language;
-use labkit_lab::session::WorkPosition;
-use labkit_live::page::{self, GradingJob, Start, WorkerLab};
+use labkit_live::session::WorkPosition;
 use labkit_stamp::{BUILD, MODULE_STAMP};
+use labkit_text::Language;
+use labkit_workbench::page::{self, GradingJob, Start, WorkerLab};
 
 use crate::browser::Browser;
 
@@ -37,7 +37,7 @@ thread_local!(static LAB: RefCell<Option<WorkerLab>> = const { RefCell::new(None
 /// Prepares a lab. The input is the page's `start` message and then, except for the playground, the lab's files.
 #[unsafe(no_mangle)]
 pub extern "C" fn start() {
-    labkit_lab::Release::set_build(BUILD);
+    labkit_work::Release::set_build(BUILD);
     let input = input();
     let start = match Start::parse(&input[0]) {
         Ok(start) => start,
@@ -86,7 +86,7 @@ pub extern "C" fn turn() -> i32 {
 /// separated by spaces, and the lab's files.
 #[unsafe(no_mangle)]
 pub extern "C" fn grade() {
-    labkit_lab::Release::set_build(BUILD);
+    labkit_work::Release::set_build(BUILD);
     let input = input();
     let mut job: GradingJob = serde_json::from_str(&input[0]).expect("a lab has written the job");
     job.forbidden.extend(input[1].split_whitespace().map(str::to_owned));
@@ -98,7 +98,7 @@ pub extern "C" fn grade() {
 /// Answers the page's questions about saved work.
 #[unsafe(no_mangle)]
 pub extern "C" fn answer() {
-    labkit_lab::Release::set_build(BUILD);
+    labkit_work::Release::set_build(BUILD);
     for message in input() {
         println!("{}", page::answer(&message));
     }
@@ -107,7 +107,7 @@ pub extern "C" fn answer() {
 /// Grades a question of a practice exam. The input is the page's message, and the lab's files.
 #[unsafe(no_mangle)]
 pub extern "C" fn grade_question() {
-    labkit_lab::Release::set_build(BUILD);
+    labkit_work::Release::set_build(BUILD);
     let input = input();
     let load = |name: &str| files::load(name, input.get(1).map(String::as_str), None);
     println!("{}", page::grade_question(&input[0], load));

@@ -3,7 +3,7 @@
 
 use std::cell::RefCell;
 
-use labkit_lab::programs::watchdog;
+use labkit_cluster::programs::watchdog;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 thread_local!(static FROM_LAB: RefCell<Option<UnboundedReceiver<String>>> = const { RefCell::new(None) });

@@ -24,7 +24,7 @@ pub(super) fn extract(messages: &mut Messages) {
     }
     let shown = visitor.help.into_iter().filter(|(name, _)| visitor.hidden.get(name) != Some(&true));
     for comment in shown.flat_map(|(_, comments)| comments) {
-        // As in `labkit_live::help`, the first paragraph is one message, and the rest is another.
+        // As in `labkit_commands::help`, the first paragraph is one message, and the rest is another.
         comment.splitn(2, "\n\n").for_each(|id| visitor.messages.add(Message::new(id)));
     }
 }

@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::Messages;
 
 pub(super) fn extract(messages: &mut Messages) {
-    labkit_lab::schemas().values().for_each(|schema| walk(schema, messages));
+    labkit_course::schema::schemas().values().for_each(|schema| walk(schema, messages));
 }
 
 fn walk(schema: &Value, messages: &mut Messages) {

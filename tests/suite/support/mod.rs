@@ -27,3 +27,10 @@ pub fn files(path: &str) -> Vec<PathBuf> {
     assert!(path.exists(), "{} is missing", path.display());
     below(path)
 }
+
+/// Returns the folders of the crates in `engine/`, which are in a group's folder or directly there.
+pub fn crates() -> Vec<PathBuf> {
+    let is_crate = |path: &PathBuf| path.join("Cargo.toml").exists();
+    let members = |path: PathBuf| if is_crate(&path) { vec![path] } else { entries(path) };
+    entries("engine").into_iter().flat_map(members).filter(is_crate).collect()
+}

@@ -6,6 +6,6 @@
 /// A digest of the engine's source, in hexadecimal digits.
 pub const BUILD: &str = env!("LABKIT_BUILD");
 
-/// The content of the WebAssembly module's custom section `labkit.release`: a `labkit_lab::Release` as JSON.
+/// The content of the WebAssembly module's custom section `labkit.release`: a `labkit_work::Release` as JSON.
 pub const MODULE_STAMP: &str =
     concat!(r#"{"labkit":""#, env!("CARGO_PKG_VERSION"), r#"","build":""#, env!("LABKIT_BUILD"), r#""}"#);

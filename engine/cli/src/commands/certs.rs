@@ -2,10 +2,10 @@
 //! `labkit node`.
 
 use clap::{Args, Subcommand};
-use labkit_lab::text;
-use labkit_live::arguments::LabSelector;
+use labkit_commands::arguments::LabSelector;
 use labkit_live::protocol::requests;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::text;
 use serde_json::{Value, json};
 
 use super::node;

@@ -3,8 +3,8 @@
 use std::ffi::OsString;
 
 use labkit_cluster::etcd::ctl;
+use labkit_commands::arguments::LabSelector;
 use labkit_flags::flag_names;
-use labkit_live::arguments::LabSelector;
 use labkit_sim::Pace;
 
 use crate::control::select_cluster;

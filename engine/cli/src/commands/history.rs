@@ -1,11 +1,12 @@
 //! What `labkit history`, `undo` and `redo` do if their lab does not run.
 
-use labkit_lab::{shell_quoted, text};
-use labkit_live::arguments::LabSelector;
-use labkit_live::commands::LabCommand;
-use labkit_live::commands::undo::UndoArguments;
+use labkit_commands::LabCommand;
+use labkit_commands::arguments::LabSelector;
+use labkit_commands::undo::UndoArguments;
 use labkit_live::protocol::replies::HistoryView;
-use labkit_live::{Failure, Screen};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::{Failure, Screen};
+use labkit_text::text;
 
 use crate::arguments::Global;
 use crate::course;

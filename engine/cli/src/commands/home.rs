@@ -1,16 +1,17 @@
 //! `labkit` without a command: shows the course, the student's progress, and the next command.
 
-use labkit_lab::{LabOutline, Mode, Text, shell_quoted, text};
-use labkit_live::layout::{columns, pad, truncate};
+use labkit_course::{LabOutline, Mode};
 use labkit_live::protocol::requests;
-use labkit_live::{BestScore, BestScores, Exit, Failure, Outcome, Screen, Style};
+use labkit_live::{BestScore, BestScores};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::layout::{columns, pad, truncate};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::drill;
 use crate::arguments::Global;
 use crate::control::ask;
-use crate::course;
-use crate::progress;
 use crate::saved::SavedWork;
 use crate::saved::owner::Owner;
 use crate::saved::student::Student;
@@ -18,6 +19,7 @@ use crate::saved::summary::Summary;
 use crate::state::{LAB_VARIABLE, State};
 use crate::terminal::variable;
 use crate::unfinished::{describe_end, ended};
+use crate::{course, progress};
 
 /// Minimum width at which a lab takes one line.
 const WIDE_MIN: usize = 60;

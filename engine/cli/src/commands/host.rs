@@ -1,16 +1,17 @@
-//! This computer as the host of the commands in [`labkit_live::commands`].
+//! This computer as the host of the commands in [`labkit_commands`].
 
 use std::fs::{self, File};
 use std::io::{ErrorKind, IsTerminal, Read, stdin};
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
-use labkit_lab::Text;
-use labkit_live::arguments::LabSelector;
-use labkit_live::commands::status::Scores;
-use labkit_live::commands::{CommandHost, Store, confirmation, submit};
+use labkit_commands::arguments::LabSelector;
+use labkit_commands::status::Scores;
+use labkit_commands::{CommandHost, Store, confirmation, submit};
+use labkit_live::protocol::Client;
 use labkit_live::protocol::replies::{HistoryView, Status};
-use labkit_live::{Client, Failure, Screen};
+use labkit_screen::{Failure, Screen};
+use labkit_text::Text;
 
 use super::history;
 use super::new::schema;

@@ -2,8 +2,8 @@
 
 use std::ffi::OsString;
 
-use labkit_lab::Language;
-use labkit_live::arguments::LabSelector;
+use labkit_commands::arguments::LabSelector;
+use labkit_text::Language;
 
 use crate::control::select_cluster;
 use crate::demonstration::typed;

@@ -3,17 +3,19 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_lab::drills::{self, Catalogue};
-use labkit_lab::{Files, LabFolder, Page, Pasted, Text, load_pages, text};
+use labkit_course::drills::{self, Catalogue};
+use labkit_course::{Files, LabFolder, Page, load_pages};
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::{LintOptions, LintResult, lint_drills, lint_languages, lint_with, misnamed_pages};
-use labkit_live::{Exit, Failure, Outcome, Screen, Style, paste};
+use labkit_reports::report::Pasted;
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Pace;
+use labkit_text::{Text, text};
+use labkit_workbench::paste;
 
 use crate::arguments::Global;
-use crate::parallel;
 use crate::progress_bar::Progress;
-use crate::{course, course_lock};
+use crate::{course, course_lock, parallel};
 
 /// If pasting earns a larger share of the points, `lint` prints advice.
 const LAB_PASTED_PERCENT_MAX: u32 = 50;

@@ -1,5 +1,5 @@
 //! The list of commands, whose doc comments clap prints as help, and one module for each, with its arguments. The commands
-//! that also work on the workstation are in `labkit_live::commands`.
+//! that also work on the workstation are in `labkit_commands`.
 
 #[cfg(feature = "book")]
 mod book;
@@ -39,10 +39,10 @@ mod up;
 mod watch;
 
 use clap::{Parser, Subcommand};
-use labkit_live::arguments::LabSelector;
-use labkit_live::commands::{HostCommand, LabCommand};
-use labkit_live::help::examples;
-use labkit_live::{Outcome, Screen};
+use labkit_commands::arguments::LabSelector;
+use labkit_commands::help::examples;
+use labkit_commands::{HostCommand, LabCommand};
+use labkit_screen::{Outcome, Screen};
 
 use crate::arguments::Global;
 use crate::control::block_on;
@@ -53,7 +53,7 @@ use new::NewCommand;
 /// Hands-on labs for learning Kubernetes internals. Use kubectl and etcdctl against a control plane that boots
 /// in milliseconds.
 #[derive(Debug, Parser)]
-#[command(name = "labkit", version = labkit_lab::Release::version_line(), disable_help_subcommand = false, infer_subcommands = false)]
+#[command(name = "labkit", version = labkit_work::Release::version_line(), disable_help_subcommand = false, infer_subcommands = false)]
 pub struct Arguments {
     #[command(flatten)]
     pub global: Global,
@@ -380,7 +380,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Lab(LabCommand::Resume(selector)) => resume::run(screen, global, &selector),
         Command::Lab(command) => {
             history::require_running(&command)?;
-            block_on(labkit_live::commands::run(screen, command, &ThisComputer { screen, global }))
+            block_on(labkit_commands::run(screen, command, &ThisComputer { screen, global }))
         }
     }
 }

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use labkit_lab::{drills, text};
-use labkit_live::arguments::LabSelector;
-use labkit_live::commands::next::{self, NextArguments};
-use labkit_live::commands::{announce, check};
+use labkit_commands::arguments::LabSelector;
+use labkit_commands::next::{self, NextArguments};
+use labkit_commands::{announce, check};
+use labkit_course::drills;
 use labkit_live::protocol::requests;
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::text;
 
 use super::host::ThisComputer;
 use super::shell::{self, ShellArguments};

@@ -5,10 +5,10 @@ use std::os::unix::net::UnixStream;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use labkit_lab::text;
-use labkit_live::commands::node::{NodeArguments, note_after_failure, note_before};
+use labkit_commands::node::{NodeArguments, note_after_failure, note_before};
 use labkit_live::protocol::{Request, requests};
-use labkit_live::{Failure, Outcome, Screen};
+use labkit_screen::{Failure, Outcome, Screen};
+use labkit_text::text;
 
 use crate::control::{block_on, connect, json_line, select_cluster};
 use crate::node_session::NodeOutput;

@@ -5,15 +5,17 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_lab::files::load::manifest_files;
-use labkit_lab::{Lab, MemoryFiles, Submission, Text, load_submission, text, to_compact_yaml};
+use labkit_commands::arguments::LabSelector;
+use labkit_commands::submit;
+use labkit_course::{Lab, MemoryFiles, Submission, manifest_files};
 use labkit_lint::{Recorded, record};
-use labkit_live::arguments::LabSelector;
-use labkit_live::commands::submit;
-use labkit_live::layout::steps_and_answers;
 use labkit_live::protocol::replies::ExportedSubmission;
 use labkit_live::protocol::requests;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_live::session::load_submission;
+use labkit_notation::document::to_compact_yaml;
+use labkit_screen::layout::steps_and_answers;
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::draft;

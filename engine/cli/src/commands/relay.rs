@@ -5,8 +5,8 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use clap::Args;
-use labkit_lab::{Text, text};
-use labkit_live::{Failure, Outcome};
+use labkit_screen::{Failure, Outcome};
+use labkit_text::{Text, text};
 
 #[derive(Debug, Args)]
 pub struct RelayArguments {

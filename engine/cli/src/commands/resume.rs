@@ -1,9 +1,9 @@
 //! What `labkit resume` does only in a terminal: it continues a lab that has ended.
 
-use labkit_lab::text;
-use labkit_live::arguments::LabSelector;
-use labkit_live::commands::clock;
-use labkit_live::{Outcome, Screen};
+use labkit_commands::arguments::LabSelector;
+use labkit_commands::clock;
+use labkit_screen::{Outcome, Screen};
+use labkit_text::text;
 
 use super::shell::{self, ShellArguments};
 use crate::arguments::Global;

@@ -4,18 +4,21 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use labkit_course::Submission;
+use labkit_course::variants::starting_seed;
 use labkit_grader::Assignment;
-use labkit_lab::grade::RunHistory;
-use labkit_lab::{GradeOptions, Report, Submission, grade, grade_with_history, starting_seed, text};
-use labkit_live::{BestScore, Exit, Failure, Outcome, Screen, Style};
+use labkit_live::BestScore;
+use labkit_replay::grade::RunHistory;
+use labkit_replay::{GradeOptions, grade, grade_with_history};
+use labkit_reports::report::Report;
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::text;
 
 use crate::arguments::Global;
 use crate::course::{self, SelectedLab};
 use crate::files::{cannot_write, write_atomically};
-use crate::last_run;
-use crate::parallel;
-use crate::progress;
 use crate::progress_bar::Progress;
+use crate::{last_run, parallel, progress};
 
 #[derive(Debug, Args)]
 pub struct RunArguments {

@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_lab::text;
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::text;
 use serde_json::json;
 
 use crate::arguments::Global;
@@ -55,8 +55,11 @@ pub(super) fn write_all(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
 
 /// Returns the path and the text of each schema.
 fn files(folder: &Path) -> Vec<(PathBuf, String)> {
-    let schemas = labkit_lab::schemas();
-    schemas.iter().map(|(name, schema)| (folder.join(name), labkit_lab::schema_text(schema))).collect()
+    let schemas = labkit_course::schema::schemas();
+    schemas
+        .iter()
+        .map(|(name, schema)| (folder.join(name), labkit_course::schema::schema_text(schema)))
+        .collect()
 }
 
 /// Returns the schemas/ of the course. Without a course, returns the one beside the current lab, or in the current

@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use clap::Args;
-use labkit_lab::{shell_quoted, text};
-use labkit_live::arguments::LabSelector;
+use labkit_commands::arguments::LabSelector;
 use labkit_live::protocol::requests;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::text;
 use labkit_work::EndReason;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;

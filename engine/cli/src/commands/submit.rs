@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::io::{self, Cursor, Write};
 use std::path::Path;
 
-use labkit_lab::{LabOutline, Text, text};
-use labkit_live::commands::CommandHost;
-use labkit_live::commands::student::is_same_id;
-use labkit_live::commands::submit::{self, SubmitArguments};
+use labkit_commands::CommandHost;
+use labkit_commands::student::is_same_id;
+use labkit_commands::submit::{self, SubmitArguments};
+use labkit_course::LabOutline;
 use labkit_live::protocol::requests;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::{Text, text};
 use labkit_work::Candidate;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -23,14 +24,14 @@ use crate::arguments::Global;
 use crate::control::{ask, block_on, select_lab};
 use crate::course_key::CourseKey;
 use crate::files::{cannot_write, create_parent, write_atomically};
-use crate::joined::Membership;
 use crate::joined::standing::Standing;
+use crate::joined::{self, Membership};
 use crate::saved::owner::Owner;
 use crate::saved::student::Student;
 use crate::saved::{Loaded, SavedWork};
 use crate::state::State;
 use crate::unfinished::describe_progress;
-use crate::{course, joined, progress};
+use crate::{course, progress};
 
 /// The work in one lab, and its version that counts.
 struct BestWork<'a> {

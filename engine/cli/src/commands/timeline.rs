@@ -1,9 +1,10 @@
 //! `labkit timeline`: selects the running lab or the last run, and the format.
 
 #[cfg(feature = "book")]
-use labkit_live::commands::timeline::TimelineFormat;
-use labkit_live::commands::timeline::{self, TimelineArguments};
-use labkit_live::{Client, Outcome, Screen};
+use labkit_commands::timeline::TimelineFormat;
+use labkit_commands::timeline::{self, TimelineArguments};
+use labkit_live::protocol::Client;
+use labkit_screen::{Outcome, Screen};
 
 use crate::control::{Connection, block_on};
 use crate::last_run::LastRun;

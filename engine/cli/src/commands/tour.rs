@@ -4,11 +4,14 @@ use std::time::Duration;
 
 use clap::Args;
 use include_dir::{Dir, include_dir};
-use labkit_lab::{GradeOptions, LabFolder, Report, Text, grade, load_lab, text};
-use labkit_live::commands::check::row;
-use labkit_live::layout::{pad, truncate};
+use labkit_commands::check::row;
+use labkit_course::{LabFolder, load_lab};
 use labkit_live::readme::{Part, Readme};
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_replay::{GradeOptions, grade};
+use labkit_reports::report::Report;
+use labkit_screen::layout::{pad, truncate};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::{Text, text};
 
 use crate::arguments::Global;
 use crate::course;

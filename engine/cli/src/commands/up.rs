@@ -15,13 +15,15 @@ use labkit_cluster::{
     BootError, Cluster, ClusterSpec, ServeError, ServeOptions, ServedEndpoints, StaticTokens, names_a_file,
     with_referenced_files,
 };
-use labkit_lab::kubeadm::{self, Kubeadm};
-use labkit_lab::{MemoryFiles, text};
-use labkit_live::commands::status::{print_env, public_variables};
-use labkit_live::layout::millis;
-use labkit_live::page::Shape;
-use labkit_live::{Exit, Failure, LiveLab, Outcome, Screen, Style};
+use labkit_commands::status::{print_env, public_variables};
+use labkit_course::MemoryFiles;
+use labkit_course::kubeadm::{self, Kubeadm};
+use labkit_live::LiveLab;
+use labkit_screen::layout::millis;
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::{Pace, World};
+use labkit_text::text;
+use labkit_workbench::page::Shape;
 use serde_json::json;
 
 use crate::daemon::{ShutdownSignals, components, serve_without_tasks};
@@ -282,7 +284,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
         [] => Ok(spec),
         problems => {
             let messages = problems.iter().map(|problem| &problem.message);
-            Err(Failure::usage(labkit_lab::Text::joined(messages, "; ")).next("labkit up --help"))
+            Err(Failure::usage(labkit_text::Text::joined(messages, "; ")).next("labkit up --help"))
         }
     }
 }
@@ -290,7 +292,7 @@ fn spec(screen: &Screen, arguments: &UpArguments, kubeadm: Kubeadm) -> Result<Cl
 fn images(file: &Path) -> Result<Catalogue, Failure> {
     let name = file.to_string_lossy();
     let files = MemoryFiles([(name.to_string(), read(file)?.into_bytes())].into());
-    labkit_lab::load_images(&files, &name).map_err(Failure::diagnostics)
+    labkit_course::load_images(&files, &name).map_err(Failure::diagnostics)
 }
 
 /// Reads the file that a flag of the API server names, with the files that it refers to.
@@ -301,7 +303,8 @@ fn read_flag_file(flag: &str, file: &Path) -> Result<String, Failure> {
 
 fn read(file: &Path) -> Result<String, Failure> {
     let bytes = fs::read(file).map_err(|error| cannot_read(file, &error))?;
-    labkit_lab::decode(&file.to_string_lossy(), &bytes).map_err(|problem| Failure::diagnostics(vec![problem]))
+    labkit_notation::document::decode(&file.to_string_lossy(), &bytes)
+        .map_err(|problem| Failure::diagnostics(vec![problem]))
 }
 
 async fn live(

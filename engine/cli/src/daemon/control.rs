@@ -4,10 +4,11 @@ use std::convert::Infallible;
 use std::path::Path;
 use std::sync::Arc;
 
-use labkit_lab::text;
 use labkit_live::protocol::requests::Page;
 use labkit_live::protocol::{Reply, Request};
-use labkit_live::{Ending, Failure, LiveLab};
+use labkit_live::{Ending, LiveLab};
+use labkit_screen::Failure;
+use labkit_text::text;
 use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines, Take};
 use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{UnixListener, UnixStream};

@@ -3,8 +3,11 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use labkit_lab::{Diagnostic, LabFolder, Text, text};
-use labkit_live::{Failure, LiveLab, Restart};
+use labkit_course::LabFolder;
+use labkit_live::{LiveLab, Restart};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 

@@ -6,10 +6,14 @@ use std::time::{Duration, Instant};
 use async_trait::async_trait;
 use jiff::Timestamp;
 use labkit_cluster::{LocalNodePort, ServedEndpoints};
-use labkit_lab::{GradeOptions, LabFolder, Report, Submission, Text, grade};
+use labkit_course::{LabFolder, Submission};
 use labkit_live::protocol::replies::HostStatus;
-use labkit_live::{BestScore, Failure, Host, Machine};
+use labkit_live::{BestScore, Host, Machine};
+use labkit_replay::{GradeOptions, grade};
+use labkit_reports::report::Report;
+use labkit_screen::Failure;
 use labkit_sim::watch;
+use labkit_text::Text;
 use labkit_work::Changes;
 
 use super::DaemonOptions;

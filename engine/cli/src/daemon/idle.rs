@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_lab::Text;
 use labkit_sim::{RecordId, World};
+use labkit_text::Text;
 use parking_lot::{Mutex, MutexGuard};
 
 use super::interruptions::Clocks;

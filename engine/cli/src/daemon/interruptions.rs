@@ -9,9 +9,9 @@ use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
 use jiff::Timestamp;
-use labkit_lab::{Text, text};
-use labkit_live::layout::{format_duration, millis};
+use labkit_screen::layout::{format_duration, millis};
 use labkit_sim::Clock;
+use labkit_text::{Text, text};
 
 use crate::real_time;
 

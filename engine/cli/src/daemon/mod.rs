@@ -20,12 +20,15 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
-use labkit_lab::{LabFolder, Query, Snapshot, Text, text};
-use labkit_live::layout::millis;
+use labkit_course::LabFolder;
 use labkit_live::protocol::replies::{ExamView, Moved, Ready};
 use labkit_live::protocol::{ErrorReply, Reply};
-use labkit_live::{Ending, Exit, Failure, LiveLab, LiveOptions, Outcome, Restart};
+use labkit_live::{Ending, LiveLab, LiveOptions, Restart, Snapshot};
+use labkit_reports::query::Query;
+use labkit_screen::layout::millis;
+use labkit_screen::{Exit, Failure, Outcome};
 use labkit_sim::{ComponentState, Pace, World};
+use labkit_text::{Text, text};
 use labkit_work::{EndReason, Work};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};

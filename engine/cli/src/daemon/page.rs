@@ -1,8 +1,8 @@
 //! Serves the pages of `labkit book serve`: a running lab over its control socket, and playgrounds.
 
-use labkit_lab::{Language, Text};
 use labkit_live::LiveLab;
-use labkit_live::page::{self, Channel};
+use labkit_text::{Language, Text};
+use labkit_workbench::page::{self, Channel};
 use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncWriteExt};
 use tokio::net::unix::OwnedWriteHalf;
 

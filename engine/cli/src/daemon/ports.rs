@@ -5,9 +5,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use labkit_cluster::{Cluster, ServeOptions, ServedEndpoints, renew_kubeconfig};
-use labkit_lab::{shell_quoted, text};
-use labkit_live::commands::status::UP_FOLDER;
-use labkit_live::{Failure, LiveOptions};
+use labkit_commands::status::UP_FOLDER;
+use labkit_live::LiveOptions;
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::Failure;
+use labkit_text::text;
 use serde::{Deserialize, Serialize};
 
 use super::DaemonOptions;

@@ -7,9 +7,11 @@ use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
 
-use labkit_lab::{Mode, Text, text};
+use labkit_course::Mode;
+use labkit_live::LiveLab;
 use labkit_live::protocol::requests::Deadline;
-use labkit_live::{Failure, LiveLab};
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 

@@ -2,9 +2,11 @@
 //! does not end when it is idle.
 
 use labkit_cluster::{Cluster, LocalNodePort, ServedEndpoints};
-use labkit_lab::{LabFolder, Session};
-use labkit_live::commands::status::node_port_line;
-use labkit_live::{Failure, LiveLab, LiveOptions, Screen};
+use labkit_commands::status::node_port_line;
+use labkit_course::LabFolder;
+use labkit_live::session::Session;
+use labkit_live::{LiveLab, LiveOptions};
+use labkit_screen::{Failure, Screen};
 use labkit_sim::watch;
 
 use super::host::MachineHost;

@@ -8,8 +8,9 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
-use labkit_lab::{Text, text};
-use labkit_live::{Failure, LiveLab};
+use labkit_live::LiveLab;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use labkit_work::{Changes, Work};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};

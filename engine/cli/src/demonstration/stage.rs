@@ -4,11 +4,14 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use labkit_course::files_below;
 use labkit_draft::{DemonstratedTask, Demonstration, LabFiles, Work, for_demonstration};
-use labkit_lab::steps::Step;
-use labkit_lab::{Language, Snapshot, files_below, text, to_compact_yaml};
 use labkit_lint::only_looks;
-use labkit_live::{Failure, Screen};
+use labkit_live::Snapshot;
+use labkit_notation::document::to_compact_yaml;
+use labkit_screen::{Failure, Screen};
+use labkit_steps::Step;
+use labkit_text::{Language, text};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

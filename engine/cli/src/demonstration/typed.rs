@@ -4,11 +4,11 @@ use std::fs::{self, OpenOptions};
 use std::io::Write;
 use std::path::Path;
 
+use labkit_commands::arguments::LabSelector;
 use labkit_draft::Typed;
-use labkit_lab::decode;
-use labkit_lab::steps::Step;
-use labkit_live::arguments::LabSelector;
 use labkit_live::protocol::requests;
+use labkit_notation::document::decode;
+use labkit_steps::Step;
 
 use super::Stage;
 use crate::control::{ask_if_running, block_on, find_cluster, json_line};

@@ -5,9 +5,10 @@ use std::fs;
 use std::io::{self, Cursor, ErrorKind, Read};
 use std::path::Path;
 
-use labkit_lab::{FILE_BYTES_MAX, Text, text};
-use labkit_live::{Failure, Screen};
+use labkit_notation::FILE_BYTES_MAX;
+use labkit_screen::{Failure, Screen};
 use labkit_sim::seed::fnv1a;
+use labkit_text::{Text, text};
 use zip::ZipArchive;
 
 use crate::files::write_file;
@@ -121,7 +122,7 @@ mod tests {
     #[test]
     fn an_update_keeps_the_students_changes() {
         let (folder, screen) =
-            (tempfile::tempdir().unwrap(), crate::terminal::screen(labkit_lab::Language::En, false, true));
+            (tempfile::tempdir().unwrap(), crate::terminal::screen(labkit_text::Language::En, false, true));
         unpack(&screen, archive(&[("a", "1"), ("b", "1")]), folder.path()).unwrap();
         fs::write(folder.path().join("b"), "mine").unwrap();
         unpack(&screen, archive(&[("a", "2"), ("b", "2"), ("c", "2")]), folder.path()).unwrap();

@@ -14,9 +14,10 @@ pub mod work;
 use std::collections::{BTreeMap, BTreeSet};
 use std::{fs, io};
 
-use labkit_lab::{Mode, Text, text};
-use labkit_live::arguments::LabSelector;
-use labkit_live::{Failure, Screen};
+use labkit_commands::arguments::LabSelector;
+use labkit_course::Mode;
+use labkit_screen::{Failure, Screen};
+use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::arguments::Global;

@@ -1,6 +1,6 @@
 //! How the work in a lab relates to that on the class server, and how this is described.
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 #[derive(Debug, PartialEq)]
 pub enum Standing {
@@ -43,7 +43,8 @@ impl Standing {
     pub fn warning(&self, lab: &str) -> Option<Text> {
         let is_fine = matches!(self, Standing::Nothing | Standing::Saved | Standing::Waiting);
         // A drill belongs to the class only if the course lists it.
-        let is_drill = matches!(self, Standing::Refused(_)) && labkit_lab::drills::number_of(lab).is_some();
+        let is_drill =
+            matches!(self, Standing::Refused(_)) && labkit_course::drills::number_of(lab).is_some();
         (!is_fine && !is_drill).then(|| self.line(lab))
     }
 

@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 use std::fs::File;
 
-use labkit_lab::text;
-use labkit_live::Failure;
+use labkit_screen::Failure;
 use labkit_sim::seed::fnv1a;
+use labkit_text::text;
 use labkit_work::{Changes, Work};
 use serde::{Deserialize, Serialize};
 

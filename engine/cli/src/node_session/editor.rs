@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 use tempfile::TempDir;
 
 use crate::terminal::variable;

@@ -27,7 +27,7 @@ pub async fn serve(
         requests.send(NodeOutput::SizeWanted).expect("the receiver exists");
     }
     let editor = Arc::new(RemoteEditor::new(requests));
-    let session = match lab.open_session(request, editor.clone()) {
+    let session = match labkit_workbench::open_session(lab, request, editor.clone()) {
         Ok(session) => session,
         Err(failure) => {
             let _ = send(&mut output, &NodeOutput::Failed(ErrorReply::of(&failure, lab.options().language)))

@@ -9,8 +9,8 @@ use std::io::{self, ErrorKind, Read};
 use std::path::Path;
 use std::time::SystemTime;
 
-use labkit_lab::{Text, text};
-use labkit_live::Failure;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use labkit_work::{Changes, Work, WorkFile};
 
 use super::SavedWork;

@@ -22,8 +22,9 @@ use std::io::{self, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{LabFolder, Text};
-use labkit_live::Failure;
+use labkit_course::LabFolder;
+use labkit_screen::Failure;
+use labkit_text::Text;
 use labkit_work::{EndReason, JournalHeader, Work, WorkError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -3,8 +3,9 @@
 //! A folder has the lab's name for the first [`Owner`] and student who use this name, and `NAME@2`, `NAME@3` and so on for
 //! the others. `owner.json` names the owner.
 
-use labkit_lab::{LabFolder, Mode, text};
-use labkit_live::{Failure, Screen};
+use labkit_course::{LabFolder, Mode};
+use labkit_screen::{Failure, Screen};
+use labkit_text::text;
 use serde::{Deserialize, Serialize};
 
 use super::student::{Continues, Student};

@@ -9,11 +9,11 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
-use labkit_lab::{Release, text};
-use labkit_live::Failure;
-use labkit_live::commands::student::is_same_id;
+use labkit_commands::student::is_same_id;
+use labkit_screen::Failure;
 use labkit_sim::seed::fnv1a;
-use labkit_work::{EndReason, Journal, JournalHeader, Origin, Placement, WorkError};
+use labkit_text::text;
+use labkit_work::{EndReason, Journal, JournalHeader, Origin, Placement, Release, WorkError};
 use serde::{Deserialize, Serialize};
 
 use super::student::{CLAIM, kept_apart};

@@ -5,7 +5,7 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
-use labkit_lab::LabFolder;
+use labkit_course::LabFolder;
 use labkit_live::Restart;
 use labkit_work::{Parsed, Work};
 

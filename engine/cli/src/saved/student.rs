@@ -5,8 +5,9 @@
 
 use std::path::Path;
 
-use labkit_lab::{Text, shell_quoted, text};
-use labkit_live::commands::student::is_same_id;
+use labkit_commands::student::is_same_id;
+use labkit_notation::shell_words::shell_quoted;
+use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::{SavedWork, copies};

@@ -1,8 +1,8 @@
 //! Describes versions of saved work without starting their lab.
 
 use jiff::Timestamp;
-use labkit_lab::{LabFolder, Snapshot};
-use labkit_live::Restart;
+use labkit_course::LabFolder;
+use labkit_live::{Restart, Snapshot};
 use labkit_work::{Cause, EndReason, Version};
 use serde::Deserialize;
 use serde::de::IgnoredAny;

@@ -5,8 +5,8 @@
 
 use std::fs::{self, File};
 
-use labkit_lab::Report;
-use labkit_lab::grade::Recording;
+use labkit_replay::grade::Recording;
+use labkit_reports::report::Report;
 use labkit_test_host::is_blessing;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -14,7 +14,7 @@ use sha2::{Digest, Sha256};
 use crate::files::{lab_folders, lab_name};
 
 /// The file has one line for each lab, in the order of their folders.
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../kit/lab/testdata/digests.txt");
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/course/digests.txt");
 
 pub fn check(lab: &str, report: &Report, recording: &Recording) {
     let found = format!("{lab:24} {}", digests(report, recording));

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use labkit_lab::drills::{APPLICATIONS, Catalogue, Drill, FOLDER, MAIN, QUESTIONS, question_folder};
-use labkit_lab::{Files, LabFolder};
+use labkit_course::drills::{APPLICATIONS, Catalogue, Drill, FOLDER, MAIN, QUESTIONS, question_folder};
+use labkit_course::{Files, LabFolder};
 use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, lint_drill, lint_with};
 use labkit_test_host::seeds;
@@ -73,7 +73,7 @@ fn check_lint(drill: &Drill<'_>) {
 }
 
 fn check_sleep(drill: &Drill<'_>) {
-    crate::sleep::check(&labkit_lab::load_lab(&drill.files(), &drill.name()).unwrap());
+    crate::sleep::check(&labkit_course::load_lab(&drill.files(), &drill.name()).unwrap());
 }
 
 fn check_question(lab: &LabFolder) {

@@ -4,8 +4,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use labkit_lab::drills::Drills;
-use labkit_lab::{Diagnostic, Files, LabFolder, Language, load_drills, load_lab, render_plain};
+use labkit_course::drills::Drills;
+use labkit_course::{Files, LabFolder, load_drills, load_lab};
+use labkit_notation::diagnostic::{Diagnostic, render_plain};
+use labkit_text::Language;
 use serde::Deserialize;
 
 pub static DRILLS: LazyLock<Drills> =

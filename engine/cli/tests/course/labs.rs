@@ -1,9 +1,10 @@
 //! Grades the submissions that each lab contains.
 
-use labkit_lab::grade::grade_and_record;
-use labkit_lab::{GradeOptions, LabFolder};
+use labkit_course::LabFolder;
 use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, lint_with};
+use labkit_replay::GradeOptions;
+use labkit_replay::grade::grade_and_record;
 use labkit_sim::Pace;
 use labkit_test_host::seeds;
 
@@ -44,7 +45,7 @@ fn check_submissions(lab: &LabFolder) {
     let submissions = 2 + lab.right.len() + lab.wrong.len();
     assert!(result.runs >= seeds * submissions as u64, "only {} runs", result.runs);
 
-    let pasted = labkit_sim::run(Pace::Virtual, 1, |world| labkit_live::paste(world, lab)).unwrap();
+    let pasted = labkit_sim::run(Pace::Virtual, 1, |world| labkit_workbench::paste(world, lab)).unwrap();
     assert!(4 * pasted.points.points <= pasted.points.points_max, "{pasted:?}");
     assert_eq!(pasted.unexplained_gaps, []);
 

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use labkit_lab::duration::SkippedTime;
-use labkit_lab::steps::Step;
-use labkit_lab::{GradeOptions, LabFolder, Submission, grade};
+use labkit_course::{LabFolder, Submission};
+use labkit_notation::duration::SkippedTime;
+use labkit_replay::{GradeOptions, grade};
 use labkit_sim::Seed;
+use labkit_steps::Step;
 
 /// The sum of the pauses. It spans two compactions, and the longest time for which a holder skips renewals.
 const PAUSES: Duration = Duration::from_secs(12 * 60);

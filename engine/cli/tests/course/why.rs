@@ -1,10 +1,11 @@
 //! Asks `why` about the application of a drill, and compares the answer with `why.txt`.
 
 use labkit_cluster::Cluster;
-use labkit_lab::drills::{Catalogue, Drill};
-use labkit_lab::why::{Explanation, Question, State};
-use labkit_lab::{Session, load_lab};
+use labkit_course::drills::{Catalogue, Drill};
+use labkit_course::load_lab;
+use labkit_live::session::Session;
 use labkit_sim::Pace;
+use labkit_why::{Explanation, Question, State};
 
 use crate::files::DRILLS;
 

@@ -9,7 +9,7 @@ const COURSE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../labs");
 
 /// Returns the code blocks without a language, which contain the commands to type.
 fn blocks(page: &str) -> Vec<String> {
-    let page = labkit_lab::page::Page::parse(page);
+    let page = labkit_course::page::Page::parse(page);
     page.fenced_code()
         .filter(|(language, _)| language.is_empty())
         .map(|(_, code)| code.trim_end().to_owned())

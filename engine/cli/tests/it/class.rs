@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use labkit_lab::{GradeOptions, LabFolder, MemoryFiles, grade, load_lab, student_seed};
+use labkit_course::variants::student_seed;
+use labkit_course::{LabFolder, MemoryFiles, load_lab};
+use labkit_replay::{GradeOptions, grade};
 use serde_json::Value;
 
 use crate::home::Home;

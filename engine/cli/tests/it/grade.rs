@@ -91,7 +91,7 @@ fn every_format_has_the_same_grades() {
     let gradescope: Value = serde_json::from_str(&grade(&["--format", "gradescope"]).out).unwrap();
     assert_eq!((&gradescope["alice"]["score"], &gradescope["bob"]["score"]), (&10.into(), &0.into()));
     let narrow = home.run_with("COLUMNS", "40", &["grade", "vault", "class"]).exits_with(0).out;
-    let wide = narrow.lines().map(labkit_live::layout::columns).max();
+    let wide = narrow.lines().map(labkit_screen::layout::columns).max();
     assert!(wide <= Some(44), "{narrow}");
 }
 

@@ -145,7 +145,7 @@ fn lint_accepts_names_and_numbers() {
 #[test]
 fn the_example_lab_of_the_readme_passes_lint() {
     let example = |readme| {
-        let page = labkit_lab::page::Page::parse(readme);
+        let page = labkit_course::page::Page::parse(readme);
         page.fenced_code().find(|(language, _)| *language == "yaml").unwrap().1.to_owned()
     };
     let lab = example(include_str!("../../../../README.md"));

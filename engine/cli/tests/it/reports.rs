@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use labkit_lab::student_seed;
+use labkit_course::variants::student_seed;
 use nix::sys::signal::Signal;
 use serde_json::Value;
 

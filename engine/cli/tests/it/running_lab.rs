@@ -429,7 +429,7 @@ fn a_session_fits_80_and_40_columns_in_both_languages() {
             let is_copied = copied.iter().any(|start| line.trim_start().starts_with(start))
                 || line.starts_with("    ")
                 || line.contains(".local/state");
-            let width = labkit_live::layout::columns(line);
+            let width = labkit_screen::layout::columns(line);
             assert!(is_copied || width <= columns, "{width} columns: {line}");
         }
         tmux(&home, &["kill-server"]);

@@ -1,6 +1,7 @@
 //! Tests that work keeps its points if the student's ID was missing, mistyped or entered later, and that copies show.
 
-use labkit_lab::{MemoryFiles, load_lab, starting_seed};
+use labkit_course::variants::starting_seed;
+use labkit_course::{MemoryFiles, load_lab};
 use labkit_sim::Seed;
 use serde_json::Value;
 

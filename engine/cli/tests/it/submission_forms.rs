@@ -4,7 +4,8 @@
 use std::io::{Cursor, Write};
 use std::path::Path;
 
-use labkit_lab::{LabFolder, MemoryFiles, load_lab, student_seed};
+use labkit_course::variants::student_seed;
+use labkit_course::{LabFolder, MemoryFiles, load_lab};
 use labkit_sim::Seed;
 use serde_json::Value;
 use unicode_normalization::UnicodeNormalization;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use handlebars::html_escape;
-use labkit_lab::page::{Directive, Page, without_title};
-use labkit_lab::{Text, text};
+use labkit_course::page::{Directive, Page, without_title};
+use labkit_text::{Text, text};
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde_json::{Value, json};
 

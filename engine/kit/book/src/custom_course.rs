@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::page::{Page, within};
+use labkit_course::page::{Page, within};
 use mdbook_preprocessor::book::{Book, BookItem};
 use serde_json::json;
 

@@ -2,8 +2,8 @@
 //! blocks are not changed, except that `mermaid` blocks become diagrams.
 
 use handlebars::html_escape;
-use labkit_lab::page::{Block, Directive, Kind, Page, Quiz};
-use labkit_lab::{Text, text};
+use labkit_course::page::{Block, Directive, Kind, Page, Quiz};
+use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::json;
 

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 use crate::error::BookError;
 

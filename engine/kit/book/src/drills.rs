@@ -1,10 +1,11 @@
 //! The data of the directive `{{drills}}`: the drills that a reader can draw, the text of each application, and the
 //! practice exam.
 
-use labkit_lab::drills::{Catalogue, Drill, DrillExam, Drills, question_folder};
-use labkit_lab::page::{Kind, Page, Reader};
-use labkit_lab::translations::choose;
-use labkit_lab::{Files, LoadedCourse, decode};
+use labkit_course::drills::{Catalogue, Drill, DrillExam, Drills, question_folder};
+use labkit_course::page::{Kind, Page, Reader};
+use labkit_course::translations::choose;
+use labkit_course::{Files, LoadedCourse};
+use labkit_notation::document::decode;
 use pulldown_cmark::{Options, Parser};
 use serde::Serialize;
 use serde_json::{Value, json};

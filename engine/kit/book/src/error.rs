@@ -3,7 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 /// An error while building a book.
 #[derive(Debug)]

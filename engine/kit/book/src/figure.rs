@@ -1,7 +1,7 @@
 //! Expands `{{picture}}` and `{{diagram}}`: selects a part of a reference run, and renders its player or its diagram.
 
-use labkit_lab::Text;
-use labkit_lab::picture::{Excerpt, Figure, Selection};
+use labkit_reports::picture::{Excerpt, Figure, Selection};
+use labkit_text::Text;
 use serde_json::json;
 
 use crate::Language;

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::translations::choose;
-use labkit_lab::{Files, Lab, LabFolder, LoadedCourse, Page, Task, Verdict};
+use labkit_checks::Task;
+use labkit_course::translations::choose;
+use labkit_course::{Files, Lab, LabFolder, LoadedCourse, Page};
+use labkit_reports::report::Verdict;
 
-use crate::ReferenceRun;
 use crate::chapters::Contents;
-use crate::custom_course;
 use crate::diagram::component;
 use crate::drills::DrillsPage;
 use crate::links::{LinkedFiles, Places, Source, follow_links};
@@ -15,7 +15,7 @@ use crate::page::{
     AuthorPage, CheckPage, CoursePage, HintPage, LabPage, ResultRow, RunPage, SessionPage, TaskPage,
 };
 use crate::templates::Templates;
-use crate::{Audience, Language, plain};
+use crate::{Audience, Language, ReferenceRun, custom_course, plain};
 
 /// Input for the book in all languages.
 #[derive(Clone, Copy)]
@@ -72,7 +72,7 @@ pub(crate) fn contents(
         let title = numbered(title, &labs);
         sessions.push(SessionPage { id: session.id.clone(), title, labs, chapter, lecturer });
     }
-    let drills = labkit_lab::load_drills(input.files)
+    let drills = labkit_course::load_drills(input.files)
         .ok()
         .flatten()
         .map(|drills| DrillsPage::new(&drills, course, input.files, language));
@@ -91,7 +91,10 @@ pub(crate) fn contents(
             .then(|| custom_course::welcome_page(&course, &Templates::new(language)));
         welcome.into_iter().chain(written).collect()
     });
-    let schemas = labkit_lab::schemas().into_iter().map(|(file, schema)| (file.to_owned(), schema)).collect();
+    let schemas = labkit_course::schema::schemas()
+        .into_iter()
+        .map(|(file, schema)| (file.to_owned(), schema))
+        .collect();
     let commands = crate::commands::pages((input.program)(language));
     Contents {
         language,
@@ -143,7 +146,7 @@ fn author_page(page: &Page, default_title: &str, language: Language) -> Option<A
     Some(AuthorPage {
         file,
         place: place(page),
-        title: labkit_lab::page::Page::parse(text).title().unwrap_or(other).to_owned(),
+        title: labkit_course::page::Page::parse(text).title().unwrap_or(other).to_owned(),
         written_in,
         text: text.clone(),
         linked_pages: Vec::new(),
@@ -164,7 +167,7 @@ fn lab_page(
     if let Some((_, text)) =
         readme.filter(|(written_in, _)| *written_in == language && language != Language::En)
         && name == lab.title.en
-        && let Some(heading) = labkit_lab::page::Page::parse(text).title()
+        && let Some(heading) = labkit_course::page::Page::parse(text).title()
     {
         name = heading.to_owned();
     }

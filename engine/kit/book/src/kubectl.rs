@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Language, Text, text};
+use labkit_text::{Language, Text, text};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

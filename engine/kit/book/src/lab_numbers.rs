@@ -1,6 +1,6 @@
 //! Links the numbers of labs to their pages, as in "lab 2.2".
 
-use labkit_lab::page::lab_numbers;
+use labkit_course::page::lab_numbers;
 
 use crate::glossary::{covers, prose};
 use crate::page::CoursePage;

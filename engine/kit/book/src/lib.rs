@@ -49,14 +49,16 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use labkit_course::page::Reader;
+use labkit_course::{Files, LoadedCourse, MemoryFiles, Page};
+use labkit_reports::picture::Excerpt;
+use labkit_reports::report::Report;
+use labkit_text::Language;
+
 use from_lab::BookInput;
-use labkit_lab::page::Reader;
-use labkit_lab::picture::Excerpt;
-use labkit_lab::{Files, LoadedCourse, MemoryFiles, Page, Report};
 
 pub use assets::has_theme;
 pub use error::BookError;
-pub use labkit_lab::Language;
 pub use playable::Engine;
 pub use preprocess::{root, supports};
 

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::Files;
-use labkit_lab::page::{Block, Directive, Link, Page, within};
-use labkit_lab::translations::without_language;
+use labkit_course::Files;
+use labkit_course::page::{Block, Directive, Link, Page, within};
+use labkit_course::translations::without_language;
 
 use crate::Audience;
 use crate::page::LinkedPage;
@@ -123,7 +123,7 @@ fn relative_link(folder: &str, page: &str, link: &Link) -> String {
 
 #[cfg(test)]
 mod tests {
-    use labkit_lab::MemoryFiles;
+    use labkit_course::MemoryFiles;
 
     use super::*;
 

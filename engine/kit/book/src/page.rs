@@ -3,8 +3,9 @@
 
 use std::sync::Arc;
 
-use labkit_lab::picture::Excerpt;
-use labkit_lab::{FaultReport, Language, Verdict};
+use labkit_reports::picture::Excerpt;
+use labkit_reports::report::{FaultReport, Verdict};
+use labkit_text::Language;
 use serde::{Serialize, Serializer};
 
 #[derive(Debug, Clone, Serialize)]

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use clap::Command;
-use labkit_lab::Report;
-use labkit_lab::picture::Excerpt;
+use labkit_reports::picture::Excerpt;
+use labkit_reports::report::Report;
 use serde_json::{Value, json};
 
 use crate::chapters::Contents;

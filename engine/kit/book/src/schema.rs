@@ -1,6 +1,6 @@
 //! Converts a JSON schema to reference tables. Descriptions come from the doc comments of the Rust types.
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::{Map, Value};
 

@@ -2,8 +2,8 @@
 //! translated message, `{{duration ms}}` a duration, and `{{md text}}` a line with `code` and **bold** text.
 
 use handlebars::Handlebars;
-use labkit_lab::text;
 use labkit_templates::{argument, register, templates};
+use labkit_text::text;
 use serde::Serialize;
 
 use crate::{Language, plain};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::picture::{Excerpt, FrameKind};
+use labkit_reports::picture::{Excerpt, FrameKind};
 use serde::Serialize;
 
 use crate::Language;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bytes::{Buf, BufMut, Bytes};
 use futures::{Stream, StreamExt};
-use labkit_lab::text;
+use labkit_text::text;
 use serde::de::DeserializeOwned;
 use tokio::sync::{Semaphore, SemaphorePermit};
 use warp::http::StatusCode;

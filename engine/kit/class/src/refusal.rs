@@ -2,7 +2,7 @@
 
 use std::io;
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 use labkit_work::{BYTES_MAX, RECORDS_MAX, WorkError};
 use warp::http::StatusCode;
 

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use jiff::{SignedDuration, Timestamp};
+use labkit_course::Lab;
 use labkit_grader::KnownLab;
 use labkit_grader::class_folder::{Member, Window};
-use labkit_lab::{Lab, Language, Text, text};
+use labkit_text::{Language, Text, text};
 use parking_lot::Mutex;
 
 use crate::background::Grader;

@@ -2,7 +2,7 @@
 
 use labkit_grader::Student;
 use labkit_grader::class_folder::{Member, describe_problems, follow_roster, read_roster};
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 use crate::folder::{Author, Change};
 use crate::protocol::RosterEffect;

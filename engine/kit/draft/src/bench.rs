@@ -1,13 +1,14 @@
 //! The lab while it is being written. Every run loads it from the files that the author will get.
 
 use labkit_api::json::Json;
-use labkit_lab::files::load::load_lab;
-use labkit_lab::grade::{for_verdicts, grade_and_observe, steps_by_task};
-use labkit_lab::steps::Step;
-use labkit_lab::{LabFolder, Language, MemoryFiles, Report, Submission, to_compact_yaml};
+use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
 use labkit_lint::effect::Effect;
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_text::{Text, text};
+use labkit_notation::document::to_compact_yaml;
+use labkit_replay::grade::{for_verdicts, grade_and_observe, steps_by_task};
+use labkit_reports::report::Report;
+use labkit_steps::Step;
+use labkit_text::{Language, Text, text};
 use serde_json::{Value, json};
 
 use crate::work::Work;

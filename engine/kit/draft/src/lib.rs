@@ -123,7 +123,7 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
         language.markdown_file("README"),
         page::write(&bench.demonstration, &lab, &sections).into_bytes(),
     );
-    let titles = |task: &labkit_lab::Task| task.checks.iter().map(|check| check.title.clone()).collect();
+    let titles = |task: &labkit_checks::Task| task.checks.iter().map(|check| check.title.clone()).collect();
     let tasks = bench.demonstration.tasks.iter().zip(&lab.lab.tasks);
     Ok(Draft { files, tasks: tasks.map(|(own, task)| (own.title.clone(), titles(task))).collect(), notes })
 }

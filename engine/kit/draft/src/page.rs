@@ -1,7 +1,8 @@
 //! Writes the lab's page. A task without instructions gets a list of its goals, which the author rewrites.
 
-use labkit_lab::page::{Block, Kind, Page, without_title};
-use labkit_lab::{LabFolder, Task};
+use labkit_checks::Task;
+use labkit_course::LabFolder;
+use labkit_course::page::{Block, Kind, Page, without_title};
 use labkit_text::{Language, Text, text};
 
 use crate::goals::Goal;

@@ -1,10 +1,11 @@
 //! Drafts small labs, lints them, and grades other solutions.
 
-use labkit_lab::grade::{grade, trusted};
-use labkit_lab::steps::Step;
-use labkit_lab::{LabFolder, Language, MemoryFiles, Submission, load_lab};
+use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
 use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, lint_with};
+use labkit_replay::grade::{grade, trusted};
+use labkit_steps::Step;
+use labkit_text::Language;
 use serde_json::json;
 
 use crate::{DemonstratedTask, Demonstration, LabFiles, Typed, Work, draft};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::steps::Step;
-use labkit_notation::shell_words::quoted;
+use labkit_notation::shell_words::shell_quoted;
+use labkit_steps::Step;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -64,7 +64,7 @@ impl Typed {
                     namespace.into_iter().flat_map(|name| ["-n".to_owned(), name.to_owned()]),
                 );
             }
-            let words = Vec::from_iter(words.iter().map(|word| quoted(word)));
+            let words = Vec::from_iter(words.iter().map(|word| shell_quoted(word)));
             return Some(vec![json!({"kubectl": words.join(" ")})]);
         }
         let verb =

@@ -1,10 +1,10 @@
 //! The author's work as steps and files, the way a careful person would write them down.
 
 use labkit_api::json::Json;
-use labkit_lab::steps::{RequestMethod, Step};
-use labkit_lab::to_compact_yaml;
 use labkit_lint::effect::without_templates;
 use labkit_lint::{only_looks, readable};
+use labkit_notation::document::to_compact_yaml;
+use labkit_steps::{RequestMethod, Step};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

@@ -6,8 +6,8 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use labkit_lab::report::Source;
-use labkit_lab::{Text, text};
+use labkit_reports::report::Source;
+use labkit_text::{Text, text};
 use labkit_work::EntryId;
 
 use crate::class::StudentSubmission;

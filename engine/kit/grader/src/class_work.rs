@@ -15,7 +15,7 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
 use jiff::SignedDuration;
-use labkit_lab::{Language, Text, text};
+use labkit_text::{Language, Text, text};
 use labkit_work::{
     Changes, FileError, HomeFiles, Journal, Merged, Origin, Placement, Receipt, Work, WorkError, WorkFile,
 };

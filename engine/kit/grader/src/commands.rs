@@ -9,13 +9,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use labkit_lab::grade::empty;
-use labkit_lab::real_time::GRADING_SEEDS;
-use labkit_lab::report::Work;
-use labkit_lab::{LabFolder, Language, MemoryFiles, Outcome, Text, text};
+use labkit_course::{LabFolder, MemoryFiles};
 use labkit_operator_trials::process_tree::Usage;
 use labkit_operator_trials::{Bench, BenchOptions, Findings, JOBS, PATIENCE_SECONDS, Selection, try_lab};
+use labkit_replay::grade::empty;
+use labkit_reports::report::{Outcome, Work};
+use labkit_run::program_cases::GRADING_SEEDS;
 use labkit_sim::Seed;
+use labkit_text::{Language, Text, text};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 

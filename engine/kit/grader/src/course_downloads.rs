@@ -12,7 +12,8 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{Diagnostic, Text, text};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_text::{Text, text};
 
 use crate::download::{Download, Upload};
 use crate::gradebook::{ClassTerms, KnownLab};
@@ -341,7 +342,7 @@ mod tests {
             fs::write(dir.path().join(name), format!("{header}\nkim,web-kim,{time}\n")).unwrap();
         }
         CourseDownloads::open(dir.path(), &[], &roster).unwrap().read_receipts(&mut roster).unwrap();
-        let mut source = labkit_lab::report::Source::default();
+        let mut source = labkit_reports::report::Source::default();
         roster.receipt("web-kim").unwrap().complete(&mut source);
         assert_eq!(source.submitted.as_deref(), Some("2026-10-07"));
     }

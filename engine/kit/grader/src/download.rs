@@ -5,8 +5,8 @@ use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::LabFolder;
-use labkit_lab::report::{Platform, Source};
+use labkit_course::LabFolder;
+use labkit_reports::report::{Platform, Source};
 
 use crate::gradescope_export::{METADATA, METADATA_MAX, Metadata};
 use crate::roster::Student;

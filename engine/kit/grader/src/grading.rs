@@ -4,9 +4,10 @@ use std::io;
 use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
-use labkit_lab::grade::empty;
-use labkit_lab::report::Source;
-use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome, text};
+use labkit_course::LabFolder;
+use labkit_replay::grade::empty;
+use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
+use labkit_text::text;
 use parking_lot::Mutex;
 
 use crate::class::StudentSubmission;

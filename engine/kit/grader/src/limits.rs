@@ -3,7 +3,7 @@
 
 use std::io;
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 use nix::sys::resource::{Resource, UsageWho, getrlimit, getrusage, setrlimit};
 use nix::sys::time::TimeVal;
 

@@ -4,9 +4,8 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 
-use labkit_lab::copies::Fingerprint;
-use labkit_lab::report::Work;
-use labkit_lab::{Outcome, Report};
+use labkit_reports::copies::Fingerprint;
+use labkit_reports::report::{Outcome, Report, Work};
 use labkit_work::Version;
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,7 @@
 //! new choice.
 
 use jiff::Timestamp;
-use labkit_lab::policy::LatePenalty;
+use labkit_course::policy::LatePenalty;
 use labkit_work::{Candidate, EntryId};
 use serde::{Deserialize, Serialize};
 

@@ -8,7 +8,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use labkit_lab::{GradeOptions, LabFolder, Report, Submission, Text, starting_seed, student_seed, text};
+use labkit_course::variants::{starting_seed, student_seed};
+use labkit_course::{LabFolder, Submission};
+use labkit_replay::GradeOptions;
+use labkit_reports::report::Report;
+use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::roster::is_same_alias;

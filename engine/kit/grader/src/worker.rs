@@ -10,12 +10,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use labkit_lab::copies::Fingerprint;
-use labkit_lab::session::newer_release_of;
-use labkit_lab::{
-    Diagnostic, Files, GradeOptions, LabFolder, Language, MemoryFiles, Outcome, Report, Submission, Text,
-    decode, grade, grade_with_excerpt, load_submission, summarize_work, text,
-};
+use labkit_course::{Files, LabFolder, MemoryFiles, Submission};
+use labkit_live::session::{load_submission, newer_release_of};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::decode;
+use labkit_replay::{GradeOptions, grade, grade_with_excerpt, summarize_work};
+use labkit_reports::copies::Fingerprint;
+use labkit_reports::report::{Outcome, Report};
+use labkit_text::{Language, Text, text};
 
 use crate::history::{SavedWork, Unreadable};
 use crate::html::player;

@@ -5,17 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::files::kubeadm;
-use labkit_lab::files::lab::ApiVersion;
-use labkit_lab::files::load::LabFolder;
-use labkit_lab::files::page::{Block, Page, by_task};
-use labkit_lab::files::submission::Submission;
-use labkit_lab::files::variants;
-use labkit_lab::run::checks::Timing;
-use labkit_lab::run::grade::{for_verdicts, grade, grade_and_observe};
-use labkit_lab::run::observation::Observation;
-use labkit_lab::run::session::task_needs;
+use labkit_checks::Timing;
+use labkit_course::page::{Block, Page, by_task};
+use labkit_course::{ApiVersion, LabFolder, Submission, kubeadm, variants};
+use labkit_live::session::task_needs;
 use labkit_notation::template::plain_text;
+use labkit_replay::grade::{for_verdicts, grade_and_observe};
+use labkit_replay::{Observation, grade};
 use labkit_reports::report::{GapReport, Pasted, Report, Verdict};
 use labkit_sim::Seed;
 use labkit_text::{Text, text};
@@ -83,7 +79,7 @@ pub struct LintResult {
     /// The mistakes that lint has not tried.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub not_tried: Vec<Text>,
-    /// The result of pasting the page's open commands. `labkit_live::paste` measures it.
+    /// The result of pasting the page's open commands. `labkit_workbench::paste` measures it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pasted: Option<Pasted>,
 }

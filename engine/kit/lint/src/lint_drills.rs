@@ -1,13 +1,13 @@
 //! Tests a catalogue of drills. The application must work without a cause. With each cause, and in each drawn drill, it
 //! must be broken, and the repair must earn all points.
 
-use labkit_lab::files::drills::{Catalogue, Drill, folder_of};
-use labkit_lab::files::load::{LabFolder, load_lab};
-use labkit_lab::files::submission::Submission;
-use labkit_lab::run::grade::{grade, trusted};
-use labkit_lab::run::steps::Step;
+use labkit_course::drills::{Catalogue, Drill, folder_of};
+use labkit_course::{LabFolder, Submission, load_lab};
 use labkit_notation::diagnostic::render_plain;
+use labkit_replay::grade;
+use labkit_replay::grade::trusted;
 use labkit_reports::report::Report;
+use labkit_steps::Step;
 use labkit_text::{Language, Text, text};
 
 use crate::executor::{self, Executor};

@@ -2,13 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use labkit_lab::files::drills;
-use labkit_lab::files::lab::Lab;
-use labkit_lab::files::load::{CHAPTERS, LoadedCourse};
-use labkit_lab::files::source::{Files, join};
-use labkit_lab::files::translations::{LOCALES, catalogues, language_of, load_catalogue, split};
-use labkit_text::{Catalogue, template};
-use labkit_text::{Language, Text, text};
+use labkit_course::translations::{LOCALES, catalogues, language_of, load_catalogue, split};
+use labkit_course::{CHAPTERS, Files, Lab, LoadedCourse, drills, join};
+use labkit_text::{Catalogue, Language, Text, template, text};
 
 /// Returns the warnings about the languages of a course.
 pub fn lint_languages(files: &dyn Files, course: &LoadedCourse) -> Vec<Text> {

@@ -1,7 +1,6 @@
 //! One small lab for each kind of hole that mutants of results and silent checks find.
 
-use labkit_lab::files::load::{LabFolder, load_lab};
-use labkit_lab::files::source::MemoryFiles;
+use labkit_course::{LabFolder, MemoryFiles, load_lab};
 
 use crate::executor::in_order;
 use crate::{LintOptions, lint_with};

@@ -1,6 +1,6 @@
 //! Tells a student what to do at the end of a lab. A member of a class submits nothing.
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 /// Continues an error message.
 pub fn finish_advice(is_in_class: bool) -> Text {
@@ -11,6 +11,6 @@ pub fn finish_advice(is_in_class: bool) -> Text {
     }
 }
 
-pub(crate) fn nothing_to_submit() -> Text {
+pub fn nothing_to_submit() -> Text {
     text!("Your work goes to the class server, so there is nothing to submit.")
 }

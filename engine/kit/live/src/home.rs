@@ -7,15 +7,14 @@ use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
 use labkit_cluster::node::HOME;
 use labkit_cluster::shell::{FileError, Files, Owner, absolute, parent};
-use labkit_lab::{Text, text};
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use labkit_work::{HISTORY, HomeFile, HomeFiles};
-
-use crate::failure::Failure;
 
 /// Maximum size of the files in a journal, in MiB.
 const SAVED_MIB_MAX: usize = 2;
 
-pub(crate) fn history_path() -> String {
+pub fn history_path() -> String {
     absolute(HOME, HISTORY)
 }
 
@@ -96,12 +95,12 @@ pub(crate) fn list(files: &Files) -> Vec<(String, usize)> {
 }
 
 /// Writes a file, and creates its folder if necessary.
-pub(crate) fn write(files: &Files, path: &str, bytes: &[u8], now: Timestamp) -> Result<(), Failure> {
+pub fn write(files: &Files, path: &str, bytes: &[u8], now: Timestamp) -> Result<(), Failure> {
     let written =
         files.make_directories(parent(path), now).and_then(|()| files.write(path, bytes, false, now));
     written.map_err(|error| Failure::failed(text!("cannot write {path}: {error}")))
 }
 
-pub(crate) fn cannot_read(name: &str, error: FileError) -> Failure {
+pub fn cannot_read(name: &str, error: FileError) -> Failure {
     Failure::usage(text!("cannot read {name}: {error}"))
 }

@@ -5,11 +5,14 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use jiff::Timestamp;
-use labkit_lab::{GradeOptions, LabFolder, Report, Submission, Text};
+use labkit_course::{LabFolder, Submission};
+use labkit_replay::GradeOptions;
+use labkit_reports::report::Report;
+use labkit_screen::Failure;
+use labkit_text::Text;
 use labkit_work::Changes;
 use serde::{Deserialize, Serialize};
 
-use crate::failure::Failure;
 use crate::protocol::replies::HostStatus;
 
 /// The storage of a lab.
@@ -48,7 +51,7 @@ pub trait Host: Send + Sync {
 /// The computer that runs a lab.
 #[async_trait]
 pub trait Machine: Send + Sync {
-    /// Calls [`labkit_lab::grade()`], which cannot run inside the lab's own runtime.
+    /// Calls [`labkit_replay::grade()`], which cannot run inside the lab's own runtime.
     async fn grade(
         &self,
         lab: LabFolder,

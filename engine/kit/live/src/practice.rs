@@ -1,22 +1,25 @@
 //! One question of a practice exam: its handout and its result. A terminal and a page draw the questions, and keep the
 //! results.
 
-use labkit_lab::files::load::is_of_solutions;
-use labkit_lab::page::{Page, Reader};
-use labkit_lab::{
-    Diagnostic, ExamAttempt, Files, GradeOptions, LabFolder, MemoryFiles, Snapshot, Text, Verdict,
-    drill_files, files_below, grade, load_lab, load_submission, text,
-};
+use labkit_course::page::{Page, Reader};
+use labkit_course::{Files, LabFolder, MemoryFiles, drill_files, files_below, is_of_solutions, load_lab};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_replay::{GradeOptions, grade};
+use labkit_reports::exam_attempt::ExamAttempt;
+use labkit_reports::report::Verdict;
 use labkit_sim::Seed;
+use labkit_text::{Text, text};
 use labkit_work::Journal;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::restart::grading_digest;
+use crate::session::load_submission;
+use crate::session::snapshot::Snapshot;
 
 /// The place of a question in a practice exam.
-#[derive(Debug, Clone, Copy, PartialEq, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, Copy, PartialEq, Deserialize, JsonSchema)]
 pub struct Place {
     pub attempt: ExamAttempt,
     /// Counts from 1.
@@ -24,8 +27,7 @@ pub struct Place {
     pub total: usize,
 }
 
-#[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct QuestionResult {
     pub points: u32,
@@ -37,8 +39,7 @@ pub struct QuestionResult {
 }
 
 /// A check that has failed.
-#[derive(Debug, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Miss {
     pub title: Text,
     pub found: Text,

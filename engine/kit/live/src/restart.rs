@@ -1,11 +1,13 @@
 //! The state that a new world begins with, and whether saved work fits the lab's current files.
 
-use labkit_lab::{Lab, LabFolder, Snapshot, text};
+use labkit_course::{Lab, LabFolder};
+use labkit_screen::Failure;
+use labkit_text::text;
 use labkit_work::Journal;
 use serde_json::Value;
 
-use crate::failure::Failure;
 use crate::protocol::replies::Moved;
+use crate::session::snapshot::Snapshot;
 
 /// The state that a new world begins with.
 #[derive(Debug, Clone, Default)]
@@ -54,7 +56,7 @@ pub fn grading_digest(lab: &Lab) -> u64 {
 
 fn remove_languages(texts: &mut Value) {
     match texts {
-        Value::Object(fields) => fields.retain(|name, _| name.parse::<labkit_lab::Language>().is_err()),
+        Value::Object(fields) => fields.retain(|name, _| name.parse::<labkit_text::Language>().is_err()),
         Value::Array(items) => items.iter_mut().for_each(remove_languages),
         _ => {}
     }

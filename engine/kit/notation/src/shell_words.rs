@@ -34,7 +34,7 @@ pub fn split(command: &str) -> Result<Vec<String>, Text> {
 }
 
 /// Quotes a word for a POSIX shell, if necessary.
-pub fn quoted(word: &str) -> String {
+pub fn shell_quoted(word: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || "/:.,_-=@%+".contains(c);
     if !word.is_empty() && word.chars().all(plain) {
         word.to_owned()
@@ -54,9 +54,9 @@ mod tests {
 
     #[test]
     fn words_are_quoted_only_if_necessary() {
-        assert_eq!(quoted("/home/a/.local/state/kubeconfig"), "/home/a/.local/state/kubeconfig");
-        assert_eq!(quoted("/home/it's me"), r"'/home/it'\''s me'");
-        assert_eq!(quoted(""), "''");
+        assert_eq!(shell_quoted("/home/a/.local/state/kubeconfig"), "/home/a/.local/state/kubeconfig");
+        assert_eq!(shell_quoted("/home/it's me"), r"'/home/it'\''s me'");
+        assert_eq!(shell_quoted(""), "''");
     }
 
     #[test]

@@ -7,12 +7,13 @@ use std::thread;
 use std::time::Duration;
 
 use labkit_cluster::{Cluster, ClusterSpec, Launcher};
-use labkit_lab::real_time::{Attempt, Case, Finding, Subject};
-use labkit_lab::{Text, text};
+use labkit_run::program_cases::Case;
 use labkit_sim::outside::{Answer, Outside};
 use labkit_sim::{Pace, World};
+use labkit_text::{Text, text};
 use serde_json::Value;
 
+use crate::real_time::{Attempt, Finding, Subject};
 use crate::slots::{Slot, Slots};
 
 pub const JOBS: usize = 24;

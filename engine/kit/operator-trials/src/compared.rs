@@ -1,13 +1,16 @@
 //! Trials without a lab: one for each kind of fault, which compares its runs with two undisturbed ones.
 
+use labkit_checks::{Check, Task, TrialCheck};
 use labkit_cluster::Cluster;
-use labkit_lab::checks::{Check, TrialCheck};
-use labkit_lab::real_time::{Case, Finding, ProgramFault, Scenario, Subject};
-use labkit_lab::{Report, Task, Text, text};
+use labkit_reports::report::Report;
+use labkit_run::program_cases::{Case, ProgramFault};
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use crate::bench::{Bench, Stage, in_parallel};
 use crate::findings::Findings;
+use crate::real_time::compared::Scenario;
+use crate::real_time::{Finding, Subject};
 
 const PROGRAM: &str = "operator";
 const UNDISTURBED: &str = "undisturbed";

@@ -1,8 +1,10 @@
 //! The results of all trials.
 
-use labkit_lab::checks::Check;
-use labkit_lab::real_time::{Finding, report_task};
-use labkit_lab::{Report, Task, Text};
+use labkit_checks::{Check, Task};
+use labkit_reports::report::Report;
+use labkit_text::Text;
+
+use crate::real_time::{Finding, report_task};
 
 #[derive(Debug)]
 pub struct Findings {

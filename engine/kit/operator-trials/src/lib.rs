@@ -2,6 +2,7 @@
 //!
 //! - [`try_lab`]: runs the trials of a lab's controller. [`compare`]: runs trials without a lab. Both return [`Findings`].
 //! - [`Bench`]: gives each run a cluster and a thread, and repeats a run that the machine has spoiled. `slots`: how many run at once.
+//! - `real_time`: one run of a trial against a process, and the comparison of its end state.
 //! - [`LocalCommand`]: starts the process. `running`: reads and kills it. [`process_tree`]: measures it.
 //! - [`relay`]: lets a process in a sandbox without a network reach its cluster.
 //!
@@ -14,6 +15,7 @@ mod findings;
 mod local;
 mod of_lab;
 pub mod process_tree;
+mod real_time;
 pub mod relay;
 mod running;
 mod slots;
@@ -24,4 +26,6 @@ pub use findings::{Findings, TrialFinding};
 pub use labkit_cluster::{Access, Launched, Launcher};
 pub use local::LocalCommand;
 pub use of_lab::{Selection, try_lab};
+pub use real_time::Finding;
+pub use real_time::compared::{Samples, Scenario};
 pub use running::{Surroundings, start};

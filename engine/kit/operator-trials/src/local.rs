@@ -7,7 +7,7 @@ use std::process::Command;
 use std::{env, fs, io};
 
 use labkit_cluster::{Access, Launched, Launcher};
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 use crate::running::{Surroundings, start};
 

@@ -2,13 +2,16 @@
 
 use std::sync::OnceLock;
 
+use labkit_checks::{Check, Task};
 use labkit_cluster::Cluster;
-use labkit_lab::checks::Check;
-use labkit_lab::real_time::{Case, Finding, Subject};
-use labkit_lab::{Lab, Report, Task, Text, text};
+use labkit_course::Lab;
+use labkit_reports::report::Report;
+use labkit_run::program_cases::Case;
+use labkit_text::{Text, text};
 
 use crate::bench::{Bench, Stage, in_parallel};
 use crate::findings::Findings;
+use crate::real_time::{Finding, Subject};
 
 /// The trials and the runs to try.
 #[derive(Debug, Clone, Copy, Default)]

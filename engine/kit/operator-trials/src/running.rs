@@ -9,7 +9,7 @@ use std::thread;
 use std::time::Duration;
 
 use labkit_cluster::{Launched, Process, ProcessState};
-use labkit_lab::text;
+use labkit_text::text;
 use nix::sys::signal::{Signal, kill, killpg};
 use nix::unistd::Pid;
 use tempfile::TempDir;

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use labkit_lab::{Language, render_plain};
-use labkit_live::Failure;
+use labkit_notation::diagnostic::render_plain;
+use labkit_screen::Failure;
+use labkit_text::Language;
 use parking_lot::Mutex;
 use serde_json::json;
 use warp::{Filter, Rejection, Reply};

@@ -5,11 +5,11 @@ use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_book::Engine;
-use labkit_lab::drills::DrillExam;
-use labkit_lab::files::load::is_of_solutions;
-use labkit_lab::translations::LOCALES;
-use labkit_lab::{Files, Text, drills, files_below, load_drills, text};
-use labkit_live::Screen;
+use labkit_course::drills::{self, DrillExam};
+use labkit_course::translations::LOCALES;
+use labkit_course::{Files, files_below, is_of_solutions, load_drills};
+use labkit_screen::Screen;
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use crate::commands::pack::{Handout, pack_lab};

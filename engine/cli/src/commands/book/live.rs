@@ -6,9 +6,9 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
-
-use labkit_lab::{Language, Query};
 use labkit_live::protocol::requests;
+use labkit_reports::query::Query;
+use labkit_text::Language;
 use serde_json::{Value, json};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 use warp::sse::Event;

@@ -18,13 +18,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::{Args, Subcommand};
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
-use labkit_lab::{
-    GradeOptions, LabEntry, LabFolder, Language, LoadedCourse, Report, grade_with_excerpt, text,
-};
+use labkit_commands::help::examples;
+use labkit_course::{LabEntry, LabFolder, LoadedCourse};
 use labkit_lint::lint_languages;
-use labkit_live::help::examples;
-use labkit_live::layout::{format_duration, truncate};
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_replay::{GradeOptions, grade_with_excerpt};
+use labkit_reports::report::Report;
+use labkit_screen::layout::{format_duration, truncate};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::{Language, text};
 use serde_json::json;
 
 use crate::arguments::Global;

@@ -5,8 +5,9 @@ use std::io::Read;
 use std::path::Path;
 
 use flate2::bufread::GzDecoder;
-use labkit_lab::{Release, Text, text};
-use labkit_live::Failure;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
+use labkit_work::Release;
 
 use crate::files::cannot_read;
 

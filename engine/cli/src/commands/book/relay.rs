@@ -5,10 +5,10 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_lab::{Language, Text, text};
-use labkit_live::page::{self, Channel, Start};
 use labkit_live::protocol::{Reply, Request, requests};
-use labkit_live::{Failure, Screen, Terminal};
+use labkit_screen::{Failure, Screen, Terminal};
+use labkit_text::{Language, Text, text};
+use labkit_workbench::page::{self, Channel, Start};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 
@@ -70,7 +70,7 @@ impl Labs {
     /// Starts or continues a lab, unless it is running. Returns it with the notes for the page.
     fn start(&self, name: &str, start: Start) -> Result<(LabState, Vec<Text>), Failure> {
         if !self.edition.lock().labs.iter().any(|own| own == name)
-            && labkit_lab::drills::number_of(name).is_none()
+            && labkit_course::drills::number_of(name).is_none()
         {
             return Err(Failure::usage(text!("this book has no lab {name}")));
         }

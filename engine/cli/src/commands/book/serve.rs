@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use labkit_lab::text;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::text;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
 

@@ -1,4 +1,4 @@
-//! Accepts the WebSocket of a lab's page under `/lab`. Its text messages are those of [`labkit_live::page`].
+//! Accepts the WebSocket of a lab's page under `/lab`. Its text messages are those of [`labkit_workbench::page`].
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use futures::{SinkExt, StreamExt};
 use hyper::upgrade::OnUpgrade;
 use hyper_util::rt::TokioIo;
-use labkit_live::page::Channel;
+use labkit_workbench::page::Channel;
 use sha1::{Digest, Sha1};
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::Message;

@@ -3,8 +3,9 @@
 use std::io::Cursor;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{Files, Page, text};
-use labkit_live::{Failure, Screen};
+use labkit_course::{Files, Page};
+use labkit_screen::{Failure, Screen};
+use labkit_text::text;
 use zip::ZipArchive;
 
 use crate::arguments::Global;

@@ -8,9 +8,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use labkit_class::Folder;
-use labkit_lab::{LabEntry, Release, Text, files_below, text};
-use labkit_live::{Exit, Failure, Screen};
+use labkit_course::{LabEntry, files_below};
+use labkit_screen::{Exit, Failure, Screen};
 use labkit_sim::seed::fnv1a;
+use labkit_text::{Text, text};
+use labkit_work::Release;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 

@@ -9,8 +9,8 @@ use std::sync::Arc;
 use labkit_class::{ClassLab, Course, Folder, Host};
 use labkit_grader::class_folder::describe_problems;
 use labkit_grader::{KnownLab, class_work};
-use labkit_lab::{Language, Text};
-use labkit_live::{Failure, Screen};
+use labkit_screen::{Failure, Screen};
+use labkit_text::{Language, Text};
 use parking_lot::Mutex;
 
 use super::books::{self, Books, Labkit};

@@ -8,10 +8,10 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use labkit_class::{Author, Folder};
+use labkit_commands::help::examples;
 use labkit_grader::class_folder::{Member, SETTINGS};
-use labkit_lab::text;
-use labkit_live::help::examples;
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::text;
 use serde_json::json;
 
 use crate::arguments::Global;

@@ -7,8 +7,8 @@ use clap::Args;
 use labkit_class::{Folder, Listener, Room};
 use labkit_grader::KnownLab;
 use labkit_grader::class_folder::{SETTINGS, enrolled};
-use labkit_lab::{Text, text};
-use labkit_live::{Failure, Outcome, Screen, Style};
+use labkit_screen::{Failure, Outcome, Screen, Style};
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::host::ClassHost;

@@ -4,8 +4,8 @@
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, Args, Command};
 use clap_complete::Shell;
-use labkit_live::arguments::LabSelector;
-use labkit_live::{Exit, Outcome, Screen};
+use labkit_commands::arguments::LabSelector;
+use labkit_screen::{Exit, Outcome, Screen};
 
 use crate::arguments::Global;
 use crate::{course, help};

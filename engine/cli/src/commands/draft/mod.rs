@@ -6,14 +6,14 @@ mod output;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use labkit_course::page::{Link, Page, within, without_markup};
+use labkit_course::{Files, is_of_solutions, manifest_files};
 use labkit_draft::{DemonstratedTask, Demonstration, DraftError, LabFiles, Work, draft};
-use labkit_lab::files::load::{is_of_solutions, manifest_files};
-use labkit_lab::manifests::Manifests;
-use labkit_lab::page::without_markup;
-use labkit_lab::page::{Link, Page, within};
-use labkit_lab::{Files, decode, text};
 use labkit_live::protocol::requests;
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_notation::document::decode;
+use labkit_notation::manifests::Manifests;
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::text;
 use serde_json::{Value, json};
 
 use crate::control::ask;

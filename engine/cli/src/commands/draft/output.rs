@@ -4,8 +4,9 @@ use std::fs;
 use std::path::Path;
 
 use labkit_draft::{Draft, LabFiles};
-use labkit_lab::{Text, decode_leniently, text};
-use labkit_live::{Failure, Screen, Style};
+use labkit_notation::document::decode_leniently;
+use labkit_screen::{Failure, Screen, Style};
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use crate::commands::new::{add_to_its_course, schema};

@@ -8,13 +8,14 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{LabFolder, MemoryFiles, Text, load_lab, text};
-use labkit_live::arguments::LabSelector;
-use labkit_live::commands::CommandHost;
-use labkit_live::layout::{format_duration, millis};
+use labkit_commands::CommandHost;
+use labkit_commands::arguments::LabSelector;
+use labkit_course::{LabFolder, MemoryFiles, load_lab};
 use labkit_live::practice::{self, Place, QuestionResult};
 use labkit_live::protocol::requests;
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_screen::layout::{format_duration, millis};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::{Text, text};
 use labkit_work::{HomeFiles, Journal, JournalHeader};
 
 use super::paper::{Paper, Question};

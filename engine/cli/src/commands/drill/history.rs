@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 
 use jiff::Timestamp;
-use labkit_lab::drills::{Drill, Drills};
-use labkit_lab::text;
-use labkit_live::{BestScore, BestScores, Screen, Style};
+use labkit_course::drills::{Drill, Drills};
+use labkit_live::{BestScore, BestScores};
+use labkit_screen::{Screen, Style};
+use labkit_text::text;
 use serde::Serialize;
 use serde_json::json;
 

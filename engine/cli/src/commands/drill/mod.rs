@@ -9,10 +9,12 @@ mod paper;
 mod report;
 
 use clap::Args;
-use labkit_lab::drills::{Catalogue, Drill, Drills, MAIN};
-use labkit_lab::{Text, load_lab, text};
+use labkit_course::drills::{Catalogue, Drill, Drills, MAIN};
+use labkit_course::load_lab;
+use labkit_live::BestScore;
 use labkit_live::protocol::requests;
-use labkit_live::{BestScore, Exit, Failure, Outcome, Screen};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::shell::{self, ShellArguments};

@@ -5,10 +5,12 @@ use std::fs;
 use std::hash::{BuildHasher, RandomState};
 use std::path::Path;
 
-use labkit_lab::drills::{Catalogue, Domain, Drill, DrillExam, Drills, question_folder};
-use labkit_lab::{ExamAttempt, Text, text};
+use labkit_course::drills::{Catalogue, Domain, Drill, DrillExam, Drills, question_folder};
 use labkit_live::practice::{Miss, QuestionResult};
-use labkit_live::{BestScore, BestScores, Failure};
+use labkit_live::{BestScore, BestScores};
+use labkit_reports::exam_attempt::ExamAttempt;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

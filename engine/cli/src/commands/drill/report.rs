@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use labkit_lab::{Text, text};
-use labkit_live::{Exit, Screen, Style};
+use labkit_screen::{Exit, Screen, Style};
+use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::paper::{Paper, Question};

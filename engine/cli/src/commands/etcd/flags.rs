@@ -7,8 +7,8 @@ use std::ffi::{OsStr, OsString};
 
 use clap::{Args, Command};
 use labkit_flags::{Lexer, Syntax, Token};
-use labkit_lab::text;
-use labkit_live::Failure;
+use labkit_screen::Failure;
+use labkit_text::text;
 
 use super::EtcdArguments;
 use crate::arguments::Global;

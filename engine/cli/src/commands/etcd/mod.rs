@@ -15,10 +15,10 @@ use labkit_cluster::etcd::process::{
 };
 use labkit_cluster::etcd::wal::WalError;
 use labkit_cluster::etcd::{AutoCompaction, EtcdConfig};
-use labkit_lab::duration::LabDuration;
-use labkit_lab::{Text, text};
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_notation::duration::LabDuration;
+use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::{Pace, World};
+use labkit_text::{Text, text};
 use serde_json::json;
 use tokio::net::TcpListener;
 

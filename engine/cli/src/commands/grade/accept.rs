@@ -4,8 +4,9 @@ use std::path::Path;
 
 use labkit_grader::class_folder::is_class_folder;
 use labkit_grader::{Acceptance, GradedLab, RepeatCommand};
-use labkit_lab::{shell_quoted, text};
-use labkit_live::Failure;
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::Failure;
+use labkit_text::text;
 
 use super::arguments::{GradeArguments, MEMORY_MIB, TIME_LIMIT_SECONDS};
 use super::inputs::Inputs;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use labkit_lab::report::Visibility;
+use labkit_reports::report::Visibility;
 
 /// The defaults of `--time-limit` and `--memory`.
 pub const TIME_LIMIT_SECONDS: u64 = 20;

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use labkit_grader::class_folder::{GOOD_POLICY, GRADEBOOK, MARKS, POLICY, is_class_folder, lock, shown_path};
 use labkit_grader::{AnswerSheet, Context};
-use labkit_lab::{Text, text};
-use labkit_live::Failure;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 
 use super::arguments::GradeArguments;
 use crate::files::{cannot_read, cannot_write};

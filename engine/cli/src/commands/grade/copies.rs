@@ -1,9 +1,9 @@
 //! Prints the submissions that may be copies, with the evidence.
 
 use labkit_grader::Gradebook;
-use labkit_lab::text;
-use labkit_live::layout::truncate;
-use labkit_live::{Screen, Style};
+use labkit_screen::layout::truncate;
+use labkit_screen::{Screen, Style};
+use labkit_text::text;
 
 /// Maximum number of students that are listed for a finding, and the maximum width of an id.
 const STUDENTS_MAX: usize = 20;

@@ -5,8 +5,9 @@ use std::path::Path;
 
 use labkit_grader::class_folder::is_class_folder;
 use labkit_grader::{ClassError, StoredGradebook};
-use labkit_lab::{Text, shell_quoted, text};
-use labkit_live::Failure;
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 
 use super::arguments::{GradeArguments, GradeFormat};
 use crate::files::cannot_read;

@@ -3,9 +3,10 @@
 use std::path::PathBuf;
 
 use labkit_grader::{Change, Grade, Gradebook, GradedLab, Marks, Review, Status, Ungraded, WrittenFiles};
-use labkit_lab::{ClassReport, Outcome, Text, text};
-use labkit_live::layout::truncate;
-use labkit_live::{Exit, Failure, Screen, Style};
+use labkit_reports::report::{ClassReport, Outcome};
+use labkit_screen::layout::truncate;
+use labkit_screen::{Exit, Failure, Screen, Style};
+use labkit_text::{Text, text};
 
 use super::arguments::GradeFormat;
 use super::failures::{no_downloads, not_written};

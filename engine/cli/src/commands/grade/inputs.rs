@@ -5,13 +5,14 @@ use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use labkit_course::{LabFolder, MemoryFiles, PolicyFile};
 use labkit_grader::class_folder::is_class_folder;
 use labkit_grader::{
     AnswerSheet, Class, Context, CourseDownloads, Download, KnownLab, Roster, Rules, StoredGradebook,
     TABLE_BYTES_MAX, readable,
 };
-use labkit_lab::{LabFolder, MemoryFiles, PolicyFile, Text, text};
-use labkit_live::{Failure, Screen};
+use labkit_screen::{Failure, Screen};
+use labkit_text::{Text, text};
 
 use super::accept::repeat_command;
 use super::arguments::GradeArguments;

@@ -6,8 +6,10 @@
 
 use std::path::Path;
 
-use labkit_lab::{LabFolder, Text, shell_quoted, text};
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_course::LabFolder;
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::arguments::GradeArguments;

@@ -6,13 +6,15 @@ use std::io;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
+use labkit_course::LabFolder;
 use labkit_grader::{
     Event, GradedLab, Grading, LabVersion, Limits, Marks, Outdated, Pool, Results, ResultsOptions,
     StudentSubmission,
 };
-use labkit_lab::{ClassReport, GradedSubmission, LabFolder, Outcome as GradeOutcome, text};
-use labkit_live::layout::truncate;
-use labkit_live::{Failure, Screen};
+use labkit_reports::report::{ClassReport, GradedSubmission, Outcome as GradeOutcome};
+use labkit_screen::layout::truncate;
+use labkit_screen::{Failure, Screen};
+use labkit_text::text;
 
 use super::arguments::{GradeArguments, GradeFormat};
 use super::failures::no_worker;

@@ -19,9 +19,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_grader::worker::Worker;
 use labkit_grader::{ClassError, Download, Limits, StoredGradebook};
-use labkit_lab::report::gradescope_without_replay;
-use labkit_lab::{GradedSubmission, Outcome as GradeOutcome, Text, text};
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_reports::report::{GradedSubmission, Outcome as GradeOutcome, gradescope_without_replay};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::{Text, text};
 
 use crate::arguments::Global;
 use crate::course;

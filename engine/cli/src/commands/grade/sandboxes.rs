@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
+use labkit_course::translations::catalogues;
+use labkit_course::{LabFolder, MemoryFiles};
 use labkit_grader::{Isolation, Limits, Sandbox, SandboxError, student_programs};
-use labkit_lab::translations::catalogues;
-use labkit_lab::{LabFolder, MemoryFiles, text};
-use labkit_live::{Failure, Screen};
+use labkit_screen::{Failure, Screen};
+use labkit_text::text;
 
 use super::arguments::GradeArguments;
 use crate::arguments::Global;

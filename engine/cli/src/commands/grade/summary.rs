@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use labkit_lab::{ClassReport, GradedSubmission, Outcome as GradeOutcome, Text, Verdict, text};
-use labkit_live::layout::{columns, pad, truncate};
-use labkit_live::{Screen, Style};
+use labkit_reports::report::{ClassReport, GradedSubmission, Outcome as GradeOutcome, Verdict};
+use labkit_screen::layout::{columns, pad, truncate};
+use labkit_screen::{Screen, Style};
+use labkit_text::{Text, text};
 
 use super::arguments::{GradeArguments, GradeFormat};
 

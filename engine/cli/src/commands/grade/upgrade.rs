@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use labkit_grader::{Gradebook, class_folder, stamped_files};
-use labkit_lab::{Release, text};
-use labkit_live::{Failure, Screen};
+use labkit_screen::{Failure, Screen};
+use labkit_text::text;
+use labkit_work::Release;
 
 use super::arguments::GradeArguments;
 use crate::files::check_release;

@@ -3,8 +3,9 @@
 use std::io::{IsTerminal, stdin};
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{Text, shell_quoted, text};
-use labkit_live::{Failure, Outcome, Screen, Style};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::{Failure, Outcome, Screen, Style};
+use labkit_text::{Text, text};
 
 use super::{JoinArguments, folder, in_folder, overview};
 use crate::arguments::Global;

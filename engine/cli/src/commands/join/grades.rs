@@ -3,8 +3,8 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use labkit_grader::Feedback;
-use labkit_lab::{Text, text};
-use labkit_live::{Exit, Outcome, Screen, Style};
+use labkit_screen::{Exit, Outcome, Screen, Style};
+use labkit_text::{Text, text};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;

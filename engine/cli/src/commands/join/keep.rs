@@ -1,9 +1,10 @@
 //! `labkit join --keep-local` and `--keep-server`: merge the server's work, and choose where the lab continues. The other
 //! version stays in the history.
 
-use labkit_lab::{Snapshot, text};
+use labkit_live::Snapshot;
 use labkit_live::protocol::requests;
-use labkit_live::{Failure, Screen};
+use labkit_screen::{Failure, Screen};
+use labkit_text::text;
 use labkit_work::{Cause, Journal, Version, Work, WorkError};
 
 use super::{exam_folder, folder, in_folder};

@@ -8,8 +8,8 @@ mod overview;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use labkit_lab::text;
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::text;
 use serde_json::json;
 
 use super::shell::{self, ShellArguments};

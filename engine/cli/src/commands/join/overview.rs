@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Text, shell_quoted, text};
-use labkit_live::layout::format_duration;
-use labkit_live::{Exit, Outcome, Screen, Style};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::layout::format_duration;
+use labkit_screen::{Exit, Outcome, Screen, Style};
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::folder;

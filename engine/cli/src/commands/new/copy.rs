@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, renamed_copy, text};
-use labkit_live::Failure;
+use labkit_course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, renamed_copy};
+use labkit_screen::Failure;
+use labkit_text::text;
 
 use super::template::schema_line;
 use crate::arguments::Global;

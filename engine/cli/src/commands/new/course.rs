@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use include_dir::{Dir, include_dir};
-use labkit_lab::{Language, text};
-use labkit_live::{Exit, Outcome, Screen};
+use labkit_screen::{Exit, Outcome, Screen};
+use labkit_text::{Language, text};
 use serde_json::json;
 
 use super::template::{TemplateValues, write};

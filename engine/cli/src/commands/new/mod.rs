@@ -11,10 +11,11 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use include_dir::{Dir, include_dir};
-use labkit_lab::programs::TYPES;
-use labkit_lab::{Language, Text, add_lab_to_course, load_course, text};
-use labkit_live::help::examples;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_cluster::programs::TYPES;
+use labkit_commands::help::examples;
+use labkit_course::{add_lab_to_course, load_course};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::{Language, Text, text};
 use serde_json::json;
 
 use super::draft::{self, DraftArguments};
@@ -61,7 +62,7 @@ pub enum NewCommand {
     #[command(after_help = examples(&["labkit new translation ja"]))]
     Translation {
         /// The language of the translation, such as ja or pt-BR.
-        #[arg(value_name = "LANGUAGE", value_parser = labkit_live::arguments::language)]
+        #[arg(value_name = "LANGUAGE", value_parser = labkit_commands::arguments::language)]
         new_language: Language,
     },
 }

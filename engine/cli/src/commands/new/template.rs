@@ -4,8 +4,8 @@
 use std::path::{Component, Path, PathBuf};
 
 use include_dir::{Dir, DirEntry};
-use labkit_lab::Language;
-use labkit_live::Failure;
+use labkit_screen::Failure;
+use labkit_text::Language;
 
 use crate::files::write_file;
 

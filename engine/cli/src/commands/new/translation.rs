@@ -1,7 +1,7 @@
 //! `labkit new translation`: writes an empty catalogue of labkit's messages.
 
-use labkit_lab::{Language, text};
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::{Language, text};
 use serde_json::json;
 
 use crate::arguments::Global;
@@ -16,7 +16,7 @@ pub fn translation(screen: &Screen, global: &Global, language: Language) -> Outc
     if path.symlink_metadata().is_ok() {
         return Err(Failure::usage(text!("{shown} already exists")));
     }
-    write_file(&path, text::template(language))?;
+    write_file(&path, labkit_text::template(language))?;
     if screen.json {
         screen.print_json(&json!({ "language": language, "file": path }));
     } else {

@@ -5,8 +5,9 @@
 
 use std::fmt::Write as _;
 
-use labkit_lab::cel::Cel;
-use labkit_lab::{parse_lab, to_yaml};
+use labkit_course::parse_lab;
+use labkit_notation::cel::Cel;
+use labkit_notation::document::to_yaml;
 use labkit_sim::seed::fnv1a;
 use serde_json::Value;
 

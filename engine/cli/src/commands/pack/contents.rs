@@ -5,10 +5,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use labkit_lab::files::load::is_of_solutions;
-use labkit_lab::page::{Link, Page, Reader, within};
-use labkit_lab::{Files, LabFolder, parse_lab};
-use labkit_live::Failure;
+use labkit_course::page::{Link, Page, Reader, within};
+use labkit_course::{Files, LabFolder, is_of_solutions, parse_lab};
+use labkit_screen::Failure;
 use serde_json::Value;
 
 use crate::files::cannot_read;

@@ -1,7 +1,8 @@
 //! Warns about labs that are not suitable for an exam.
 
-use labkit_lab::{LabFolder, Text, load_lab_by_name, text};
+use labkit_course::{LabFolder, load_lab_by_name};
 use labkit_live::readme::{Part, Readme};
+use labkit_text::{Text, text};
 
 use crate::files::EmbeddedFiles;
 

@@ -8,9 +8,11 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_lab::page::{Page, Reader};
-use labkit_lab::{Files, LabEntry, LabFolder, MemoryFiles, Text, decode, drill_files, load_lab, text};
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_course::page::{Page, Reader};
+use labkit_course::{Files, LabEntry, LabFolder, MemoryFiles, drill_files, load_lab};
+use labkit_notation::document::decode;
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use crate::arguments::Global;
@@ -144,7 +146,7 @@ fn collect(
 ) -> Result<Contents, Failure> {
     let mut all = Contents::default();
     all.files.insert("course.yaml".to_owned(), course_of(open_course, chosen));
-    for (_, path) in labkit_lab::translations::catalogues(source) {
+    for (_, path) in labkit_course::translations::catalogues(source) {
         let bytes = source.read(&path).map_err(|error| cannot_read(Path::new(&path), &error))?;
         all.files.insert(path, bytes);
     }

@@ -7,8 +7,8 @@ use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::process::Command;
 
-use labkit_live::commands::status::UP_FOLDER;
-use labkit_live::{Failure, Screen};
+use labkit_commands::status::UP_FOLDER;
+use labkit_screen::{Failure, Screen};
 use labkit_sim::seed::fnv1a;
 
 use super::link::LINK_VARIABLE;

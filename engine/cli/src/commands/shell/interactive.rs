@@ -8,8 +8,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use clap_complete::Shell;
-use labkit_lab::{shell_quoted, text};
-use labkit_live::{Failure, Screen};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::{Failure, Screen};
+use labkit_text::text;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tokio::signal::unix::SignalKind;

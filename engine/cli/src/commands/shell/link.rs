@@ -5,8 +5,8 @@
 use std::path::Path;
 use std::{fs, io};
 
-use labkit_lab::Language;
-use labkit_live::Failure;
+use labkit_screen::Failure;
+use labkit_text::Language;
 
 use crate::files::cannot_create;
 use crate::state::LabState;

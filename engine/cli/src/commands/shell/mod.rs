@@ -13,12 +13,13 @@ use std::io::ErrorKind;
 use std::os::unix::process::CommandExt;
 
 use clap::Args;
-use labkit_lab::{shell_quoted, text};
-use labkit_live::arguments::LabSelector;
-use labkit_live::commands::task;
+use labkit_commands::arguments::LabSelector;
+use labkit_commands::task;
 use labkit_live::protocol::replies::Status;
 use labkit_live::protocol::requests;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::text;
 
 use super::home;
 use super::start::{self, Pace, StartArguments, Started};

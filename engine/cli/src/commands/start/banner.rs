@@ -1,10 +1,13 @@
 //! The output of `labkit start` and `labkit shell`: the first task, how to connect, and the next commands.
 
-use labkit_lab::{LabFolder, Text, drills, shell_quoted, text};
-use labkit_live::commands::{exam, restore, task};
+use labkit_commands::{exam, restore, task};
+use labkit_course::{LabFolder, drills};
 use labkit_live::protocol::replies::{ExamView, Ready};
 use labkit_live::readme::{Part, Readme};
-use labkit_live::{Failure, LiveLab, LiveOptions, Screen, Style};
+use labkit_live::{LiveLab, LiveOptions};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::{Failure, Screen, Style};
+use labkit_text::{Text, text};
 
 use super::plan::StartPlan;
 use crate::state::{LabState, State};
@@ -64,7 +67,7 @@ impl Started {
                 Some(_) => instructions,
                 None => {
                     let whole = task.with_limits(instructions, |_| 0);
-                    Text::plain(labkit_live::commands::quiz::until_open_quiz(
+                    Text::plain(labkit_commands::quiz::until_open_quiz(
                         screen,
                         whole.for_language(language),
                         &[],

@@ -11,11 +11,12 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::process::{Command, Stdio};
 
 use clap::Args;
-use labkit_lab::{LabFolder, Mode, Text, text};
-use labkit_live::commands::student::is_same_id;
+use labkit_commands::student::is_same_id;
+use labkit_course::{LabFolder, Mode};
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::Ready;
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::{Text, text};
 
 use crate::arguments::Global;
 use crate::commands::shell::link;

@@ -1,7 +1,7 @@
 //! `--pace`: whether a lab waits after a finished task.
 
 use clap::ValueEnum;
-use labkit_lab::session::TaskPace;
+use labkit_live::session::TaskPace;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
 pub enum Pace {

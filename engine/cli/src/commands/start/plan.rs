@@ -1,10 +1,12 @@
 //! Decides where a started lab begins: where an interrupted lab has left off, at a snapshot, or at the beginning. A lab
 //! that was stopped continues only with `--continue`, in `labkit shell`, or during an exam.
 
-use labkit_lab::{LabFolder, Text, text};
-use labkit_live::commands::restore;
+use labkit_commands::restore;
+use labkit_course::LabFolder;
 use labkit_live::protocol::replies::Resumed;
-use labkit_live::{Computer, Failure, LiveOptions, Screen, StartPoint};
+use labkit_live::{Computer, LiveOptions, StartPoint};
+use labkit_screen::{Failure, Screen};
+use labkit_text::{Text, text};
 
 use super::{Pace, StartArguments, student};
 use crate::arguments::Global;

@@ -3,10 +3,13 @@
 
 use std::io::{IsTerminal, stdin};
 
-use labkit_lab::{LabFolder, Text, shell_quoted, text};
-use labkit_live::commands::student::is_same_id;
+use labkit_commands::student::is_same_id;
+use labkit_course::LabFolder;
+use labkit_live::LiveOptions;
 use labkit_live::protocol::requests;
-use labkit_live::{Failure, LiveOptions, Screen};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::{Failure, Screen};
+use labkit_text::{Text, text};
 
 use super::StartArguments;
 use crate::control::ask;

@@ -4,12 +4,12 @@ use std::path::PathBuf;
 
 use async_trait::async_trait;
 use labkit_cluster::TimelineEntry;
-use labkit_lab::real_time::Finding;
-use labkit_lab::text;
 use labkit_live::protocol::replies::{TrialView, Trials};
-use labkit_live::protocol::{Request, TypedRequest};
-use labkit_live::{Client, Failure, trial_view};
-use labkit_operator_trials::{Findings, TrialFinding};
+use labkit_live::protocol::{Client, Request, TypedRequest};
+use labkit_live::trial_view;
+use labkit_operator_trials::{Finding, Findings, TrialFinding};
+use labkit_screen::Failure;
+use labkit_text::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -7,16 +7,19 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use labkit_lab::files::load::manifest_files;
-use labkit_lab::manifests::Manifests;
-use labkit_lab::real_time::{Finding, LIVE_SEEDS, Samples, Scenario};
-use labkit_lab::{LabFolder, Report, Verdict, shell_quoted, text};
-use labkit_live::commands::trial::{self, CommandArguments, TrialArguments};
-use labkit_live::{Exit, Failure, Outcome, Screen, Style};
+use labkit_commands::trial::{self, CommandArguments, TrialArguments};
+use labkit_course::{LabFolder, manifest_files};
+use labkit_notation::manifests::Manifests;
+use labkit_notation::shell_words::shell_quoted;
 use labkit_operator_trials::{
-    Bench, BenchOptions, Findings, JOBS, LocalCommand, PATIENCE_SECONDS, Selection, compare, try_lab,
+    Bench, BenchOptions, Finding, Findings, JOBS, LocalCommand, PATIENCE_SECONDS, Samples, Scenario,
+    Selection, compare, try_lab,
 };
+use labkit_reports::report::{Report, Verdict};
+use labkit_run::program_cases::LIVE_SEEDS;
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Seed;
+use labkit_text::text;
 
 use super::grade::install_interrupt_flag;
 use crate::arguments::Global;
@@ -83,7 +86,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TrialArguments) -> Outc
     })
 }
 
-fn without_lab() -> labkit_lab::Text {
+fn without_lab() -> labkit_text::Text {
     text!(
         "name a lab, as in --lab 8.1, or test without one: labkit trial --definitions FILE --samples FILE -- COMMAND"
     )

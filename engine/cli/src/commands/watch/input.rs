@@ -7,8 +7,8 @@ use std::collections::VecDeque;
 use std::io::{IsTerminal, Stdin, stdin};
 use std::task::{Context, Poll};
 
-use labkit_lab::text;
-use labkit_live::Failure;
+use labkit_screen::Failure;
+use labkit_text::text;
 use nix::sys::signal::{Signal as Number, raise};
 use nix::sys::termios::{
     LocalFlags, SetArg, SpecialCharacterIndices as Index, Termios, tcgetattr, tcsetattr,

@@ -6,12 +6,12 @@ mod view;
 
 use std::time::Duration;
 
-use labkit_lab::text;
-use labkit_live::arguments::LabSelector;
-use labkit_live::commands::{check, hint, lesson};
+use labkit_commands::arguments::LabSelector;
+use labkit_commands::{check, hint, lesson};
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
 use labkit_live::protocol::requests;
-use labkit_live::{Exit, Failure, Outcome, Screen};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::text;
 use tokio::time::Instant;
 
 use crate::arguments::Global;

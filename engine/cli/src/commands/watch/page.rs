@@ -1,12 +1,12 @@
 //! Lays out the page of `labkit watch` for the size of the terminal: the task's text beside the checks if both fit, else
 //! below them.
 
-use labkit_lab::{Text, text};
-use labkit_live::commands::check::{self, Detail};
-use labkit_live::commands::task;
-use labkit_live::layout::{columns, pad};
+use labkit_commands::check::{self, Detail};
+use labkit_commands::task;
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
-use labkit_live::{Screen, Style};
+use labkit_screen::layout::{columns, pad};
+use labkit_screen::{Screen, Style};
+use labkit_text::{Text, text};
 
 /// Minimum width of the text and of the checks if they are side by side.
 const COLUMN_MIN: usize = 46;
@@ -221,8 +221,9 @@ fn height(screen: &Screen, rows: &[String]) -> usize {
 
 #[cfg(test)]
 pub(super) mod tests {
-    use labkit_lab::{Language, Verdict};
     use labkit_live::protocol::replies::{CheckView, TaskView};
+    use labkit_reports::report::Verdict;
+    use labkit_text::Language;
 
     use super::*;
 

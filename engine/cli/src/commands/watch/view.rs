@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Text, Verdict, text};
-use labkit_live::Screen;
-use labkit_live::commands::check;
+use labkit_commands::check;
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
+use labkit_reports::report::Verdict;
+use labkit_screen::Screen;
+use labkit_text::{Text, text};
 
 use super::page::Page;
 use crate::terminal::{has_cursor_control, print_raw, resized};

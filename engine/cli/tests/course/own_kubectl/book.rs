@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use labkit_lab::shell_quoted;
+use labkit_notation::shell_words::shell_quoted;
 use regex::Regex;
 use serde_json::Value;
 
@@ -108,7 +108,7 @@ pub fn files(folder: &Path, ending: &str) -> Vec<PathBuf> {
 
 /// Returns the commands in each code block of a page. The loop of a controller is also in a lab's `controller.sh`.
 fn blocks(page: &str) -> impl Iterator<Item = Vec<String>> {
-    labkit_lab::page::Page::parse(page).blocks.into_iter().filter_map(|block| {
+    labkit_course::page::Page::parse(page).blocks.into_iter().filter_map(|block| {
         let (language, code) = block.fenced_code()?;
         let lines = code.replace("|\n", "| ").replace("\\\n", " ");
         let prompt = match language {

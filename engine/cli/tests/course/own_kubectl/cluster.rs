@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use labkit_cluster::{Cluster, ClusterSpec, ServeOptions};
-use labkit_lab::Session;
+use labkit_live::session::Session;
 use labkit_sim::{Pace, World};
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

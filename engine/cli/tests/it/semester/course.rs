@@ -1,6 +1,7 @@
 //! A course of small labs with variants, and its students.
 
-use labkit_lab::{LabFolder, MemoryFiles, load_lab, student_seed};
+use labkit_course::variants::student_seed;
+use labkit_course::{LabFolder, MemoryFiles, load_lab};
 use labkit_sim::Seed;
 
 use crate::home::Home;

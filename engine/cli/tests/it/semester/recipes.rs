@@ -15,7 +15,7 @@ fn recipe(marker: &str) -> String {
         let page =
             format!("{}/../../book/src/{language}/instructors/autograders.md", env!("CARGO_MANIFEST_DIR"));
         let page = fs::read_to_string(page).unwrap();
-        let page = labkit_lab::page::Page::parse(&page);
+        let page = labkit_course::page::Page::parse(&page);
         let (_, code) = page.fenced_code().find(|(_, code)| code.contains(marker)).unwrap();
         code.replace("kill-the-leader", "lab-0")
     });

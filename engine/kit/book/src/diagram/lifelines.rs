@@ -1,6 +1,6 @@
 //! Draws a sequence diagram.
 
-use labkit_lab::picture::FrameKind;
+use labkit_reports::picture::FrameKind;
 
 use super::sequence::{Row, Sequence};
 use super::svg::{Svg, text_size};

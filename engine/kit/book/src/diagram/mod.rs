@@ -13,8 +13,8 @@ mod sequence;
 mod svg;
 pub mod writes;
 
-use labkit_lab::picture::Picture;
-use labkit_lab::text;
+use labkit_reports::picture::Picture;
+use labkit_text::text;
 use serde::Serialize;
 
 use crate::Language;
@@ -107,7 +107,7 @@ mod tests {
         });
         for path in files.filter(|path| path.extension().is_some_and(|extension| extension == "md")) {
             let text = std::fs::read_to_string(&path).unwrap();
-            let page = labkit_lab::page::Page::parse(&text);
+            let page = labkit_course::page::Page::parse(&text);
             for (_, source) in page.fenced_code().filter(|(language, _)| *language == "mermaid") {
                 assert!(svg(source).is_some(), "{}:\n{source}", path.display());
                 drawn += 1;

@@ -4,12 +4,11 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use labkit_lab::picture::{Frame, FrameKind, Picture, apply};
-use labkit_lab::text;
+use labkit_reports::picture::{Frame, FrameKind, Picture, apply};
+use labkit_text::text;
 use regex::Regex;
 
-use super::component;
-use super::label_lines;
+use super::{component, label_lines};
 use crate::Language;
 use crate::templates::duration;
 

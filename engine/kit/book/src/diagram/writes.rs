@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use labkit_lab::RequestStages;
-use labkit_lab::picture::Writer;
+use labkit_reports::picture::Writer;
+use labkit_reports::request_stages::RequestStages;
 
-use super::Diagram;
-use super::component;
+use super::{Diagram, component};
 use crate::Language;
 
 /// Number of resources that are named for a controller. The namespace controller deletes all kinds.
@@ -66,7 +65,7 @@ fn label(lines: &[impl AsRef<str>]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use labkit_lab::{Language, Text};
+    use labkit_text::{Language, Text};
 
     use super::*;
 

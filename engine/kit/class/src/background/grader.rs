@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use labkit_grader::Overview;
-use labkit_lab::{Language, Text, text};
+use labkit_text::{Language, Text, text};
 use parking_lot::{Condvar, Mutex};
 
 use crate::folder::Folder;

@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime};
 use jiff::Timestamp;
 use labkit_grader::AnswerSheet;
 use labkit_grader::class_folder::roster_files;
-use labkit_lab::text;
+use labkit_text::text;
 
 use crate::folder::{Author, Change};
 use crate::room::{Room, Subject};

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use jiff::Timestamp;
 use labkit_grader::class_folder::{lock, write_synced};
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::Folder;

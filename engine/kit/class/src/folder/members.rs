@@ -4,8 +4,8 @@ use std::fs::{self, File};
 use std::io;
 
 use labkit_grader::class_folder::{Member, Members, STUDENT, STUDENT_COPY, WORK, lock, write_synced};
-use labkit_lab::report::csv::{id_cell, line};
-use labkit_lab::text;
+use labkit_reports::report::csv::{id_cell, line};
+use labkit_text::text;
 
 use super::{Author, Change, EARLIER_GRADEBOOK, Folder};
 use crate::secrets::{new_token, secret};

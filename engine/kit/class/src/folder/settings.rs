@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use labkit_grader::class_folder::{ExamSchedule, SETTINGS, read_json, write_synced};
-use labkit_lab::Release;
+use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 
 use super::Folder;

@@ -11,17 +11,19 @@ use std::fs;
 use std::io::ErrorKind;
 use std::sync::Arc;
 
+use labkit_course::policy::GradingPolicy;
+use labkit_course::{MemoryFiles, PolicyFile};
 use labkit_grader::class_folder::{Member, describe_problems, enrolled, shown_path, write_synced};
 use labkit_grader::{KnownLab, Roster, Rules};
-use labkit_lab::policy::GradingPolicy;
-use labkit_lab::{Diagnostic, MemoryFiles, PolicyFile, Text, text};
+use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::Document;
-
-pub(crate) use yaml::Edit;
+use labkit_text::{Text, text};
 
 use crate::folder::{Author, Change, Folder};
 use crate::refusal::Refusal;
 use crate::room::{Room, Subject};
+
+pub(crate) use yaml::Edit;
 
 const EMPTY: &str = "apiVersion: labkit.dev/v1\nkind: GradingPolicy\n";
 

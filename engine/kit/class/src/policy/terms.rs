@@ -2,9 +2,9 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use labkit_course::policy::{LabPolicy, LatePenalty, Override};
 use labkit_grader::class_folder::Member;
 use labkit_grader::{KnownLab, Rules};
-use labkit_lab::policy::{LabPolicy, LatePenalty, Override};
 use serde_json::{Value, json};
 
 use super::{Edit, Policy};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use labkit_grader::{Grade, Status};
-use labkit_lab::Text;
+use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -2,9 +2,9 @@
 //! so that the second of two people who edit at once is told about the first.
 
 use jiff::Timestamp;
+use labkit_course::policy::LatePenalty;
 use labkit_grader::{Marking, Remedy};
-use labkit_lab::Text;
-use labkit_lab::policy::LatePenalty;
+use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use labkit_grader::class_folder::Sitting;
-use labkit_lab::Text;
+use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use labkit_lab::{Language, text};
+use labkit_text::{Language, text};
 use warp::http::header::{ACCEPT, COOKIE};
 use warp::http::{HeaderMap, StatusCode};
 use warp::path::Peek;

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use bytes::Buf;
 use futures::Stream;
 use jiff::Timestamp;
-use labkit_lab::{Language, text};
+use labkit_text::{Language, text};
 use serde::Deserialize;
 use warp::filters::BoxedFilter;
 use warp::http::header::{ACCEPT_LANGUAGE, AUTHORIZATION, CONTENT_LENGTH};

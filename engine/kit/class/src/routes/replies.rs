@@ -1,7 +1,7 @@
 //! The forms of responses.
 
 use bytes::Bytes;
-use labkit_lab::Language;
+use labkit_text::Language;
 use serde::Serialize;
 use warp::Reply;
 use warp::http::StatusCode;

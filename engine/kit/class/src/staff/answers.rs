@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use labkit_grader::{Answer, AnswerSheet, Marking};
-use labkit_lab::text;
+use labkit_text::text;
 
 use super::Staff;
 use super::names::Names;

@@ -1,6 +1,6 @@
 //! Gives each assistant a link of their own, and withdraws it.
 
-use labkit_lab::text;
+use labkit_text::text;
 
 use super::Staff;
 use crate::folder::Assistant;

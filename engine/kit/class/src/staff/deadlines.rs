@@ -1,9 +1,9 @@
 //! Shows and changes the late penalty, the deadlines and the overrides.
 
 use jiff::Timestamp;
+use labkit_course::policy::Override;
 use labkit_grader::class_folder::shown_path;
-use labkit_lab::policy::Override;
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 use super::Staff;
 use super::names::Names;

@@ -2,7 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use labkit_grader::class_folder::{ExamSchedule, Sitting};
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 use super::Staff;
 use crate::protocol::{Empty, ExamRequest, ExtraTimeRequest, SittingRequest};

@@ -3,7 +3,7 @@
 use std::fs;
 
 use labkit_grader::{Enrollment, Feedback, Row};
-use labkit_lab::text;
+use labkit_text::text;
 use warp::http::StatusCode;
 
 use super::Staff;

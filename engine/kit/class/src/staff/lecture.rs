@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use jiff::Timestamp;
-use labkit_lab::text;
+use labkit_text::text;
 use qrcodegen::{QrCode, QrCodeEcc};
 
 use super::Staff;

@@ -17,7 +17,7 @@ mod reviews;
 mod wall;
 
 use labkit_grader::class_folder::Member;
-use labkit_lab::{Language, Text};
+use labkit_text::{Language, Text};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -8,7 +8,7 @@ use labkit_grader::class_folder::{
     Field, Member, describe_problems, follow_roster, roster_file, roster_files, shown_path,
 };
 use labkit_grader::{Enrollment, Roster, Student, class_work};
-use labkit_lab::text;
+use labkit_text::text;
 
 use super::Staff;
 use crate::folder::Folder;

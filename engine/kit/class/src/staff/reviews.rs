@@ -1,7 +1,7 @@
 //! The list "To review", and the decisions that take an entry off it.
 
 use labkit_grader::{Acceptance, Concern, Remedy};
-use labkit_lab::text;
+use labkit_text::text;
 
 use super::Staff;
 use super::names::Names;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use labkit_grader::class_folder::{ExamSchedule, Window};
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 use super::{Staff, answers};
 use crate::folder::Author;

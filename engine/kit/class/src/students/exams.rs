@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use labkit_grader::class_folder::{Member, Window};
-use labkit_lab::text;
+use labkit_text::text;
 use labkit_work::Receipt;
 use warp::http::StatusCode;
 

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use labkit_grader::class_folder::Member;
 use labkit_grader::{Feedback, Overview, Row};
-use labkit_lab::Language;
+use labkit_text::Language;
 
 use crate::protocol::{Cell, OwnGrade, OwnGrades};
 use crate::refusal::Refusal;

@@ -11,7 +11,7 @@ use std::time::Instant;
 use jiff::Timestamp;
 use labkit_grader::class_folder::Member;
 use labkit_grader::{Student, readable};
-use labkit_lab::text;
+use labkit_text::text;
 use warp::http::StatusCode;
 
 use crate::protocol::{JoinRequest, Pulse, PulseRequest, Welcome, WhoAmI};

@@ -18,14 +18,16 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use labkit_checks::Task;
 use labkit_grader::class_work::{self, ClassWork};
-use labkit_lab::{Task, Text, text};
+use labkit_text::{Text, text};
 use labkit_work::{Changes, Version, Work};
 
 use self::budget::Share;
 use self::summary::Revision;
-pub(crate) use self::summary::Summary;
 use crate::refusal::Refusal;
+
+pub(crate) use self::summary::Summary;
 
 /// The number of revisions that are remembered. A computer with an older one sends all its records.
 const REVISIONS_MAX: usize = 32;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::Task;
+use labkit_checks::Task;
 use labkit_work::HomeFiles;
 use serde::de::{self, DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Deserializer, Serialize};

@@ -1,7 +1,7 @@
 //! Exchanges records with a page or a terminal.
 
 use labkit_grader::class_work;
-use labkit_lab::text;
+use labkit_text::text;
 use labkit_work::{Changes, FileError, RECORDS_MAX, Receipt, WorkError, WorkFile};
 
 use super::{OpenWork, Store, part_in_mode};

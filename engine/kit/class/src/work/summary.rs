@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use jiff::Timestamp;
+use labkit_checks::Task;
 use labkit_grader::class_work::JOURNAL_COMPUTER;
-use labkit_lab::Task;
 use labkit_work::{Cause, EntryId, Journal, Receipt, Work, WorkError};
 use ring::digest::{Context, SHA256};
 

@@ -5,8 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
+use labkit_checks::Task;
 use labkit_grader::class_work;
-use labkit_lab::{Language, Task};
+use labkit_text::Language;
 use labkit_work::{
     BRANCHES_MAX, Cause, Changes, Cursor, HomeFile, HomeFiles, Journal, JournalHeader, RECORDS_MAX, Receipt,
     Work,

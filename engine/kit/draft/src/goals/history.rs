@@ -1,10 +1,10 @@
 //! Proposes goals for work that a later step of the solution takes back, so that the objects at the end do not show it.
 
 use labkit_api::json::Json;
-use labkit_lab::steps::Step;
 use labkit_lint::effect::{Change, Effect, Part, is_same, kubectl_name, title_of};
 use labkit_lint::manifests;
 use labkit_notation::template::plain_text;
+use labkit_steps::Step;
 use labkit_text::text;
 use serde_json::{Value, json};
 

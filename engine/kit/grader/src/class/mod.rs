@@ -14,8 +14,9 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use labkit_lab::report::{Platform, Source};
-use labkit_lab::{GradedSubmission, Language, Text, student_seed, text};
+use labkit_course::variants::student_seed;
+use labkit_reports::report::{GradedSubmission, Platform, Source};
+use labkit_text::{Language, Text, text};
 
 use crate::download::{Download, Upload};
 use crate::gradebook::Rules;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::report::Platform;
-use labkit_lab::{Text, text};
+use labkit_reports::report::Platform;
+use labkit_text::{Text, text};
 
 use crate::download::Upload;
 use crate::roster::{Match, Roster, Student};

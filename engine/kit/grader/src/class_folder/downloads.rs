@@ -5,8 +5,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
-use labkit_lab::report::{Platform, Source};
-use labkit_lab::{Text, text};
+use labkit_reports::report::{Platform, Source};
+use labkit_text::{Text, text};
 use serde::Deserialize;
 
 use super::{

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::{LINKS, STUDENT, STUDENT_COPY, WORK, read_json};

@@ -24,16 +24,17 @@ mod member;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{Diagnostic, Language, Text};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_text::{Language, Text};
 
+use crate::roster::Roster;
+
+pub use crate::gradebook::MARKS;
+pub use crate::stored::{lock, read_json, write_synced};
 pub use downloads::enrolled;
 pub use enrollment::{Enrolled, Field, follow_roster};
 pub use exams::{ExamSchedule, Sitting, Window};
 pub use member::{KEY_LENGTH, Member, Members};
-
-pub use crate::gradebook::MARKS;
-use crate::roster::Roster;
-pub use crate::stored::{lock, read_json, write_synced};
 
 /// The file that marks the folder of a class.
 pub const SETTINGS: &str = "class.json";

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Zoned;
 use jiff::tz::TimeZone;
-use labkit_lab::report::{Platform, Source};
-use labkit_lab::{GradedSubmission, Outcome, Text, text};
+use labkit_reports::report::{GradedSubmission, Outcome, Platform, Source};
+use labkit_text::{Text, text};
 
 use super::deadlines::Deadlines;
 use super::platform::PlatformColumn;

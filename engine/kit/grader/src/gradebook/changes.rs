@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{ClassReport, Language};
+use labkit_reports::report::ClassReport;
+use labkit_text::Language;
 use serde::Serialize;
 
 use super::{Gradebook, Row, Status};

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
-use labkit_lab::policy::LatePenalty;
-use labkit_lab::report::{Platform, Source, WorkChoice};
-use labkit_lab::{GradedSubmission, Text, text};
+use labkit_course::policy::LatePenalty;
+use labkit_reports::report::{GradedSubmission, Platform, Source, WorkChoice};
+use labkit_text::{Text, text};
 
 use super::rules::{Exception, LabRules, Rules};
 use super::{Grade, rounded};

@@ -8,9 +8,9 @@
 use std::collections::BTreeMap;
 
 use handlebars::html_escape;
-use labkit_lab::Language;
-use labkit_lab::report::Platform;
-use labkit_lab::report::csv::line;
+use labkit_reports::report::Platform;
+use labkit_reports::report::csv::line;
+use labkit_text::Language;
 
 use super::platform::PlatformColumn;
 use super::{Grade, Gradebook, GradedLab, Row, Rules, Status};

@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use labkit_lab::grade::other_version_warning;
-use labkit_lab::report::Platform;
-use labkit_lab::{CheckReport, GradedSubmission, Language, Outcome, Text, Verdict, text};
+use labkit_replay::grade::other_version_warning;
+use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Platform, Verdict};
+use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

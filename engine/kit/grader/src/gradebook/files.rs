@@ -5,9 +5,11 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use jiff::Timestamp;
-use labkit_lab::copies::Finding;
-use labkit_lab::report::csv::{id_cell, line};
-use labkit_lab::{GradedSubmission, Language, Release, Text, text};
+use labkit_reports::copies::Finding;
+use labkit_reports::report::GradedSubmission;
+use labkit_reports::report::csv::{id_cell, line};
+use labkit_text::{Language, Text, text};
+use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 
 use super::exports::{Export, PLATFORMS};

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use labkit_lab::report::EarlierPoints;
-use labkit_lab::report::csv::{id_cell, line};
-use labkit_lab::{GradedSubmission, Language, Outcome, Text, text};
+use labkit_reports::report::csv::{id_cell, line};
+use labkit_reports::report::{EarlierPoints, GradedSubmission, Outcome};
+use labkit_text::{Language, Text, text};
 
 use super::{Grade, Gradebook, GradedLab, Status};
 use crate::results::write_together;

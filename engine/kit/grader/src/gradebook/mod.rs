@@ -36,7 +36,8 @@ use std::path::PathBuf;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use labkit_lab::{ClassReport, GradedSubmission, Language, Text, text};
+use labkit_reports::report::{ClassReport, GradedSubmission};
+use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

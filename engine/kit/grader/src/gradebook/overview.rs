@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use labkit_lab::{ClassReport, GradedSubmission, Language, Text, text};
+use labkit_reports::report::{ClassReport, GradedSubmission};
+use labkit_text::{Language, Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Remedy, Row, Status};

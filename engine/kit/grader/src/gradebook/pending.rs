@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Outcome, Text, text};
+use labkit_reports::report::Outcome;
+use labkit_text::{Text, text};
 
 use super::Gradebook;
 

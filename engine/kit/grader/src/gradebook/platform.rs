@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::report::Platform;
-use labkit_lab::{Language, Text, text};
+use labkit_reports::report::Platform;
+use labkit_text::{Language, Text, text};
 
 use super::{Grade, GradedLab, Rules, Status};
 use crate::roster::table::parse_number;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::grade::other_version_warning;
-use labkit_lab::report::Source;
-use labkit_lab::{GradedSubmission, Language, Outcome, Text, text};
+use labkit_replay::grade::other_version_warning;
+use labkit_reports::report::{GradedSubmission, Outcome, Source};
 use labkit_sim::seed::fnv1a;
+use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -69,7 +69,7 @@ impl Review {
 }
 
 impl Gradebook {
-    /// Possible copies are not included, because [`labkit_lab::ClassReport::copies`] lists them with their evidence.
+    /// Possible copies are not included, because [`labkit_reports::report::ClassReport::copies`] lists them with their evidence.
     pub fn reviews(&self, language: Language) -> Vec<Review> {
         let mut found: BTreeMap<(bool, usize, String), Vec<String>> = BTreeMap::new();
         for (index, concern) in self.grade_concerns().filter(|(_, concern)| !self.is_settled(concern)) {

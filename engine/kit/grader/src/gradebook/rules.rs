@@ -4,8 +4,11 @@ use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
-use labkit_lab::policy::{LatePenalty, Override};
-use labkit_lab::{Diagnostic, LabFolder, PolicyFile, Text, did_you_mean, text};
+use labkit_course::policy::{LatePenalty, Override};
+use labkit_course::{LabFolder, PolicyFile};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::did_you_mean;
+use labkit_text::{Text, text};
 
 use crate::roster::{Roster, id_key};
 use crate::submission_files::sources::program_files;

@@ -1,7 +1,8 @@
 //! Tests of deadlines, overrides and invalid policies.
 
-use labkit_lab::report::{Platform, Source};
-use labkit_lab::{Diagnostic, GradedSubmission, MemoryFiles, Outcome, PolicyFile};
+use labkit_course::{MemoryFiles, PolicyFile};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_reports::report::{GradedSubmission, Outcome, Platform, Source};
 
 use super::*;
 use crate::roster::Roster;

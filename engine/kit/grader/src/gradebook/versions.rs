@@ -2,8 +2,9 @@
 //! differ from the live run.
 
 use jiff::Timestamp;
-use labkit_lab::report::{Source, UnconfirmedClaim, UncountedReason};
-use labkit_lab::{GradedSubmission, Language, Outcome, Text, shell_quoted, text};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_reports::report::{GradedSubmission, Outcome, Source, UnconfirmedClaim, UncountedReason};
+use labkit_text::{Language, Text, text};
 
 use super::{Concern, Gradebook, Remedy, Review};
 

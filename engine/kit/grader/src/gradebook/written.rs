@@ -8,9 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 
-use labkit_lab::report::csv::{id_cell, line};
-use labkit_lab::{Diagnostic, GradedSubmission, Language, Text, text};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_reports::report::GradedSubmission;
+use labkit_reports::report::csv::{id_cell, line};
 use labkit_sim::seed::fnv1a;
+use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::report::{
-    FailedReplay, Source, UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice,
+use labkit_reports::report::{
+    Divergence, FailedReplay, Outcome, Source, UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice,
 };
-use labkit_lab::{Divergence, Outcome, Text, text};
+use labkit_text::{Text, text};
 use labkit_work::{Candidate, Choice, Confirmed, Decision, Policy, Replay, Version, choose};
 
 use super::History;

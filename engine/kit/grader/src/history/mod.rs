@@ -15,7 +15,7 @@ mod written;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::report::WrittenAnswer;
+use labkit_reports::report::WrittenAnswer;
 use labkit_work::{Candidate, FieldValues};
 use serde::{Deserialize, Serialize};
 

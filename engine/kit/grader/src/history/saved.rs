@@ -4,10 +4,13 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{
-    Diagnostic, GradeOptions, Lab, LabFolder, Language, MemoryFiles, Outcome, Submission, Text, decode,
-    grade, load_submission, text, written_answers,
-};
+use labkit_course::{Lab, LabFolder, MemoryFiles, Submission};
+use labkit_live::session::load_submission;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::decode;
+use labkit_replay::{GradeOptions, grade, written_answers};
+use labkit_reports::report::Outcome;
+use labkit_text::{Language, Text, text};
 use labkit_work::{
     Choice, FILE_BYTES_MAX, FieldValues, Policy, RawSnapshot, Replay, Version, Work, WorkError,
 };

@@ -2,8 +2,8 @@
 
 use std::convert::Infallible;
 
-use labkit_lab::report::{Source, UnconfirmedClaim};
-use labkit_lab::{Language, Outcome, Report};
+use labkit_reports::report::{Outcome, Report, Source, UnconfirmedClaim};
+use labkit_text::Language;
 use labkit_work::{Cause, HomeFiles, Journal, JournalHeader, Work};
 use serde_json::json;
 

@@ -17,8 +17,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::copies::Finding;
-use labkit_lab::{Language, Release, Text};
+use labkit_reports::copies::Finding;
+use labkit_text::{Language, Text};
+use labkit_work::Release;
 use serde_json::{Value, json};
 
 use crate::gradebook::{Gradebook, Review, Row};

@@ -3,8 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::report::{Tries, Work};
-use labkit_lab::{CheckStatistics, ClassReport, Outcome};
+use labkit_reports::report::{CheckStatistics, ClassReport, Outcome, Tries, Work};
 use serde_json::{Value, json};
 
 use super::{Page, decimal, percent};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use handlebars::html_escape;
-use labkit_lab::report::{Work, WorkStep};
-use labkit_lab::{CheckReport, GradedSubmission, Outcome, Verdict, text};
+use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Verdict, Work, WorkStep};
+use labkit_text::text;
 use serde_json::{Value, json};
 
 use super::{Page, decimal, percent};

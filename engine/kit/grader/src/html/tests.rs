@@ -1,7 +1,7 @@
 //! Tests the content, the escaping and the size of reports.
 
-use labkit_lab::report::{Tries, Work, WorkStep};
-use labkit_lab::{ClassReport, GradedSubmission, Language, Text};
+use labkit_reports::report::{ClassReport, GradedSubmission, Tries, Work, WorkStep};
+use labkit_text::{Language, Text};
 use serde_json::json;
 
 use crate::gradebook::{Context, Gradebook, GradedLab, Rules};

@@ -13,8 +13,8 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use labkit_lab::report::FailedReplay;
-use labkit_lab::{Language, Outcome, Text, text};
+use labkit_reports::report::{FailedReplay, Outcome};
+use labkit_text::{Language, Text, text};
 use labkit_work::Version;
 use nix::sys::signal::Signal;
 

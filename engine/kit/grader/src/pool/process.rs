@@ -8,7 +8,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 use super::{Pool, StartError};
 use crate::protocol::{ANSWER_MAX, Answer, GradeRequest};

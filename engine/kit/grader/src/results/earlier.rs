@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
 
-use labkit_lab::report::Source;
-use labkit_lab::{ClassReport, GradedSubmission, Outcome, student_seed, text};
+use labkit_course::variants::student_seed;
+use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
+use labkit_text::text;
 
 use super::{MadeWith, Results, StoredReport, upgrade};
 use crate::class::StudentSubmission;

@@ -20,11 +20,12 @@ use std::io::{self, Write};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::report::{Source, Visibility};
-use labkit_lab::{
-    ClassReport, GradedSubmission, LabFolder, Language, Release, Report, Text, starting_seed, text,
-};
+use labkit_course::LabFolder;
+use labkit_course::variants::starting_seed;
+use labkit_reports::report::{ClassReport, GradedSubmission, Report, Source, Visibility};
 use labkit_sim::seed::fnv1a;
+use labkit_text::{Language, Text, text};
+use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tempfile::TempPath;
@@ -36,9 +37,10 @@ use crate::kept::Kept;
 use crate::stored::read_if_valid;
 use crate::terms::Terms;
 use crate::variants::Claim;
-pub use earlier::Merge;
 use earlier::origin;
 use lab_folder::ResultsFolder;
+
+pub use earlier::Merge;
 pub use upgrade::stamped_files;
 
 /// Maximum length of a file name that is derived from a student's name, in bytes.

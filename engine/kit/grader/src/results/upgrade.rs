@@ -4,8 +4,8 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use labkit_lab::report::EarlierPoints;
-use labkit_lab::{GradedSubmission, Outcome, text};
+use labkit_reports::report::{EarlierPoints, GradedSubmission, Outcome};
+use labkit_text::text;
 use serde_json::Value;
 
 use super::{Results, StoredReport};

@@ -4,8 +4,7 @@
 use std::path::PathBuf;
 use std::{fs, io};
 
-use labkit_lab::Outcome;
-use labkit_lab::report::Source;
+use labkit_reports::report::{Outcome, Source};
 use labkit_sim::seed::fnv1a;
 
 use super::{Results, file_name};

@@ -4,7 +4,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use labkit_lab::{GradedSubmission, Outcome};
+use labkit_reports::report::{GradedSubmission, Outcome};
 
 use super::{Results, StoredReport, file_name};
 use crate::class::StudentSubmission;

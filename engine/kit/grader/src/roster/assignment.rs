@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::report::Platform;
+use labkit_reports::report::Platform;
 use unicode_normalization::UnicodeNormalization;
 
 use super::student::id_key;

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Diagnostic, Text, text};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_text::{Text, text};
 
 use super::Receipt;
 use super::assignment::Assignment;

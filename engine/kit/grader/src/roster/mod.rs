@@ -17,12 +17,14 @@ mod worksheet;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::report::{Platform, Source};
-use labkit_lab::{Diagnostic, Text, text};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_reports::report::{Platform, Source};
+use labkit_text::{Text, text};
 
-pub(crate) use assignment::Assignment;
 use file::{PROBLEMS_MAX, RosterEntry, RosterFile};
 use student::name_keys;
+
+pub(crate) use assignment::Assignment;
 pub use student::{Enrollment, Student};
 pub(crate) use student::{contains_name, id_key, is_same_alias, is_same_name, team_key};
 pub(crate) use worksheet::Worksheet;

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use chardetng::EncodingDetector;
 use encoding_rs::{EUC_KR, Encoding};
-use labkit_lab::{Diagnostic, Text, decode, text};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::decode;
+use labkit_text::{Text, text};
 use unicode_normalization::UnicodeNormalization;
 
 /// Separators of cells. Excel uses `;` where the comma is the decimal separator, and a tab for "Unicode Text".

@@ -13,7 +13,7 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use labkit_lab::report::csv::line;
+use labkit_reports::report::csv::line;
 use regex::Regex;
 
 use super::columns::TITLE_ROWS_MAX;

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs, io};
 
-use labkit_lab::{Text, text};
 use labkit_operator_trials::{Access, Launched, Launcher, Surroundings, relay, start};
+use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::{LABKIT, SYSTEM_FOLDERS, bubblewrap, hide, shown};

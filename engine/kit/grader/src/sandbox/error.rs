@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Output;
 use std::{fs, io};
 
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
 
 /// Exempts bubblewrap from AppArmor's restriction of user namespaces. The manual shows the same commands.
 const APPARMOR_COMMANDS: &str = "  echo 'abi <abi/4.0>, profile bwrap /usr/bin/bwrap flags=(unconfined) { userns, }' \

@@ -16,27 +16,29 @@ pub mod command;
 mod error;
 
 use std::ffi::OsString;
-use std::fs;
 use std::io::{self, Read, Write};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread;
 use std::time::Duration;
+use std::{fs, thread};
 
-use labkit_lab::{MemoryFiles, Outcome, Text, text};
+use labkit_course::MemoryFiles;
 use labkit_operator_trials::process_tree::Usage;
+use labkit_reports::report::Outcome;
+use labkit_text::{Text, text};
 use tempfile::{NamedTempFile, TempDir};
 
 use crate::limits::Limits;
+
 pub use error::SandboxError;
 
 /// How often to check the limits, and for an interruption.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Maximum size of the submission that a script produces, in bytes.
-const SUBMISSION_MAX: u64 = labkit_lab::FILE_BYTES_MAX as u64;
+const SUBMISSION_MAX: u64 = labkit_notation::FILE_BYTES_MAX as u64;
 
 /// Maximum number of processes in a sandbox. A script and its lab normally need about ten.
 const PROCESSES_MAX: usize = 256;

@@ -7,7 +7,7 @@ use std::fmt;
 use std::io::{self, ErrorKind, Read, Seek};
 
 use encoding_rs::EUC_KR;
-use labkit_lab::text;
+use labkit_text::text;
 use zip::ZipArchive;
 use zip::result::ZipError;
 

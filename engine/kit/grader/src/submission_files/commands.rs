@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::Path;
 
-use labkit_lab::programs::CommandSpec;
-use labkit_lab::{LabFolder, Text, decode_leniently, text};
+use labkit_cluster::programs::CommandSpec;
+use labkit_course::LabFolder;
+use labkit_notation::document::decode_leniently;
+use labkit_text::{Text, text};
 
 use super::located::{self, Located};
 use super::names::match_name;

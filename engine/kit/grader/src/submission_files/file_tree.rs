@@ -10,7 +10,7 @@ use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 use std::time::SystemTime;
 
-use labkit_lab::text;
+use labkit_text::text;
 use nix::fcntl::OFlag;
 
 use super::archive::{Archive, Source};

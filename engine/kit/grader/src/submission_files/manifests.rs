@@ -5,8 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::manifests::{MANIFEST_BYTES_MAX, ManifestFile, NeededFiles, has_manifest_ending};
-use labkit_lab::{Homework, LabFolder, Text, decode_leniently, text};
+use labkit_course::{Homework, LabFolder};
+use labkit_notation::document::decode_leniently;
+use labkit_notation::manifests::{MANIFEST_BYTES_MAX, ManifestFile, NeededFiles, has_manifest_ending};
+use labkit_text::{Text, text};
 
 use super::located::{self, Located};
 use super::names::{is_set_aside, match_name, original_name, readable};

@@ -24,7 +24,10 @@ use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use labkit_lab::{Diagnostic, Files, Text, decode_leniently, text};
+use labkit_course::Files;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::decode_leniently;
+use labkit_text::{Text, text};
 
 use file_tree::{Entry, EntryKind, FileTree};
 use names::{PlatformName, is_export, match_name, readable, to_nfc};
@@ -33,7 +36,7 @@ const SUBMISSION: &str = "submission.yaml";
 /// The start of a file with the records of a history, as a class server or a terminal stores them.
 pub const RECORDS_START: &[u8] = br#"{"about":"#;
 /// Maximum size of a file, in bytes.
-const FILE_MAX: u64 = labkit_lab::FILE_BYTES_MAX as u64;
+const FILE_MAX: u64 = labkit_notation::FILE_BYTES_MAX as u64;
 /// Maximum size of all files of a submission together, in bytes.
 const SUBMISSION_MAX: u64 = 8 << 20;
 /// Maximum number of files that are listed.

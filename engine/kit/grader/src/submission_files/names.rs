@@ -5,7 +5,7 @@ use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 use std::sync::LazyLock;
 
-use labkit_lab::report::{Platform, Source};
+use labkit_reports::report::{Platform, Source};
 use regex::{Captures, Regex};
 use unicode_normalization::UnicodeNormalization;
 

@@ -3,7 +3,8 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use labkit_lab::{LabFolder, Submission, Text, decode_source, text};
+use labkit_course::{LabFolder, Submission, decode_source};
+use labkit_text::{Text, text};
 
 use super::located::{self, Located};
 use super::names::match_name;

@@ -4,7 +4,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use labkit_lab::decode;
+use labkit_notation::document::decode;
 use labkit_sim::seed::fnv1a;
 use serde::Deserialize;
 

@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{Cursor, Write};
 use std::os::unix::fs::symlink;
 
-use labkit_lab::Language;
+use labkit_text::Language;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use labkit_lab::files::load::LabFolder;
-use labkit_lab::files::page::{Block, Kind, Page, Reader, by_task, up_to_next_section};
+use labkit_course::LabFolder;
+use labkit_course::page::{Block, Kind, Page, Reader, by_task, up_to_next_section};
 
 use super::glossary::with_english_terms;
 

@@ -9,8 +9,8 @@ pub mod workloads;
 mod written;
 
 use labkit_api::json::Json;
-use labkit_lab::run::steps::Step;
 use labkit_notation::manifests::stage;
+use labkit_steps::Step;
 use serde_json::{Map, Value, json};
 
 pub use parts::{Part, decoded, replaced};

@@ -3,8 +3,8 @@
 //! value changes with it, so the mutant still works, and only a check of the value can catch it.
 
 use labkit_api::json::Json;
-use labkit_lab::run::steps::Step;
 use labkit_notation::template::plain_text;
+use labkit_steps::Step;
 use serde_json::{Map, Value, json};
 
 use super::alternatives::other_literal;

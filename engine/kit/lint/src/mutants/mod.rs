@@ -22,10 +22,10 @@ pub mod values;
 use std::collections::BTreeSet;
 
 use labkit_api::json::Json;
-use labkit_lab::files::load::LabFolder;
-use labkit_lab::files::submission::Submission;
-use labkit_lab::run::grade::{for_verdicts, grade, steps_by_task};
-use labkit_lab::run::steps::Step;
+use labkit_course::{LabFolder, Submission};
+use labkit_replay::grade;
+use labkit_replay::grade::{for_verdicts, steps_by_task};
+use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
@@ -36,10 +36,10 @@ use crate::lint::{Survivor, draws};
 use crate::probes::SEED;
 use crate::probes::actions::{manifests, runs_kubectl, writes_to_api};
 use crate::probes::subject::Subject;
-
 use results::Tried;
-pub(crate) use steps::only_reads;
 use trespasses::Trespass;
+
+pub(crate) use steps::only_reads;
 
 /// A solution with one mistake.
 #[derive(Debug, Clone)]

@@ -1,7 +1,7 @@
 //! Mutants of a solution's programs: a field or a text that the page asks for is misspelled, or a write is skipped.
 
-use labkit_lab::files::load::LabFolder;
-use labkit_lab::run::steps::Step;
+use labkit_course::LabFolder;
+use labkit_steps::Step;
 use labkit_text::{Text, text};
 
 use super::Mutant;

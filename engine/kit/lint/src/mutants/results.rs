@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use labkit_api::json::Json;
-use labkit_lab::run::steps::Step;
 use labkit_notation::template::plain_text;
+use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

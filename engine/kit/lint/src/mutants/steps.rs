@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use labkit_lab::files::submission::Submission;
-use labkit_lab::is_read_only;
-use labkit_lab::run::steps::{Kubectl, Step, with_tasks};
+use labkit_course::Submission;
+use labkit_live::is_read_only;
 use labkit_notation::template::escaped;
+use labkit_steps::{Kubectl, Step, with_tasks};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

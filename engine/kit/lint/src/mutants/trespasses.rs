@@ -2,7 +2,7 @@
 
 use labkit_api::json::Json;
 use labkit_api::patch::merge_patch;
-use labkit_lab::run::steps::Step;
+use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

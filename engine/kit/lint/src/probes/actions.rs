@@ -1,6 +1,6 @@
 //! Tells what a step does, and rewrites lists of steps.
 
-use labkit_lab::run::steps::{RequestMethod, Step, documents};
+use labkit_steps::{RequestMethod, Step, documents};
 use serde_json::Value;
 
 use super::only_waits;

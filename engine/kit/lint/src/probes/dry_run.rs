@@ -1,7 +1,7 @@
 //! Converts steps to dry runs, as `kubectl --dry-run=server` sends them.
 
-use labkit_lab::run::steps::{Kubectl, Request, RequestMethod, Step, documents};
 use labkit_notation::objects::{namespace, resource};
+use labkit_steps::{Kubectl, Request, RequestMethod, Step, documents};
 use serde_json::{Value, json};
 
 use super::only_waits;

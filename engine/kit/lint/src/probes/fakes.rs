@@ -2,10 +2,10 @@
 //! skipped, looks at too little.
 
 use labkit_api::json::Json;
-use labkit_lab::run::steps::Step;
 use labkit_notation::objects::{ObjectRef, resource};
-use labkit_notation::shell_words::{quoted, split};
+use labkit_notation::shell_words::{shell_quoted, split};
 use labkit_reports::report::CheckReport;
+use labkit_steps::Step;
 use labkit_text::text;
 use serde_json::{Value, json};
 
@@ -115,7 +115,7 @@ fn reads(subject: &Subject<'_>, write: &Step) -> Option<Vec<Step>> {
     let reads: Vec<Value> = if let Some(etcdctl) = &write.etcdctl {
         let words = split(&etcdctl.0).ok()?;
         let key = words.get(1).filter(|_| matches!(words[0].as_str(), "put" | "del"))?;
-        vec![json!({"etcdctl": format!("get {}", quoted(key))})]
+        vec![json!({"etcdctl": format!("get {}", shell_quoted(key))})]
     } else if writes_to_api(write) {
         let mut paths: Vec<String> = writes(write).into_iter().map(|request| request.path).collect();
         if paths.is_empty() {

@@ -1,8 +1,8 @@
 //! A student does not know an answer, and tries the candidates: all at once, or one after the other.
 
-use labkit_lab::run::checks::{AnswerType, Check};
-use labkit_lab::run::steps::Step;
+use labkit_checks::{AnswerType, Check};
 use labkit_notation::template::plain_text;
+use labkit_steps::Step;
 use labkit_text::text;
 use serde_json::Value;
 

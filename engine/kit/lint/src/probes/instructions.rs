@@ -2,7 +2,7 @@
 //! demand. Folded commands and hints are a part of the solution.
 
 use labkit_api::json::Json;
-use labkit_lab::files::page::{Page, Reader, by_task, up_to_next_section};
+use labkit_course::page::{Page, Reader, by_task, up_to_next_section};
 use serde_json::{Value, json};
 
 use super::actions::{is_generator, manifests};

@@ -2,7 +2,7 @@
 //! commands they use.
 
 use labkit_api::json::Json;
-use labkit_lab::run::steps::Step;
+use labkit_steps::Step;
 use serde_json::{Value, json};
 
 use super::actions::step;

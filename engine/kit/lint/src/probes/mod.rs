@@ -26,9 +26,9 @@ mod variations;
 
 use std::collections::BTreeSet;
 
-use labkit_lab::files::load::LabFolder;
-use labkit_lab::run::grade::steps_by_task;
-use labkit_lab::run::steps::Step;
+use labkit_course::LabFolder;
+use labkit_replay::grade::steps_by_task;
+use labkit_steps::Step;
 use labkit_text::Text;
 use serde::Serialize;
 

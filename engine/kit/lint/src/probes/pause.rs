@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use labkit_lab::run::grade::{for_verdicts, grade};
-use labkit_lab::run::steps::Step;
 use labkit_notation::duration::SkippedTime;
+use labkit_replay::grade;
+use labkit_replay::grade::for_verdicts;
+use labkit_steps::Step;
 use labkit_text::text;
 
 use super::subject::Subject;

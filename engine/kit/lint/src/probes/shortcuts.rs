@@ -1,7 +1,7 @@
 //! A student finds a way around the work of a task. It may earn some points, but not all.
 
 use labkit_api::json::Json;
-use labkit_lab::run::steps::Step;
+use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

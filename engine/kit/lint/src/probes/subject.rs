@@ -2,16 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::files::lab::Task;
-use labkit_lab::files::load::LabFolder;
-use labkit_lab::files::submission::Submission;
-use labkit_lab::run::checks::{CelCheck, Check};
-use labkit_lab::run::grade::{for_verdicts, grade, grade_and_observe};
-use labkit_lab::run::steps::{Step, Wait};
+use labkit_checks::{CelCheck, Check, Task};
+use labkit_course::{LabFolder, Submission};
 use labkit_notation::cel::{Cel, Condition};
 use labkit_notation::duration::LabDuration;
 use labkit_notation::objects::ObjectRef;
+use labkit_replay::grade;
+use labkit_replay::grade::{for_verdicts, grade_and_observe};
 use labkit_reports::report::{CheckReport, Tables, Verdict};
+use labkit_steps::{Step, Wait};
 use labkit_text::Text;
 use parking_lot::Mutex;
 use serde_json::Value;

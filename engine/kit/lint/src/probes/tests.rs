@@ -1,7 +1,6 @@
 //! One small lab with a mistake for each probe.
 
-use labkit_lab::files::load::{LabFolder, load_lab};
-use labkit_lab::files::source::MemoryFiles;
+use labkit_course::{LabFolder, MemoryFiles, load_lab};
 
 use super::subject::Subject;
 use super::{fakes, guesses, shortcuts, variations};

@@ -1,9 +1,9 @@
 //! A student does the same work in another way, which the task's text allows. That must cost no points.
 
 use labkit_api::json::Json;
-use labkit_lab::run::checks::Check;
-use labkit_lab::run::steps::Step;
+use labkit_checks::Check;
 use labkit_reports::report::Verdict;
+use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

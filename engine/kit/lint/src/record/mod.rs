@@ -5,14 +5,15 @@ mod readable;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_lab::files::load::LabFolder;
-use labkit_lab::files::submission::{Expect, Played, Submission};
-use labkit_lab::files::variants::{replace_word, template_names, template_values};
-use labkit_lab::run::grade::{grade, trusted};
-use labkit_lab::run::steps::Step;
+use labkit_course::variants::{template_names, template_values};
+use labkit_course::{Expect, LabFolder, Played, Submission};
 use labkit_notation::template::{escaped, plain_text};
+use labkit_replay::grade;
+use labkit_replay::grade::trusted;
 use labkit_reports::report::Report;
+use labkit_run::replace_word;
 use labkit_sim::Seed;
+use labkit_steps::Step;
 use serde_json::{Value, json};
 
 pub use readable::{only_looks, readable};
@@ -108,7 +109,7 @@ fn with_last_programs(steps: &[Step]) -> Vec<&Step> {
 
 /// Returns seeds whose variants differ from those of `seed` and from each other, the most different first.
 fn other_variants(lab: &LabFolder, seed: u64) -> Vec<u64> {
-    let values = |seed| labkit_lab::files::variants::draw(&lab.lab.variants, lab.name(), Seed(seed));
+    let values = |seed| labkit_course::variants::draw(&lab.lab.variants, lab.name(), Seed(seed));
     let own = values(seed);
     let mut others: Vec<_> = (1..=SEEDS_SEARCHED).map(|seed| (seed, values(seed))).collect();
     others.sort_by_key(|(_, other)| other.iter().filter(|(name, value)| own[*name] == **value).count());

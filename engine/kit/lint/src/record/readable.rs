@@ -2,8 +2,8 @@
 
 use labkit_api::json::Json;
 use labkit_api::patch::{last_applied, merge_patch};
-use labkit_lab::run::steps::{Request, RequestMethod, RequestPatch, Step};
 use labkit_notation::objects::built_in_kind;
+use labkit_steps::{Request, RequestMethod, RequestPatch, Step};
 use serde_json::{Value, json};
 
 use crate::effect::{kubectl_name, without_defaults};

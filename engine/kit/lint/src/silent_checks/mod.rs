@@ -6,13 +6,12 @@ mod names;
 use std::collections::BTreeSet;
 
 use labkit_api::json::Json;
-use labkit_lab::files::load::LabFolder;
-use labkit_lab::files::submission::Submission;
-use labkit_lab::run::checks::{Check, MAY_CHANGE};
-use labkit_lab::run::grade::{for_verdicts, grade, grade_and_observe, steps_by_task};
-use labkit_lab::run::observation::Observation;
-use labkit_lab::run::steps::Step;
+use labkit_checks::{Check, MAY_CHANGE};
+use labkit_course::{LabFolder, Submission};
 use labkit_notation::objects::ObjectRef;
+use labkit_replay::grade::{for_verdicts, grade_and_observe, steps_by_task};
+use labkit_replay::{Observation, grade};
+use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::{Value, json};

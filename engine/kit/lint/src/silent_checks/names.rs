@@ -4,10 +4,10 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use labkit_api::json::Json;
-use labkit_lab::files::load::LabFolder;
-use labkit_lab::run::checks::Check;
-use labkit_lab::run::observation::Observation;
+use labkit_checks::Check;
+use labkit_course::LabFolder;
 use labkit_notation::document::did_you_mean;
+use labkit_replay::Observation;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 

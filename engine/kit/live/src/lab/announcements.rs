@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use labkit_lab::{Session, Text, text};
+use labkit_text::{Text, text};
 
 use super::LiveLab;
+use crate::session::Session;
 
 /// Lab time for which a prompt waits for the checks. If they take longer, the next prompt has the announcement.
 const CHECKS_TIMEOUT: Duration = Duration::from_millis(150);

@@ -1,16 +1,17 @@
 //! The requests about questions and their answers.
 
-use labkit_lab::checks::AnswerType;
-use labkit_lab::{Report, Verdict, text};
+use labkit_checks::AnswerType;
+use labkit_reports::report::{Report, Verdict};
+use labkit_screen::Failure;
+use labkit_text::text;
 use serde_json::Value;
 
 use super::LiveLab;
-use crate::failure::Failure;
 use crate::protocol::replies::{Question, QuestionOutline};
 
 impl LiveLab {
     /// Returns each question of the lab once.
-    pub(crate) fn question_outlines(&self) -> Vec<QuestionOutline> {
+    pub fn question_outlines(&self) -> Vec<QuestionOutline> {
         let lab = self.session.lab();
         let mut ids = lab.answer_ids();
         ids.sort_unstable();

@@ -2,19 +2,21 @@
 
 use std::time::Duration;
 
-use labkit_lab::checks::Check;
-use labkit_lab::session::Setback;
-use labkit_lab::{CheckReport, Task, Text, Verdict, drills, text};
+use labkit_checks::{Check, Task};
+use labkit_course::drills;
+use labkit_reports::report::{CheckReport, Verdict};
+use labkit_screen::Failure;
+use labkit_screen::layout::millis;
+use labkit_text::{Text, text};
 
 use super::announcements::Position;
 use super::{LiveLab, answers, exam, tasks};
-use crate::failure::Failure;
 use crate::host::BestScore;
-use crate::layout::millis;
 use crate::protocol::replies::{
     CheckResults, CheckUpdate, CheckView, HintView, Hints, SetbackView, ShownValues, TaskView,
 };
 use crate::readme::Part;
+use crate::session::Setback;
 
 /// Maximum time between two checks of a client that waits for changes.
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(1);
@@ -90,7 +92,7 @@ fn setback_view(live: &LiveLab, Setback { text, at_ms }: Setback) -> SetbackView
 
 pub(super) fn record_score(live: &LiveLab, points: u32) {
     // With a score, a drill that was only opened would count as failed.
-    if labkit_lab::drills::number_of(live.options.lab.name()).is_some() && !live.session.was_attempted() {
+    if labkit_course::drills::number_of(live.options.lab.name()).is_some() && !live.session.was_attempted() {
         return;
     }
     if live.session.mode().shows_results() && live.state().recorded_points != Some(points) {
@@ -239,7 +241,7 @@ pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
     let next = live.with_host_timeout(live.session.next()).await?;
     next.map_err(|error| {
         Failure::usage(error).next(match live.session.mode().shows_results() {
-            false => crate::finish_advice(live.options().is_in_class),
+            false => crate::finish::finish_advice(live.options().is_in_class),
             true => text!("labkit check shows your progress"),
         })
     })?;

@@ -1,11 +1,13 @@
 //! The dashboard's view of objects: the API server's own tables, and single objects as YAML.
 
-use labkit_lab::{Session, text, to_yaml};
+use labkit_notation::document::to_yaml;
+use labkit_screen::Failure;
+use labkit_text::text;
 use serde_json::Value;
 
-use crate::failure::Failure;
 use crate::protocol::replies::{ObjectRow, Objects};
 use crate::protocol::requests;
+use crate::session::Session;
 
 /// Maximum number of rows in a table.
 const ROWS_MAX: usize = 300;

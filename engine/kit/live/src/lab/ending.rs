@@ -4,11 +4,12 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_lab::{LabFolder, Text, text};
+use labkit_course::LabFolder;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use labkit_work::{Cause, EndReason, Journal};
 
 use super::{LiveLab, StartPoint, checks, exam, tasks};
-use crate::failure::Failure;
 use crate::protocol::requests::{Import, ResetTask, Restore, Return, ReturnToTask, Undo};
 use crate::protocol::{Property, Request};
 use crate::restart::Restart;
@@ -146,7 +147,7 @@ impl LiveLab {
     }
 
     /// Leaves the session to another lab. The background jobs end, and requests that are still open record nothing.
-    pub(crate) fn retire(&self) {
+    pub fn retire(&self) {
         self.state().has_moved = true;
         if let Some(workstation) = self.workstation.get() {
             workstation.processes.end();

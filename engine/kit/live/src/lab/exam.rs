@@ -1,12 +1,16 @@
 //! The requests of an exam, which has questions and a time limit, but no checks and no hints.
 
 use jiff::Timestamp;
-use labkit_lab::{ExamAttempt, Mode, Report, Session, Text, text};
+use labkit_course::Mode;
+use labkit_reports::exam_attempt::ExamAttempt;
+use labkit_reports::report::Report;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 
 use super::LiveLab;
-use crate::failure::Failure;
 use crate::protocol::replies::{ExamView, Question};
 use crate::protocol::{Property, Request};
+use crate::session::Session;
 
 impl ExamView {
     /// Returns `None` if the lab is not an exam.
@@ -76,7 +80,7 @@ pub(super) fn no_undo() -> Failure {
 pub(super) fn require_time(live: &LiveLab) -> Result<(), Failure> {
     if live.exam().is_some_and(|exam| exam.seconds_left == 0) {
         let next = if live.options().is_in_class {
-            crate::finish_advice(true)
+            crate::finish::finish_advice(true)
         } else {
             text!("to submit the work that you did in time, run labkit submit")
         };

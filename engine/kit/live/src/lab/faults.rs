@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use labkit_cluster::Target;
-use labkit_lab::faults::FaultSpec;
-use labkit_lab::{FaultReport, Text, text};
+use labkit_reports::report::FaultReport;
+use labkit_screen::Failure;
 use labkit_sim::ComponentState as State;
+use labkit_steps::faults::FaultSpec;
+use labkit_text::{Text, text};
 use serde_json::Value;
 
 use super::{LiveLab, targets};
-use crate::failure::Failure;
 use crate::protocol::replies::{AffectedTargets, ComponentState, ComponentView, FaultView};
 
 /// Injects a fault in the form of a lab file, with a generated id.
@@ -29,7 +30,7 @@ pub(super) async fn inject(live: &LiveLab, mut fault: Value) -> Result<AffectedT
 }
 
 /// Returns the highest number in the ids of the student's faults. It is not 0 if the session was restored.
-pub(super) fn last_number(session: &labkit_lab::Session) -> u32 {
+pub(super) fn last_number(session: &crate::session::Session) -> u32 {
     let snapshot = session.snapshot(0);
     let faults =
         snapshot.steps().into_iter().chain(snapshot.later_steps()).filter_map(|step| step.fault.as_ref());

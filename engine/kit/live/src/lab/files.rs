@@ -4,10 +4,10 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use labkit_cluster::node::HOME;
 use labkit_cluster::shell::{FileError, absolute, parent};
-use labkit_lab::text;
+use labkit_screen::Failure;
+use labkit_text::text;
 use labkit_work::HomeFiles;
 
-use crate::failure::Failure;
 use crate::home;
 use crate::lab::LiveLab;
 use crate::protocol::replies::FileView;

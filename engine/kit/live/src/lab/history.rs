@@ -3,12 +3,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use labkit_lab::{Lab, Text, text};
+use labkit_course::Lab;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use labkit_work::{Action, Attempt, Cause, EndReason, EntryId, Reversal, Version, Work};
 
 use super::open_work::OpenWork;
 use super::{LiveLab, exam};
-use crate::failure::Failure;
 use crate::protocol::replies::{AttemptView, EntryKind, EntryView, HistoryView, NamedState};
 
 /// The least number of an ID's digits that `labkit restore` takes.

@@ -2,12 +2,14 @@
 
 use labkit_cluster::scheduler::Decision;
 use labkit_cluster::{Cluster, ExplainError, PacketReport, RequestReport};
-use labkit_lab::why::{Explanation, Link, Question};
-use labkit_lab::{Session, StoreAtRevision, text};
+use labkit_reports::store_history::StoreAtRevision;
+use labkit_screen::Failure;
+use labkit_text::text;
+use labkit_why::{Explanation, Link, Question};
 
 use super::LiveLab;
-use crate::failure::Failure;
 use crate::protocol::requests::{ExplainPacket, ExplainSchedule, Past, Stuck, Why};
+use crate::session::Session;
 
 pub(super) async fn why(live: &LiveLab, request: &Why) -> Result<Explanation, Failure> {
     let question = Question {

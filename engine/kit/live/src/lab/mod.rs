@@ -14,6 +14,7 @@ mod moves;
 mod open_work;
 mod options;
 mod programs;
+pub(crate) mod refusals;
 mod replay;
 mod reset;
 mod saving;
@@ -33,17 +34,17 @@ use futures::future::BoxFuture;
 use labkit_cluster::RealSleep;
 use labkit_cluster::node::Workstation;
 use labkit_cluster::shell::Files;
-use labkit_lab::session::TaskPace;
-use labkit_lab::{Session, Text, text};
+use labkit_screen::Failure;
 use labkit_sim::{Clock, watch};
+use labkit_text::{Text, text};
 use parking_lot::{Mutex, MutexGuard};
 use serde_json::Value;
 
-use crate::failure::Failure;
 use crate::home;
 use crate::host::Host;
 use crate::programs::starter_files;
 use crate::protocol::{Client, Property, Reply, Request};
+use crate::session::{Session, TaskPace};
 
 pub use ending::Ending;
 pub use moves::StartPoint;
@@ -148,7 +149,7 @@ impl LiveLab {
         self.session.task_index() + 1
     }
 
-    pub(crate) fn workstation(&self) -> &Workstation {
+    pub fn workstation(&self) -> &Workstation {
         self.workstation.get_or_init(|| {
             let host = self.host.clone();
             let sleep: RealSleep = Arc::new(move |duration| {
@@ -164,7 +165,7 @@ impl LiveLab {
     }
 
     /// Returns the files of the workstation.
-    pub(crate) fn files(&self) -> &Files {
+    pub fn files(&self) -> &Files {
         &self.files
     }
 
@@ -214,7 +215,7 @@ impl LiveLab {
         }))
     }
 
-    pub(crate) fn clock(&self) -> &Clock {
+    pub fn clock(&self) -> &Clock {
         self.session.cluster().world().clock()
     }
 

@@ -2,16 +2,17 @@
 //! world simply resumes the work. Only a full reset waits for its first save, because it has no snapshot before.
 
 use jiff::Timestamp;
-use labkit_lab::{Snapshot, Text, text};
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use labkit_work::{Cause, EntryId, Journal, JournalHeader, Parsed, Version, Work};
 
 use super::open_work::{OpenWork, unreadable};
 use super::{LiveOptions, history};
-use crate::failure::Failure;
 use crate::home;
 use crate::programs::starter_files;
 use crate::protocol::replies::{MoveKind, Moved, MovedPoints};
 use crate::restart::Restart;
+use crate::session::snapshot::Snapshot;
 
 /// Where in the student's work a lab starts.
 #[derive(Debug, Clone)]

@@ -1,16 +1,17 @@
 //! The student's work while a lab runs. It outlives the lab's worlds, together with the records that are not stored yet.
 
 use jiff::Timestamp;
-use labkit_lab::{Snapshot, text};
+use labkit_screen::Failure;
+use labkit_text::text;
 use labkit_work::{
     Cause, Changes, Cursor, EndReason, HomeFiles, Journal, JournalHeader, Version, Work, WorkError,
 };
 
 use super::LiveOptions;
-use crate::failure::Failure;
 use crate::home;
 use crate::programs::starter_files;
 use crate::restart::grading_digest;
+use crate::session::snapshot::Snapshot;
 
 /// The computer on which a lab runs.
 #[derive(Debug, Clone, Default)]
@@ -38,7 +39,7 @@ pub(super) struct OpenWork {
 }
 
 impl OpenWork {
-    pub fn new(work: Work, computer: Computer, lab: &labkit_lab::Lab) -> OpenWork {
+    pub fn new(work: Work, computer: Computer, lab: &labkit_course::Lab) -> OpenWork {
         // `LiveOptions::begin` reports an entry that cannot be read. The student must still be able to start over.
         let cursor = work.open(&computer.id).unwrap_or_else(|_| work.open_without_entry(&computer.id));
         let end = work.computer(&computer.id).and_then(|computer| computer.end);
@@ -94,7 +95,7 @@ impl LiveOptions {
     }
 
     /// Replaces the lab by an edited version of it, between two worlds.
-    pub fn change_lab(&mut self, lab: labkit_lab::LabFolder) {
+    pub fn change_lab(&mut self, lab: labkit_course::LabFolder) {
         self.work.lock().grading_digest = grading_digest(&lab.lab);
         self.lab = lab;
     }

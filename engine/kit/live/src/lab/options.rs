@@ -6,27 +6,31 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_cluster::node::WorkstationDisk;
 use labkit_cluster::{BootError, Cluster};
-use labkit_lab::session::TaskPace;
-use labkit_lab::{ExamAttempt, LabFolder, Language, Session, Snapshot, Text, starting_seed, text};
+use labkit_course::LabFolder;
+use labkit_course::variants::starting_seed;
+use labkit_reports::exam_attempt::ExamAttempt;
+use labkit_screen::Failure;
 use labkit_sim::{Seed, World, watch};
+use labkit_text::{Language, Text, text};
 use labkit_work::Work;
 use parking_lot::Mutex;
 
 use super::open_work::{Computer, OpenWork};
-use crate::failure::Failure;
+use crate::session::snapshot::Snapshot;
+use crate::session::{Session, TaskPace};
 
 /// The running lab, its student and the work. A host keeps them when the lab restarts.
 #[derive(Debug, Clone)]
 pub struct LiveOptions {
     pub lab: LabFolder,
     /// The student's ID. Clones share it, so a correction is kept when the lab restarts.
-    pub(crate) student: watch::Sender<Option<String>>,
+    pub student: watch::Sender<Option<String>>,
     /// Language of the person who started the lab.
     pub language: Language,
     pub pace: TaskPace,
     /// Whether a class server receives the work, so that the student submits nothing.
     pub is_in_class: bool,
-    pub(crate) disk: WorkstationDisk,
+    pub disk: WorkstationDisk,
     pub(super) work: Arc<Mutex<OpenWork>>,
 }
 
@@ -70,7 +74,7 @@ impl LiveOptions {
         snapshot: Option<&Snapshot>,
     ) -> Result<Cluster, BootError> {
         let spec = self.lab.draw_variants(Seed(self.variant_seed(snapshot))).0.cluster;
-        labkit_lab::boot_cluster(world, &spec, snapshot).await
+        crate::session::boot_cluster(world, &spec, snapshot).await
     }
 
     /// Returns advice for a student whose work has the variants of `seed`, unless they are those of the student's ID.

@@ -1,10 +1,11 @@
 //! The requests about the student's programs.
 
-use labkit_lab::programs::LogLine;
-use labkit_lab::{Text, decode_source, text};
+use labkit_cluster::programs::LogLine;
+use labkit_course::decode_source;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 
 use super::{LiveLab, exam};
-use crate::failure::Failure;
 use crate::programs::file_of;
 use crate::protocol::replies::{LogLineView, ProgramLoad, ProgramLog, Programs};
 use crate::protocol::requests::{Load, Logs};

@@ -1,13 +1,18 @@
 //! Grades the work in a running lab as the instructor will, and reports work that a submission cannot contain.
 
-use labkit_lab::{
-    CheckReport, Divergence, FILE_BYTES_MAX, GradeOptions, Language, MemoryFiles, Omission, Release, Report,
-    Submission, Text, load_submission, render_plain, text,
-};
+use labkit_course::{MemoryFiles, Submission};
+use labkit_notation::FILE_BYTES_MAX;
+use labkit_notation::diagnostic::render_plain;
+use labkit_replay::GradeOptions;
+use labkit_reports::report::{CheckReport, Divergence, Report};
+use labkit_screen::Failure;
+use labkit_text::{Language, Text, text};
+use labkit_work::Release;
 
 use super::LiveLab;
-use crate::failure::Failure;
 use crate::protocol::replies::{CheckResults, LostPoints};
+use crate::recording::Omission;
+use crate::session::load_submission;
 
 /// Maximum number of actions that were left out in a reply.
 const EXAMPLES_MAX: usize = 3;

@@ -1,10 +1,11 @@
 //! Selects the task that `labkit reset --task` or `labkit goto` names.
 
-use labkit_lab::{Snapshot, text};
+use labkit_screen::Failure;
+use labkit_text::text;
 
+use super::refusals::fixed_order;
 use super::{LiveLab, tasks};
-use crate::commands::goto::fixed_order;
-use crate::failure::Failure;
+use crate::session::snapshot::Snapshot;
 
 impl LiveLab {
     /// Returns the snapshot that resets a task, given by its number or its id. The default is the current task.

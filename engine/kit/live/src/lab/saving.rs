@@ -4,16 +4,17 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use labkit_lab::{Snapshot, Text, text};
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use labkit_work::{Cause, EndReason, HomeFiles, Journal, JournalHeader, Version, Work};
 
 use super::open_work::unreadable;
 use super::{LiveLab, checks};
-use crate::failure::Failure;
 use crate::home;
 use crate::programs::starter_files;
 use crate::protocol::replies::damaged_records;
 use crate::protocol::requests;
+use crate::session::snapshot::Snapshot;
 
 /// Lab time that a save waits for the points of the last command. If they take longer, another save follows.
 const POINTS_TIMEOUT: Duration = Duration::from_millis(200);
@@ -53,7 +54,7 @@ impl LiveLab {
     }
 
     /// Saves the work without waiting for the checks.
-    pub(crate) async fn save_with_known_points(&self, end: Option<EndReason>) -> Result<(), Text> {
+    pub async fn save_with_known_points(&self, end: Option<EndReason>) -> Result<(), Text> {
         let recorded = self.record(end).map_err(|failure| failure.message);
         self.store().await.and(recorded).map_err(|error| {
             text!("your work is not being saved: {error}. The lab is still running, but if its process exits, it will resume from the last saved state")

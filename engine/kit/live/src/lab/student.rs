@@ -1,9 +1,9 @@
 //! Shows and changes the student's ID. The work and its variants stay as they are.
 
-use labkit_lab::{Text, text};
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 
 use super::{Events, LiveLab, LiveOptions};
-use crate::failure::Failure;
 use crate::protocol::Reply;
 use crate::protocol::replies::StudentView;
 

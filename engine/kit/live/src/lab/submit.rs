@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Lab, Release, Text, text};
-use labkit_work::{Choice, Decision, Policy, Version, Work, choose};
+use labkit_course::Lab;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
+use labkit_work::{Choice, Decision, Policy, Release, Version, Work, choose};
 
 use super::replay::{Replay, grade_text, replay};
 use super::{LiveLab, LiveOptions, checks};
-use crate::failure::Failure;
 use crate::protocol::replies::ExportedSubmission;
 
 /// A version of the work as a submission.

@@ -2,11 +2,11 @@
 //! submission records only the targets.
 
 use labkit_cluster::{Cluster, FaultError};
-use labkit_lab::{Text, did_you_mean, text};
+use labkit_notation::document::did_you_mean;
+use labkit_screen::Failure;
+use labkit_screen::layout::alternatives;
+use labkit_text::{Text, text};
 use serde_json::Value;
-
-use crate::failure::Failure;
-use crate::layout::alternatives;
 
 /// A message lists at most this many targets.
 const LISTED_MAX: usize = 30;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use labkit_lab::{Language, Text, text};
+use labkit_screen::Failure;
+use labkit_text::{Language, Text, text};
 
 use super::announcements::Position;
 use super::{LiveLab, checks};
-use crate::failure::Failure;
 use crate::protocol::replies::{Lesson, QuizView, TaskText};
 use crate::protocol::requests;
 use crate::readme::{Part, Readme};
@@ -55,7 +55,7 @@ pub(super) fn placeholders(live: &LiveLab) -> BTreeMap<String, String> {
     let shown = live.options.lab.lab.variants.keys().filter_map(|name| {
         let (reference, placeholder) = (format!("${{{name}}}"), name.to_uppercase());
         // The page of a practice exam has the references themselves.
-        if live.options.lab.dir.starts_with(labkit_lab::drills::QUESTIONS) {
+        if live.options.lab.dir.starts_with(labkit_course::drills::QUESTIONS) {
             let is_shown = pages().any(|page| page.contains(&reference));
             return is_shown.then(|| (reference.clone(), live.session.fill_in_variants(&reference)));
         }

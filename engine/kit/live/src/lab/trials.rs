@@ -1,14 +1,15 @@
 //! Lists the trials of the tasks that have begun, and opens the run of one.
 
-use labkit_lab::checks::{Check, TrialCheck};
-use labkit_lab::session::OpenedTrial;
-use labkit_lab::{CheckReport, Text, Verdict, text};
+use labkit_checks::{Check, TrialCheck};
+use labkit_reports::report::{CheckReport, Verdict};
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::{LiveLab, checks};
-use crate::failure::Failure;
 use crate::protocol::replies::{CheckView, TaskView, TrialView, Trials};
 use crate::protocol::requests;
+use crate::session::OpenedTrial;
 
 /// A trial of a task that has begun.
 struct Found<'a> {

@@ -3,18 +3,19 @@
 use std::time::Duration;
 
 use labkit_cluster::RaftView;
-use labkit_lab::duration::SkippedTime;
-use labkit_lab::steps::Raft;
-use labkit_lab::{hidden_setup_notice, text};
+use labkit_notation::duration::SkippedTime;
+use labkit_replay::hidden_setup;
+use labkit_screen::Failure;
+use labkit_screen::layout::millis;
+use labkit_steps::Raft;
+use labkit_text::text;
 use serde_json::Value;
 
+use super::refusals::not_paused;
 use super::{
     Events, LiveLab, announcements, answers, checks, dashboard, exam, faults, files, history, inspection,
     programs, replay, student, submit, tasks, trials,
 };
-use crate::commands::clock::not_paused;
-use crate::failure::Failure;
-use crate::layout::millis;
 use crate::protocol::replies::{Clock, Faults, Status};
 use crate::protocol::{Property, Reply, Request, TypedRequest};
 
@@ -97,7 +98,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::RecordedRequests(it) => {
             let mut requests = inspection::requests(cluster)?;
             if session.hide_setup_requests(&mut requests) {
-                events(Reply::Warning(hidden_setup_notice().in_language(live.options.language)));
+                events(Reply::Warning(hidden_setup::notice().in_language(live.options.language)));
             }
             it.reply(requests)
         }
@@ -165,7 +166,7 @@ async fn raft(live: &LiveLab, raft: Option<Raft>) -> Result<RaftView, Failure> {
     }
 }
 
-fn raft_failure(live: &LiveLab, raft: Raft, error: labkit_lab::Text) -> Failure {
+fn raft_failure(live: &LiveLab, raft: Raft, error: labkit_text::Text) -> Failure {
     let is_idle = live.session.raft_view().is_ok_and(|view| view.held && view.waiting.is_empty());
     if matches!(raft, Raft::Deliver(_)) && is_idle {
         Failure::usage(text!("no messages are pending"))

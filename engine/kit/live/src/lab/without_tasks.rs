@@ -1,10 +1,11 @@
 //! The limits of a lab without tasks, such as the playground and the cluster of `labkit up`. It has no checks, and
 //! only the playground records work.
 
-use labkit_lab::{Mode, text};
+use labkit_course::Mode;
+use labkit_screen::Failure;
+use labkit_text::text;
 
 use super::LiveLab;
-use crate::failure::Failure;
 use crate::protocol::requests::Clock;
 use crate::protocol::{Property, Request};
 

@@ -3,24 +3,25 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use labkit_lab::programs::TYPES;
-use labkit_lab::{LabFolder, text};
+use labkit_cluster::programs::TYPES;
+use labkit_course::LabFolder;
+use labkit_screen::Failure;
+use labkit_text::text;
 
-use crate::failure::Failure;
 use crate::protocol::replies::Programs;
 
 /// The file that describes the API of programs to editors.
-pub(crate) const TYPES_FILE: &str = "labkit.d.ts";
+pub const TYPES_FILE: &str = "labkit.d.ts";
 
 /// The default name of a program in a lab without tasks.
-pub(crate) const EXAMPLE: &str = "controller";
+pub const EXAMPLE: &str = "controller";
 
-pub(crate) fn file_of(program: &str) -> String {
+pub fn file_of(program: &str) -> String {
     format!("{program}.js")
 }
 
 /// Returns the skeleton of a program in a lab without tasks.
-pub(crate) fn example(program: &str) -> String {
+pub fn example(program: &str) -> String {
     include_str!("example.js").replace("NAME", program)
 }
 
@@ -39,7 +40,7 @@ pub(crate) fn starter_files(lab: &LabFolder) -> BTreeMap<String, String> {
 
 impl Programs {
     /// Returns the program with this name, or the only one.
-    pub(crate) fn select(&self, name: Option<&str>) -> Result<String, Failure> {
+    pub fn select(&self, name: Option<&str>) -> Result<String, Failure> {
         let names = self.names.join(", ");
         let message = match (name.map(bare_name), self.names.as_slice()) {
             (Some(name), all) if all.iter().any(|own| own == name) => return Ok(name.to_owned()),
@@ -54,7 +55,7 @@ impl Programs {
     }
 
     /// Returns the program that a file is the source of. In a lab without tasks, it may be a new one.
-    pub(crate) fn select_for_file(&self, name: Option<&str>, file: Option<&str>) -> Result<String, Failure> {
+    pub fn select_for_file(&self, name: Option<&str>, file: Option<&str>) -> Result<String, Failure> {
         let stem = file.and_then(|file| Path::new(file).file_stem()?.to_str());
         let selected = match name.or(stem) {
             Some(name) if !self.has_tasks => new_name(name),
@@ -74,7 +75,7 @@ fn bare_name(name: &str) -> &str {
 }
 
 /// Checks the name of a program that no lab has declared. It must be a DNS label.
-pub(crate) fn new_name(name: &str) -> Result<String, Failure> {
+pub fn new_name(name: &str) -> Result<String, Failure> {
     let name = bare_name(name);
     let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     if (1..=63).contains(&name.len()) && name.chars().all(is_plain) && name.trim_matches('-') == name {

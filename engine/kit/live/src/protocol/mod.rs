@@ -3,15 +3,16 @@
 //! types must stay compatible.
 
 pub mod replies;
+mod reply_type;
 pub mod requests;
 
 use async_trait::async_trait;
-use labkit_lab::{Language, Text, text};
+use labkit_screen::{Exit, Failure};
+use labkit_text::{Language, Text, text};
+use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-
-use crate::failure::{Exit, Failure};
 
 pub use requests::Request;
 
@@ -74,8 +75,7 @@ pub fn parse_result<T: DeserializeOwned>(result: Value) -> Result<T, Failure> {
 }
 
 /// A line that the lab sends back.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Reply {
     Progress {
@@ -96,15 +96,14 @@ impl Reply {
 }
 
 /// A [`Failure`] in the language of the person who started the lab.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct ErrorReply {
     exit: Exit,
     message: String,
     next: Option<String>,
     /// For a terminal in another language. A lab of an earlier release does not send it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(test, schemars(skip))]
+    #[schemars(skip)]
     translations: Option<Box<ErrorTexts>>,
 }
 

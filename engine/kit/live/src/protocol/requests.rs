@@ -6,13 +6,18 @@ use std::collections::BTreeMap;
 use labkit_cluster::network::Protocol;
 use labkit_cluster::scheduler::Decision;
 use labkit_cluster::{PacketReport, RaftView, RequestReport};
-use labkit_lab::session::{ApplicationUpdate, NewFrames};
-use labkit_lab::{Language, ObjectOrKey, Query, Report, StoreAtRevision, Text, steps};
+use labkit_reports::query::{ObjectOrKey, Query};
+use labkit_reports::report::Report;
+use labkit_reports::store_history::StoreAtRevision;
+use labkit_text::{Language, Text};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::replies::{self, AffectedTargets, CheckResults, Ready};
+use super::reply_type::{ReplyType, WithoutSchema};
 use super::{Property, TypedRequest};
+use crate::session::{ApplicationUpdate, NewFrames};
 
 /// Declares a struct for each request, and the enum of all of them.
 macro_rules! requests {
@@ -23,8 +28,7 @@ macro_rules! requests {
     )*) => {
         $(
             $(#[$doc])*
-            #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-            #[cfg_attr(test, derive(schemars::JsonSchema))]
+            #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
             #[serde(rename_all = "camelCase", deny_unknown_fields)]
             pub struct $name { $($(#[$attribute])* pub $field: $type),* }
 
@@ -55,14 +59,10 @@ macro_rules! requests {
         }
 
         /// Returns the schemas of two objects whose keys are the verbs: one with the fields, and one with the replies.
-        #[cfg(test)]
-        pub(crate) fn schemas(
+        pub fn schemas(
             fields: &mut schemars::SchemaGenerator,
             replies: &mut schemars::SchemaGenerator,
         ) -> (Value, Value) {
-            use crate::page::typescript::{ReplyType, WithoutSchema};
-            use serde_json::json;
-
             let by_verb = |all| json!({"type": "object", "properties": all, "required": [$($verb),*]});
             (
                 by_verb(Value::from_iter([$(($verb, fields.subschema_for::<$name>())),*])),
@@ -108,7 +108,7 @@ requests! {
         #[serde(default)]
         list: bool,
         /// Without a query, the timeline is a summary.
-        #[cfg_attr(test, schemars(with = "Option<Value>"))]
+        #[schemars(with = "Option<Value>")]
         query: Option<Query>,
         /// Include the picture.
         #[serde(default)]
@@ -168,15 +168,15 @@ requests! {
     /// Advances the paused time.
     "step": Step { by_ms: u64 } -> replies::Clock;
     /// Returns the store's members and the messages between them, after executing `raft` if it is given.
-    "raft": Raft { raft: Option<steps::Raft> } -> RaftView;
+    "raft": Raft { raft: Option<labkit_steps::Raft> } -> RaftView;
 
     // Inspection
 
     /// Explains why an object such as `pod/web` is stuck, or else its latest event. With `history`, lists its writes.
     "why": Why { object: String, namespace: Option<String>, #[serde(default)] history: bool }
-        -> labkit_lab::why::Explanation, NeedsOwnEtcd;
+        -> labkit_why::Explanation, NeedsOwnEtcd;
     /// Returns the symptom of each object that is stuck.
-    "stuck": Stuck { namespace: Option<String> } -> Vec<labkit_lab::why::Link>, NeedsOwnEtcd;
+    "stuck": Stuck { namespace: Option<String> } -> Vec<labkit_why::Link>, NeedsOwnEtcd;
     /// Returns the scheduler's last decision about a pod.
     "explainSchedule": ExplainSchedule { namespace: String, name: String } -> Decision;
     /// Explains the route of the next packet from a pod.
@@ -184,7 +184,7 @@ requests! {
         from: String,
         host: String,
         port: u16,
-        #[cfg_attr(test, schemars(with = "String"))]
+        #[schemars(with = "String")]
         protocol: Protocol,
     } -> PacketReport;
     /// Returns what the API server decided about a request.
@@ -196,9 +196,9 @@ requests! {
     /// Returns the kinds that CustomResourceDefinitions define, with their names.
     "customKinds": CustomKinds {} -> Vec<labkit_kinds::stored::StoredKind>;
     /// Returns the report so far, with the messages that match the query.
-    "timeline": Timeline { #[cfg_attr(test, schemars(with = "Value"))] query: Query } -> Report;
+    "timeline": Timeline { #[schemars(with = "Value")] query: Query } -> Report;
     /// Returns the store, or one object, at a revision.
-    "past": Past { revision: i64, #[cfg_attr(test, schemars(with = "Option<Value>"))] object: Option<ObjectOrKey> }
+    "past": Past { revision: i64, #[schemars(with = "Option<Value>")] object: Option<ObjectOrKey> }
         -> StoreAtRevision, NeedsOwnEtcd;
     /// Returns the frames of the cluster's picture after the position of an earlier reply, or all of them.
     "frames": Frames { since: Option<usize> } -> NewFrames;
@@ -243,7 +243,7 @@ requests! {
 
     /// Returns everything that was done in this attempt. With a name, the history lists the snapshot.
     "snapshot": Snapshot { #[serde(default, skip_serializing_if = "Option::is_none")] name: Option<String> }
-        -> labkit_lab::Snapshot, NeedsJournal;
+        -> crate::session::snapshot::Snapshot, NeedsJournal;
     /// Returns the work as a text.
     "export": Export { #[serde(default, skip_serializing_if = "std::ops::Not::not")] without_history: bool }
         -> String, DefersSaving;

@@ -10,8 +10,9 @@ mod tests;
 
 use std::ops::Range;
 
-use labkit_lab::page::{Block, Directive, Kind, Page, Quiz, Reader, without_title};
-use labkit_lab::{Lab, Language, Mode};
+use labkit_course::page::{Block, Directive, Kind, Page, Quiz, Reader, without_title};
+use labkit_course::{Lab, Mode};
+use labkit_text::Language;
 
 use crate::protocol::replies::QuizView;
 use plain::Writer;

@@ -1,10 +1,10 @@
 //! Writes the blocks of a page as plain text. A paragraph is one line, which the screen wraps, and code is indented.
 
-use labkit_lab::page::{Block, Directive, Kind, Page, Quiz, without_markup};
-use labkit_lab::{Language, Text, text};
+use labkit_course::page::{Block, Directive, Kind, Page, Quiz, without_markup};
+use labkit_screen::layout::{aligned, columns, list_marker};
+use labkit_text::{Language, Text, text};
 
 use super::mermaid;
-use crate::layout::{aligned, columns, list_marker};
 use crate::protocol::replies::{QuizOptionView, QuizView};
 
 const CODE_INDENT: &str = "    ";

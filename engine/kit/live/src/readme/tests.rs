@@ -1,9 +1,9 @@
 //! Tests the parts of a page and their text.
 
+use labkit_screen::layout::{columns, wrap};
 use serde_json::json;
 
 use super::*;
-use crate::layout::{columns, wrap};
 
 const QUIZ: &str =
     "{{task a}}\n\n{{quiz}}\n\nWhich *color*?\n\n- [ ] red\n- [x] blue\n\n> It is\n> blue.\n\nGo on.\n";

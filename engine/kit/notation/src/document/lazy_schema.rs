@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn the_test_data_gets_the_same_verdicts_as_from_the_whole_schema() {
-        let testdata = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../lab/testdata");
+        let testdata = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/kit/testdata");
         let read =
             |path: PathBuf| Some(Document::parse("", &std::fs::read_to_string(path).ok()?).ok()?.value());
         let bad = std::fs::read_dir(testdata.join("bad")).unwrap().map(|entry| entry.unwrap().path());

@@ -1,11 +1,11 @@
 //! The replies about the student's history, and about a move in it.
 
 use jiff::Timestamp;
-use labkit_lab::{Text, text};
+use labkit_text::{Text, text};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct HistoryView {
     pub lab: String,
@@ -24,8 +24,7 @@ pub struct HistoryView {
     pub previous: Vec<NamedState>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct AttemptView {
     /// From 1.
     pub number: usize,
@@ -37,13 +36,12 @@ pub struct AttemptView {
     pub entries: Vec<EntryView>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct EntryView {
     pub id: String,
     /// The date on the student's computer.
-    #[cfg_attr(test, schemars(with = "String"))]
+    #[schemars(with = "String")]
     pub at: Timestamp,
     /// The lab time at which a return to this entry continues.
     pub at_ms: u64,
@@ -57,8 +55,7 @@ pub struct EntryView {
     pub is_undone: bool,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum EntryKind {
     Start,
@@ -72,8 +69,7 @@ pub enum EntryKind {
 }
 
 /// A state that `labkit restore` finds by its name.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct NamedState {
     #[serde(rename = "snapshot")]
@@ -172,7 +168,7 @@ impl Moved {
     }
 }
 
-pub(crate) fn damaged_records(count: usize) -> Text {
+pub fn damaged_records(count: usize) -> Text {
     text!(
         "{count} damaged record of the history was left out."
             | "{count} damaged records of the history were left out."

@@ -6,13 +6,15 @@ mod tasks;
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use labkit_lab::Text;
-use labkit_lab::report::Translations;
+use labkit_reports::report::Translations;
+use labkit_text::Text;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-pub(crate) use history::damaged_records;
-pub use history::{AttemptView, EntryKind, EntryView, HistoryView, MoveKind, Moved, MovedPoints, NamedState};
+pub use history::{
+    AttemptView, EntryKind, EntryView, HistoryView, MoveKind, Moved, MovedPoints, NamedState, damaged_records,
+};
 pub use tasks::{
     CheckResults, CheckUpdate, CheckView, HintView, Hints, Lesson, Question, QuestionOutline, QuizOptionView,
     QuizView, SetbackView, ShownValues, TaskText, TaskView, TrialView, Trials,
@@ -43,8 +45,7 @@ pub struct Status {
 }
 
 /// The time limit of an exam. A reply that includes it has no points and no checks.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ExamView {
     pub attempt: u32,
@@ -125,8 +126,7 @@ pub struct Faults {
     pub components: Vec<ComponentView>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Clock {
     /// Current date in the lab.
@@ -137,8 +137,7 @@ pub struct Clock {
     pub paused: bool,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct AffectedTargets {
     /// The fault's id, which `labkit fault heal` takes.
@@ -146,8 +145,7 @@ pub struct AffectedTargets {
     pub targets: Vec<String>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ExportedSubmission {
     pub lab: String,
@@ -173,7 +171,7 @@ pub struct ExportedSubmission {
     pub lost: Vec<LostPoints>,
     /// The first step that had another result in grading, whether or not that costs points.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub divergence: Option<labkit_lab::Divergence>,
+    pub divergence: Option<labkit_reports::report::Divergence>,
     /// Advice, if the work does not have the variants of the student's ID.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub student_advice: Option<Text>,
@@ -190,8 +188,7 @@ pub struct ExportedSubmission {
     pub unanswered: Vec<String>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct StudentView {
     pub id: Option<String>,
     /// Advice, if the work does not have the variants of this ID.
@@ -200,8 +197,7 @@ pub struct StudentView {
 }
 
 /// A check that gets fewer points in grading than in the running lab.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct LostPoints {
     /// `task/check`
@@ -218,14 +214,13 @@ pub struct LostPoints {
     pub failed_steps: Vec<String>,
     /// The first step that had another result in grading.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub divergence: Option<labkit_lab::Divergence>,
+    pub divergence: Option<labkit_reports::report::Divergence>,
     /// Verbs and actions that the submission leaves out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<String>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(untagged, rename_all_fields = "camelCase")]
 pub enum Objects {
     /// The API server's table of a resource. It is incomplete if the resource has too many objects.
@@ -239,8 +234,7 @@ pub enum Objects {
     },
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct ObjectRow {
     pub namespace: Option<String>,
     pub name: String,
@@ -248,8 +242,7 @@ pub struct ObjectRow {
 }
 
 /// A file in the workstation's home folder.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct FileView {
     pub path: String,
     pub size: usize,
@@ -272,8 +265,7 @@ pub struct Programs {
 }
 
 /// The result of loading a program. Its texts can have several lines that quote the source.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct ProgramLoad {
     pub name: String,
     /// Why the source was not loaded. An earlier version keeps running.
@@ -281,8 +273,7 @@ pub struct ProgramLoad {
     pub warnings: Vec<Text>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ProgramLog {
     pub name: String,
@@ -294,14 +285,13 @@ pub struct ProgramLog {
     pub lines: Vec<LogLineView>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct LogLineView {
     /// Counts the entries of a program, from 1.
     pub number: u64,
     /// Date in the lab.
-    #[cfg_attr(test, schemars(with = "String"))]
+    #[schemars(with = "String")]
     pub date: Timestamp,
     /// Set if the program has several replicas.
     pub replica: Option<String>,

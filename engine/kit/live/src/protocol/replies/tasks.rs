@@ -1,17 +1,17 @@
 //! The replies about a lab's tasks: their texts, checks, trials and hints.
 
+use labkit_checks::QuestionForm;
 use labkit_cluster::TimelineEntry;
-use labkit_lab::checks::QuestionForm;
-use labkit_lab::report::Translations;
-use labkit_lab::{FaultReport, Language, StepReport, Text, TimelineGap, Verdict};
+use labkit_reports::report::{FaultReport, StepReport, TimelineGap, Translations, Verdict};
+use labkit_screen::Exit;
+use labkit_text::{Language, Text};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{ExamView, LostPoints};
-use crate::failure::Exit;
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct CheckResults {
     pub lab: String,
@@ -45,8 +45,7 @@ pub struct CheckResults {
     pub lost: Vec<LostPoints>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct SetbackView {
     pub text: Text,
@@ -62,13 +61,13 @@ impl CheckResults {
     }
 
     /// Whether a task has a failing check that is not a question without tries.
-    pub(crate) fn can_earn_more(&self, task: &TaskView) -> bool {
+    pub fn can_earn_more(&self, task: &TaskView) -> bool {
         let fails = |check: &CheckView| matches!(check.verdict, Verdict::Failed | Verdict::NotYet);
         task.checks.iter().any(|check| fails(check) && !self.is_out_of_tries(check))
     }
 
-    pub fn mode(&self) -> labkit_lab::Mode {
-        self.exam.map_or(labkit_lab::Mode::Practice, |_| labkit_lab::Mode::Exam)
+    pub fn mode(&self) -> labkit_course::Mode {
+        self.exam.map_or(labkit_course::Mode::Practice, |_| labkit_course::Mode::Exam)
     }
 
     /// Whether all checks of the last task pass, which earns the lab's closing section.
@@ -79,7 +78,7 @@ impl CheckResults {
     }
 
     /// Whether a check waits for a question that has no tries left.
-    pub(crate) fn is_out_of_tries(&self, check: &CheckView) -> bool {
+    pub fn is_out_of_tries(&self, check: &CheckView) -> bool {
         let is_own = |question: &&Question| check.question.as_ref() == Some(&question.id);
         self.questions
             .iter()
@@ -99,8 +98,7 @@ impl CheckResults {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct CheckUpdate {
     /// The lab's change count before the check.
@@ -112,8 +110,7 @@ pub struct CheckUpdate {
     pub checked: CheckResults,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct TaskView {
     pub id: String,
@@ -141,8 +138,7 @@ impl TaskView {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct CheckView {
     pub id: String,
@@ -182,8 +178,7 @@ pub struct CheckView {
     pub is_trial: bool,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ShownValues {
     pub expected: bool,
     pub actual: bool,
@@ -196,7 +191,7 @@ impl CheckView {
 
     /// Returns the values to show if the check fails. For a lab of an earlier version, the title restates an expression
     /// or a command, and a hint replaces messages.
-    pub(crate) fn shown_values(&self) -> ShownValues {
+    pub fn shown_values(&self) -> ShownValues {
         self.shows.unwrap_or_else(|| {
             let is_code = self.expects_expression || (self.expects_messages && self.hint.is_some());
             ShownValues { expected: !is_code, actual: !is_code || !self.expects_messages }
@@ -212,8 +207,7 @@ impl CheckView {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Question {
     /// The id that `labkit answer` takes.
@@ -249,8 +243,7 @@ pub struct QuestionOutline {
     pub options: Vec<String>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Trials {
     /// The trials of the tasks that have begun.
@@ -259,8 +252,7 @@ pub struct Trials {
 }
 
 /// The last run of a trial. Its times count from the first step.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct TrialView {
     pub id: String,
@@ -275,15 +267,15 @@ pub struct TrialView {
     pub checks: Vec<CheckView>,
     /// The reason why `checks` is empty.
     pub problem: Option<Text>,
-    #[cfg_attr(test, schemars(with = "Vec<Value>"))]
+    #[schemars(with = "Vec<Value>")]
     pub faults: Vec<FaultReport>,
-    #[cfg_attr(test, schemars(with = "Vec<Value>"))]
+    #[schemars(with = "Vec<Value>")]
     pub timeline: Vec<TimelineEntry>,
-    #[cfg_attr(test, schemars(with = "Vec<Value>"))]
+    #[schemars(with = "Vec<Value>")]
     pub left_out: Vec<TimelineGap>,
     pub bugs: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(test, schemars(with = "Option<labkit_lab::picture::Picture>"))]
+    #[schemars(with = "Option<labkit_reports::picture::Picture>")]
     pub picture: Option<Value>,
 }
 
@@ -344,8 +336,7 @@ pub struct Lesson {
     pub is_new: bool,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Hints {
     /// The hints given so far, newest last.
@@ -366,8 +357,7 @@ pub struct Hints {
     pub setback: Option<SetbackView>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct HintView {
     pub task: String,

@@ -1,0 +1,294 @@
+//! A check of a lab, with the list of all verbs. Each verb has its own file and one line in the list.
+
+use std::time::Duration;
+
+use labkit_notation::duration::LabDuration;
+use labkit_notation::objects::{ObjectRef, collect_events};
+use labkit_run::{Secrets, verbs};
+use labkit_text::Text;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::check_verb::{CheckVerb, Input};
+use crate::verbs::during::During;
+use crate::verbs::{
+    answer, available, can, cel, changed, condition, count, etcd, event, exec, load, logs, outcomes, reach,
+    requests, resource, trace, unchanged, wrote,
+};
+use crate::{combined, says, trial, when};
+
+/// The period that `throughout` and `sometime` cover: the whole task.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Period {
+    Task,
+}
+
+verbs! {
+    /// A check has exactly one verb, its points, and at most one of eventually, always, never, throughout and sometime.
+    /// If none of these is set, an outcome such as runs gets 60 seconds to settle, and other checks are evaluated once, at
+    /// the end of the task.
+    pub struct Check ("check") does CheckVerb {
+        /// A short name, unique in its task.
+        #[serde(default, skip_serializing_if = "String::is_empty")]
+        #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"))]
+        pub id: String,
+        /// A short description of the goal. For most outcomes, labkit writes one.
+        #[serde(default, skip_serializing_if = "is_blank")]
+        pub title: Text,
+        /// The object for `runs`, `pods`, `has` and `when`, in this check and its parts, if they name none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub of: Option<ObjectRef>,
+        /// Steps that run in a copy of the cluster, in which the check is then evaluated. The words replacePods, hang,
+        /// leak and loseNode act on the check's object.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub when: Vec<when::WhenStep>,
+        /// The points awarded if the check passes. A check with 0 points is a rule, which others name in `after`.
+        #[serde(default)]
+        #[schemars(range(min = 0, max = 1000))]
+        pub points: u32,
+        /// Checks that must pass first. If one of them fails, this check is skipped. A check of an earlier task is
+        /// written as TASK/CHECK.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub after: Vec<String>,
+        /// The check passes for submissions with one of these values in played.labVersion. Use this for a new rule about
+        /// reads, which earlier versions of the lab did not record.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub waived_for: Vec<String>,
+        /// Awards points for each condition that holds, even if others fail.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub partial: bool,
+        /// The check must hold at least once within this duration.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub eventually: Option<LabDuration>,
+        /// The check must hold continuously for this duration.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub always: Option<LabDuration>,
+        /// The check must not hold at any point within this duration.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub never: Option<LabDuration>,
+        /// The check must hold from the start of the task to its end.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub throughout: Option<Period>,
+        /// The check must hold at some moment of the task. What happens afterwards does not matter.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub sometime: Option<Period>,
+        /// Limits `sometime` or `throughout` to the moments in this situation.
+        #[serde(default, rename = "while", skip_serializing_if = "Option::is_none")]
+        pub during: Option<During>,
+        /// Also accepts the value from the student's own run, if it is close to the value in the graded run. Use this
+        /// for answers that vary slightly between runs, such as a revision or a measured time. Such points are marked
+        /// as self-reported.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub live: bool,
+        /// Sentences about what the check has found if it fails. The first one that applies replaces labkit's own. A
+        /// sentence does not apply if one of its expressions fails.
+        #[serde(default, deserialize_with = "says::deserialize", skip_serializing_if = "Vec::is_empty")]
+        pub says: Vec<says::Sentence>,
+        /// Advice for a student whose check has failed.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub hint: Option<Text>,
+        /// The values of variants that a report must not show.
+        #[serde(skip)]
+        pub secrets: Secrets,
+        /// Whether the report is for the lab's author, who also sees expressions and commands.
+        #[serde(skip)]
+        pub is_revealed: bool,
+        #[serde(skip)]
+        pub is_in_trial: bool,
+        /// Whether the cluster gets time to react to the last step before the check's verdict.
+        #[serde(skip)]
+        pub settles: bool,
+        /// Whether a report would only repeat the title with what it expects.
+        #[serde(skip)]
+        pub title_states_goal: bool,
+    }
+    verbs {
+        /// A workload has finished its rollout, and all its pods are ready.
+        "runs" runs: outcomes::Runs,
+        /// All pods of a workload, or a number of them, are in a state.
+        "pods" pods: outcomes::Pods,
+        /// Objects exist, and match a pattern.
+        "has" has: outcomes::Has,
+        /// The objects of a partial manifest exist, and have its fields.
+        "matches" matches: outcomes::Matches,
+        /// Objects no longer exist.
+        "gone" gone: outcomes::Gone,
+        /// A user has no permissions beyond a list.
+        "canOnly" can_only: outcomes::CanOnly,
+        /// A component is stopped, killed, paused or without power. A name such as etcd stands for any of its replicas.
+        "down" down: outcomes::Down,
+        /// A component is running. A name such as etcd stands for all of its replicas.
+        "up" up: outcomes::Up,
+        /// All of these checks hold. They need no id, title or points.
+        "all" all: combined::All,
+        /// At least one of these checks holds.
+        "any" any: combined::Any,
+        /// Checks the fields of an object, or that it does not exist.
+        "resource" resource: resource::ResourceCheck,
+        /// Checks a condition of an object, such as Ready or Available.
+        "condition" condition: condition::ConditionCheck,
+        /// Evaluates a CEL expression, which must be true.
+        "cel" cel: cel::CelCheck,
+        /// Counts objects.
+        "count" count: count::Count,
+        /// Counts the ready pods of a workload or a Service.
+        "available" available: available::AvailableCheck,
+        /// Counts the changes of objects or keys since the start of the task.
+        "changed" changed: changed::ChangedCheck,
+        /// Checks that objects are as they were at the start of the task.
+        "unchanged" unchanged: unchanged::UnchangedCheck,
+        /// Runs steps in a copy of the cluster, and checks what follows.
+        "trial" trial: trial::TrialCheck,
+        /// Checks the log of a container.
+        "logs" logs: logs::LogsCheck,
+        /// Checks that a pod or a node can reach a URL or a port, or that the connection is blocked.
+        "reach" reach: reach::ReachCheck,
+        /// Runs a command in a container or on a node, and checks its exit code and output.
+        "exec" exec: exec::ExecCheck,
+        /// Checks the members, leader, term and keys of etcd.
+        "etcd" etcd: etcd::EtcdCheck,
+        /// Checks that the cluster recorded an Event.
+        "event" event: event::EventCheck,
+        /// Checks that messages were sent in a given order.
+        "trace" trace: trace::TraceCheck,
+        /// Counts the API requests since the start of the task.
+        "requests" requests: requests::RequestsCheck,
+        /// Counts the API writes of a component.
+        "wrote" wrote: wrote::WroteCheck,
+        /// Checks the permissions of a user or service account.
+        "can" can: can::CanCheck,
+        /// Checks the writes of a load generator.
+        "load" load: load::LoadCheck,
+        /// Compares the student's answer with the result of the run.
+        "answer" answer: answer::AnswerCheck,
+    }
+}
+
+fn is_blank(text: &Text) -> bool {
+    *text == Text::default()
+}
+
+/// The time window in which a check is evaluated.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Timing {
+    AtTheEnd,
+    Eventually(LabDuration),
+    Always(LabDuration),
+    Never(LabDuration),
+    Throughout,
+    Sometime,
+}
+
+impl Check {
+    /// Whether a failed check is shown as work that remains to be done. A wrong answer, a violated `throughout` check
+    /// and a forbidden change are shown as failed.
+    pub fn can_still_pass(&self) -> bool {
+        self.answer.is_none() && !self.is_rule()
+    }
+
+    /// Whether the check passes until the student does something that the task forbids.
+    pub fn is_rule(&self) -> bool {
+        match self.timing() {
+            Timing::Throughout => true,
+            Timing::Sometime => false,
+            _ => self.verb().1.is_prohibition(),
+        }
+    }
+
+    /// Whether something must happen during the task, as opposed to a state at its end.
+    pub fn asks_for_deed(&self) -> bool {
+        self.timing() == Timing::Sometime || (self.verb().1.deed().is_some() && !self.is_rule())
+    }
+
+    /// The objects that the check reads in the student's cluster.
+    pub fn objects(&self) -> Vec<&ObjectRef> {
+        self.verb().1.objects()
+    }
+
+    /// Everything that the check selects in the student's cluster.
+    pub fn selectors(&self) -> Vec<ObjectRef> {
+        self.verb().1.selectors()
+    }
+
+    /// The points that the instructor can award for a written answer.
+    pub fn instructor_points(&self) -> u32 {
+        self.answer.as_ref().and_then(|answer| answer.instructor_points).unwrap_or(0)
+    }
+
+    /// The ids in `after` that belong to the check's own task.
+    pub(crate) fn after_in_task(&self) -> impl Iterator<Item = &String> {
+        self.after.iter().filter(|name| !name.contains('/'))
+    }
+
+    /// How often to evaluate a check whose result can change without a message in the cluster, as a log or a file can.
+    pub fn poll_interval(&self) -> Option<Duration> {
+        match self.verb().1.input() {
+            Input::Clock => Some(Duration::from_millis(100)),
+            Input::Containers => Some(Duration::from_secs(1)),
+            Input::State | Input::Store | Input::ComponentMessages | Input::AllMessages => None,
+        }
+    }
+
+    /// Whether the check looks at the messages of its task.
+    pub(crate) fn reads_trace(&self) -> bool {
+        matches!(self.verb().1.input(), Input::ComponentMessages | Input::AllMessages)
+    }
+
+    /// Whether the check looks for messages that the student's requests may be among.
+    pub fn expects_messages(&self) -> bool {
+        self.verb().1.input() == Input::AllMessages
+    }
+
+    /// Whether an expression of the check, or of a check in it, reads a variable such as `answers`.
+    pub fn reads_variable(&self, variable: &str) -> bool {
+        let answer = self.answer.iter().flat_map(|answer| answer.equals.iter().chain(&answer.one_of));
+        let mut conditions = self.cel.iter().map(|check| &check.0).chain(answer);
+        conditions.any(|condition| condition.cel.expression().variables().iter().any(|name| name == variable))
+            || self.inner().iter().any(|check| check.reads_variable(variable))
+    }
+
+    /// Whether the result can depend on the client that has sent a request, or on its field manager.
+    pub fn sees_clients(&self) -> bool {
+        let has = self.has.as_ref().and_then(|has| has.fields.as_ref());
+        let pattern = has.or(self.resource.as_ref().and_then(|resource| resource.object.as_ref()));
+        self.trace.is_some()
+            || self.requests.is_some()
+            || self.wrote.is_some()
+            || self.reads_variable("requests")
+            || self.cel.as_ref().is_some_and(|check| check.0.cel.source().contains("managedFields"))
+            || pattern.is_some_and(|pattern| pattern.pointer("/metadata/managedFields").is_some())
+            || self.inner().iter().any(Check::sees_clients)
+    }
+
+    /// Whether the expected value is an expression or a command.
+    pub fn expects_code(&self) -> bool {
+        self.verb().1.expects_code()
+    }
+
+    /// Whether students see only the title, and not what a report expects.
+    pub(crate) fn hides_expected(&self) -> bool {
+        self.expects_code() || self.title_states_goal || self.verb().1.is_outcome()
+    }
+
+    /// Returns references to all Events that the check looks at. Most verbs can refer to objects of this kind.
+    pub fn events(&self) -> Vec<ObjectRef> {
+        let mut events = Vec::from_iter(self.verb().1.events());
+        events.extend(self.parts().iter().flat_map(Check::events));
+        if self.trial.is_none() && self.parts().is_empty() {
+            collect_events(&serde_json::json!(self), &mut events);
+        }
+        events
+    }
+
+    pub fn timing(&self) -> Timing {
+        match (self.eventually, self.always, self.never, self.throughout) {
+            (Some(span), ..) => Timing::Eventually(span),
+            (_, Some(span), ..) => Timing::Always(span),
+            (_, _, Some(span), _) => Timing::Never(span),
+            (.., Some(Period::Task)) => Timing::Throughout,
+            _ if self.sometime.is_some() => Timing::Sometime,
+            _ => Timing::AtTheEnd,
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! Fills in what a check leaves to labkit: the object of its parts, its title, its time to settle, and the trial for
+//! its `when`. The loader validates a check after the first of these, while it still has the shape of its file.
+
+use std::borrow::Cow;
+
+use labkit_notation::objects::ObjectRef;
+use labkit_run::words::{Words, as_title};
+use labkit_text::{Text, text};
+
+use crate::check::{Check, Timing};
+use crate::combined::All;
+use crate::trial::TrialCheck;
+use crate::verbs::outcomes::SETTLING_TIME;
+
+/// The checks that get time to settle if they have no time window.
+#[derive(Debug, Clone, Copy)]
+pub enum Settling {
+    /// The trial of a program waits until the program has settled.
+    None,
+    Outcomes,
+    /// Also the checks that look into pods or at conditions.
+    OutcomesAndPods,
+}
+
+impl Check {
+    /// The checks in `all` or `any`.
+    pub fn parts(&self) -> &[Check] {
+        match (&self.all, &self.any) {
+            (Some(all), _) => &all.0,
+            (_, Some(any)) => &any.0,
+            _ => &[],
+        }
+    }
+
+    /// The parts, or the checks of the trial.
+    pub fn inner(&self) -> &[Check] {
+        self.trial.as_ref().map_or_else(|| self.parts(), |trial| &trial.checks)
+    }
+
+    pub fn inner_mut(&mut self) -> &mut [Check] {
+        match self {
+            Check { all: Some(all), .. } => &mut all.0,
+            Check { any: Some(any), .. } => &mut any.0,
+            Check { trial: Some(trial), .. } => &mut trial.checks,
+            _ => &mut [],
+        }
+    }
+
+    /// The trials of the check and of its parts.
+    pub fn trials(&self) -> Vec<&TrialCheck> {
+        self.trial.iter().chain(self.parts().iter().flat_map(Check::trials)).collect()
+    }
+
+    pub fn has_trial(&self) -> bool {
+        self.trial.is_some() || self.parts().iter().any(Check::has_trial)
+    }
+
+    /// Returns what has to settle before the check's trials run.
+    pub(crate) fn without_trials(&self) -> Cow<'_, Check> {
+        if !self.has_trial() {
+            return Cow::Borrowed(self);
+        }
+        let parts = self.all.iter().flat_map(|all| &all.0).filter(|part| !part.has_trial());
+        let all = Some(All(parts.cloned().collect()));
+        Cow::Owned(Check {
+            all,
+            eventually: self.eventually,
+            secrets: self.secrets.clone(),
+            ..Check::default()
+        })
+    }
+
+    /// Passes `of` on to the verb, the parts and the steps that name no object.
+    pub fn pass_on_object(&mut self, outer: Option<&ObjectRef>) {
+        let object = self.of.clone().or_else(|| outer.cloned());
+        fill_in(self.object_mut(), object.as_ref());
+        self.inner_mut().iter_mut().for_each(|inner| inner.pass_on_object(object.as_ref()));
+        let object = object.or_else(|| self.objects().first().copied().cloned());
+        self.when.iter_mut().for_each(|step| fill_in(step.object_mut(), object.as_ref()));
+    }
+
+    fn object_mut(&mut self) -> Option<&mut ObjectRef> {
+        match self {
+            Check { runs: Some(runs), .. } => Some(&mut runs.of),
+            Check { pods: Some(pods), .. } => Some(&mut pods.of),
+            Check { has: Some(has), .. } => Some(&mut has.of),
+            _ => None,
+        }
+    }
+
+    /// Returns the author's title, or else labkit's, if it has words for this check.
+    pub fn goal(&self, words: Words<'_>) -> Option<Text> {
+        if self.title != Text::default() {
+            return Some(self.title.clone());
+        }
+        let goal = self.verb().1.goal(words)?;
+        let goal = match (self.timing(), &self.during) {
+            (_, Some(during)) => during.limit_goal(goal),
+            (Timing::Sometime, _) if let Some(down) = &self.down => down.deed_title(words),
+            (Timing::AtTheEnd | Timing::Eventually(_) | Timing::Sometime, _) => goal,
+            (Timing::Always(time), _) => text!("{goal}, for {time}"),
+            (Timing::Throughout, _) => text!("{goal}, all the time"),
+            (Timing::Never(_), _) => return None,
+        };
+        let objects = self.objects();
+        let occasions = self.when.iter().filter_map(|step| step.occasion(objects.first().copied(), words));
+        let goal = match occasions.reduce(|clause, next| text!("{clause} and {next}")) {
+            Some(occasion) => text!("{goal} after {occasion}"),
+            None => goal,
+        };
+        Some(goal.map(|goal| words.secrets.without_numbers(goal)))
+    }
+
+    /// The words for a title, which has no times.
+    pub fn title_words(&self) -> Words<'_> {
+        Words::without_run(&self.secrets)
+    }
+
+    /// The check must have its secrets, because the title must not show them.
+    pub fn complete(&mut self, settling: Settling) {
+        if self.title == Text::default() {
+            let goal = self.goal(self.title_words()).unwrap_or_default();
+            self.title = as_title(&self.secrets.in_words(goal));
+            self.title_states_goal = true;
+        }
+        let tries_program = self.trial.as_ref().is_some_and(|trial| trial.program.is_some());
+        let inner_settling = if tries_program { Settling::None } else { settling };
+        let secrets = self.secrets.clone();
+        for (number, inner) in (1..).zip(self.inner_mut()) {
+            inner.secrets = secrets.clone();
+            if inner.id.is_empty() {
+                inner.id = format!("part-{number}");
+            }
+            inner.complete(inner_settling);
+        }
+        self.settles = self.needs_time(settling);
+        if self.settles && self.timing() == Timing::AtTheEnd {
+            self.eventually = Some(SETTLING_TIME);
+        }
+        if !self.when.is_empty() {
+            *self = std::mem::take(self).into_trial();
+        }
+    }
+
+    fn needs_time(&self, settling: Settling) -> bool {
+        let (name, verb) = self.verb();
+        match settling {
+            Settling::None => false,
+            Settling::Outcomes => verb.is_outcome(),
+            Settling::OutcomesAndPods => {
+                verb.is_outcome() || matches!(name, "condition" | "exec" | "logs" | "reach")
+            }
+        }
+    }
+
+    fn account(&self, words: Words<'_>) -> Text {
+        let subject = self.objects().first().copied();
+        let accounts = self.when.iter().map(|step| step.0.verb().1.account(subject, words));
+        Text::joined(&Vec::from_iter(accounts), " ")
+    }
+
+    /// The verb and its time window move into the trial.
+    fn into_trial(mut self) -> Check {
+        let outer = Check {
+            id: self.id.clone(),
+            title: self.title.clone(),
+            title_states_goal: true,
+            secrets: self.secrets.clone(),
+            points: std::mem::take(&mut self.points),
+            after: std::mem::take(&mut self.after),
+            waived_for: std::mem::take(&mut self.waived_for),
+            hint: self.hint.take(),
+            ..Check::default()
+        };
+        let does = self.account(self.title_words());
+        let steps = self.when.drain(..).map(|step| step.0).collect();
+        Check {
+            trial: Some(TrialCheck { does, steps, checks: vec![self], ..TrialCheck::default() }),
+            ..outer
+        }
+    }
+}
+
+fn fill_in(slot: Option<&mut ObjectRef>, object: Option<&ObjectRef>) {
+    if let (Some(slot), Some(object)) = (slot, object)
+        && slot.is_missing()
+    {
+        slot.clone_from(object);
+    }
+}

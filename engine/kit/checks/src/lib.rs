@@ -1,0 +1,45 @@
+//! Checks, and the tasks that they belong to.
+//!
+//! - [`CheckVerb`]: the trait of the verbs. `message_pattern`: the messages that one looks for.
+//! - `check`: [`Check`], with the list of all verbs. `verbs` has a file for each, with its fields and its behaviour.
+//! - `combined`, `trial`: the verbs that contain other checks. `completion`, `when` and `may_change` expand short forms.
+//! - `says`: the sentences of a lab's author. `task`: [`Task`] and its hints.
+//! - `timing`: evaluates a check over time. `work_ahead`: does so for the next task. `verdicts`: turns results into points.
+//! - [`trial_run`]: carries out a trial in a second cluster. `program_trial` and `tested_program` do so for a program.
+//!
+//! Invariants: a live lab and grading use the same verdicts. A student's mistake fails a check, and is never an error.
+
+mod check;
+mod check_verb;
+mod combined;
+mod completion;
+mod may_change;
+mod message_pattern;
+mod program_trial;
+mod says;
+mod task;
+mod tested_program;
+mod timing;
+mod trial;
+pub mod trial_run;
+mod verbs;
+mod verdicts;
+mod when;
+mod work_ahead;
+
+pub use check::{Check, Timing};
+pub use check_verb::Input;
+pub use completion::Settling;
+pub use may_change::MAY_CHANGE;
+pub use message_pattern::MessagePattern;
+pub use program_trial::start_with_seed;
+pub use task::{Hint, Task, YOUR_TURN};
+pub use tested_program::{Tested, baseline};
+pub use timing::{Judgement, LIVE_READ_INTERVAL, Watch, begin_checks, watch};
+pub use trial::{Ground, Inputs, TrialCheck};
+pub use verbs::answer::{
+    AnswerCheck, AnswerForm, AnswerType, QuestionForm, WRITTEN_MAX, as_text_list, earlier_wrong_answers,
+};
+pub use verbs::cel::CelCheck;
+pub use verdicts::{failed_check, judge_at_end, judge_now, judge_once, verdicts};
+pub use work_ahead::WorkAhead;

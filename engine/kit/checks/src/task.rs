@@ -1,0 +1,142 @@
+//! A task of a lab: its setup, its faults, its checks and its hints.
+
+use std::collections::BTreeMap;
+
+use labkit_notation::duration::LabDuration;
+use labkit_steps::Step;
+use labkit_steps::faults::FaultSpec;
+use labkit_text::{Language, Text, from_string_or_mapping, text, with_languages};
+use schemars::JsonSchema;
+use serde::{Deserialize, Deserializer, Serialize};
+
+use crate::check::Check;
+use crate::verbs::answer::{AnswerCheck, AnswerLimit};
+use crate::verbs::selection::Selection;
+
+/// A task. Its instructions are in the lab's README, at `{{task ID}}`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct Task {
+    /// A short name, unique in the lab.
+    #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"))]
+    pub id: String,
+    /// The task's title.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub title: Option<Text>,
+    /// The minimum time between the start of the task and the evaluation of its checks during grading. By default the
+    /// checks run as soon as the steps are done and the faults have been injected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lasts: Option<LabDuration>,
+    /// Steps that run before this task begins. If an earlier task has left faults or stopped components, they are healed
+    /// and started first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub setup: Vec<Step>,
+    /// The faults of the task, and when they are injected.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub faults: Vec<FaultSpec>,
+    /// Hints, in the order in which they are shown.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "hints")]
+    pub hints: Vec<Hint>,
+    /// The objects of the lab that the student may change or delete, such as `deployment/web`, `deployment/web .spec.replicas`
+    /// or `all -n shop`. While any other one differs from the start of the task, only answers earn points. Objects that
+    /// the student has created, and those that a controller manages, are always free.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub may_change: Option<Vec<Selection>>,
+    /// The sentence that states `may_change`.
+    #[serde(skip)]
+    pub rule: Option<Text>,
+    /// The checks that decide whether the task is done. Only an exam handout has none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(min = 1))]
+    pub checks: Vec<Check>,
+    /// A text that the student sees once all checks of the task have passed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub explanation: Option<Text>,
+}
+
+impl Task {
+    /// Whether the task has no setup, no faults and no rules, so that it makes no difference when a student opens it.
+    pub fn begins_quietly(&self) -> bool {
+        self.setup.is_empty() && self.faults.is_empty() && !self.checks.iter().any(Check::is_rule)
+    }
+
+    /// Whether the cluster gets time to react to the task's last step.
+    pub fn has_check_that_settles(&self) -> bool {
+        self.checks.iter().any(|check| check.settles)
+    }
+
+    /// The limits of a question of this task, if it has any.
+    pub fn answer_limit(&self, question: &str) -> Option<AnswerLimit> {
+        let checks = || self.answer_checks().filter(|answer| answer.id == question);
+        let tries = checks().filter_map(|answer| answer.tries).min();
+        let penalty = checks().filter_map(|answer| answer.penalty).reduce(u32::saturating_add);
+        let free_tries = checks().map(|answer| answer.free_tries.unwrap_or(0)).min()?;
+        let survives_reset = tries.is_some() && checks().any(|answer| answer.form.is_some());
+        tries.or(penalty).map(|_| AnswerLimit { tries, penalty, free_tries, survives_reset })
+    }
+
+    /// The questions that have limits, in order.
+    pub fn limited_questions(&self) -> Vec<&str> {
+        let mut questions = Vec::new();
+        for answer in self.answer_checks().filter(|answer| answer.is_limited()) {
+            if !questions.contains(&answer.id.as_str()) {
+                questions.push(answer.id.as_str());
+            }
+        }
+        questions
+    }
+
+    /// Appends the task's rule and the limits of its questions to its instructions. `wrong` counts a question's wrong answers.
+    pub fn with_limits(&self, instructions: Text, wrong: impl Fn(&str) -> u32) -> Text {
+        let line = |id: &str| {
+            let limit = self.answer_limit(id).map(|limit| limit.describe(wrong(id))).unwrap_or_default();
+            text!("Question `{id}`: {limit}")
+        };
+        let rule = self.rule.iter().map(|rule| rule.map(|rule| format!("{rule}.")));
+        let limits: Vec<Text> = rule.chain(self.limited_questions().into_iter().map(line)).collect();
+        if limits.is_empty() {
+            return instructions;
+        }
+        Text::joined(&[instructions, Text::joined(&limits, "\n")], "\n\n")
+    }
+
+    pub fn answer_checks(&self) -> impl Iterator<Item = &AnswerCheck> {
+        self.checks.iter().filter_map(|check| check.answer.as_ref())
+    }
+}
+
+/// The id of the task in which students work without instructions. By default, the book does not show its run.
+pub const YOUR_TURN: &str = "your-turn";
+
+/// A hint, as a string or a mapping. It is shown on request, or when the check in afterFailed fails.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(transform = with_languages)]
+pub struct Hint {
+    /// The id of a check in this task. The hint is shown if that check fails.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after_failed: Option<String>,
+    /// The id of a check in this task. Once that check has passed, the hint is no longer shown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until_passed: Option<String>,
+    #[serde(flatten)]
+    #[schemars(skip)]
+    texts: BTreeMap<Language, String>,
+}
+
+fn hints<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Hint>, D::Error> {
+    Vec::deserialize(deserializer)?.into_iter().map(from_string_or_mapping).collect()
+}
+
+impl Hint {
+    /// A hint for a check that has failed.
+    pub fn for_check(check: &str, text: &Text) -> Hint {
+        let languages = text.languages().chain([Language::En]);
+        let texts = languages.map(|language| (language, text.in_language(language))).collect();
+        Hint { after_failed: Some(check.to_owned()), until_passed: None, texts }
+    }
+
+    pub fn text(&self) -> Text {
+        Text::from_languages(self.texts.clone()).unwrap_or_default()
+    }
+}

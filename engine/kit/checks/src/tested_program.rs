@@ -1,0 +1,229 @@
+//! A program in one run of its trial: its start, its faults, and the time that it gets for its work. A command runs in real
+//! time, so it gets less of it while it is idle, and more while it is busy.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use labkit_cluster::client::HttpRequest;
+use labkit_cluster::programs::{Program, Role};
+use labkit_cluster::{Fault, WriteEffect, WriteFault, is_housekeeping};
+use labkit_reports::request_info::RequestInfo;
+use labkit_run::program_cases::{Baseline, Case, Mishap};
+use labkit_run::state::Run;
+use labkit_sim::{ComponentState, RecordId};
+use labkit_text::{Text, text};
+use tokio::time::timeout;
+
+use crate::trial::TrialCheck;
+
+const STALE_SECONDS: u64 = 5;
+const DOWN_SECONDS: u64 = 10;
+const PAUSE: Duration = Duration::from_secs(30);
+
+/// The checks begin when the program has not written for this number of ticks, or after `SETTLE_TICKS_MAX`.
+const TICK: Duration = Duration::from_secs(5);
+const SETTLED_TICKS: u32 = 3;
+const SETTLE_TICKS_MAX: u32 = 12;
+
+const QUIET_TIME: Duration = Duration::from_secs(60);
+
+/// For how long a command must be silent before the next step, before the checks, and after a restart.
+const COMMAND_CAUGHT_UP: Duration = Duration::from_millis(300);
+const COMMAND_SETTLED: Duration = Duration::from_secs(2);
+const COMMAND_QUIET: Duration = Duration::from_secs(10);
+/// Many operators retry a failed write after five seconds.
+const COMMAND_RETRIED: Duration = Duration::from_secs(6);
+const CATCH_UP_MAX: Duration = Duration::from_secs(10);
+const COMMAND_SETTLE_SECONDS_MAX: u64 = 90;
+
+/// Frameworks watch these to learn what exists.
+const WATCHED_BY_FRAMEWORKS: [&str; 2] = ["customresourcedefinitions", "namespaces"];
+
+pub fn baseline(run: &Run, trial: &TrialCheck) -> Baseline {
+    let mut baseline = Baseline::default();
+    let name = trial.program.as_deref().unwrap_or_default();
+    for request in requests(run, name, 0) {
+        let info = RequestInfo::of(request.method.as_str(), &request.target);
+        match info.verb {
+            "watch" if run.cluster.is_command(name) && WATCHED_BY_FRAMEWORKS.contains(&info.plural) => {}
+            "watch" if !baseline.watched.iter().any(|own| own == info.plural) => {
+                baseline.watched.push(info.plural.to_owned())
+            }
+            "watch" | "get" | "list" => {}
+            verb => baseline.writes.push(verb == "update"),
+        }
+    }
+    let waits = |index: usize| trial.steps[index].wait.is_some();
+    baseline
+        .step_groups
+        .extend((0..trial.steps.len()).filter(|&index| !waits(index) && (index == 0 || waits(index - 1))));
+    baseline
+}
+
+/// Returns the requests of a program after a record.
+fn requests(run: &Run, name: &str, after: RecordId) -> Vec<HttpRequest> {
+    let records = run.cluster.world().trace().since(after);
+    let of_programs = records.iter().filter(|record| record.from.starts_with("program/"));
+    let requests = of_programs.filter_map(|record| record.payload_as::<HttpRequest>());
+    let is_command = run.cluster.is_command(name);
+    let is_work = |request: &&HttpRequest| {
+        let plural = || RequestInfo::of(request.method.as_str(), &request.target).plural;
+        *request.user_agent == *name && !(is_command && is_housekeeping(plural()))
+    };
+    requests.filter(is_work).cloned().collect()
+}
+
+/// A program in the cluster of one run.
+pub struct Tested<'a> {
+    pub run: &'a Arc<Run>,
+    pub name: &'a str,
+    pub program: &'a Program,
+    pub case: &'a Case,
+}
+
+impl Tested<'_> {
+    pub fn is_command(&self) -> bool {
+        self.run.cluster.is_command(self.name)
+    }
+
+    pub async fn start(&self) -> Result<(), Text> {
+        self.run.cluster.start_program(self.name, self.program.clone()).await;
+        let target = format!("program/{}", self.name);
+        for mishap in &self.case.mishaps {
+            let fault = match mishap.clone() {
+                Mishap::Write { number, effect } => {
+                    let (target, number) = (target.clone(), Some(number));
+                    let fault =
+                        WriteFault { target, effect, number, resource: None, probability: None, by: None };
+                    // The other threads of a command go on while its write is held.
+                    let is_held = effect == WriteEffect::Pause && self.is_command();
+                    Fault::Api(if is_held {
+                        WriteFault { effect: WriteEffect::Delay, by: Some(PAUSE), ..fault }
+                    } else {
+                        fault
+                    })
+                }
+                Mishap::StaleCache { resource } => {
+                    let by = Duration::from_secs(STALE_SECONDS);
+                    Fault::StaleCache { target: target.clone(), resource: Some(resource), by }
+                }
+                Mishap::Downtime { .. } => continue,
+            };
+            // The fault lasts as long as the cluster.
+            drop(self.run.cluster.inject(&fault).await.map_err(|error| error.text())?);
+        }
+        self.run.cluster.command_connected().await;
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        self.catch_up().await;
+        Ok(())
+    }
+
+    /// Gives a running command the time that a step has meant to give it.
+    pub async fn catch_up(&self) {
+        let cluster = &self.run.cluster;
+        let component = cluster.world().find(&format!("program/{}", self.name));
+        if self.is_command() && component.is_some_and(|own| own.state() == ComponentState::Running) {
+            // The checks report a command that never rests.
+            let _ = timeout(CATCH_UP_MAX, cluster.command_silent_for(COMMAND_CAUGHT_UP)).await;
+        }
+    }
+
+    /// Waits until a command has been silent for `span`, and has seen all events.
+    pub async fn command_settled(&self, span: Duration) -> Result<(), Text> {
+        let is_stale = self.case.mishaps.iter().any(|mishap| matches!(mishap, Mishap::StaleCache { .. }));
+        let span = span + Duration::from_secs(if is_stale { STALE_SECONDS } else { 0 });
+        let limit = span + Duration::from_secs(COMMAND_SETTLE_SECONDS_MAX);
+        timeout(limit, self.run.cluster.command_silent_for(span)).await.map_err(|_| {
+            let writes = requests(self.run, self.name, 0).into_iter().rfind(|request| !request.method.is_safe());
+            let last = writes.map(|write| format!("{} {}", write.method, write.target)).unwrap_or_default();
+            text!("the objects were still changing after {COMMAND_SETTLE_SECONDS_MAX} seconds; the command's last write: {last}")
+        })
+    }
+
+    /// A command's first verdicts only show when it is worth looking again. After a failure, it gets as much time as a source.
+    pub async fn settle_again(&self, has_passed: bool) -> Result<(), Text> {
+        let is_disturbed = !self.run.cluster.disturbed_writes().is_empty();
+        let enough = if is_disturbed { COMMAND_RETRIED } else { COMMAND_SETTLED };
+        self.command_settled(if has_passed { enough } else { TICK * SETTLED_TICKS }).await
+    }
+
+    pub async fn before_step(&self, step: usize) {
+        if !self.case.mishaps.contains(&Mishap::Downtime { step }) {
+            return;
+        }
+        for (index, replica) in self.run.cluster.replicas_of(self.name).into_iter().enumerate() {
+            let (run, id) = (self.run.clone(), format!("downtime-{step}-{index}"));
+            // The replica may be down already.
+            if run.inject(&id, "kill", &Fault::Kill(replica.to_string())).await.is_err() {
+                run.forget_failed_fault(&id);
+                continue;
+            }
+            self.run.component().spawn(async move {
+                tokio::time::sleep(Duration::from_secs(DOWN_SECONDS)).await;
+                drop(run.heal(&id).await);
+            });
+        }
+    }
+
+    /// Waits until the program has done its work, so that a late mistake is seen, too.
+    pub async fn settle(&self) {
+        if self.is_command() {
+            return self.catch_up().await;
+        }
+        let (cluster, mut quiet_ticks) = (&self.run.cluster, 0);
+        for _ in 0..SETTLE_TICKS_MAX {
+            if quiet_ticks == SETTLED_TICKS || self.program.spec.role == Role::Process {
+                return;
+            }
+            let seen = self.run.last_message();
+            tokio::time::sleep(TICK).await;
+            let mut replicas = self
+                .program
+                .spec
+                .components(self.name)
+                .into_iter()
+                .filter_map(|name| cluster.world().find(&name));
+            let is_quiet = replicas.all(|replica| replica.state() == ComponentState::Running)
+                && self.first_write(seen).is_none();
+            quiet_ticks = if is_quiet { quiet_ticks + 1 } else { 0 };
+        }
+    }
+
+    /// Restarts the program, which makes it look at every object. Fails if it then writes.
+    pub async fn stay_quiet(&self) -> Result<(), Text> {
+        let seen = self.run.last_message();
+        self.run.cluster.start_program(self.name, self.program.clone()).await;
+        if self.is_command() {
+            let _ = timeout(QUIET_TIME, self.run.cluster.command_silent_for(COMMAND_QUIET)).await;
+        } else {
+            tokio::time::sleep(QUIET_TIME).await;
+        }
+        self.first_write(seen).map_or(Ok(()), |HttpRequest { method, target, .. }| {
+            Err(text!(
+                "when all was well, we restarted the program, and it sent a write although nothing had changed: {method} {target}",
+                target = target.to_string()
+            ))
+        })
+    }
+
+    fn first_write(&self, after: RecordId) -> Option<HttpRequest> {
+        requests(self.run, self.name, after).into_iter().find(|request| request.method != http::Method::GET)
+    }
+
+    /// Says which faults this run has had.
+    pub fn happened(&self) -> Vec<Text> {
+        let name = self.name;
+        let lasting = self.case.mishaps.iter().filter_map(|mishap| match mishap {
+            Mishap::Write { .. } => None,
+            Mishap::StaleCache { resource } => Some(text!(
+                "Every change to {resource} reached the program's cache {STALE_SECONDS} seconds late."
+            )),
+            Mishap::Downtime { step } => {
+                let step =
+                    self.run.steps().get(*step)?.with_objects().lines().next().unwrap_or_default().to_owned();
+                Some(text!("{name} was down for {DOWN_SECONDS} seconds, from just before `{step}`."))
+            }
+        });
+        lasting.chain(self.run.cluster.disturbed_writes()).collect()
+    }
+}

@@ -1,0 +1,244 @@
+//! Evaluates checks over time. A check is evaluated again after every change in the cluster, and once more at its
+//! deadline.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use labkit_run::CheckResult;
+use labkit_run::state::Run;
+use labkit_text::{Text, text};
+use parking_lot::Mutex;
+use tokio::task::AbortHandle;
+use tokio::time::Instant;
+
+use crate::check::{Check, Timing};
+use crate::check_verb::Input;
+use crate::task::Task;
+
+/// How often [`follow_trace`] looks at the trace, and the number of new records after which it evaluates the checks. The
+/// trace keeps 200,000.
+const FOLLOW_INTERVAL: Duration = Duration::from_secs(2);
+const UNREAD_RECORDS_MAX: u64 = 50_000;
+
+/// A live lab drops routine messages by their age, so its checks also read the trace this often.
+pub const LIVE_READ_INTERVAL: Duration = Duration::from_secs(60);
+
+/// Result of a check with the time when it was final.
+#[derive(Debug, Clone)]
+pub struct Judgement {
+    pub result: CheckResult,
+    pub passed: bool,
+    pub at: Duration,
+    pub task_began: Timestamp,
+    /// The time since the start of the task, if a check that must hold for some time was violated.
+    pub violated_after: Option<Duration>,
+    /// The author's sentence about a failure.
+    pub sentence: Option<Text>,
+}
+
+/// Evaluates a check in the background until its verdict is final. Used for `throughout` and `sometime`, and for `always`
+/// and `never` in live labs.
+#[derive(Debug, Clone)]
+pub struct Watch {
+    verdict: Arc<Mutex<Option<Judgement>>>,
+    _task: Arc<AbortOnDrop>,
+}
+
+#[derive(Debug)]
+struct AbortOnDrop(AbortHandle);
+
+/// Evaluates a check by its timing, starting at this moment.
+pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
+    match check.timing() {
+        Timing::AtTheEnd | Timing::Throughout | Timing::Sometime => evaluate_once(run, check).await,
+        Timing::Eventually(span) => evaluate_until(run, check, span.0, true).await,
+        Timing::Always(span) => lasting(run, check, evaluate_until(run, check, span.0, false).await).await,
+        Timing::Never(span) => {
+            lasting(run, check, negated(evaluate_until(run, check, span.0, true).await)).await
+        }
+    }
+}
+
+/// Evaluates a check once.
+pub(crate) async fn evaluate_once(run: &Arc<Run>, check: &Check) -> Judgement {
+    let judged = judgement(run, evaluate(run, check).await);
+    if matches!(check.timing(), Timing::Never(_)) { negated(judged) } else { judged }
+}
+
+/// Evaluates the verb of a check. Outside the situation in `while`, `throughout` holds and `sometime` does not.
+async fn evaluate(run: &Arc<Run>, check: &Check) -> CheckResult {
+    let verb = check.verb().1;
+    let evaluation = || run.gaps.of_work.collect(verb.evaluate(run, &check.secrets));
+    let Some(during) = &check.during else { return evaluation().await };
+    let folds = run.trace_folds();
+    let key = (&check.id, during);
+    if during.holds(run) {
+        let result = evaluation().await;
+        folds.update(&key, |last_found, _| *last_found = Some(result.actual.clone()));
+        return result;
+    }
+    if check.timing() == Timing::Throughout {
+        return CheckResult::one(true, "", text!("as expected"));
+    }
+    let actual = match folds.update(&key, |last_found: &mut Option<Text>, _| last_found.clone()) {
+        Some(found) => text!("the last result {situation}: {found}", situation = during.clause()),
+        None => during.absence(),
+    };
+    CheckResult::one(false, "", actual)
+}
+
+/// Starts what the checks of the task that has just begun need in the background. Returns the watches by check id.
+pub fn begin_checks(run: &Arc<Run>, task: &Task, unread_time_max: Duration) -> BTreeMap<String, Watch> {
+    follow_writes(run, &task.checks);
+    follow_trace(run, task, unread_time_max);
+    task.answer_checks().for_each(|answer| answer.start_measuring(run));
+    let watched =
+        task.checks.iter().filter(|check| matches!(check.timing(), Timing::Throughout | Timing::Sometime));
+    watched.map(|check| (check.id.clone(), watch(run, check))).collect()
+}
+
+/// Lets these checks read each write to etcd from now on.
+pub(super) fn follow_writes(run: &Arc<Run>, checks: &[Check]) {
+    let readers: Vec<Check> =
+        checks.iter().filter(|check| check.verb().1.input() == Input::Store).cloned().collect();
+    if !readers.is_empty() {
+        let own = Arc::downgrade(run);
+        run.store.follow(&run.cluster, move || {
+            let Some(run) = own.upgrade() else { return };
+            readers.iter().for_each(|check| check.verb().1.read_writes(&run));
+        });
+    }
+}
+
+/// Starts to watch a check until it becomes true. What holds already is not the result of later work.
+pub(super) fn watch_until_achieved(run: &Arc<Run>, check: Check) -> Watch {
+    let verdict = Arc::new(Mutex::new(None));
+    let slot = verdict.clone();
+    let shared = run.clone();
+    let task = run.component().spawn(async move {
+        if check.verb().1.deed().is_none() {
+            evaluate_until(&shared, &check, Duration::MAX, false).await;
+        }
+        let judged = evaluate_until(&shared, &check, Duration::MAX, true).await;
+        *slot.lock() = judged.passed.then_some(judged);
+    });
+    Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
+}
+
+/// Starts to watch a check until its verdict is final.
+pub fn watch(run: &Arc<Run>, check: &Check) -> Watch {
+    let verdict = Arc::new(Mutex::new(None));
+    let component = run.component().clone();
+    let (run, check, slot) = (run.clone(), check.clone(), verdict.clone());
+    let is_negated = matches!(check.timing(), Timing::Never(_));
+    let ends_when_it_holds = is_negated || check.timing() == Timing::Sometime;
+    let task = component.spawn(async move {
+        let judged = evaluate_until(&run, &check, Duration::MAX, ends_when_it_holds).await;
+        let passed = judged.passed != is_negated;
+        let judged = Judgement { passed, violated_after: Some(time_in_task(&run, &judged)), ..judged };
+        // The violation counts at once. Its sentence may have to wait for the API server.
+        *slot.lock() = Some(judged.clone());
+        let judged = lasting(&run, &check, judged).await;
+        *slot.lock() = Some(judged);
+    });
+    Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
+}
+
+/// Lets the checks of the task that has just begun read each message before the trace drops it.
+fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
+    let checks: Vec<Check> = task.checks.iter().filter(|check| check.reads_trace()).cloned().collect();
+    if checks.is_empty() {
+        return;
+    }
+    let (run, folds, trace) = (run.clone(), run.trace_folds(), run.cluster.world().trace().clone());
+    let (mut read, mut read_at) = (trace.last_id(), run.now());
+    let sleep = run.cluster.world().sleep();
+    let keep_awake = checks.iter().any(looks_for_routine_messages).then(|| sleep.keep_awake());
+    run.component().clone().spawn(async move {
+        let _keep_awake = keep_awake;
+        // The next task has its own folds.
+        while Arc::ptr_eq(&folds, &run.trace_folds()) {
+            if trace.last_id() - read > UNREAD_RECORDS_MAX
+                || run.now().saturating_sub(read_at) > unread_time_max
+            {
+                (read, read_at) = (trace.last_id(), run.now());
+                // A check also reads outside the situation in its `while`, because it counts from the start of the task.
+                for check in &checks {
+                    check.verb().1.evaluate(&run, &check.secrets).await;
+                }
+            }
+            tokio::time::sleep(FOLLOW_INTERVAL).await;
+        }
+    });
+}
+
+/// Whether a check names the messages that a sleeping cluster skips.
+fn looks_for_routine_messages(check: &Check) -> bool {
+    const NAMES: [&str; 5] =
+        ["appendentries", "coordination.k8s.io", "heartbeat", "leader-election", "lease"];
+    let patterns = serde_json::json!([check.trace, check.requests]).to_string().to_lowercase();
+    NAMES.iter().any(|name| patterns.contains(name))
+}
+
+/// Evaluates a check until its result equals `holds` or the time is over. Returns the last result.
+async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds: bool) -> Judgement {
+    // Longer than any run, but small enough for tokio's timer.
+    const FOREVER: Duration = Duration::from_secs(365 * 24 * 3600);
+    let deadline = Instant::now() + at_most.min(FOREVER);
+    let mut evaluated = None;
+    loop {
+        let seen = run.change_count();
+        let state = check.verb().1.deciding_state(run).filter(|_| check.during.is_none());
+        if state.is_none() || state != evaluated || Instant::now() >= deadline {
+            let result = evaluate(run, check).await;
+            if result.holds() == holds || Instant::now() >= deadline {
+                return judgement(run, result);
+            }
+            evaluated = state;
+        }
+        let next = check.poll_interval().map_or(deadline, |interval| deadline.min(Instant::now() + interval));
+        run.wait_for_change_until(seen, next, false).await;
+    }
+}
+
+pub(crate) fn judgement(run: &Run, result: CheckResult) -> Judgement {
+    let (passed, at, task_began) = (result.holds(), run.now(), run.task_start_date());
+    Judgement { result, passed, at, task_began, violated_after: None, sentence: None }
+}
+
+/// Adds the time and the author's sentence to the violation of a check that had to hold for some time.
+async fn lasting(run: &Run, check: &Check, judged: Judgement) -> Judgement {
+    if judged.passed {
+        return judged;
+    }
+    let violated_after = Some(time_in_task(run, &judged));
+    let sentence = check.sentence(run, &judged.result).await;
+    Judgement { violated_after, sentence, ..judged }
+}
+
+fn time_in_task(run: &Run, judged: &Judgement) -> Duration {
+    judged.at.saturating_sub(run.task_start().at)
+}
+
+impl Watch {
+    /// Returns the first violation, or the first moment at which a `sometime` check has held.
+    pub fn final_verdict(&self) -> Option<Judgement> {
+        self.verdict.lock().clone()
+    }
+}
+
+impl Drop for AbortOnDrop {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}
+
+/// Inverts the verdict and the expected value of a `never` check, which must not hold.
+fn negated(judged: Judgement) -> Judgement {
+    let expected = &judged.result.expected;
+    let expected = text!("this is never true: {expected}");
+    let result = CheckResult { expected, ..judged.result };
+    Judgement { result, passed: !judged.passed, ..judged }
+}

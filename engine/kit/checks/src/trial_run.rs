@@ -1,0 +1,341 @@
+//! Carries out a trial: boots a second cluster in another world, runs the trial's steps there, and evaluates its checks.
+//! The student's cluster is only read, without a message.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::FutureExt;
+use labkit_cluster::Cluster;
+use labkit_reports::report::{CheckReport, Verdict};
+use labkit_run::state::Run;
+use labkit_run::state::trials::{Origin, TrialRun, TrialStart};
+use labkit_run::{CheckResult, Secrets};
+use labkit_sim::World;
+use labkit_sim::seed::fnv1a;
+use labkit_steps::{Step, await_reaction, run_step, run_unlisted};
+use labkit_text::{Text, text};
+use serde_json::json;
+
+use crate::check::Check;
+use crate::program_trial;
+use crate::task::Task;
+use crate::tested_program::Tested;
+use crate::timing::begin_checks;
+use crate::trial::{NodeFile, TrialCheck};
+use crate::verdicts::{judge_at_end, verdicts};
+
+/// The longest time for the steps and checks of a trial, in its own world.
+const MINUTES_MAX: u64 = 15;
+
+/// How often a trial that has passed is repeated, if a live cluster has changed in the meantime.
+const RUNS_MAX: usize = 3;
+
+/// The end of a trial.
+#[derive(Clone)]
+pub struct Outcome {
+    /// The trial's cluster, unless it did not boot.
+    pub run: Option<Arc<Run>>,
+    /// The verdicts of the trial's checks, or the reason why there are none.
+    pub checks: Result<Vec<CheckReport>, Text>,
+    /// What the steps and the generated faults have done.
+    pub does: Text,
+    /// The error that a program has thrown until the end of a failed run.
+    pub lasting_error: Option<Text>,
+}
+
+/// The field in the evidence of a trial whose program has failed by itself. The lab's hints are about other mistakes.
+pub(crate) const PROGRAM_ERROR: &str = "programError";
+
+/// Returns the verdict of a trial for the cluster as it is now.
+pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck, secrets: &Secrets) -> CheckResult {
+    let key = key_of(trial);
+    let mut last = run.trials.last(&key);
+    for _ in 0..RUNS_MAX {
+        let fingerprint = || {
+            let of_cluster = match &trial.program {
+                Some(name) => {
+                    run.cluster.programs().source(name).map_or(0, |source| fnv1a(source.as_bytes()))
+                }
+                None => run.cluster.fingerprint(),
+            };
+            of_cluster ^ fnv1a(json!(run.answers()).to_string().as_bytes())
+        };
+        if last
+            .as_ref()
+            .is_some_and(|last| run.trials.is_put_off(last, run.now()) || last.fingerprint == fingerprint())
+        {
+            break;
+        }
+        let (fingerprint, at) = (fingerprint(), run.now());
+        let (start, result) = match try_now(run, trial, secrets).await {
+            Ok(tried) => tried,
+            Err(why) => {
+                run.trials.forget(&key);
+                return CheckResult::one(false, Text::default(), why);
+            }
+        };
+        let has_passed = result.holds();
+        last = Some(TrialRun { start, fingerprint, result, at });
+        if !has_passed {
+            break;
+        }
+    }
+    let last = last.expect("the trial has run");
+    run.trials.add(key, last.clone());
+    last.result
+}
+
+async fn try_now(
+    run: &Run,
+    trial: &TrialCheck,
+    secrets: &Secrets,
+) -> Result<(Arc<TrialStart>, CheckResult), Text> {
+    if let Some(name) = &trial.program {
+        return program_trial::evaluate_versions(run, name, trial, secrets).await;
+    }
+    let start = start(run, trial)?;
+    let finish = |trial: TrialCheck, outcome| async move { result_of(&trial, outcome) }.boxed();
+    let result = carry_out(run, start.clone(), trial, secrets, finish).await;
+    Ok((start, result.unwrap_or_else(|| CheckResult::failed(Text::default(), stopped_unexpectedly()))))
+}
+
+/// Returns the start of the trial's last run, or else the cluster as it is now. A run that the loaded version of a
+/// program fails takes the place of one that has passed, because grading may report it.
+pub async fn start_to_open(
+    run: &Run,
+    trial: &TrialCheck,
+    secrets: &Secrets,
+) -> Result<Arc<TrialStart>, Text> {
+    let last = run.trials.last(&key_of(trial));
+    if trial.program.is_some() && last.as_ref().is_none_or(|last| last.result.holds()) {
+        let (start, result) = try_now(run, trial, secrets).await?;
+        if !result.holds() {
+            return Ok(start);
+        }
+    }
+    last.map_or_else(|| start(run, trial), |last| Ok(last.start))
+}
+
+/// Says which version an opened run has used, if the program has changed since its task ended.
+pub fn opened_version(run: &Run, trial: &TrialCheck, start: &TrialStart) -> Option<Text> {
+    let loaded = run.cluster.programs().all().remove(trial.program.as_ref()?)?;
+    if start.program() != Some(&loaded) {
+        return Some(text!("This run used the version of your program with which the task ended."));
+    }
+    let has_changed = run.trials.last(&key_of(trial))?.start.program() != Some(&loaded);
+    has_changed.then(|| text!("This run used the last version of your program."))
+}
+
+/// Runs a trial, and then `finish` in its world. The same start gives the same run. Returns `None` after a panic.
+pub async fn carry_out<T: Send + 'static>(
+    run: &Run,
+    start: Arc<TrialStart>,
+    trial: &TrialCheck,
+    secrets: &Secrets,
+    finish: impl FnOnce(TrialCheck, Outcome) -> futures::future::BoxFuture<'static, T> + Send + 'static,
+) -> Option<T> {
+    let world = run.cluster.world();
+    let (seed, trial) = match &start.origin {
+        // With the same seed, the copy would generate the names and uids that its objects already have.
+        Origin::Cluster(_) => (world.seed().derive("trial").0, trial.prepared(0, secrets)),
+        // A program has the same verdict for every student and in every run.
+        Origin::Program { case, .. } => (case.seed, trial.prepared(case.seed, secrets)),
+    };
+    let body = |world| {
+        async move {
+            let outcome = play(&world, &start, &trial).await;
+            finish(trial, outcome).await
+        }
+        .boxed()
+    };
+    world.aside(seed, body).await
+}
+
+pub fn stopped_unexpectedly() -> Text {
+    text!("the trial stopped unexpectedly")
+}
+
+pub fn has_passed(run: &Run, trial: &TrialCheck) -> bool {
+    run.trials.last(&key_of(trial)).is_some_and(|last| last.result.holds())
+}
+
+pub(crate) fn key_of(trial: &TrialCheck) -> String {
+    json!(trial).to_string()
+}
+
+fn start(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialStart>, Text> {
+    if let Some(name) = &trial.program {
+        return program_trial::start(run, name);
+    }
+    let no_quorum = || text!("etcd has no leader, so labkit cannot copy your cluster for the trial");
+    let origin = Origin::Cluster(Box::new(run.cluster.image().ok_or_else(no_quorum)?));
+    Ok(Arc::new(TrialStart { origin, answers: run.answers() }))
+}
+
+async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome {
+    let cluster = match boot(world, &start.origin, trial).await {
+        Ok(cluster) => cluster,
+        Err(why) => {
+            return Outcome { run: None, checks: Err(why), does: trial.does.clone(), lasting_error: None };
+        }
+    };
+    let run = Run::of_trial(cluster);
+    start.answers.iter().for_each(|(id, answer)| run.answer(id, answer.clone()));
+    let tested = match &start.origin {
+        Origin::Cluster(_) => None,
+        Origin::Program { name, program, case, .. } => Some(Tested { run: &run, name, program, case }),
+    };
+    play_in(&run, trial, tested).await
+}
+
+/// Runs a trial in a cluster that has booted.
+pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<Tested<'_>>) -> Outcome {
+    run.cluster.world().trace().keep_bodies();
+    let events: Vec<_> = trial.checks.iter().flat_map(Check::events).collect();
+    if !events.is_empty() {
+        run.keep_events(events);
+    }
+    let limit = Duration::from_secs(MINUTES_MAX * 60);
+    let mut is_played_out = false;
+    let checks = steps_and_checks(run, trial, tested.as_ref(), &mut is_played_out);
+    let checks = tokio::time::timeout(limit, checks).await;
+    let too_long =
+        |_| Err(text!("the trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it"));
+    let checks = checks.unwrap_or_else(too_long);
+    let failed =
+        checks.iter().flatten().find(|check| check.verdict == Verdict::Failed).map(CheckReport::actual_text);
+    let end = tested.as_ref().and_then(|tested| run.cluster.programs().end(tested.name));
+    let lasting_error = tested.as_ref().filter(|_| end.is_none() && (failed.is_some() || checks.is_err()));
+    let lasting_error = lasting_error.and_then(|tested| run.cluster.programs().lasting_error(tested.name));
+    let checks = end.map_or(checks, |end| Err(Text::joined([end].iter().chain(&failed), "\n")));
+    let mut does = vec![trial.does.clone()];
+    does.extend((!is_played_out).then(|| text!("That was the plan, but the run did not get that far.")));
+    does.extend(tested.iter().flat_map(Tested::happened));
+    Outcome { run: Some(run.clone()), checks, does: Text::joined(&does, " "), lasting_error }
+}
+
+async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Cluster, Text> {
+    let boot = async |spec| Cluster::boot(world, spec).await.map_err(|error| Text::plain(error.to_string()));
+    let image = match origin {
+        Origin::Program { spec, .. } => return boot(spec).await,
+        Origin::Cluster(image) if !trial.is_fresh() => return Ok(Cluster::boot_copy(world, image).await),
+        Origin::Cluster(image) => image,
+    };
+    let cluster = boot(&image.spec).await?;
+    for NodeFile { node, path } in &trial.files {
+        let copied = cluster.machine(node).map(|machine| machine.copy_from(&image.machines[node], path));
+        if copied != Some(Ok(())) {
+            return Err(text!("the node {node} has no file {path}"));
+        }
+    }
+    Ok(cluster)
+}
+
+pub async fn set_up(run: &Arc<Run>, steps: &[Step]) -> Result<(), Text> {
+    for step in steps {
+        let verb = step.verb().0;
+        run_unlisted(run, step)
+            .await
+            .map_err(|error| text!("the setup of the trial failed: {verb}: {error}"))?;
+    }
+    Ok(())
+}
+
+/// Sets `is_played_out` when the last step other than a wait begins, unless an earlier one has waited in vain.
+async fn steps_and_checks(
+    run: &Arc<Run>,
+    trial: &TrialCheck,
+    tested: Option<&Tested<'_>>,
+    is_played_out: &mut bool,
+) -> Result<Vec<CheckReport>, Text> {
+    set_up(run, &trial.setup).await?;
+    let task = Task { checks: trial.checks.clone(), ..Task::default() };
+    run.begin_task();
+    let watches = begin_checks(run, &task, Duration::MAX);
+    if let Some(tested) = tested {
+        tested.start().await?;
+    }
+    let (mut has_waited_in_vain, last) = (false, trial.steps.iter().rposition(|step| step.wait.is_none()));
+    *is_played_out = last.is_none();
+    for (index, step) in trial.steps.iter().enumerate() {
+        if let Some(tested) = tested {
+            tested.before_step(index).await;
+        }
+        *is_played_out |= Some(index) == last && !has_waited_in_vain;
+        match run_step(run, step, true, None).await {
+            Ok(_) => {}
+            Err(_) if trial.may_fail => has_waited_in_vain |= step.wait.is_some(),
+            Err(_) if step.wait.is_some() => {
+                return Err(text!("the cluster did not reach the state that the next step needs"));
+            }
+            Err(error) => {
+                let step = step.command().lines().next().unwrap_or_default().to_owned();
+                // A step without a command line is written as a comment.
+                return Err(if step.starts_with('#') {
+                    error
+                } else {
+                    text!("`{step}` did not work: {error}")
+                });
+            }
+        }
+        if let Some(tested) = tested.filter(|_| step.wait.is_some() || step.fast_forward.is_some()) {
+            tested.catch_up().await;
+        }
+    }
+    let judge = async || verdicts(&task, judge_at_end(run, &task, &watches).await);
+    let have_passed = |checks: &[CheckReport]| checks.iter().all(|check| check.verdict.is_good());
+    match tested {
+        Some(tested) => tested.settle().await,
+        None if task.has_check_that_settles() => await_reaction(run).await,
+        None => {}
+    }
+    let mut checks = judge().await;
+    if let Some(tested) = tested.filter(|tested| tested.is_command()) {
+        tested.settle_again(have_passed(&checks)).await?;
+        checks = judge().await;
+    }
+    if let Some(tested) =
+        tested.filter(|tested| trial.quiet && have_passed(&checks) && tested.case.mishaps.is_empty())
+    {
+        tested.stay_quiet().await?;
+    }
+    Ok(checks)
+}
+
+/// Says what was done and what followed.
+pub fn result_of(trial: &TrialCheck, Outcome { run, checks, does, lasting_error }: Outcome) -> CheckResult {
+    let bug = run.as_ref().and_then(|run| run.cluster.world().bugs().pop());
+    let done = |followed: Text| match trial.is_fresh() {
+        true => text!("a trial in a new cluster: {does} Result: {followed}"),
+        false => text!("a trial in a copy of your cluster: {does} Result: {followed}"),
+    };
+    let secrets = trial.checks.first().map(|check| check.secrets.clone()).unwrap_or_default();
+    let programs = run.as_ref().map(|run| run.cluster.programs()).zip(trial.program.as_ref());
+    let has_error =
+        lasting_error.is_some() || programs.is_some_and(|(programs, name)| programs.end(name).is_some());
+    let lasting_error = lasting_error.map(|error| error.map(|error| secrets.found(error)));
+    let last_error = programs.filter(|_| !has_error).and_then(|(programs, name)| programs.last_error(name));
+    let last_error = last_error.map(|error| {
+        text!(
+            "The program's last error, which may be unrelated: {error}",
+            error = error.map(|error| secrets.found(error))
+        )
+    });
+    let failed = |title, followed| {
+        let done = done(followed);
+        let actual = Text::joined(lasting_error.iter().chain([&done]).chain(&last_error), "\n");
+        let result = CheckResult::one(false, title, actual);
+        if has_error {
+            CheckResult { evidence: json!({PROGRAM_ERROR: true}).into(), ..result }
+        } else {
+            result
+        }
+    };
+    let result = match checks.map(|checks| checks.into_iter().find(|check| check.verdict == Verdict::Failed))
+    {
+        Ok(None) => CheckResult::one(true, Text::default(), done(text!("everything went as expected"))),
+        Ok(Some(check)) => failed(check.title.clone(), check.actual_text()),
+        Err(why) => failed(Text::default(), why.map(|why| secrets.found(why))),
+    };
+    CheckResult { error: bug.map(Text::plain), ..result }
+}

@@ -1,0 +1,66 @@
+//! Notes the values that a question has had during its task, so that a measurement stays correct after the cluster has
+//! changed. Nothing is saved: a resumed lab and a graded run repeat the work, and measure again.
+
+use std::sync::Arc;
+
+use labkit_notation::cel::{Cel, Condition};
+use labkit_run::Validator;
+use labkit_run::state::{Run, Variables};
+use labkit_text::text;
+use serde_json::Value;
+
+use super::AnswerCheck;
+
+/// The variable of `measuredWhen` that has the result of the question's expression.
+const VALUE: &str = "value";
+
+impl AnswerCheck {
+    /// Measures after every change in a cluster that is not idle, until the next task begins.
+    pub(crate) fn start_measuring(&self, run: &Arc<Run>) {
+        let Some(expression) = self.expression().cloned() else { return };
+        let Some(when) = self.measured_when.clone() else {
+            return;
+        };
+        let question = self.id.clone();
+        let run = run.clone();
+        let folds = run.trace_folds();
+        run.component().clone().spawn(async move {
+            let mut previous = None;
+            // The next task has its own folds.
+            while Arc::ptr_eq(&folds, &run.trace_folds()) {
+                let seen = run.change_count();
+                // While Raft messages are held, only the student's requests may be in flight.
+                if !run.cluster.holds_messages()
+                    && let Ok(variables) = run.variables_shared_with(&expression, &when).await
+                    && previous.as_ref() != Some(&variables)
+                {
+                    if let Some(value) = measure(&expression.cel, &when, variables.copied()) {
+                        run.measurements.note(&question, expression.cel.source(), value);
+                    }
+                    previous = Some(variables);
+                }
+                run.wait_for_activity(seen).await;
+            }
+        });
+    }
+
+    pub(super) fn validate_measurement(&self, at: &str, validator: &mut Validator<'_>) {
+        let Some(when) = &self.measured_when else { return };
+        let is_used = |name: &String, expression: &Condition| {
+            expression.cel.expression().variables().iter().any(|used| used == name)
+        };
+        for name in when.expression().variables() {
+            if name != VALUE && !self.expression().is_some_and(|expression| is_used(name, expression)) {
+                let message = text!("`{name}` is neither `value` nor a variable of the answer's expression");
+                validator.report(&format!("{at}/measuredWhen"), message);
+            }
+        }
+    }
+}
+
+/// An expression fails as long as the thing that it measures has not happened.
+fn measure(expression: &Cel, when: &Cel, mut variables: Variables) -> Option<Value> {
+    let value = expression.eval(&variables).ok()?;
+    variables.insert(VALUE.to_owned(), value.clone());
+    (when.eval(&variables).ok()? == Value::Bool(true)).then_some(value)
+}

@@ -1,0 +1,121 @@
+//! `available`: counts the ready pods of a workload or a Service.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use labkit_api::selector::LabelSelector;
+use labkit_cluster::image::is_ready;
+use labkit_notation::objects::ObjectRef;
+use labkit_run::state::Run;
+use labkit_run::state::store::current;
+use labkit_run::words::sentences;
+use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_text::{Text, text};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::selection::labels;
+use crate::check_verb::{CheckVerb, Input};
+
+/// `available: {of: {kind: Deployment, name: blog}}`. With `throughout: task`, it means that the blog never goes down.
+/// Pods that are being deleted are not counted, nor are pods without an owner, except for a Service. It reads etcd, so it works without an API server.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct AvailableCheck {
+    /// A Deployment, StatefulSet, DaemonSet, ReplicaSet or Service, by name.
+    pub of: ObjectRef,
+    /// The minimum number of ready pods. The default is 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1))]
+    pub at_least: Option<usize>,
+}
+
+/// The kinds that select pods, with their folders in etcd.
+const KINDS: [(&str, &str); 5] = [
+    ("Deployment", "deployments"),
+    ("StatefulSet", "statefulsets"),
+    ("DaemonSet", "daemonsets"),
+    ("ReplicaSet", "replicasets"),
+    ("Service", "services/specs"),
+];
+
+impl CheckVerb for AvailableCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn objects(&self) -> Vec<&ObjectRef> {
+        vec![&self.of]
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let (words, count) = (run.words(secrets), self.at_least.unwrap_or(1));
+            let owner = words.selection(&self.of, false);
+            let expected =
+                text!("{owner} has at least {count} ready pod" | "{owner} has at least {count} ready pods");
+            let pods = match self.pods(run) {
+                Ok(Some(pods)) => pods,
+                Ok(None) => return CheckResult::one(false, expected, words.fact(&owner, "", None)),
+                Err(error) => return CheckResult::failed(expected, error),
+            };
+            let ready = pods.iter().filter(|pod| is_ready(pod)).count();
+            let total = match ready {
+                0 => text!("{owner} has no ready pod"),
+                count => text!("{owner} has {count} ready pod" | "{owner} has {count} ready pods"),
+            };
+            let trouble = pods.iter().find_map(|pod| words.trouble(pod));
+            CheckResult::one(ready >= count, expected, sentences(trouble.into_iter().chain([total])))
+        })
+    }
+
+    fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
+        let [owners, pods] = self.keys().map(|prefix| run.cluster.etcd().peek(&prefix));
+        Some(owners?.into_iter().chain(pods?).flat_map(|kv| [kv.key, kv.value]).collect())
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.api_server(at);
+        validator.one_of(
+            &format!("{at}/of/kind"),
+            &text!("kind"),
+            &self.of.kind,
+            &KINDS.map(|(kind, _)| kind),
+        );
+        if self.of.name.is_none() {
+            validator.report(&format!("{at}/of"), text!("the object name is missing; add `name`"));
+        }
+    }
+}
+
+impl AvailableCheck {
+    /// Returns the key of the object, and the prefix of the pods in its namespace.
+    fn keys(&self) -> [String; 2] {
+        let namespace = self.of.namespace.as_deref().unwrap_or("default");
+        let folder = KINDS.iter().find(|(kind, _)| *kind == self.of.kind).map_or("", |(_, folder)| folder);
+        let name = self.of.name.as_deref().unwrap_or_default();
+        [format!("/registry/{folder}/{namespace}/{name}"), format!("/registry/pods/{namespace}/")]
+    }
+
+    /// Returns the selected pods that are not being deleted, or `None` if the object does not exist.
+    fn pods(&self, run: &Run) -> Result<Option<Vec<Arc<Value>>>, Text> {
+        let [key, pods] = self.keys();
+        let Some(found) = current(&run.cluster, &key)?.into_iter().find(|kv| kv.key == key) else {
+            return Ok(None);
+        };
+        let selector = match (self.of.kind.as_str(), &run.store.decode(&found)["spec"]["selector"]) {
+            (_, Value::Null) => LabelSelector::nothing(),
+            ("Service", labels) => LabelSelector::from_value(&json!({"matchLabels": labels}))?,
+            (_, selector) => LabelSelector::from_value(selector)?,
+        };
+        let pods = current(&run.cluster, &pods)?;
+        let counts = |pod: &Arc<Value>| {
+            pod["metadata"]["deletionTimestamp"].is_null()
+                && selector.matches(&labels(pod))
+                && (self.of.kind == "Service" || pod["metadata"]["ownerReferences"].is_array())
+        };
+        Ok(Some(pods.iter().map(|kv| run.store.decode(kv)).filter(counts).collect()))
+    }
+}

@@ -1,0 +1,305 @@
+//! `can`: checks a permission, like `kubectl auth can-i`.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use http::Method;
+use labkit_notation::identity::Identity;
+use labkit_notation::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
+use labkit_run::state::{Run, objects_of};
+use labkit_run::words::Words;
+use labkit_run::{CheckResult, Secrets, Validator, exclusive_fields};
+use labkit_text::{Text, text};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::check_verb::{CheckVerb, Input};
+
+/// `can: {as: bob, verb: delete, resource: pods, namespace: shop, is: false}`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct CanCheck {
+    /// The user, such as bob or system:serviceaccount:shop:robot.
+    #[serde(rename = "as")]
+    #[schemars(length(min = 1))]
+    pub user: String,
+    /// The user's groups. By default, a service account has its standard groups, and a user has those in the newest
+    /// certificate that the cluster has issued to that user.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<String>,
+    /// The verb: get, list, watch, create, update, patch, delete, deletecollection, or a special one such as bind,
+    /// escalate, impersonate, approve, sign or use. * means all verbs. Separate several verbs with commas to check each of
+    /// them.
+    pub verb: String,
+    /// The resource, such as pods or deployments.apps; or a path, such as /healthz.
+    pub resource: String,
+    /// The namespace. For namespaced resources, the default is `default`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub namespace: Option<String>,
+    /// The name of one object. If omitted, the check applies to all objects of the resource.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The names of objects to leave out. The check applies to every other object, also if a role lists it in
+    /// resourceNames.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub except: Vec<String>,
+    /// The subresource, such as log or scale.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subresource: Option<String>,
+    /// Whether the request must be allowed. The default is true.
+    #[serde(default = "default_true", skip_serializing_if = "Clone::clone")]
+    pub is: bool,
+}
+
+fn default_true() -> bool {
+    true
+}
+
+/// Verbs known to the authorizers. The other HTTP methods are valid for paths only.
+const VERBS: &[&str] = &[
+    "get",
+    "list",
+    "watch",
+    "create",
+    "update",
+    "patch",
+    "delete",
+    "deletecollection",
+    "bind",
+    "escalate",
+    "impersonate",
+    "approve",
+    "sign",
+    "use",
+    "attest",
+    "post",
+    "put",
+    "head",
+    "options",
+    "*",
+];
+
+const REVIEWS: &str = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+
+impl CheckVerb for CanCheck {
+    fn input(&self) -> Input {
+        Input::State
+    }
+
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        Some(self.statement(&self.verb, self.name.as_deref(), self.is, words.secrets))
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let groups = if self.groups.is_empty() {
+                run.cluster.certified_groups(&self.user)
+            } else {
+                self.groups.clone()
+            };
+            let expected = self.statement(&self.verb, self.name.as_deref(), self.is, secrets);
+            let names = match self.names(run).await {
+                Ok(names) => names,
+                Err(error) => return CheckResult::failed(expected, error),
+            };
+            let (mut shown, mut status) = ((self.verb.as_str(), self.name.as_deref()), Value::Null);
+            'reviews: for name in names.iter().map(Option::as_deref) {
+                for verb in self.verbs() {
+                    status = match self.review(run, verb, name, groups.clone()).await {
+                        Ok(status) => status,
+                        Err(error) => return CheckResult::failed(expected, error),
+                    };
+                    if (status["allowed"] == true) != self.is {
+                        shown = (verb, name);
+                        break 'reviews;
+                    }
+                }
+            }
+            let may = status["allowed"] == true;
+            let (actual, listed) =
+                (self.statement(shown.0, shown.1, may, secrets), secrets.found(&groups.join(", ")));
+            let actual = if groups == self.groups { actual } else { text!("{actual} (groups: {listed})") };
+            CheckResult::one(may == self.is, expected, actual)
+                .with_evidence(json!({"reason": status["reason"]}))
+        })
+    }
+
+    fn place_in(&self, manifest: &Value) -> Option<String> {
+        place_in_grant(manifest)
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.authorization(at);
+        self.verbs().for_each(|verb| validator.one_of(&format!("{at}/verb"), &text!("verb"), verb, VERBS));
+        if self.name.is_some() && !self.except.is_empty() {
+            validator.report(at, exclusive_fields("name", "except"));
+        }
+        let resource = format!("{at}/resource");
+        match RbacTarget::of(&self.resource) {
+            RbacTarget::Resource { subresource: Some(_), .. } => {
+                validator.report(&resource, text!("put the subresource in the field `subresource`"))
+            }
+            _ => validator.resource(&resource, &self.resource),
+        }
+    }
+}
+
+impl CanCheck {
+    fn verbs(&self) -> impl Iterator<Item = &str> {
+        self.verb.split(',').map(str::trim)
+    }
+
+    /// Returns the object names to ask about. `None` stands for every name that no role lists for this resource.
+    async fn names(&self, run: &Run) -> Result<BTreeSet<Option<String>>, Text> {
+        let mut names = BTreeSet::from([self.name.clone()]);
+        let RbacTarget::Resource { plural, .. } = RbacTarget::of(&self.resource) else { return Ok(names) };
+        if self.except.is_empty() {
+            return Ok(names);
+        }
+        for kind in ["Role", "ClusterRole"] {
+            let wanted =
+                ObjectRef { kind: kind.into(), namespace: self.namespace.clone(), ..Default::default() };
+            let roles = run.read(&wanted).await?;
+            let rules = objects_of(&roles).iter().filter_map(|role| role["rules"].as_array()).flatten();
+            let rules = rules.filter(|rule| applies_to(rule, plural, self.subresource.as_deref()));
+            let listed = rules.filter_map(|rule| rule["resourceNames"].as_array()).flatten();
+            names.extend(listed.map(|name| name.as_str().map(str::to_owned)));
+        }
+        names.retain(|name| name.as_ref().is_none_or(|name| !self.except.contains(name)));
+        Ok(names)
+    }
+
+    /// Asks the API server with a SubjectAccessReview and returns its status.
+    async fn review(
+        &self,
+        run: &Arc<Run>,
+        verb: &str,
+        name: Option<&str>,
+        groups: Vec<String>,
+    ) -> Result<Value, Text> {
+        let client = &run.grader()?;
+        let identity = Identity::new(&self.user, groups);
+        let mut spec = json!({"user": self.user, "groups": identity.user_info().groups});
+        match RbacTarget::of(&self.resource) {
+            RbacTarget::Path(path) => spec["nonResourceAttributes"] = json!({"path": path, "verb": verb}),
+            RbacTarget::Resource { plural, group, .. } => {
+                let found = match plural {
+                    "*" => None,
+                    _ => Some(discover_plural(client, plural, group).await?.ok_or_else(|| {
+                        format!("the server doesn't have a resource type {:?}", self.resource)
+                    })?),
+                };
+                let (group, namespace) = match &found {
+                    Some(found) => (found.gvk.group.as_str(), namespace(found, self.namespace.as_deref())),
+                    None => ("*", self.namespace.clone().unwrap_or_default()),
+                };
+                spec["resourceAttributes"] = json!({
+                    "verb": verb, "group": group, "resource": plural, "subresource": self.subresource,
+                    "namespace": namespace, "name": name,
+                });
+            }
+        }
+        let review =
+            json!({"apiVersion": "authorization.k8s.io/v1", "kind": "SubjectAccessReview", "spec": spec});
+        let answer = client.raw(Method::POST, REVIEWS, Some(review)).await;
+        let (_, body) = answer.map_err(|error| error.to_string())?;
+        let body: Value = serde_json::from_slice(&body).map_err(|error| error.to_string())?;
+        match &body["status"] {
+            status @ Value::Object(_) => Ok(status.clone()),
+            _ => Err(body["message"]
+                .as_str()
+                .map_or_else(|| text!("the SubjectAccessReview returned no status"), Text::plain)),
+        }
+    }
+
+    /// For example `bob may delete pods in the namespace shop`.
+    fn statement(&self, verb: &str, name: Option<&str>, may: bool, secrets: &Secrets) -> Text {
+        let mut what = self.resource.clone();
+        what.extend(self.subresource.iter().map(|subresource| format!("/{subresource}")));
+        what.extend(name.map(|name| format!(" {name}")));
+        let [verb, what, except] = [verb, &what, &self.except.join(", ")].map(|text| secrets.written(text));
+        let user = user_in_words(&secrets.written(&self.user));
+        let what = if name.is_none() && !except.is_empty() {
+            text!("{what} other than {except}")
+        } else {
+            Text::plain(what)
+        };
+        let objects = match &self.namespace {
+            Some(name) => text!(
+                "{objects} in the namespace {namespace}",
+                objects = what,
+                namespace = secrets.written(name)
+            ),
+            None => what,
+        };
+        match (may, verb.as_str()) {
+            (true, "*") => text!("{user} may do everything with {objects}"),
+            (false, "*") => text!("{user} may not do everything with {objects}"),
+            (true, _) => text!("{user} may {verb} {objects}", verb = verbs_in_words(&verb, may)),
+            (false, _) => text!("{user} may not {verb} {objects}", verb = verbs_in_words(&verb, may)),
+        }
+    }
+}
+
+/// The part of a role or a binding that decides about a permission.
+pub(super) fn place_in_grant(manifest: &Value) -> Option<String> {
+    match manifest["kind"].as_str()? {
+        "Role" | "ClusterRole" => Some("rules".to_owned()),
+        "RoleBinding" | "ClusterRoleBinding" => Some("subjects".to_owned()),
+        _ => None,
+    }
+}
+
+/// `system:serviceaccount:shop:robot` is `ServiceAccount shop/robot`.
+fn user_in_words(user: &str) -> String {
+    match user.strip_prefix("system:serviceaccount:").and_then(|account| account.split_once(':')) {
+        Some(("default", name)) => format!("ServiceAccount {name}"),
+        Some((namespace, name)) => format!("ServiceAccount {namespace}/{name}"),
+        None => user.to_owned(),
+    }
+}
+
+/// A user may `get, list and watch`, or may not `get, list or watch`.
+fn verbs_in_words(verbs: &str, may: bool) -> Text {
+    let Some((first, next)) = verbs.rsplit_once(',') else { return Text::plain(verbs) };
+    let value = Vec::from_iter(first.split(',').map(str::trim)).join(", ");
+    let next = next.trim();
+    if may {
+        text!("{value} and {next}", context = "verbs")
+    } else {
+        text!("{value} or {next}", context = "verbs")
+    }
+}
+
+/// Whether the `resources` of an RBAC rule include a resource or its subresource.
+fn applies_to(rule: &Value, plural: &str, subresource: Option<&str>) -> bool {
+    let suffix = subresource.map(|subresource| format!("/{subresource}")).unwrap_or_default();
+    let mut resources = rule["resources"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    resources.any(|listed| {
+        listed == "*" || listed.strip_suffix(&suffix).is_some_and(|of| of == plural || of == "*")
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn users_and_verbs_read_as_words() {
+        assert_eq!(user_in_words("system:serviceaccount:shop:robot"), "ServiceAccount shop/robot");
+        assert_eq!(verbs_in_words("get,list, watch", true).en, "get, list and watch");
+        assert_eq!(verbs_in_words("get,list", false).en, "get or list");
+    }
+
+    #[test]
+    fn only_the_rules_for_the_resource_supply_names() {
+        let applying = |subresource| {
+            let listed = ["*", "pods", "secrets", "pods/log", "*/log", "pods/exec"].into_iter();
+            Vec::from_iter(listed.filter(|one| applies_to(&json!({"resources": [one]}), "pods", subresource)))
+        };
+        assert_eq!(applying(None), ["*", "pods"]);
+        assert_eq!(applying(Some("log")), ["*", "pods/log", "*/log"]);
+    }
+}

@@ -1,0 +1,80 @@
+//! `cel`: evaluates a CEL expression, which must be true.
+//!
+//! - `findings`: finds the values that made an expression fail. `explanation`: puts them into words.
+
+mod explanation;
+mod findings;
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use labkit_notation::cel::{Condition, not_a_boolean};
+use labkit_notation::objects::ObjectRef;
+use labkit_run::state::{Run, Variables};
+use labkit_run::words::Words;
+use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_text::{Text, text};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::check_verb::{CheckVerb, Input};
+
+/// `cel: "size(etcd.members) == 3"`
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(transparent)]
+pub struct CelCheck(pub Condition);
+
+impl CheckVerb for CelCheck {
+    fn input(&self) -> Input {
+        if self.0.depends_on_time() { Input::Clock } else { Input::State }
+    }
+
+    fn expects_code(&self) -> bool {
+        true
+    }
+
+    fn objects(&self) -> Vec<&ObjectRef> {
+        self.0.objects.values().collect()
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let expected = self.0.cel.source();
+            let variables = match run.variables(&self.0).await {
+                Ok(variables) => variables,
+                Err(error) => return CheckResult::failed(expected, error),
+            };
+            run.cel_results.get_or_judge((expected, secrets), variables, |variables| self.judge(variables))
+        })
+    }
+
+    fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
+        run.deciding_state(&self.0)
+    }
+
+    fn explain(&self, result: &CheckResult, words: Words<'_>) -> Option<Text> {
+        let variables = result.evidence.as_object()?.clone().into_iter().collect();
+        let explanation = explanation::explain(&self.0, &variables, !result.holds(), words);
+        Some(explanation.unwrap_or_else(|| result.actual.clone()))
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.condition(at, &self.0);
+    }
+}
+
+impl CelCheck {
+    fn judge(&self, variables: Variables) -> CheckResult {
+        let expected = self.0.cel.source();
+        let (holds, error) = match self.0.cel.eval(&variables) {
+            Ok(Value::Bool(holds)) => (holds, None),
+            Ok(other) => return CheckResult::failed(expected, not_a_boolean(&other)),
+            Err(error) => (false, Some(Text::plain(error.to_string()))),
+        };
+        let actual = if holds { text!("the condition is met") } else { text!("the condition is not met") };
+        CheckResult { error, ..CheckResult::one(holds, expected, actual) }
+            .with_evidence(variables.into_iter().collect())
+    }
+}

@@ -1,0 +1,268 @@
+//! `changed`: counts the writes that etcd has committed since the start of the task.
+
+mod sentences;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use labkit_reports::request_info::is_client;
+use labkit_run::pattern::compare;
+use labkit_run::state::store::{Through, Write};
+use labkit_run::state::{FoldKey, Run};
+use labkit_run::words::Words;
+use labkit_run::words::bounds::within;
+use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_text::{Text, text};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::during::During;
+use super::selection::{Selection, covers, differences};
+use crate::check_verb::{CheckVerb, Input};
+
+/// `changed: {of: {kind: ConfigMap, name: prices}, field: data.coffee, through: api}`. Reads, dry runs, refused
+/// requests and requests that change nothing store no write, so they are not counted.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(extend("x-one-of-fields" = {"what": "check", "fields": ["of", "key", "prefix"]}))]
+pub struct ChangedCheck {
+    /// The objects. A write counts if the object matches before or after it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub of: Option<Selection>,
+    /// A key in etcd. Unless it holds an object, its only field is `value`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    /// All keys in etcd that begin with this text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prefix: Option<String>,
+    /// The kind of write. By default, all kinds count.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub how: Option<How>,
+    /// A field that must get another value, such as data.coffee.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub field: Option<String>,
+    /// The fields that the object has before the write.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "std::collections::BTreeMap<String, Value>")]
+    pub from: Option<Value>,
+    /// The fields that the object has after the write.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "std::collections::BTreeMap<String, Value>")]
+    pub to: Option<Value>,
+    /// The way in which the write reaches etcd.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub through: Option<Through>,
+    /// The beginning of the User-Agent of the request to the API server, in any letter case, such as curl.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client: Option<String>,
+    /// A client whose writes do not count, such as kubectl.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub except_client: Option<String>,
+    /// Counts only the writes in this situation.
+    #[serde(default, rename = "while", skip_serializing_if = "Option::is_none")]
+    pub during: Option<During>,
+    /// The exact number. If none of `is`, `atLeast` and `atMost` is set, at least one write must match.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is: Option<u64>,
+    /// The minimum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_least: Option<u64>,
+    /// The maximum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_most: Option<u64>,
+}
+
+/// A kind of write.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum How {
+    Created,
+    Updated,
+    /// The write that begins the deletion of an object, and the one that ends it.
+    Deleted,
+}
+
+/// The writes that a check has seen.
+#[derive(Debug, Clone, Default)]
+struct Seen {
+    /// The number of writes that were read.
+    read: Option<usize>,
+    count: u64,
+    /// The time of the first write that was one too many.
+    exceeded_at: Option<Duration>,
+    /// The last write that counts.
+    last: Option<Sighting>,
+    /// The last write that would count, but for its way or its moment.
+    near: Option<Sighting>,
+    /// The student's last write that would count, but for its content.
+    other: Option<Sighting>,
+    /// The student's last write that has changed only other fields, with the path of one of them.
+    elsewhere: Option<(Sighting, String)>,
+}
+
+#[derive(Debug, Clone)]
+struct Sighting {
+    key: String,
+    object: Arc<Value>,
+    how: How,
+    through: Through,
+    client: Option<Arc<str>>,
+}
+
+impl CheckVerb for ChangedCheck {
+    fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
+        self.of.iter().map(Selection::selector).collect()
+    }
+
+    fn input(&self) -> Input {
+        Input::Store
+    }
+
+    fn deed(&self) -> Option<FoldKey> {
+        (self.is.is_none() && self.at_most.is_none()).then(|| FoldKey::of(self))
+    }
+
+    fn goal(&self, words: Words<'_>) -> Option<Text> {
+        self.title(words)
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let seen = self.seen(run);
+            let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
+            let holds = within(seen.count, self.is, self.at_least.or(is_any.then_some(1)), self.at_most);
+            // The title says what was wanted.
+            CheckResult::one(holds, Text::default(), self.describe(&seen, run.words(secrets)))
+        })
+    }
+
+    fn read_writes(&self, run: &Run) {
+        self.seen(run);
+    }
+
+    fn is_prohibition(&self) -> bool {
+        self.is == Some(0) || self.at_most.is_some() && self.at_least.is_none()
+    }
+
+    fn broken_at(&self, run: &Run) -> Option<Duration> {
+        self.seen(run).exceeded_at
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        if let Some(of) = &self.of {
+            of.validate(&format!("{at}/of"), validator);
+            if matches!(of.kind.as_str(), "Lease" | "Event")
+                && self.through.is_none_or(|way| way == Through::Component)
+            {
+                validator.report(
+                    at,
+                    text!("only a student's changes of Leases and Events are counted; add `through: api`"),
+                );
+            }
+        }
+        for (field, pattern) in [("from", &self.from), ("to", &self.to)] {
+            pattern.iter().for_each(|pattern| validator.pattern(&format!("{at}/{field}"), pattern));
+        }
+        if let Some(during) = &self.during {
+            during.validate(&format!("{at}/while"), validator);
+        }
+    }
+}
+
+impl ChangedCheck {
+    /// Adds the new writes to those that the check has seen.
+    fn seen(&self, run: &Run) -> Seen {
+        run.trace_folds().update(self, |seen: &mut Seen, start| {
+            let writes = run.store.writes();
+            writes
+                .after(seen.read.unwrap_or(start.writes))
+                .iter()
+                .for_each(|write| self.add(run, write, seen));
+            seen.read = Some(writes.count());
+            seen.clone()
+        })
+    }
+
+    fn add(&self, run: &Run, write: &Write, seen: &mut Seen) {
+        let key = String::from_utf8_lossy(write.key());
+        if self.key.as_ref().is_some_and(|own| *own != key)
+            || self.prefix.as_ref().is_some_and(|own| !key.starts_with(own))
+        {
+            return;
+        }
+        let decode = |kv: &Option<_>| kv.as_ref().map_or_else(Arc::default, |kv| run.store.decode(kv));
+        let (before, after) = (decode(&write.before), decode(&write.after));
+        let is_deleted = |object: &Value| !object["metadata"]["deletionTimestamp"].is_null();
+        let how = match (&*before, &*after) {
+            (Value::Null, _) => How::Created,
+            (_, Value::Null) => How::Deleted,
+            (before, after) if is_deleted(after) && !is_deleted(before) => How::Deleted,
+            _ => How::Updated,
+        };
+        let is_selected = self.of.as_ref().is_none_or(|of| of.matches(&before) || of.matches(&after));
+        if !is_selected || self.how.is_some_and(|wanted| wanted != how) {
+            return;
+        }
+        let sighting = Sighting {
+            key: key.into_owned(),
+            object: if after.is_null() { before.clone() } else { after.clone() },
+            how,
+            through: write.through,
+            client: write.client.clone(),
+        };
+        let is_students = write.through != Through::Component;
+        if !self.changes_field(&before, &after) {
+            if is_students && how == How::Updated {
+                seen.elsewhere = changed_path(&before, &after).map(|path| (sighting, path));
+            }
+            return;
+        }
+        if !has_fields(self.from.as_ref(), &before) {
+            return;
+        }
+        let sighting = Some(sighting);
+        if !has_fields(self.to.as_ref(), &after) {
+            if is_students && how != How::Deleted {
+                seen.other = sighting;
+            }
+        } else if self.through.is_none_or(|own| own == write.through)
+            && self.accepts_client(write.client.as_deref())
+            && self.during.as_ref().is_none_or(|during| during.held_at(run, write.record + 1))
+        {
+            if self.is.or(self.at_most) == Some(seen.count) {
+                seen.exceeded_at = Some(write.at);
+            }
+            seen.count += 1;
+            seen.last = sighting;
+        } else if is_students || seen.near.is_none() {
+            seen.near = sighting;
+        }
+    }
+
+    fn accepts_client(&self, user_agent: Option<&str>) -> bool {
+        let is_used = |client: &str| user_agent.is_some_and(|user_agent| is_client(user_agent, client));
+        self.client.as_deref().is_none_or(is_used) && !self.except_client.as_deref().is_some_and(is_used)
+    }
+
+    /// Whether a write changes one of the check's fields, if it names any.
+    fn changes_field(&self, before: &Value, after: &Value) -> bool {
+        let mut fields = self.field.iter().chain(self.of.iter().flat_map(|of| &of.fields)).peekable();
+        if fields.peek().is_none() {
+            return true;
+        }
+        let paths = differences(before, after);
+        fields.any(|field| paths.keys().any(|path| covers(field, path) || covers(path, field)))
+    }
+}
+
+fn has_fields(pattern: Option<&Value>, object: &Value) -> bool {
+    pattern.is_none_or(|pattern| !object.is_null() && compare(pattern, object).0.is_empty())
+}
+
+/// Returns a field that the author of a write has changed. The API server changes some of the metadata itself.
+fn changed_path(before: &Value, after: &Value) -> Option<String> {
+    let is_authors = |path: &String| !covers("metadata", path) || covers("metadata.labels", path);
+    differences(before, after).into_values().find(is_authors)
+}

@@ -1,0 +1,27 @@
+//! Outcomes: checks that name what a student has to achieve, such as `runs: deployment/web`. Each writes its own title,
+//! and gets time to settle.
+//!
+//! Invariant: a failure states only what was found. The title states the goal, so an author can keep a puzzle's answer
+//! out of both.
+
+mod amount;
+mod can_only;
+mod components;
+mod containers;
+mod gone;
+mod has;
+mod pod_traits;
+mod pods;
+mod runs;
+
+use labkit_notation::duration::LabDuration;
+
+pub use can_only::CanOnly;
+pub use components::{Down, Up};
+pub use gone::Gone;
+pub use has::{Has, Matches};
+pub use pods::Pods;
+pub use runs::Runs;
+
+/// Enough for a rollout of a few pods, or for a pod's default grace period.
+pub(crate) const SETTLING_TIME: LabDuration = LabDuration::seconds(60);

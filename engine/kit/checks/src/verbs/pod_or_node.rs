@@ -1,0 +1,205 @@
+//! The place that `logs`, `exec` and `reach` look at. Pods are found on their nodes instead of through the API, so the
+//! search sends no request, and a status that somebody has patched makes no difference.
+
+use std::collections::BTreeSet;
+
+use labkit_api::selector::LabelSelector;
+use labkit_cluster::node::PodContainer;
+use labkit_cluster::{PreviewError, PreviewHost};
+use labkit_notation::object_name::{ObjectName, or_name};
+use labkit_notation::objects::ObjectRef;
+use labkit_notation::string_or_mapping;
+use labkit_run::state::Run;
+use labkit_run::state::workloads::key_of;
+use labkit_run::words::Words;
+use labkit_run::{CheckResult, Validator, exclusive_fields};
+use labkit_text::{Text, text};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// `pod/web`, `deployment/web -c proxy`, `pods -l app=web` or `node/worker1`, or a mapping.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(remote = "Self", deny_unknown_fields, rename_all = "camelCase")]
+#[schemars(rename = "PodOrNode", transform = or_name("container"))]
+#[schemars(extend("x-one-of-fields" = {"what": "location", "fields": ["pod", "labelSelector", "node", "of"]}))]
+pub struct PodOrNode {
+    /// A workload, which stands for its pods.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub of: Option<ObjectRef>,
+    /// The pod's name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pod: Option<String>,
+    /// A label selector for pods, such as app=web. Pods that are being deleted are ignored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub label_selector: Option<String>,
+    /// The node's name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
+    /// The namespace of the pods. The default is `default`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub namespace: Option<String>,
+    /// The container's name. The default is the same as for `kubectl exec`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub container: Option<String>,
+}
+
+string_or_mapping!(PodOrNode);
+
+impl PodOrNode {
+    fn parse(name: &str) -> Result<PodOrNode, Text> {
+        let ObjectName { objects, container, .. } = ObjectName::of_container(name)?;
+        let place = PodOrNode { namespace: objects.namespace.clone(), container, ..PodOrNode::default() };
+        Ok(match (objects.kind.as_str(), objects.name.clone()) {
+            ("Node", node @ Some(_)) => PodOrNode { node, ..place },
+            ("Pod", pod @ Some(_)) => PodOrNode { pod, ..place },
+            ("Pod", None)
+                if objects.label_selector.is_some()
+                    && objects.field_selector.is_none()
+                    && !objects.all_namespaces =>
+            {
+                PodOrNode { label_selector: objects.label_selector, ..place }
+            }
+            _ => PodOrNode { of: Some(objects), ..place },
+        })
+    }
+
+    /// For example `Pod web` or `pod of Deployment web`.
+    fn singular(&self, words: Words<'_>) -> Text {
+        match &self.of {
+            Some(of) if of.kind != "Pod" => text!("pod of {owner}", owner = words.selection(of, true)),
+            Some(of) => words.selection(of, false),
+            None => words.selection(&self.objects(), false),
+        }
+    }
+
+    /// For example `container proxy in Pod web`.
+    pub(super) fn description(&self, words: Words<'_>) -> Text {
+        self.described(words, |owner| text!("each {owner}"))
+    }
+
+    /// Like [`Self::description`], for a check that one of the pods is enough for.
+    pub(super) fn description_of_any(&self, words: Words<'_>) -> Text {
+        self.described(words, |owner| text!("any {owner}"))
+    }
+
+    fn described(&self, words: Words<'_>, of_several: fn(Text) -> Text) -> Text {
+        let objects = self.singular(words);
+        let is_one = self.pod.is_some() || self.node.is_some();
+        let owner = if is_one { objects } else { of_several(objects) };
+        match &self.container {
+            Some(name) => words.field(&owner, &format!("containers[name={name}]")),
+            None => owner,
+        }
+    }
+
+    pub(super) fn selector(&self) -> ObjectRef {
+        self.of.clone().unwrap_or_else(|| self.objects())
+    }
+
+    fn objects(&self) -> ObjectRef {
+        ObjectRef {
+            kind: if self.node.is_some() { "Node" } else { "Pod" }.to_owned(),
+            name: self.node.clone().or_else(|| self.pod.clone()),
+            namespace: self.namespace.clone(),
+            label_selector: self.label_selector.clone(),
+            ..ObjectRef::default()
+        }
+    }
+
+    /// The selected container of each matching pod that is on a node.
+    pub(super) fn containers(&self, run: &Run) -> Vec<PodContainer> {
+        if let Some(of) = &self.of {
+            let keys = Vec::from_iter(run.pods(of).iter().flatten().map(|pod| key_of(pod)));
+            let namespaces = BTreeSet::from_iter(keys.iter().map(|key| &key.namespace));
+            let in_namespace = |namespace: &String| {
+                run.cluster.find_containers(
+                    namespace,
+                    &LabelSelector::everything(),
+                    self.container.as_deref(),
+                )
+            };
+            return namespaces
+                .into_iter()
+                .flat_map(in_namespace)
+                .filter(|found| keys.contains(&found.pod))
+                .collect();
+        }
+        let labels = LabelSelector::parse(self.label_selector.as_deref().unwrap_or_default());
+        let labels = labels.unwrap_or_else(|_| LabelSelector::nothing());
+        let namespace = self.namespace.as_deref().unwrap_or("default");
+        let mut found = run.cluster.find_containers(namespace, &labels, self.container.as_deref());
+        found.retain(|container| self.pod.as_ref().is_none_or(|pod| *pod == container.pod.name));
+        found
+    }
+
+    /// Runs a preview on the node or in each running container, of which there must be at least one. `judge` gets the
+    /// name of the place, and its result is returned with `expected`.
+    pub(super) async fn judge_each<T, F: Future<Output = Result<T, PreviewError>>>(
+        &self,
+        run: &Run,
+        words: Words<'_>,
+        expected: Text,
+        preview: impl Fn(&PreviewHost) -> F,
+        judge: impl Fn(T, &Text) -> CheckResult,
+    ) -> CheckResult {
+        let hosts = match &self.node {
+            Some(node) => vec![PreviewHost::Node(node.clone())],
+            None => self.containers(run).into_iter().map(PreviewHost::Container).collect(),
+        };
+        let failure = |actual: Text| CheckResult::one(false, Text::default(), actual);
+        let mut last = failure(self.not_running(run, words));
+        for host in hosts {
+            let place = match &host {
+                PreviewHost::Container(PodContainer { pod, .. }) if self.pod.is_none() => {
+                    PodOrNode { pod: Some(pod.name.clone()), label_selector: None, of: None, ..self.clone() }
+                        .description(words)
+                }
+                _ => self.description(words),
+            };
+            last = match preview(&host).await {
+                Ok(result) => judge(result, &place),
+                Err(PreviewError::NotRunning) => continue,
+                Err(PreviewError::CannotStart(why)) => {
+                    failure(text!("labkit cannot run its test in {place}: {why}", why = words.found(&why)))
+                }
+                Err(PreviewError::DoesNotEnd) => {
+                    failure(text!("labkit's test in {place} does not end: it keeps waiting or is in a loop"))
+                }
+            };
+            if !last.holds() {
+                break;
+            }
+        }
+        CheckResult { expected, ..last }
+    }
+
+    pub(super) fn not_running(&self, run: &Run, words: Words<'_>) -> Text {
+        let pods = self.of.as_ref().and_then(|of| run.pods(of).ok()).unwrap_or_default();
+        if let Some(pod) = pods.iter().find(|pod| !run.is_running(pod)) {
+            return words.unready(pod);
+        }
+        if self.pod.is_some() || self.node.is_some() {
+            return text!("{owner} is not running", owner = self.description(words));
+        }
+        text!("no {pod} is running", pod = self.singular(words))
+    }
+
+    pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        self.of.iter().for_each(|of| validator.workload(at, of));
+        validator.selectors(at, self.label_selector.as_deref(), None);
+        let Some(node) = &self.node else {
+            if validator.node_names().is_empty() {
+                let message =
+                    text!("this lab has no nodes to run pods; add `nodes: {{count: 1}}` to its cluster");
+                validator.report(at, message);
+            }
+            return;
+        };
+        validator.one_of(&format!("{at}/node"), &text!("node"), node, &validator.node_names());
+        for (field, value) in [("namespace", &self.namespace), ("container", &self.container)] {
+            if value.is_some() {
+                validator.report(at, exclusive_fields("node", field));
+            }
+        }
+    }
+}

@@ -1,0 +1,168 @@
+//! `trace`: checks that messages were sent in a given order.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use labkit_cluster::TimelineEntry;
+use labkit_cluster::client::HttpRequest;
+use labkit_reports::clients::GRADER;
+use labkit_reports::request_info::is_dry_run;
+use labkit_run::state::{FoldKey, Run};
+use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_sim::{Record, RecordId};
+use labkit_text::text;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::during::During;
+use crate::check_verb::{CheckVerb, Input};
+use crate::message_pattern::MessagePattern;
+
+/// `trace: {order: [{from: scheduler/0, kind: POST, text: /binding}, {to: kubelet/worker1, kind: MODIFIED}]}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct TraceCheck {
+    /// The messages, in order. Other messages may come in between. Dry runs and their responses are ignored.
+    #[schemars(length(min = 1))]
+    pub order: Vec<MessagePattern>,
+    /// Considers only the messages that are sent in this situation.
+    #[serde(default, rename = "while", skip_serializing_if = "Option::is_none")]
+    pub during: Option<During>,
+}
+
+/// Time within which the API server adds the user of a token to a request's record.
+const AUTHENTICATION_MAX: Duration = Duration::from_secs(5);
+
+/// The search for the messages of a check.
+#[derive(Debug, Clone, Default)]
+struct Search {
+    matched: Vec<TimelineEntry>,
+    /// Dry runs and the grader's requests. Their direct effects are ignored as well.
+    ignored: BTreeSet<RecordId>,
+}
+
+/// The messages of a task so far.
+#[derive(Debug, Default)]
+struct Messages {
+    searched: Search,
+    /// Records whose user may not be known yet. Each evaluation reads them again.
+    recent: VecDeque<Record>,
+}
+
+impl TraceCheck {
+    fn add(&self, Messages { searched, recent }: &mut Messages, record: &Record) {
+        let mut fields = self.order.iter().filter_map(|pattern| pattern.fields.as_ref());
+        if !fields.any(|fields| fields.get("user").is_some()) {
+            return self.advance(searched, record);
+        }
+        let settled = recent.partition_point(|old| old.at + AUTHENTICATION_MAX < record.at);
+        recent.drain(..settled).for_each(|old| self.advance(searched, &old));
+        recent.push_back(record.clone());
+    }
+
+    fn matched(&self, messages: &Messages) -> Vec<TimelineEntry> {
+        let mut search = messages.searched.clone();
+        messages.recent.iter().for_each(|record| self.advance(&mut search, record));
+        search.matched
+    }
+
+    fn advance(&self, search: &mut Search, record: &Record) {
+        let Some(next) = self.order.get(search.matched.len()) else { return };
+        if &*record.from == GRADER || record.payload_as::<HttpRequest>().is_some_and(is_dry_run) {
+            search.ignored.insert(record.id);
+        } else if &*record.to != GRADER && record.cause.is_none_or(|cause| !search.ignored.contains(&cause)) {
+            search.matched.extend(next.matching_entry(record));
+        }
+    }
+}
+
+impl CheckVerb for TraceCheck {
+    fn input(&self) -> Input {
+        Input::AllMessages
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        if let Some(during) = &self.during {
+            during.validate(&format!("{at}/while"), validator);
+        }
+    }
+
+    fn patterns(&self) -> &[MessagePattern] {
+        &self.order
+    }
+
+    fn deed(&self) -> Option<FoldKey> {
+        Some(FoldKey::of(self))
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let add = |messages: &mut Messages, record: &Record| {
+                let is_outside = |during: &During| {
+                    self.order.iter().any(|pattern| pattern.matching_entry(record).is_some())
+                        && !during.held_at(run, record.id)
+                };
+                if !self.during.as_ref().is_some_and(is_outside) {
+                    self.add(messages, record);
+                }
+            };
+            let matched = run.trace_folds().fold(self, add, |messages| self.matched(messages));
+            let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
+            let held = u32::try_from(matched.len()).unwrap_or(total);
+            let line = |entry: &TimelineEntry| {
+                secrets.found(&format!("{} → {}: {}", entry.from, entry.to, entry.text))
+            };
+            let words = run.words(secrets);
+            let expected = match &self.order[..] {
+                [only] => text!("there is a {message}", message = only.description(words)),
+                [first, last] => text!(
+                    "there is a {first}, and then a {last}",
+                    first = first.description(words),
+                    last = last.description(words)
+                ),
+                _ => text!("{total} messages are sent in the order of the task"),
+            };
+            let actual = match self.order.get(matched.len()).map(|pattern| pattern.description(words)) {
+                None => expected.clone(),
+                Some(missing) if held == 0 => text!("there is no {missing}"),
+                Some(missing) => {
+                    text!("the sequence stops after message {held} of {total}: no {missing} follows")
+                }
+            };
+            let [expected, actual] = [expected, actual].map(|text| match &self.during {
+                Some(during) => during.limit(text),
+                None => text,
+            });
+            let evidence = json!({"met": matched.iter().map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line(entry)})).collect::<Vec<_>>()});
+            CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use labkit_cluster::client::Caller;
+
+    use super::*;
+
+    #[test]
+    fn a_request_matches_if_its_user_becomes_known_after_an_evaluation() {
+        let check: TraceCheck = serde_yaml::from_str("order: [{fields: {user: robot}}]").unwrap();
+        let record = |id: RecordId, caller: &Caller| {
+            let request = http::Request::get("/api").extension(caller.clone()).body(Default::default());
+            let payload = Arc::new(HttpRequest::of(&request.unwrap(), "system:anonymous"));
+            let (from, to) = ("curl".into(), "apiServer/0".into());
+            Record { id, at: Duration::from_secs(60 * id), from, to, cause: None, payload }
+        };
+        let (mut messages, caller) = (Messages::default(), Caller::default());
+        check.add(&mut messages, &record(1, &caller));
+        assert!(check.matched(&messages).is_empty());
+        caller.set_user("robot");
+        assert_eq!(check.matched(&messages).len(), 1);
+        check.add(&mut messages, &record(2, &Caller::default()));
+        assert_eq!((check.matched(&messages).len(), messages.recent.len()), (1, 1));
+    }
+}

@@ -1,0 +1,179 @@
+//! `unchanged`: checks that objects are as they were at the start of the task.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use labkit_notation::objects::ObjectRef;
+use labkit_run::state::Run;
+use labkit_run::state::store::NetChange;
+use labkit_run::words::{Words, first_facts};
+use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_text::{Text, text};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::selection::{Selection, covers, differences};
+use crate::check_verb::{CheckVerb, Input};
+
+/// `unchanged: {except: [{kind: Deployment, name: web, fields: [spec.replicas]}]}`. A change that was taken back does
+/// not count. Neither do annotations, the status, `kubectl rollout restart` and `kubectl debug`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct UnchangedCheck {
+    /// The objects that must not change, whoever changes them. By default, the student must not change any object, other
+    /// than those that a controller or a kubelet manages.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub of: Vec<Selection>,
+    /// The objects or fields that may change. To allow that an object with `fields` is deleted and created again, add
+    /// the field metadata.uid.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub except: Vec<Selection>,
+    /// New objects count as changes, too.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub nothing_added: bool,
+    /// Set for `mayChange`, which leaves the objects from the student's earlier tasks free.
+    #[serde(skip)]
+    pub protects_given_only: bool,
+}
+
+const UID: &str = "metadata.uid";
+const DELETION: &str = "metadata.deletionTimestamp";
+
+/// The metadata that is compared.
+const METADATA: [&str; 5] =
+    [UID, DELETION, "metadata.labels", "metadata.finalizers", "metadata.ownerReferences"];
+
+/// Fields that change when a student only observes or restarts something.
+const IGNORED: [&str; 3] = [
+    "status",
+    "spec.ephemeralContainers",
+    "spec.template.metadata.annotations.kubectl.kubernetes.io/restartedAt",
+];
+
+/// The prefix of the taints that follow from a node's state.
+const STATE_TAINTS: &str = "node.kubernetes.io/";
+
+impl CheckVerb for UnchangedCheck {
+    fn input(&self) -> Input {
+        Input::Store
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            // The title says what must stay.
+            match self.changes(run, run.words(secrets)) {
+                changes if changes.is_empty() => CheckResult::one(true, "", text!("nothing has changed")),
+                changes => CheckResult::one(
+                    false,
+                    "",
+                    first_facts(changes.into_iter().map(|(sentence, _)| sentence).collect()),
+                ),
+            }
+        })
+    }
+
+    fn selectors(&self) -> Vec<ObjectRef> {
+        self.of.iter().chain(&self.except).map(Selection::selector).collect()
+    }
+
+    fn is_prohibition(&self) -> bool {
+        true
+    }
+
+    fn broken_at(&self, run: &Run) -> Option<Duration> {
+        self.changes(run, run.words(&Secrets::default())).into_iter().filter_map(|(_, at)| at).min()
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.api_server(at);
+        for (field, selections) in [("of", &self.of), ("except", &self.except)] {
+            for (index, selection) in selections.iter().enumerate() {
+                selection.validate(&format!("{at}/{field}/{index}"), validator);
+            }
+        }
+    }
+}
+
+impl UnchangedCheck {
+    /// Describes each forbidden change in a sentence, with the time of the student's first write to its object.
+    fn changes(&self, run: &Run, words: Words<'_>) -> Vec<(Text, Option<Duration>)> {
+        let writes = run.store.writes();
+        let counted =
+            writes.net_changes().filter(|change| change.students_write_at.is_some() || !self.of.is_empty());
+        let counted = counted.filter(|change| {
+            !self.protects_given_only
+                || change.before.as_ref().is_some_and(|before| run.store.is_given(before))
+        });
+        let change = |NetChange { before, after, students_write_at }: &NetChange| {
+            let [before, after] = [before, after].map(|kv| kv.as_ref().map(|kv| run.store.decode(kv)));
+            Some((self.change(before.as_deref(), after.as_deref(), words)?, *students_write_at))
+        };
+        counted.filter_map(change).collect()
+    }
+
+    fn change(&self, before: Option<&Value>, after: Option<&Value>, words: Words<'_>) -> Option<Text> {
+        // An encrypted object cannot be compared.
+        let is_readable = [before, after].into_iter().flatten().all(|object| object["kind"].is_string());
+        if !is_readable {
+            return None;
+        }
+        let known = before.or(after)?;
+        let is_protected = |path: &str| {
+            let selects = |selection: &Selection| selection.matches(known) && selection.has_field(path);
+            let is_selected =
+                if self.of.is_empty() { !is_managed(known) } else { self.of.iter().any(selects) };
+            is_selected && !self.except.iter().any(selects)
+        };
+        // An object that has lost its protected fields has changed, whichever fields they are.
+        let must_exist = || {
+            is_protected(DELETION)
+                || self
+                    .of
+                    .iter()
+                    .any(|of| of.matches(known) && of.fields.iter().any(|field| is_protected(field)))
+        };
+        let object = words.object(known);
+        let (before, after) = match (before, after) {
+            (None, _) => return (self.nothing_added && must_exist()).then(|| text!("{object} is new")),
+            (Some(before), None) => {
+                let was_leaving = !before["metadata"]["deletionTimestamp"].is_null();
+                return (!was_leaving && must_exist()).then(|| text!("{object} was deleted"));
+            }
+            (Some(before), Some(after)) => (without_state_taints(before), without_state_taints(after)),
+        };
+        let mut paths = differences(&before, &after);
+        paths.retain(|path, _| is_compared(path) && is_protected(path));
+        if paths.contains_key(UID) {
+            Some(text!("{object} was deleted and created again"))
+        } else if paths.contains_key(DELETION) {
+            Some(words.fact(&object, DELETION, after.pointer("/metadata/deletionTimestamp")))
+        } else {
+            let field = words.field(&object, paths.values().next()?);
+            Some(text!("{field} has changed"))
+        }
+    }
+}
+
+fn is_compared(path: &str) -> bool {
+    let is_in = |fields: &[&str]| fields.iter().any(|field| covers(field, path));
+    !is_in(&IGNORED) && (!covers("metadata", path) || is_in(&METADATA))
+}
+
+/// Whether a controller, a kubelet or the API server maintains the object.
+fn is_managed(object: &Value) -> bool {
+    let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
+    matches!(object["kind"].as_str(), Some("Endpoints" | "IPAddress"))
+        || owners.any(|owner| owner["controller"] == true)
+}
+
+fn without_state_taints(object: &Value) -> Value {
+    let mut object = object.clone();
+    if let Some(taints) = object.pointer_mut("/spec/taints") {
+        let is_set = |taint: &&Value| !taint["key"].as_str().is_some_and(|key| key.starts_with(STATE_TAINTS));
+        let kept: Vec<Value> = taints.as_array().into_iter().flatten().filter(is_set).cloned().collect();
+        *taints = if kept.is_empty() { Value::Null } else { kept.into() };
+    }
+    object
+}

@@ -1,0 +1,172 @@
+//! `wrote`: counts the API writes of a component.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use labkit_cluster::client::HttpResponse;
+use labkit_reports::report::FaultReport;
+use labkit_reports::request_info::RequestInfo;
+use labkit_run::state::Run;
+use labkit_run::words::Words;
+use labkit_run::words::bounds::{missing_number, there_are, within};
+use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_sim::Record;
+use labkit_text::{Text, text};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::check_verb::{CheckVerb, Input};
+
+/// `wrote: {by: scheduler/0, since: faults.crash, is: 0}`: counts the writes that the API server accepted. Leases,
+/// which leaders and nodes renew continuously, and reviews, such as SubjectAccessReview, are not counted.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub struct WroteCheck {
+    /// The component, such as controllerManager/0, scheduler/1 or kubelet/worker1. faults.ID refers to the target of
+    /// that fault.
+    #[schemars(length(min = 1))]
+    pub by: String,
+    /// The start of the period: task is the start of the task; faults.ID is the moment when the fault was injected;
+    /// faults.ID.healedAt is the moment when it was healed.
+    #[serde(default = "task", skip_serializing_if = "is_task")]
+    pub since: String,
+    /// The exact number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is: Option<u64>,
+    /// The minimum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_least: Option<u64>,
+    /// The maximum number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at_most: Option<u64>,
+}
+
+const TASK: &str = "task";
+const HEALED_AT: &str = "healedAt";
+
+fn task() -> String {
+    TASK.to_owned()
+}
+
+fn is_task(since: &String) -> bool {
+    since == TASK
+}
+
+/// A write that the API server accepted.
+#[derive(Debug)]
+struct Write {
+    at: Duration,
+    writer: Arc<str>,
+    /// For example `POST /api/v1/namespaces/default/pods/web/binding`.
+    request: String,
+}
+
+/// Maximum number of writes in the evidence.
+const SHOWN_MAX: usize = 5;
+
+impl CheckVerb for WroteCheck {
+    fn input(&self) -> Input {
+        Input::ComponentMessages
+    }
+
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move {
+            let what = |is_plural: bool| self.description(run, run.words(secrets), is_plural);
+            let description = there_are(self.is, self.at_least, self.at_most, what);
+            // The writer and the period may depend on a fault that has not been injected yet, so all writes are kept.
+            let add = |writes: &mut Vec<Write>, record: &Record| writes.extend(accepted_write(record));
+            let writes = match run.trace_folds().fold(self, add, |writes| self.select(run, writes)) {
+                Ok(writes) => writes,
+                Err(error) => return CheckResult::failed(description, error),
+            };
+            let count = writes.len() as u64;
+            let holds = within(count, self.is, self.at_least, self.at_most);
+            let evidence = json!({"writes": writes.iter().take(SHOWN_MAX).collect::<Vec<_>>()});
+            CheckResult::one(holds, description, there_are(Some(count), None, None, what))
+                .with_evidence(evidence)
+        })
+    }
+
+    fn validate(&self, at: &str, validator: &mut Validator<'_>) {
+        validator.api_server(at);
+        if self.is.is_none() && self.at_least.is_none() && self.at_most.is_none() {
+            validator.report(at, missing_number());
+        }
+        let faults: Vec<String> = validator.names.faults.iter().map(|id| format!("faults.{id}")).collect();
+        let mut known: Vec<String> = validator.writers.clone();
+        known.extend(faults.iter().cloned());
+
+        validator.one_of(&format!("{at}/by"), &text!("component"), &self.by, &known);
+        let healed: Vec<String> = faults.iter().map(|fault| format!("{fault}.{HEALED_AT}")).collect();
+        let moments: Vec<&str> =
+            [TASK].into_iter().chain(faults.iter().chain(&healed).map(String::as_str)).collect();
+        validator.one_of(&format!("{at}/since"), &text!("start time"), &self.since, &moments);
+    }
+}
+
+impl WroteCheck {
+    /// For example `API writes by scheduler/0 since the task began`.
+    fn description(&self, run: &Run, words: Words<'_>, is_plural: bool) -> Text {
+        let by = match self.writer(run) {
+            Ok(writer) => words.written(&writer),
+            Err(_) => text!("the target of the fault"),
+        };
+        let writes = if is_plural { text!("API writes by {by}") } else { text!("API write by {by}") };
+        match self.since.strip_prefix("faults.").map(|fault| fault.split_once('.').ok_or(fault)) {
+            None => text!("{things} since the task began", things = writes),
+            Some(Ok((id, _))) => text!("{writes} since the fault {id} was healed"),
+            Some(Err(id)) => text!("{writes} since the fault {id} was injected"),
+        }
+    }
+
+    /// Returns the requests of the writes that the check counts.
+    fn select(&self, run: &Run, writes: &[Write]) -> Result<Vec<String>, Text> {
+        let (writer, since) = (self.writer(run)?, self.since(run)?);
+        let counted = writes.iter().filter(|write| write.at >= since && *write.writer == *writer);
+        Ok(counted.map(|write| write.request.clone()).collect())
+    }
+
+    /// The component's name in the trace.
+    fn writer(&self, run: &Run) -> Result<String, Text> {
+        match self.by.strip_prefix("faults.") {
+            Some(id) => injected_fault(run, id).map(|fault| fault.target),
+            None => Ok(self.by.clone()),
+        }
+    }
+
+    fn since(&self, run: &Run) -> Result<Duration, Text> {
+        let Some(fault) = self.since.strip_prefix("faults.") else { return Ok(run.task_start().at) };
+        let (id, healed) = match fault.strip_suffix(HEALED_AT).and_then(|rest| rest.strip_suffix('.')) {
+            Some(id) => (id, true),
+            None => (fault, false),
+        };
+        let fault = injected_fault(run, id)?;
+        let at = if healed { fault.healed_ms } else { Some(fault.at_ms) };
+        at.map(Duration::from_millis).ok_or_else(|| text!("the fault {id} has not been healed"))
+    }
+}
+
+fn injected_fault(run: &Run, id: &str) -> Result<FaultReport, Text> {
+    let found = run.fault_reports().into_iter().find(|fault| fault.id == id && fault.error.is_none());
+    found.ok_or_else(|| text!("the fault {id} has not been injected"))
+}
+
+/// Returns the write that a successful response confirms.
+fn accepted_write(record: &Record) -> Option<Write> {
+    let response =
+        record.payload_as::<HttpResponse>().filter(|response| (200..300).contains(&response.code))?;
+    let method = response.method.as_str();
+    let request = RequestInfo::of(method, &response.target);
+    let counts = match request.group {
+        "coordination.k8s.io" => false,
+        "authorization.k8s.io" | "authentication.k8s.io" => false,
+        _ => method != "GET",
+    };
+    counts.then(|| Write {
+        at: record.at,
+        writer: record.to.clone(),
+        request: format!("{method} {}", request.path),
+    })
+}

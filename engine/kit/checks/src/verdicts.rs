@@ -1,0 +1,221 @@
+//! Evaluates the checks of a task, and turns the results into verdicts and points, in a live lab and in grading alike.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use futures::FutureExt;
+use futures::future::{BoxFuture, Shared, join_all};
+use labkit_notation::duration::millis;
+use labkit_reports::report::{CheckReport, Verdict};
+use labkit_run::CheckResult;
+use labkit_run::state::Run;
+use labkit_run::words::{Words, violated};
+use labkit_text::{Text, text};
+use serde_json::Value;
+
+use crate::check::{Check, Timing};
+use crate::program_trial::failed_version;
+use crate::task::Task;
+use crate::timing::{Judgement, Watch, evaluate_once, judge, judgement};
+use crate::trial_run::PROGRAM_ERROR;
+
+/// Evaluates a check at this moment, unless its watch has a final verdict.
+pub async fn judge_once(run: &Arc<Run>, check: &Check, watches: &BTreeMap<String, Watch>) -> Judgement {
+    match foregone(run, check).or_else(|| watches.get(&check.id)?.final_verdict()) {
+        Some(judged) => judged,
+        None => evaluate_once(run, check).await,
+    }
+}
+
+/// Returns the verdict of a check that is waived, or that needs a failed check of an earlier task.
+fn foregone(run: &Run, check: &Check) -> Option<Judgement> {
+    let result = if run.played_version().is_some_and(|version| check.waived_for.contains(&version)) {
+        CheckResult::one(
+            true,
+            "",
+            text!("waived: the work was done with a version of the lab that did not check this"),
+        )
+    } else {
+        let (task, title) = check.after.iter().find_map(|name| run.failed_earlier(name))?;
+        let actual = text!(
+            "this needs “{title}” from task {task}, which has not passed; to go back, run labkit reset --task {task}"
+        );
+        CheckResult::one(false, "", actual)
+    };
+    Some(Judgement { sentence: Some(result.actual.clone()), ..judgement(run, result) })
+}
+
+/// Evaluates all checks of a task at this moment.
+pub async fn judge_now(run: &Arc<Run>, task: &Task, watches: &BTreeMap<String, Watch>) -> Vec<Judgement> {
+    judge_rest(run, task, watches, BTreeMap::new()).await
+}
+
+/// Evaluates a task at its end: first the checks with a time window, all at once, then the others. The window of an
+/// outcome begins when the checks in its `after` have settled, so that it does not pass on the pods of an old version.
+pub async fn judge_at_end(run: &Arc<Run>, task: &Task, watches: &BTreeMap<String, Watch>) -> Vec<Judgement> {
+    let has_window = |check: &Check| {
+        matches!(check.timing(), Timing::Eventually(_) | Timing::Always(_) | Timing::Never(_))
+            // Only work that was done ahead gives such a check a watch.
+            && !watches.contains_key(&check.id)
+    };
+    let mut windows = Vec::new();
+    let mut settled: BTreeMap<&String, Shared<BoxFuture<'_, bool>>> = BTreeMap::new();
+    for check in &task.checks {
+        let earlier = join_all(check.after_in_task().filter_map(|id| settled.get(id).cloned()));
+        let earlier = earlier.map(|passed| !passed.contains(&false)).boxed().shared();
+        settled.insert(&check.id, earlier.clone());
+        if !has_window(check) {
+            continue;
+        }
+        let window = async move {
+            // A trial is too expensive to be repeated after each change.
+            let untried = check.without_trials();
+            let is_in_vain = check.settles && check.eventually.is_some() && !earlier.await;
+            let judged =
+                if is_in_vain { evaluate_once(run, &untried).await } else { judge(run, &untried).await };
+            (check, judged)
+        };
+        let window = window.boxed().shared();
+        if check.eventually.is_some() && foregone(run, check).is_none() {
+            settled.insert(&check.id, window.clone().map(|(_, judged)| judged.passed).boxed().shared());
+        }
+        windows.push(window);
+    }
+    let known = join_all(windows).await.into_iter().filter(|(check, _)| !check.has_trial());
+    let known = known.map(|(check, judged)| (check.id.clone(), judged)).collect();
+    judge_rest(run, task, watches, known).await
+}
+
+/// Adds the author's sentences to the failed checks. They come last, so that their requests delay no check. A violation
+/// already has the sentence of its own moment.
+async fn with_sentences(run: &Run, task: &Task, mut all: Vec<Judgement>) -> Vec<Judgement> {
+    for (check, judged) in task.checks.iter().zip(&mut all) {
+        if let Some(version) = failed_version(run, check).filter(|_| !judged.passed) {
+            judged.result.actual = Text::joined([&judged.result.actual, &version], "\n");
+        }
+        if !judged.passed && judged.violated_after.is_none() && judged.sentence.is_none() {
+            judged.sentence = check.sentence(run, &judged.result).await;
+        }
+    }
+    all
+}
+
+/// Evaluates the checks that are not in `known`. A trial does not run if it will be skipped.
+async fn judge_rest(
+    run: &Arc<Run>,
+    task: &Task,
+    watches: &BTreeMap<String, Watch>,
+    mut known: BTreeMap<String, Judgement>,
+) -> Vec<Judgement> {
+    let (mut all, mut good) = (Vec::new(), BTreeSet::new());
+    for check in &task.checks {
+        let is_skipped = !check.after_in_task().all(|id| good.contains(id));
+        let judged = match foregone(run, check).or_else(|| known.remove(&check.id)) {
+            Some(judged) => judged,
+            None if is_skipped && check.has_trial() => judgement(run, CheckResult::one(false, "", "")),
+            None => judge_once(run, check, watches).await,
+        };
+        good.extend((judged.passed && !is_skipped).then_some(&check.id));
+        all.push(judged);
+    }
+    with_sentences(run, task, all).await
+}
+
+/// Turns results into verdicts and points. A check is skipped if a check listed in its `after` has not passed.
+pub fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> {
+    let mut reports: Vec<CheckReport> = Vec::new();
+    for (check, judged) in task.checks.iter().zip(judged) {
+        let good = |id: &String| reports.iter().any(|report| report.id == *id && report.verdict.is_good());
+        let skipped_for: Vec<&String> = check.after_in_task().filter(|id| !good(id)).collect();
+        let report = if skipped_for.is_empty() {
+            report_of(task, check, judged)
+        } else {
+            let awaited = task.checks.iter().filter(|other| skipped_for.contains(&&other.id));
+            let titles = Vec::from_iter(awaited.map(|other| other.title.map(|title| format!("“{title}”"))));
+            let titles = Text::joined(&titles, ", ");
+            let expected = match &check.answer {
+                // A skipped check must not give a verdict that costs no try.
+                Some(answer) if !check.is_revealed => answer.expected_without_verdict(),
+                _ => judged.result.clone().without_secrets(&check.secrets).expected,
+            };
+            let actual = text!("this check waits for {titles}");
+            CheckReport {
+                verdict: Verdict::Skipped,
+                points: 0,
+                expects_code: !check.is_revealed && (check.hides_expected() || !check.says.is_empty()),
+                hint: None,
+                evidence: Value::Null,
+                ..report_of(task, check, judged)
+            }
+            .with_values(&expected, &actual, None)
+        };
+        reports.push(report);
+    }
+    reports
+}
+
+fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
+    let Judgement { result, passed, at, task_began, violated_after, sentence } = judged;
+    let has_program_error = check.trial.is_some() && result.evidence[PROGRAM_ERROR] == true;
+    let earned = check
+        .answer
+        .as_ref()
+        .map_or(check.points, |answer| answer.points_after_penalty(check.points, &result));
+    let words = Words { secrets: &check.secrets, task_began, is_in_trial: check.is_in_trial };
+    let explanation = if passed { None } else { check.verb().1.explain(&result, words) };
+    let error = result.error.filter(|_| explanation.is_none() || check.is_revealed);
+    // What an `answer` check has found is the answer itself, so the sentence about it is advice.
+    let sentence = sentence.filter(|sentence| check.answer.is_none() || *sentence != result.actual);
+    let (sentence, advice) = if check.answer.is_some() { (None, sentence) } else { (sentence, None) };
+    // The title states the goal in the author's words, as the sentence states the result.
+    let hides_expected = check.hides_expected() || !check.says.is_empty() && check.answer.is_none();
+    let found = sentence.or(explanation).unwrap_or(result.actual);
+    let actual = match violated_after.filter(|_| !passed) {
+        Some(after) => violated(after, check.is_in_trial, &found),
+        None => found,
+    };
+    let result = CheckResult { actual, error, ..result }.without_secrets(&check.secrets);
+    let points = match (passed, check.partial) {
+        (true, _) => earned,
+        (false, true) if result.total > 0 => check.points * result.held / result.total,
+        (false, _) => 0,
+    };
+    // A failed check never gets full marks, even if partial credit adds up to them.
+    let points = if passed { points } else { points.min(check.points.saturating_sub(1)) };
+    let hint = check.hint.clone().or_else(|| {
+        let hint = task.hints.iter().find(|hint| hint.after_failed.as_deref() == Some(&check.id));
+        hint.map(crate::task::Hint::text)
+    });
+    let advice = advice.map(|advice| check.secrets.in_words(advice));
+    let hint = advice.into_iter().chain(hint).reduce(|advice, hint| Text::joined([&advice, &hint], " "));
+    let report = CheckReport {
+        points,
+        verdict: if passed { Verdict::Passed } else { Verdict::Failed },
+        expects_code: !passed && hides_expected && !check.is_revealed,
+        hint: hint.filter(|_| !passed && !has_program_error),
+        at_ms: millis(at),
+        evidence: Arc::unwrap_or_clone(result.evidence),
+        ..failed_check(check)
+    };
+    report.with_values(&result.expected, &result.actual, result.error.filter(|_| !passed))
+}
+
+/// A failed check without any result.
+pub fn failed_check(check: &Check) -> CheckReport {
+    CheckReport {
+        id: check.id.clone(),
+        title: check.title.clone(),
+        points: 0,
+        points_max: check.points,
+        instructor_points: check.answer.as_ref().and_then(|answer| answer.instructor_points),
+        verdict: Verdict::Failed,
+        expected: String::new(),
+        expects_code: false,
+        actual: String::new(),
+        translations: Default::default(),
+        error: None,
+        hint: None,
+        at_ms: 0,
+        evidence: Value::Null,
+    }
+}

@@ -1,0 +1,252 @@
+//! `labkit answer`: answers a question of the running lab, or lists the open questions.
+
+use clap::Args;
+use labkit_checks::{AnswerType, as_text_list};
+use labkit_course::parse_answer;
+use labkit_live::protocol::replies::{CheckResults, Question, QuestionOutline};
+use labkit_live::protocol::{Client, requests};
+use labkit_notation::document::did_you_mean;
+use labkit_reports::report::Verdict;
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::text;
+use serde_json::json;
+
+use super::check::questions;
+use crate::arguments::LabSelector;
+
+#[derive(Debug, Args)]
+pub struct AnswerArguments {
+    /// ID of the question, as shown by `labkit check`. You can leave it out if only one question is open.
+    pub id: Option<String>,
+    /// Your answer: a word, a number, or a JSON value.
+    #[arg(allow_hyphen_values = true)]
+    pub value: Option<String>,
+    /// Remaining words of an unquoted answer, such as `a, b`.
+    #[arg(hide = true)]
+    pub more: Vec<String>,
+    /// Print the IDs or the possible answers that complete the last word, as the Tab key does.
+    #[arg(long)]
+    pub complete: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+pub async fn execute(screen: &Screen, lab: &dyn Client, arguments: &AnswerArguments) -> Outcome {
+    let words: Vec<String> =
+        arguments.id.iter().chain(&arguments.value).chain(&arguments.more).cloned().collect();
+    if arguments.complete {
+        let found = completions(&lab.ask(requests::Questions {}).await?, &words);
+        if screen.json {
+            screen.print_json(&found);
+        } else {
+            screen.print_lines(found);
+        }
+        return Ok(Exit::Passed);
+    }
+    match words.split_first() {
+        Some((first, rest)) => run(screen, lab, first, rest).await,
+        None => list(screen, lab).await,
+    }
+}
+
+/// Answers a question. `first` is its id or the beginning of the answer, and `words` are the rest of the command line.
+pub async fn run(screen: &Screen, lab: &dyn Client, first: &str, words: &[String]) -> Outcome {
+    let (id, value) = select_question(lab, first, words).await?;
+    let id = id.as_str();
+    // The lab pages use `...` as a placeholder for the answer.
+    if matches!(value.trim(), "" | "..." | "…") {
+        let failure = Failure::usage(text!("the answer is missing: labkit answer {id} VALUE"));
+        let question = open_questions(lab).await.into_iter().find(|question| question.id == id);
+        return Err(match question.and_then(|question| question.form) {
+            Some(form) => failure.next(form.expects),
+            None => failure,
+        });
+    }
+    let value = parse_answer(&value);
+    let request = requests::Answer { id: id.to_owned(), value: value.clone() };
+    let is_task_done = lab.ask(request).await?;
+    // The lab notes a wrong answer when it is checked, so this is needed for JSON output, too.
+    let checked = results(lab).await;
+    if screen.json {
+        screen.print_json(&json!({ "id": id, "value": value }));
+        return Ok(Exit::Passed);
+    }
+    let mut checks = checked.iter().flat_map(|checked| &checked.tasks).flat_map(|task| &task.checks);
+    if checks.any(|check| check.instructor_points.is_some() && check.question.as_deref() == Some(id)) {
+        screen.print_prose(text!(
+            "Recorded. Your instructor grades this answer. To replace it, answer again before you submit."
+        ));
+        return Ok(Exit::Passed);
+    }
+    let question = checked.iter().flat_map(|checked| &checked.questions).find(|asked| asked.id == id);
+    // A typed question shows how it has understood the answer.
+    let value = match question {
+        Some(Question { form: Some(_), answer: Some(recorded), .. }) => as_text_list(recorded),
+        _ => value.to_string(),
+    };
+    let (is_right, is_wrong) = question.map_or((false, false), |asked| (asked.is_right, asked.is_wrong));
+    let limit = question.and_then(|asked| asked.limit.clone()).filter(|_| is_wrong);
+    if let Some(limit) = limit {
+        screen.print_prose(text!("{id} is {value}: not correct. {limit}"));
+        return Ok(Exit::Passed);
+    }
+    let mut checks = checked.iter().flat_map(|checked| &checked.tasks).flat_map(|task| &task.checks);
+    if let Some(check) = checks.find(|check| check.question.as_deref() == Some(id))
+        && check.verdict == Verdict::Skipped
+    {
+        let (_, reason) = check.expected_and_actual(screen.language);
+        screen.print_prose(text!(
+            "Recorded: {id} is {value}. It is not checked yet: {reason}. Run labkit check to see what is missing."
+        ));
+        return Ok(Exit::Passed);
+    }
+    screen.print_prose(match is_task_done {
+        _ if checked.is_some_and(|checked| !checked.mode().shows_results()) => {
+            text!("Recorded: {id} is {value}.")
+        }
+        Some(true) => text!("{id} is {value}: correct, and the task is done."),
+        Some(false) if is_right => text!(
+            "{id} is {value}: correct. The task is not done yet. Run labkit check to see what is missing."
+        ),
+        Some(false) if is_wrong => {
+            text!("{id} is {value}: not correct. You can answer again. For details, run labkit check.")
+        }
+        Some(false) => text!(
+            "Recorded: {id} is {value}. The task is not done yet. Run labkit check to see what is missing."
+        ),
+        None if is_right => text!("{id} is {value}: correct."),
+        None => text!("Recorded: {id} is {value}. Run labkit check to see whether it is correct."),
+    });
+    Ok(Exit::Passed)
+}
+
+/// Returns the current results, if the lab can be checked now.
+async fn results(lab: &dyn Client) -> Option<CheckResults> {
+    // `requests::Check` would count as if the student had seen the current task.
+    lab.ask(requests::CheckOnChange { after: None }).await.ok().map(|update| update.checked)
+}
+
+/// Returns each question that still takes an answer once.
+async fn open_questions(lab: &dyn Client) -> Vec<Question> {
+    let mut questions = results(lab).await.map(|checked| checked.questions).unwrap_or_default();
+    questions.retain(|question| !question.is_right && !question.is_over && question.tries_left != Some(0));
+    questions.dedup_by(|one, other| one.id == other.id);
+    questions
+}
+
+/// Returns the id and the answer. If the command line names no question, all of it answers the only open one.
+async fn select_question(
+    lab: &dyn Client,
+    first: &str,
+    words: &[String],
+) -> Result<(String, String), Failure> {
+    let (id, value) = question_and_answer(first, words);
+    // A lab that an earlier release has started does not know this request.
+    let Ok(all) = lab.ask(requests::Questions {}).await else { return Ok((id.to_owned(), value)) };
+    let exact = all.iter().find(|question| question.id == id);
+    if let Some(named) = exact.or_else(|| all.iter().find(|question| question.id.eq_ignore_ascii_case(id))) {
+        return Ok((named.id.clone(), value));
+    }
+    match open_questions(lab).await.as_slice() {
+        [only] if begins_answer(only, id, &value) => {
+            let answer = format!("{first} {}", words.join(" "));
+            Ok((only.id.clone(), answer.trim_end().to_owned()))
+        }
+        _ if id.parse::<u8>().is_ok() && value.len() == 1 => {
+            let failure = Failure::usage(text!("this lab has no question `{id}`"));
+            Err(failure.next(text!("to answer a quiz, run labkit quiz {id} {value}")))
+        }
+        // The lab reports the unknown id.
+        _ if !value.is_empty() => Ok((id.to_owned(), value)),
+        [] => Err(Failure::usage(text!("no question can be answered now"))
+            .next(text!("labkit check shows your progress"))),
+        open => {
+            let ids: Vec<&str> = open.iter().map(|question| question.id.as_str()).collect();
+            let failure = Failure::usage(text!("name the question and your answer: labkit answer ID VALUE"));
+            Err(failure.next(text!("the open questions are: {ids}", ids = ids.join(", "))))
+        }
+    }
+}
+
+/// Whether a word can be taken as the beginning of the answer. A mistyped id must not cost a try.
+fn begins_answer(question: &Question, word: &str, rest: &str) -> bool {
+    let form = question.form.as_ref();
+    if form.is_some_and(|form| form.options.iter().any(|option| option.eq_ignore_ascii_case(word))) {
+        return true;
+    }
+    let refuses_stray_words =
+        form.is_some_and(|form| !form.options.is_empty() || form.answer_type == AnswerType::Number);
+    let resembles_id = word.starts_with("quiz") || did_you_mean(word, [question.id.as_str()]).is_some();
+    !resembles_id && (rest.is_empty() || word.ends_with(',') || refuses_stray_words)
+}
+
+/// Completes the last of the words after `labkit answer`.
+pub fn completions(questions: &[QuestionOutline], words: &[String]) -> Vec<String> {
+    let current: Vec<&QuestionOutline> = questions.iter().filter(|question| question.is_current).collect();
+    let partial = words.last().map_or("", String::as_str);
+    if let [id, _, more @ ..] = words {
+        let named =
+            current.iter().find(|question| question.id == *id && (question.is_list || more.is_empty()));
+        return named.map(|question| matching_options(question, partial)).unwrap_or_default();
+    }
+    let ids = current.iter().map(|question| question.id.clone());
+    let ids: Vec<String> = ids.filter(|id| id.starts_with(partial)).collect();
+    match current.as_slice() {
+        [only] if ids.is_empty() => matching_options(only, partial),
+        _ => ids,
+    }
+}
+
+fn matching_options(question: &QuestionOutline, partial: &str) -> Vec<String> {
+    let earlier_items = match partial.rfind(',') {
+        Some(comma) if question.is_list => &partial[..=comma],
+        _ => "",
+    };
+    let words = question.options.iter().map(|option| format!("{earlier_items}{option}"));
+    words.filter(|word| word.starts_with(partial)).collect()
+}
+
+/// Returns the question's id and the answer. Accepts `ID=VALUE` and answers of several words, such as `ID a, b`.
+fn question_and_answer<'a>(id: &'a str, words: &[String]) -> (&'a str, String) {
+    match id.split_once('=') {
+        Some((id, value)) if words.is_empty() => (id, value.to_owned()),
+        _ => (id, words.join(" ")),
+    }
+}
+
+/// Lists the open questions.
+pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
+    let checked = lab.ask(requests::Check {}).await?;
+    if screen.json {
+        screen.print_json(&checked.questions);
+    } else if checked.questions.is_empty() {
+        screen.print(text!("There are no questions so far."));
+    } else if checked.questions.iter().all(|question| question.is_right) {
+        screen.print(text!("You have answered all questions."));
+    } else if checked.questions.iter().all(|question| question.is_right || question.is_over) {
+        screen.print_prose(text!("There are no open questions. The answers to finished tasks are final."));
+    } else {
+        screen.print_lines(questions(screen, &checked.questions));
+    }
+    Ok(Exit::Passed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(words: &[&str], expected: (&str, &str)) {
+        let rest: Vec<String> = words[1..].iter().map(ToString::to_string).collect();
+        let (id, value) = question_and_answer(words[0], &rest);
+        assert_eq!((id, value.as_str()), expected);
+    }
+
+    #[test]
+    fn an_answer_can_have_several_words() {
+        check(&["leader", "etcd1"], ("leader", "etcd1"));
+        check(&["leader=etcd1"], ("leader", "etcd1"));
+        check(&["causes", "coredns,", "quota"], ("causes", "coredns, quota"));
+        check(&["leader"], ("leader", ""));
+    }
+}

@@ -1,0 +1,21 @@
+//! `labkit give-up`: prints the explanation of a drill.
+
+use labkit_live::protocol::{Client, requests};
+use labkit_screen::{Exit, Outcome, Screen, Style};
+use labkit_text::text;
+use serde_json::json;
+
+pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
+    let explanation = lab.ask(requests::GiveUp {}).await?;
+    if screen.json {
+        screen.print_json(&json!({ "explanation": explanation }));
+        return Ok(Exit::Passed);
+    }
+    screen.print_prose(&explanation);
+    screen.print("");
+    let note = text!(
+        "You can still try these commands and repair the application. Later drills bring back the causes that you gave up on."
+    );
+    screen.print_prose(screen.paint(Style::Dim, &note));
+    Ok(Exit::Passed)
+}

@@ -1,0 +1,48 @@
+//! The commands for a running lab, such as `labkit check`. Each sends requests to the lab and prints the replies. With
+//! `--json`, it prints them unchanged.
+//!
+//! - `list`: all commands, whose doc comments clap prints as help. Each has a module of its name, with its arguments.
+//! - [`CommandHost`]: what they need from the computer on which they run.
+//! - [`arguments`]: the options that they share. [`help`]: parses a command line, and prints its help.
+//!
+//! Invariant: a command does no I/O itself, so it is the same on the student's computer and on the simulated workstation.
+
+pub mod announce;
+pub mod answer;
+pub mod arguments;
+pub mod check;
+pub mod clock;
+pub mod confirmation;
+pub mod exam;
+pub mod explain;
+pub mod fault;
+pub mod give_up;
+pub mod goto;
+pub mod help;
+pub mod hint;
+pub mod history;
+mod host;
+pub mod lesson;
+mod list;
+pub mod load;
+pub mod logs;
+pub mod next;
+pub mod node;
+pub mod quiz;
+pub mod raft;
+pub mod reset;
+pub mod restore;
+pub mod skeleton;
+pub mod snapshot;
+pub mod status;
+pub mod student;
+pub mod submit;
+pub mod task;
+pub mod timeline;
+pub mod trial;
+pub mod undo;
+pub mod why;
+
+pub use help::guesses::keyboard_advice;
+pub use host::{CommandHost, Store};
+pub use list::{HostCommand, LabCommand, run};

@@ -1,0 +1,136 @@
+//! `labkit submit`: writes the student's work as a submission.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use labkit_live::protocol::replies::ExportedSubmission;
+use labkit_live::protocol::{Client, requests};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_screen::layout::steps_and_answers;
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_text::text;
+
+use super::check::lost_points;
+use crate::arguments::LabSelector;
+use crate::host::Store;
+
+/// The name of a submission's main file.
+pub const FILE: &str = "submission.yaml";
+
+#[derive(Debug, Args)]
+pub struct SubmitArguments {
+    /// Output folder [default: a subfolder of the current folder, named after the lab].
+    #[arg(long, value_name = "DIR")]
+    pub out: Option<PathBuf>,
+    /// Write one ZIP file with your saved work in all labs of the course, without starting them.
+    #[arg(long, conflicts_with = "name")]
+    pub all: bool,
+    /// Submit the current state of the lab, even if earlier work has more points.
+    #[arg(long, conflicts_with = "all")]
+    pub current: bool,
+    /// Replace an existing submission.
+    #[arg(long)]
+    pub force: bool,
+    #[command(flatten)]
+    pub selector: LabSelector,
+}
+
+pub async fn run(
+    screen: &Screen,
+    lab: &dyn Client,
+    store: &dyn Store,
+    arguments: &SubmitArguments,
+) -> Outcome {
+    if arguments.all {
+        return Err(Failure::usage(text!("--all works only in a terminal on your computer")));
+    }
+    let out = arguments.out.as_deref();
+    let folder = out.unwrap_or(Path::new(store.lab_name()));
+    let file = folder.join(FILE);
+    if store.locate(&file).is_some() && !arguments.force {
+        return Err(already_exists(&file.to_string_lossy()));
+    }
+    let submitted = if arguments.current {
+        lab.ask(requests::SubmitCurrent {}).await?
+    } else {
+        lab.ask(requests::Submit {}).await?
+    };
+    for (name, text) in &submitted.files {
+        store.write_submission(&folder.join(name), text)?;
+    }
+    print(screen, &submitted, out.map(Path::to_string_lossy).as_deref(), &file.to_string_lossy());
+    if submitted.exam.is_some_and(|exam| !exam.is_practice) && !screen.json && !store.has_class() {
+        screen.print_prose(text!("Send the file to your instructor, who will grade it."));
+    }
+    Ok(Exit::Passed)
+}
+
+pub fn already_exists(file: &str) -> Failure {
+    Failure::usage(text!("{file} already exists"))
+        .next(text!("choose another folder with --out, or replace it with --force"))
+}
+
+/// Prints the content and the points of a submission. `out` is the value of `--out`, and `file` the stored file.
+fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, file: &str) {
+    if screen.json {
+        return screen.print_json(submitted);
+    }
+    let (name, steps, answers) = (&submitted.lab, submitted.steps, submitted.answers);
+    let counts = steps_and_answers(steps, answers);
+    screen.print_prose(text!("Wrote {file}: {counts}."));
+    if let Some(note) = &submitted.earlier_work {
+        screen.print_prose(screen.paint(Style::Cyan, note));
+    }
+    // Fast-forwards need no mention: the submission contains waits instead.
+    let left_out = submitted.left_out.iter().filter(|(verb, _)| *verb != "fastForward");
+    let left_out: Vec<String> = left_out.map(|(verb, count)| format!("{verb} ×{count}")).collect();
+    if !left_out.is_empty() {
+        let left_out = left_out.join(", ");
+        screen.print_prose(screen.paint(Style::Yellow, text!("Not included in the submission: {left_out}.")));
+    }
+    if let Some(advice) = &submitted.student_advice {
+        screen.print_prose(screen.paint(Style::Yellow, advice));
+    }
+    if let Some(divergence) = submitted.divergence.as_ref().filter(|_| submitted.lost.is_empty()) {
+        screen.warn(divergence.message());
+        screen.print_prose(match submitted.points {
+            Some(_) => text!("This costs no points."),
+            None => text!("Your instructor's report also names the step."),
+        });
+    }
+    if let Some(exam) = &submitted.exam {
+        return super::exam::print_submitted(screen, exam, submitted);
+    }
+    lost_points(screen, &submitted.lost).into_iter().for_each(|line| screen.print(line));
+    print_points(
+        screen,
+        submitted,
+        &out.map(|out| format!(" --out {}", shell_quoted(out))).unwrap_or_default(),
+    );
+    if screen.is_workstation {
+        return;
+    }
+    screen.print_prose(text!("To grade it as your instructor will:"));
+    let student = submitted.student.as_deref().map(|student| format!(" --student {}", shell_quoted(student)));
+    let (out, student) = (shell_quoted(out.unwrap_or(name)), student.unwrap_or_default());
+    screen.print(format!("  labkit run {name} --submission {out}{student}"));
+}
+
+/// Prints the points that the submission gets when it is graded.
+fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str) {
+    let (max, Some(points)) = (submitted.points_max, submitted.points) else { return };
+    let (style, text) = if points < max {
+        (
+            Style::Yellow,
+            text!(
+                "The submission earns {points} of {max} points. Run labkit check to see what is missing. To resubmit: labkit submit{out_flag} --force."
+            ),
+        )
+    } else {
+        (Style::Green, text!("The submission earns {points} of {max} points."))
+    };
+    screen.print_prose(screen.paint(style, &text));
+    if let Some(caveat) = &submitted.points_caveat {
+        screen.print_prose(screen.paint(Style::Yellow, caveat));
+    }
+}

@@ -1,0 +1,93 @@
+//! The section `etcd` of a kubeadm file: flags of local members, or an external cluster with its certificates.
+
+use std::path::Path;
+
+use labkit_cluster::spec::{EtcdSpec, ExternalEtcd};
+use labkit_text::{Text, text};
+use serde_yaml::Value;
+
+use super::{ReadFile, Reader};
+
+impl Reader {
+    pub(super) fn etcd(&mut self, etcd: &mut EtcdSpec, read: ReadFile<'_>) {
+        for (name, value) in self.arguments("etcd.local.extraArgs") {
+            let field = match name.as_str() {
+                "heartbeat-interval" => &mut etcd.heartbeat_interval,
+                "election-timeout" => &mut etcd.election_timeout,
+                _ => {
+                    self.not_served(&format!("etcd.local.extraArgs: {name}"));
+                    continue;
+                }
+            };
+            match value.parse::<u32>() {
+                Ok(millis) => *field = format!("{millis}ms"),
+                Err(_) => {
+                    let wanted = text!("a number of milliseconds");
+                    self.invalid(&format!("etcd.local.extraArgs: {name}"), wanted);
+                }
+            }
+        }
+        if self.at("etcd.external").is_none() {
+            return;
+        }
+        if self.at("etcd.local").is_some() {
+            self.problems.push(text!("etcd.local and etcd.external are mutually exclusive"));
+        }
+        let endpoints = match self.at("etcd.external.endpoints").map(serde_yaml::from_value::<Vec<String>>) {
+            Some(Ok(endpoints)) if !endpoints.is_empty() => endpoints,
+            _ => {
+                self.invalid("etcd.external.endpoints", text!("a list of URLs"));
+                return;
+            }
+        };
+        let Some(read) = read.filter(|read| !self.lacks_all_etcd_certificates(read)) else {
+            let why = match read {
+                Some(_) => text!("its certificates are not on this computer"),
+                None => text!("a lab cannot reach other hosts"),
+            };
+            let (endpoints, members) = (endpoints.join(", "), endpoints.len());
+            self.warnings.push(text!("etcd.external: {why}, so labkit runs {members} etcd members of its own in place of {endpoints}"));
+            etcd.members = u8::try_from(members).unwrap_or(u8::MAX);
+            return;
+        };
+        let mut file = |name: &str| {
+            let path = format!("etcd.external.{name}");
+            let named = self.text(&path)?;
+            if !Path::new(&named).is_absolute() {
+                self.invalid(&path, text!("an absolute path"));
+                return None;
+            }
+            let read = read(Path::new(&named));
+            read.map_err(|error| self.problems.push(Text::plain(format!("{path}: {named}: {error}")))).ok()
+        };
+        let (ca, cert, key) = (file("caFile"), file("certFile"), file("keyFile"));
+        // An empty name counts as missing.
+        let names = |name: &str| {
+            self.at(&format!("etcd.external.{name}")).is_some_and(|named| named.as_str() != Some(""))
+        };
+        if names("certFile") != names("keyFile") {
+            self.problems.push(text!("etcd.external: certFile and keyFile must be set together"));
+        } else if names("certFile") && !names("caFile") {
+            self.problems.push(text!("etcd.external: certFile and keyFile require caFile"));
+        } else if names("caFile")
+            && let Some(plain) = endpoints.iter().find(|url| !url.starts_with("https://"))
+        {
+            self.problems
+                .push(text!("etcd.external.endpoints: {plain:?} must use https if certificates are set"));
+        }
+        etcd.external = Some(ExternalEtcd { endpoints, ca, cert, key });
+    }
+
+    /// Whether the file names certificates for the external etcd and none of them exists. This is typical of an example
+    /// copied from a textbook.
+    fn lacks_all_etcd_certificates(&self, read: impl Fn(&Path) -> std::io::Result<String>) -> bool {
+        let named = ["caFile", "certFile", "keyFile"].map(|name| self.at(&format!("etcd.external.{name}")));
+        let mut files =
+            named.iter().flatten().filter_map(Value::as_str).filter(|file| !file.is_empty()).peekable();
+        let is_missing = |file: &str| {
+            Path::new(file).is_absolute()
+                && read(Path::new(file)).is_err_and(|error| error.kind() == std::io::ErrorKind::NotFound)
+        };
+        files.peek().is_some() && files.all(is_missing)
+    }
+}

@@ -1,0 +1,37 @@
+//! The files of a course: their types, their JSON schemas, and the loader.
+//!
+//! - `course`, `lab`, `submission` with `webhook_answer`, [`policy`], [`drills`], `exam`: the types of the files. [`schema`]: their JSON schemas.
+//! - [`kubeadm`]: a cluster that a kubeadm file describes. [`variants`]: values that differ between students. `mode`: [`Mode`].
+//! - [`page`]: a page in Markdown. [`translations`]: the languages of a course.
+//! - `load`: reads and validates all of these, through the trait [`Files`] in `source`.
+//!
+//! Invariants: this crate opens no files and boots no cluster. It reports all problems of all files at once.
+
+mod course;
+pub mod drills;
+mod exam;
+pub mod kubeadm;
+mod lab;
+mod load;
+mod mode;
+pub mod page;
+pub mod policy;
+pub mod schema;
+mod source;
+mod submission;
+pub mod translations;
+pub mod variants;
+mod webhook_answer;
+
+pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
+pub use lab::{ApiVersion, Lab, PictureView};
+pub use load::{
+    BuiltInCourse, CHAPTERS, Homework, LabFolder, LabOutline, LoadedCourse, Lock, Page, PolicyFile,
+    add_lab_to_course, decode_source, drill_files, is_of_solutions, load_course, load_course_file,
+    load_drills, load_images, load_lab, load_lab_by_name, load_lab_names, load_outline, load_pages,
+    load_student_submission, manifest_files, parse_answer, parse_lab, renamed_copy, with_built_in,
+};
+pub use mode::Mode;
+pub use source::{Files, MemoryFiles, files_below, join};
+pub use submission::{Equivalent, Expect, Played, PlayedTask, STEP_COUNT_MAX, Submission};
+pub use webhook_answer::{ANSWERS_MAX, WebhookAnswer};

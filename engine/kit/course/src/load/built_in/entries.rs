@@ -1,0 +1,181 @@
+//! Resolves the entries of `course.yaml` that begin with `builtin:`, and reports those that cannot work.
+
+use std::cell::OnceCell;
+use std::collections::BTreeMap;
+
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Part, did_you_mean};
+use labkit_text::{Text, text};
+
+use super::{BuiltInCourse, ReferredLab, definition};
+use crate::course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
+use crate::drills;
+use crate::load::drills::is_drill;
+use crate::load::reader::LoadedFile;
+use crate::load::{missing_lab, references};
+use crate::source::{Files, join};
+
+/// A course whose entries are all folders.
+pub(super) struct Resolved {
+    pub course: Course,
+    /// The built-in labs, by name.
+    pub labs: BTreeMap<String, ReferredLab>,
+    /// The id of a session, and that of a built-in session whose pages it takes.
+    pub chapters: Vec<(String, String)>,
+    pub has_drills: bool,
+}
+
+/// Returns `None` for a course that refers to nothing built in.
+pub(super) fn resolve(
+    own: &dyn Files,
+    built_in: &BuiltInCourse,
+    written: &LoadedFile<Course>,
+) -> Result<Option<Resolved>, Vec<Diagnostic>> {
+    let course = &written.typed;
+    let is_bare =
+        |entry: &LabEntry| built_in.exact(&entry.lab).is_some() && missing_lab(own, &entry.lab).is_some();
+    if !course.entries().any(|entry| entry.built_in().is_some() || is_bare(entry))
+        && course.sessions.iter().all(|session| session.chapter.is_none())
+    {
+        return Ok(None);
+    }
+    let resolved = Resolved {
+        course: Course { sessions: Vec::new(), ..course.clone() },
+        labs: BTreeMap::new(),
+        chapters: Vec::new(),
+        has_drills: false,
+    };
+    let mut resolver =
+        Resolver { own, built_in, written, resolved, problems: references::check_course(written) };
+    for (index, session) in course.sessions.iter().enumerate() {
+        resolver.session(&format!("/sessions/{index}"), session);
+    }
+    if resolver.problems.is_empty() && resolver.resolved.course.sessions.is_empty() {
+        resolver.report("/sessions", text!("the course has no labs"), built_in.suggestion(""));
+    }
+    if resolver.problems.is_empty() { Ok(Some(resolver.resolved)) } else { Err(resolver.problems) }
+}
+
+struct Resolver<'a> {
+    own: &'a dyn Files,
+    built_in: &'a BuiltInCourse,
+    written: &'a LoadedFile<Course>,
+    resolved: Resolved,
+    problems: Vec<Diagnostic>,
+}
+
+impl Resolver<'_> {
+    fn report(&mut self, pointer: &str, message: Text, help: Text) {
+        self.problems.push(self.written.document.problem(pointer, Part::Value, message).with_help(help));
+    }
+
+    fn session(&mut self, at: &str, session: &CourseSession) {
+        let built_in = self.built_in;
+        let mut labs = Vec::new();
+        for (index, entry) in session.labs.iter().enumerate() {
+            labs.extend(self.entry(&format!("{at}/labs/{index}"), entry));
+        }
+        let named = session.chapter.as_deref().map(|name| name.trim_start_matches(BUILT_IN_PREFIX));
+        if let Some(name) = named.filter(|name| built_in.session(name).is_none()) {
+            let help = text!("write a name such as `builtin:session-2`");
+            self.report(&format!("{at}/chapter"), text!("there is no built-in session `{name}`"), help);
+        }
+        let whole = session.labs.iter().filter_map(LabEntry::built_in);
+        let sources = named.map_or_else(|| whole.collect(), |name| vec![name]);
+        let sources = sources.into_iter().filter(|name| built_in.session(name).is_some());
+        self.resolved.chapters.extend(sources.map(|name| (session.id.clone(), name.to_owned())));
+        if !labs.is_empty() {
+            self.resolved.course.sessions.push(CourseSession { labs, chapter: None, ..session.clone() });
+        }
+    }
+
+    /// Returns the folders that an entry stands for.
+    fn entry(&mut self, at: &str, entry: &LabEntry) -> Vec<LabEntry> {
+        let (built_in, course) = (self.built_in, &self.written.typed);
+        let Some(name) = entry.built_in() else {
+            if let Some((message, help)) = missing_lab(self.own, &entry.lab) {
+                let exact = built_in.exact(&entry.lab);
+                let exact = exact.map(|name| text!("for the built-in one, write `builtin:{name}`"));
+                self.report(&format!("{at}/lab"), message, exact.unwrap_or(help));
+            }
+            return vec![entry.clone()];
+        };
+        if name == drills::FOLDER {
+            self.drills(at, entry);
+            return Vec::new();
+        }
+        if let Some(session) = built_in.session(name) {
+            if let Some(field) = entry.changed_field().or(entry.number.as_ref().map(|_| "number")) {
+                let help = text!("to change one lab of the session, add an entry for that lab");
+                self.report(&format!("{at}/{field}"), text!("`{field}` does not apply to `{name}`"), help);
+            }
+            let names = session.labs.iter().map(LabEntry::name);
+            let names = names.filter(|name| course.entries().all(|other| other.name() != *name));
+            let of_lab = |name: &str| LabEntry { lab: format!("{BUILT_IN_PREFIX}{name}"), ..entry.clone() };
+            return names.map(|name| self.add(of_lab(name))).collect();
+        }
+        if built_in.exact(name) != Some(name) {
+            let message = text!("there is no built-in lab `{name}`");
+            self.report(&format!("{at}/lab"), message, built_in.suggestion(name));
+            return Vec::new();
+        }
+        if course.entries().any(|other| other.built_in().is_none() && other.name() == name) {
+            let message = text!("the course also has a lab of its own named `{name}`");
+            self.report(&format!("{at}/lab"), message, text!("remove one of the two, or rename yours"));
+        }
+        if entry.points.is_some() || !entry.tasks.is_empty() {
+            let original = built_in.lab_files(name).unwrap_or_default();
+            if let Err((field, message, help)) = definition::check(&original, entry) {
+                self.report(&format!("{at}/{field}"), message, help);
+            }
+        }
+        vec![self.add(entry.clone())]
+    }
+
+    fn drills(&mut self, at: &str, entry: &LabEntry) {
+        self.resolved.has_drills = true;
+        if *entry != LabEntry::new(&entry.lab) {
+            let help = text!("to change one drill, add an entry such as `builtin:drill-42`");
+            self.report(at, text!("`builtin:drills` takes no other fields"), help);
+        }
+        if !self.own.list(drills::FOLDER).is_empty() {
+            let message = text!("the course also has a folder drills/ of its own");
+            self.report(at, message, text!("remove one of the two, or rename yours"));
+        }
+    }
+
+    /// Records a built-in lab, and returns the entry of its folder.
+    fn add(&mut self, entry: LabEntry) -> LabEntry {
+        let (name, number, released) =
+            (entry.name().to_owned(), entry.number.clone(), entry.released.clone());
+        let folder = LabEntry::new(&join(BUILT_IN_FOLDER, &name));
+        let folder = LabEntry { number, exam: entry.exam, released, ..folder };
+        self.resolved.labs.insert(name, ReferredLab { entry, original: OnceCell::new() });
+        folder
+    }
+}
+
+impl BuiltInCourse {
+    /// Returns the name of what a word certainly means: a name, the path of a lab, or its number.
+    fn exact<'a>(&'a self, word: &'a str) -> Option<&'a str> {
+        let name = word.rsplit('/').next().unwrap_or(word);
+        let is_known = self.names().any(|own| own == name) || is_drill(self.files.as_ref(), name);
+        is_known.then_some(name).or_else(|| self.name_of(word))
+    }
+
+    fn names(&self) -> impl Iterator<Item = &str> {
+        let sessions = self.course.sessions.iter().map(|session| session.id.as_str());
+        self.course.entries().map(LabEntry::name).chain(sessions).chain([drills::FOLDER])
+    }
+
+    /// Suggests how to refer to what an unknown name may mean.
+    pub fn suggestion(&self, word: &str) -> Text {
+        let drill = format!("drill-{word}");
+        let near =
+            self.exact(word).or_else(|| self.exact(&drill)).or_else(|| did_you_mean(word, self.names()));
+        match near.or_else(|| self.names().find(|name| word.len() > 3 && name.contains(word))) {
+            Some(name) => text!("did you mean `builtin:{name}`?"),
+            None => text!("to list the built-in labs, run labkit in a folder outside your course"),
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Adds a lab to `course.yaml`. The file is edited as text, so that its comments and its layout stay.
+
+use labkit_notation::document::{Document, Part};
+use serde_json::Value;
+
+use crate::course::{Course, LabEntry};
+
+/// Returns the text of `course.yaml` with the lab in `folder`, and the id of its session. That is the last session with
+/// a lab in the same parent folder, else the last one of the course. Returns `None` if the file is not a valid course,
+/// or has a lab of this name.
+pub fn add_lab_to_course(text: &str, folder: &str) -> Option<(String, String)> {
+    let (mark, text) = text.strip_prefix('\u{feff}').map_or(("", text), |text| ("\u{feff}", text));
+    let document = Document::parse("course.yaml", text).ok()?;
+    let mut expected = document.value();
+    let Course { sessions, .. } = serde_json::from_value(expected.clone()).ok()?;
+    let (parent, name) = parent_and_name(folder);
+    if sessions.iter().flat_map(|session| &session.labs).any(|entry| entry.name() == name) {
+        return None;
+    }
+    let is_beside = |entry: &LabEntry| entry.built_in().is_none() && parent_and_name(&entry.lab).0 == parent;
+    let beside = sessions.iter().rposition(|session| session.labs.iter().any(is_beside));
+    let index = beside.or(sessions.len().checked_sub(1))?;
+    let last = sessions[index].labs.len().checked_sub(1)?;
+    let last = document.locate(&format!("/sessions/{index}/labs/{last}"), Part::Value);
+    expected["sessions"][index]["labs"].as_array_mut()?.push(Value::from(folder));
+
+    let indent = text[..last.start].rsplit('\n').next()?;
+    // The item may be a mapping, so each place at which it could end is tried.
+    let rest = &text[last.start..];
+    let (ends, separator): (Vec<usize>, _) = if indent.trim() == "-" {
+        let ends = rest.match_indices(['\r', '\n']).map(|(end, _)| last.start + end).chain([text.len()]);
+        (ends.collect(), format!("{}{indent}", if text.contains('\r') { "\r\n" } else { "\n" }))
+    } else {
+        let ends = rest.match_indices('}').map(|(end, _)| last.start + end + 1);
+        ([last.end].into_iter().chain(ends).collect(), ", ".to_owned())
+    };
+    let items = [folder.to_owned(), Value::from(folder).to_string()];
+    let edit =
+        |at: usize| items.clone().map(|item| format!("{}{separator}{item}{}", &text[..at], &text[at..]));
+    let is_right =
+        |edited: &String| Document::parse("", edited).is_ok_and(|edited| edited.value() == expected);
+    let edited = ends.into_iter().flat_map(edit).find(is_right)?;
+    Some((format!("{mark}{edited}"), sessions[index].id.clone()))
+}
+
+fn parent_and_name(folder: &str) -> (&str, &str) {
+    folder.rsplit_once('/').unwrap_or(("", folder))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `sessions` has `@` at the place of the new lab.
+    #[track_caller]
+    fn check(sessions: &str, folder: &str, expected: Option<(&str, &str)>) {
+        let course = format!(
+            "\u{feff}apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: 강의\nsessions:\n{sessions}"
+        );
+        let expected = expected.map(|(added, session)| (course.replace('@', added), session.to_owned()));
+        assert_eq!(add_lab_to_course(&course.replace('@', ""), folder), expected);
+    }
+
+    #[test]
+    fn a_lab_is_added_in_the_style_of_the_list() {
+        check("- {id: a, title: A, labs: [one@ ]} # first\n", "two", Some((", two", "a")));
+        check("- {id: a, title: A, labs: ['one'@]}\n", "2", Some((", \"2\"", "a")));
+        check("- id: a\n  title: A\n  labs:\n    - one # first@\n", "two", Some(("\n    - two", "a")));
+        check("- id: a\r\n  title: A\r\n  labs:\r\n  - one@", "two", Some(("\r\n  - two", "a")));
+        check("- {id: a, title: A, labs: [{lab: builtin:x, title: {en: X}}@]}", "two", Some((", two", "a")));
+        check("- id: a\n  labs:\n  - lab: x\n    exam: true@\n  title: A\n", "two", Some(("\n  - two", "a")));
+    }
+
+    #[test]
+    fn a_lab_joins_the_session_of_its_neighbours() {
+        check(
+            "- {id: a, title: A, labs: [a/x@]}\n- {id: b, title: B, labs: [b/y]}",
+            "a/z",
+            Some((", a/z", "a")),
+        );
+        check(
+            "- {id: a, title: A, labs: [a/x]}\n- {id: b, title: B, labs: [b/y@]}",
+            "c/z",
+            Some((", c/z", "b")),
+        );
+        check("- {id: a, title: A, labs: [a/x]}", "b/x", None);
+        check("- {id: a, labs: [", "x", None);
+    }
+}

@@ -1,0 +1,98 @@
+//! Completes the trial of a program: it gets the lab's definitions, and a way to fill in the inputs of each seed.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use labkit_checks::{Check, Inputs, Settling, TrialCheck};
+use labkit_notation::template::{Pass, substitute};
+use labkit_steps::{Apply, Manifest, Step, documents};
+use labkit_text::{Text, text};
+use serde_json::Value;
+
+use crate::variants::{Variant, draw_inputs};
+
+const DEFINITION: &str = "CustomResourceDefinition";
+
+/// A longer value is cut in a report.
+const SHOWN_LENGTH_MAX: usize = 200;
+
+/// Returns the CustomResourceDefinitions that these steps create.
+pub(super) fn definitions<'a>(steps: impl IntoIterator<Item = &'a Step>) -> Vec<Value> {
+    let manifests = steps.into_iter().filter_map(|step| {
+        let manifest =
+            step.apply.as_ref().map(|apply| &apply.0).or(step.create.as_ref().map(|create| &create.0))?;
+        documents(manifest.manifest.as_ref()?).ok()
+    });
+    manifests.flatten().filter(|object| object["kind"] == DEFINITION).collect()
+}
+
+/// Lets the setup begin with those definitions that the trial does not create itself.
+pub(super) fn inherit(trial: &mut TrialCheck, of_lab: &[Value]) {
+    // A step can have the definition in any form, such as the input of kubectl.
+    let own = serde_json::json!([trial.setup, trial.steps]).to_string();
+    let is_own = |object: &Value| {
+        own.contains(DEFINITION) && object["metadata"]["name"].as_str().is_some_and(|name| own.contains(name))
+    };
+    let missing = Vec::from_iter(of_lab.iter().filter(|object| !is_own(object)).cloned());
+    if !missing.is_empty() {
+        let manifest = Manifest { manifest: Some(missing.into()), ..Manifest::default() };
+        trial.setup.insert(0, Step { apply: Some(Apply(manifest)), ..Step::default() });
+    }
+}
+
+/// A check with the trial of a program, as it is written in `lab.yaml`.
+#[derive(Debug)]
+pub(super) struct WrittenTrial {
+    pub check: Value,
+    pub inputs: BTreeMap<String, Variant>,
+    pub variants: BTreeMap<String, Value>,
+    pub definitions: Vec<Value>,
+}
+
+impl WrittenTrial {
+    /// Returns the trial with the first inputs, or `None` if it uses none.
+    pub fn into_trial(mut self) -> Option<TrialCheck> {
+        let text = self.check.to_string();
+        let steps = ["setup", "steps"].into_iter().filter_map(|list| self.check["trial"][list].as_array());
+        let steps = Vec::from_iter(steps.flatten());
+        let is_condition = |name: &String| steps.iter().any(|step| step["only"].get(name).is_some());
+        self.inputs.retain(|name, _| text.contains(&format!("${{{name}}}")) || is_condition(name));
+        if self.inputs.is_empty() {
+            return None;
+        }
+        let (first, description) = (self.draw(0), format!("{self:?}"));
+        let inputs = Inputs { description: description.into(), draw: Arc::new(move |seed| self.draw(seed)) };
+        Some(TrialCheck { inputs: Some(inputs), ..first })
+    }
+
+    fn draw(&self, seed: u64) -> TrialCheck {
+        let (mut written, inputs) = (self.check.clone(), draw_inputs(&self.inputs, seed));
+        substitute(&mut written, &inputs, Pass::First);
+        substitute(&mut written, &self.variants, Pass::Only);
+        let mut check: Check = serde_json::from_value(written).expect("the loader has validated every input");
+        check.pass_on_object(None);
+        check.complete(Settling::None);
+        let mut trial = check.trial.expect("the check has a trial");
+        let values = BTreeMap::from_iter(self.variants.clone().into_iter().chain(inputs.clone()));
+        for steps in [&mut trial.setup, &mut trial.steps] {
+            steps.retain(|step| step.applies_to(&values));
+        }
+        inherit(&mut trial, &self.definitions);
+        if seed > 0 {
+            trial.does = Text::joined([&trial.does, &describe(&inputs, seed)], " ");
+        }
+        trial
+    }
+}
+
+fn describe(inputs: &BTreeMap<String, Value>, seed: u64) -> Text {
+    let of_input = |(name, value): (&String, &Value)| {
+        let value = value.to_string();
+        let rest = value.chars().nth(SHOWN_LENGTH_MAX).map(|_| '…');
+        format!("{name} = {}", String::from_iter(value.chars().take(SHOWN_LENGTH_MAX).chain(rest)))
+    };
+    text!(
+        "The inputs of seed {seed}: {inputs}.",
+        inputs = Vec::from_iter(inputs.iter().map(of_input)).join(", ")
+    )
+}

@@ -1,0 +1,182 @@
+//! Turns a folder of manifests into a submission that applies them. Homework and a lab's own solutions can have this form.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use labkit_checks::Task;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::manifests::{FoundObject, ManifestFile, Manifests, NeededFiles, has_manifest_ending};
+use labkit_steps::{Apply, Manifest, Step};
+use labkit_text::{Text, text};
+use serde_json::Value;
+
+use crate::lab::Lab;
+use crate::source::{Files, files_below, join};
+use crate::submission::Submission;
+use crate::variants::template_names;
+
+/// Maximum depth of the folders in a lab's folder of manifests.
+const DEPTH_MAX: usize = 8;
+
+/// A submission that was made from manifests.
+#[derive(Debug)]
+pub struct Homework {
+    pub submission: Submission,
+    /// The files and documents that cannot be read.
+    pub problems: Vec<Diagnostic>,
+    /// What else is not applied, and why.
+    pub notes: Vec<Text>,
+}
+
+impl Homework {
+    /// Returns `None` if the lab takes no manifests, or if the files contain nothing like one. If several files define an
+    /// object, the last one counts.
+    pub fn of(lab: &Lab, files: &[ManifestFile]) -> Option<Homework> {
+        let apply = Step { apply: Some(Apply::default()), ..Step::default() };
+        let takes_manifests = apply.is_allowed(&lab.submission.allow)
+            || lab
+                .submission
+                .allow
+                .iter()
+                .any(|verb| ["create", "kubectl", "request"].contains(&verb.as_str()));
+        if lab.cluster.api_server.is_none() || !takes_manifests {
+            return None;
+        }
+        let mut by_folder: BTreeMap<Option<usize>, Vec<ManifestFile>> = BTreeMap::new();
+        for file in files {
+            by_folder.entry(task_of_folder(lab, &file.path)).or_default().push(file.clone());
+        }
+        let mut homework = Homework {
+            submission: Submission::new(&lab.metadata.name),
+            problems: Vec::new(),
+            notes: Vec::new(),
+        };
+        let mut steps = vec![Vec::new(); lab.tasks.len()];
+        for (task, part) in by_folder {
+            // The overlay of a task counts there, even if that of a later task builds on it.
+            let users = if task.is_some() { &part } else { files };
+            let Manifests { objects, problems, notes } = Manifests::read_part(&part, users, files);
+            homework.problems.extend(problems);
+            homework.notes.extend(notes);
+            for object in objects {
+                let tasks = task.map_or_else(|| tasks_of_object(lab, &object.value), |task| vec![task]);
+                match step(object) {
+                    Ok(step) => tasks.into_iter().for_each(|task| steps[task].push(step.clone())),
+                    Err(note) => homework.notes.push(note),
+                }
+            }
+        }
+        for (task, steps) in lab.tasks.iter().zip(steps) {
+            let steps = steps.into_iter().map(|step| Step { task: Some(task.id.clone()), ..step });
+            homework.submission.steps.extend(steps);
+        }
+        let has_any = !homework.submission.steps.is_empty() || !homework.problems.is_empty();
+        let looks_like_one = files.iter().any(mentions_api_version) && !homework.notes.is_empty();
+        (has_any || looks_like_one).then_some(homework)
+    }
+
+    /// Like [`Homework::of`], for one of the lab's own solutions. Of its templates, only variants are filled in.
+    pub(super) fn of_author(lab: &Lab, files: &[ManifestFile]) -> Option<Homework> {
+        let mut homework = Homework::of(lab, files)?;
+        let applied = homework.submission.steps.iter_mut().filter_map(|step| step.apply.as_mut());
+        for manifest in applied.filter_map(|apply| apply.0.manifest.as_mut()) {
+            escape_templates(manifest, &Vec::from_iter(lab.variants.keys()));
+        }
+        Some(homework)
+    }
+}
+
+fn mentions_api_version(file: &ManifestFile) -> bool {
+    let text = file.content.as_deref().map(String::from_utf8_lossy).unwrap_or_default();
+    text.lines().any(|line| line.starts_with("apiVersion") && !line.contains("labkit.dev"))
+}
+
+fn step(FoundObject { value, origin }: FoundObject) -> Result<Step, Text> {
+    let manifest = Manifest {
+        file: Some(origin.file.clone()),
+        manifest: Some(Value::Array(vec![value.clone()])),
+        namespace: None,
+        force: true,
+        origin: Some(origin.clone()),
+    };
+    if let Err(error) = manifest.items() {
+        return Err(text!("{place} is not applied: {error}", place = origin.place("")));
+    }
+    Ok(Step { apply: Some(Apply(Manifest { manifest: Some(value), ..manifest })), ..Step::default() })
+}
+
+/// A folder that has the id of a task holds the work for that task.
+fn task_of_folder(lab: &Lab, path: &str) -> Option<usize> {
+    let mut folders = path.rsplit('/').skip(1);
+    folders.find_map(|folder| lab.tasks.iter().position(|task| task.id == folder))
+}
+
+/// An object is applied in the tasks whose `mayChange` names it. Any other one is applied in the first task, and again
+/// after each setup, which may have brought its namespace or changed it.
+fn tasks_of_object(lab: &Lab, object: &Value) -> Vec<usize> {
+    let tasks_where = |is_wanted: &dyn Fn(usize, &Task) -> bool| -> Vec<usize> {
+        (0..lab.tasks.len()).filter(|index| is_wanted(*index, &lab.tasks[*index])).collect()
+    };
+    let naming = tasks_where(&|_, task| {
+        task.may_change
+            .iter()
+            .flatten()
+            .any(|allowed| allowed.name.is_some() && allowed.reference().names(object))
+    });
+    if naming.is_empty() { tasks_where(&|index, task| index == 0 || !task.setup.is_empty()) } else { naming }
+}
+
+/// Keeps `${HOME}` in a shell command from being read as a template.
+pub(super) fn escape_templates(value: &mut Value, variants: &[&String]) {
+    match value {
+        Value::String(text) if text.contains("${") => {
+            *text = text.replace("${", "$${");
+            for name in variants.iter().flat_map(|variant| template_names(variant)) {
+                *text = text.replace(&format!("$${{{name}}}"), &format!("${{{name}}}"));
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(|item| escape_templates(item, variants)),
+        Value::Object(fields) => fields.values_mut().for_each(|field| escape_templates(field, variants)),
+        _ => {}
+    }
+}
+
+/// Reads the manifests at a path of a lab: one file, or those in a folder or a ZIP file. Their paths begin with `path`.
+/// The other files that their kustomizations and charts need are included.
+pub fn manifest_files(files: &dyn Files, folder: &str, path: &str) -> Vec<ManifestFile> {
+    let mut found = manifests_at(files, folder, path);
+    let needed = NeededFiles::of(&found);
+    if needed.is_empty() {
+        return found;
+    }
+    for (inside, content) in files_below(files, &join(folder, path)).0 {
+        let path = join(path, &inside);
+        if needed.contains(&path) {
+            found.push(ManifestFile { path, content: Ok(content) });
+        }
+    }
+    found
+}
+
+fn manifests_at(files: &dyn Files, folder: &str, path: &str) -> Vec<ManifestFile> {
+    let whole = join(folder, path);
+    let names = files.list(&whole);
+    if !names.is_empty() && path.matches('/').count() < DEPTH_MAX {
+        let mut found =
+            Vec::from_iter(names.iter().flat_map(|name| manifests_at(files, folder, &join(path, name))));
+        // As in a student's folder, the definition nearer to the top counts.
+        found.sort_by_key(|file| Reverse(file.path.matches('/').count()));
+        return found;
+    }
+    if path.to_lowercase().ends_with(".zip") {
+        let inside = files.manifests_in_archive(&whole).into_iter();
+        return inside.map(|file| ManifestFile { path: join(path, &file.path), ..file }).collect();
+    }
+    if !has_manifest_ending(path) {
+        return Vec::new();
+    }
+    let content = files
+        .read(&whole)
+        .map_err(|error| text!("cannot read the file: {error}", error = Text::of_io_error(&error)));
+    vec![ManifestFile { path: path.to_owned(), content }]
+}

@@ -1,0 +1,121 @@
+//! Reads a YAML file into its Rust type: decodes, parses, fills in variants, validates against the schema and
+//! deserializes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
+
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Document, Part, SchemaValidator, add_quote_help, with_plain_spaces};
+use labkit_notation::template::{self, Pass};
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+
+use super::scalars;
+use crate::schema;
+use crate::source::Files;
+
+/// Type of a file. It selects the schema.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum FileKind {
+    Cause,
+    Course,
+    DrillExam,
+    Images,
+    Lab,
+    Policy,
+    Submission,
+}
+
+/// A file that is valid according to its schema.
+pub(super) struct LoadedFile<T> {
+    pub document: Document,
+    /// Content of the file, before templates are filled in.
+    pub value: Value,
+    pub typed: T,
+}
+
+static CAUSE: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::cause));
+static COURSE: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::course));
+static LAB: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::lab));
+static POLICY: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::policy));
+static SUBMISSION: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::submission));
+
+/// Reads a file and fills in the given variant values.
+pub(super) fn read<T: DeserializeOwned>(
+    files: &dyn Files,
+    path: &str,
+    kind: FileKind,
+    variants: &BTreeMap<String, Value>,
+) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
+    read_with(files, path, kind, |_| variants.clone())
+}
+
+/// Reads a file. `variants` computes the variant values from the parsed content.
+pub(super) fn read_with<T: DeserializeOwned>(
+    files: &dyn Files,
+    path: &str,
+    kind: FileKind,
+    variants: impl Fn(&Value) -> BTreeMap<String, Value>,
+) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
+    let bytes = files.read(path).map_err(|error| vec![Diagnostic::unreadable(path, &error)])?;
+    let text = Document::text(path, &bytes).map_err(|problem| vec![problem])?;
+    let schema = (!is_validated(files, path, kind)).then_some(kind);
+    let read = |text: &str| read_text(path, text, schema, &variants);
+    let read = read(&text).or_else(|problems| match with_plain_spaces(&text) {
+        Some(plain) => read(&plain),
+        None => Err(problems),
+    });
+    read.map_err(|problems| problems.into_iter().map(add_quote_help).collect())
+}
+
+/// A browser gets only labs that the book's build has validated, and compiling a schema would delay their start.
+pub(super) fn is_validated(files: &dyn Files, path: &str, kind: FileKind) -> bool {
+    files.are_validated()
+        || files.is_built_in(path)
+        || (cfg!(target_family = "wasm")
+            && matches!(kind, FileKind::Cause | FileKind::Course | FileKind::Lab))
+}
+
+fn read_text<T: DeserializeOwned>(
+    path: &str,
+    text: &str,
+    schema: Option<FileKind>,
+    variants: &impl Fn(&Value) -> BTreeMap<String, Value>,
+) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
+    let mut document = Document::parse(path, text)?;
+    let checks = scalars::check_pointers(&document.value());
+    for path in BTreeSet::from_iter(checks.iter().map(|pointer| without_indexes(pointer))) {
+        document.nest(&path, "cel", &schema::BESIDE_CEL);
+    }
+    let value = scalars::content(&document);
+    let typed = deserialize(&document, &value, schema, &variants(&value))?;
+    Ok(LoadedFile { document, value, typed })
+}
+
+fn without_indexes(pointer: &str) -> Vec<&str> {
+    pointer.split('/').skip(1).filter(|segment| segment.parse::<usize>().is_err()).collect()
+}
+
+/// Fills variant values into the content of a file, and validates the result.
+pub(super) fn deserialize<T: DeserializeOwned>(
+    document: &Document,
+    value: &Value,
+    schema: Option<FileKind>,
+    variants: &BTreeMap<String, Value>,
+) -> Result<T, Vec<Diagnostic>> {
+    let mut drawn = value.clone();
+    template::substitute(&mut drawn, variants, Pass::First);
+    let problems = schema.map_or_else(Vec::new, |kind| match kind {
+        FileKind::Cause => CAUSE.check(document, &drawn),
+        FileKind::Course => COURSE.check(document, &drawn),
+        FileKind::DrillExam => SchemaValidator::new(schema::drill_exam).check(document, &drawn),
+        FileKind::Images => SchemaValidator::new(schema::images).check(document, &drawn),
+        FileKind::Lab => LAB.check(document, &drawn),
+        FileKind::Policy => POLICY.check(document, &drawn),
+        FileKind::Submission => SUBMISSION.check(document, &drawn),
+    });
+    if !problems.is_empty() {
+        return Err(problems);
+    }
+    serde_json::from_value(drawn).map_err(|error| vec![document.problem("", Part::Value, error.to_string())])
+}

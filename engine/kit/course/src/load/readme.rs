@@ -1,0 +1,151 @@
+//! Validates the README in each language: at least one must exist, directives must be known, every task must be
+//! included, and links must lead to existing files.
+
+use std::collections::BTreeMap;
+use std::io::ErrorKind;
+use std::sync::Arc;
+
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{decode, list_of, suggestion};
+use labkit_reports::picture::{Figure, Selection};
+use labkit_text::{Language, Text, text};
+
+use crate::lab::Lab;
+use crate::page::{Block, Directive, Kind, Link, Page, within};
+use crate::source::{Files, join};
+use crate::translations::languages_of;
+
+/// Loads the README files. At least one must exist.
+pub(super) fn load(
+    files: &dyn Files,
+    folder: &str,
+    lab: &Lab,
+) -> (BTreeMap<Language, String>, Vec<Diagnostic>) {
+    let mut problems = Vec::new();
+    let readme =
+        load_translations(files, folder, "README", |path, page| check(path, page, lab), &mut problems);
+    if readme.is_empty() && problems.is_empty() {
+        let missing = text!("there is no README.md");
+        problems.push(Diagnostic::of_file(&join(folder, "README.md"), missing).with_help(text!(
+            "write the instructions in README.md for English, or in a file such as README.ko.md for another language"
+        )));
+    }
+    (readme, problems)
+}
+
+/// Loads a page in each language in which it exists, and reports broken links and the problems that `check` finds.
+pub(super) fn load_translations(
+    files: &dyn Files,
+    folder: &str,
+    name: &str,
+    check: impl Fn(&str, &Page<'_>) -> Vec<Diagnostic>,
+    problems: &mut Vec<Diagnostic>,
+) -> BTreeMap<Language, String> {
+    let mut texts = BTreeMap::new();
+    for language in languages_of(files, folder, name) {
+        let path = join(folder, &language.markdown_file(name));
+        match files.read(&path).map(|bytes| decode(&path, &bytes)) {
+            Err(error) => problems.push(Diagnostic::unreadable(&path, &error)),
+            Ok(Err(problem)) => problems.push(problem),
+            Ok(Ok(text)) => {
+                let page = Page::parse(&text);
+                problems.extend(check(&path, &page));
+                problems.extend(broken_links(files, folder, &path, &page));
+                texts.insert(language, text);
+            }
+        }
+    }
+    texts
+}
+
+fn check(path: &str, page: &Page<'_>, lab: &Lab) -> Vec<Diagnostic> {
+    let source: Arc<str> = page.text.into();
+    let (mut mistakes, mut section) = (page.misplaced.clone(), 0);
+    for block in &page.blocks {
+        if let Kind::Heading { level, .. } = block.kind {
+            section = level;
+        }
+        if let Err(message) = check_block(block, section, lab) {
+            let end = block.start + block.source.trim_end().len();
+            mistakes.push((end - block.source.trim().len()..end, message));
+        }
+    }
+    mistakes.sort_by_key(|(span, _)| span.start);
+    let mut problems: Vec<_> =
+        mistakes.into_iter().map(|(span, message)| Diagnostic::new(path, &source, span, message)).collect();
+    let is_included = |id: &str| page.blocks.iter().any(|block| block.task() == Some(id));
+    for task in lab.tasks.iter().map(|task| &task.id).filter(|id| !is_included(id)) {
+        let end = source.len();
+        let message = text!("the README does not include the task `{task}`");
+        problems.push(
+            Diagnostic::new(path, &source, end..end, message)
+                .with_help(text!("add a line {{{{task {task}}}}}")),
+        );
+    }
+    problems
+}
+
+/// `section` is the level of the last heading.
+fn check_block(block: &Block<'_>, section: usize, lab: &Lab) -> Result<(), Text> {
+    let directive = match &block.kind {
+        Kind::Directive(directive) => *directive,
+        Kind::Invalid(message) => return Err(message.clone()),
+        Kind::Unknown(name) => {
+            let known = list_of(Directive::IN_LABS);
+            return Err(text!("unknown directive `{name}`; available: {known}"));
+        }
+        _ => return Ok(()),
+    };
+    let tasks = || lab.tasks.iter().map(|task| task.id.as_str());
+    match directive {
+        Directive::Task(task) | Directive::Hints(task) if !tasks().any(|id| id == task) => {
+            let help = suggestion(task, tasks());
+            Err(text!("the lab has no task `{task}`; {help}"))
+        }
+        // A single word is more likely an incomplete option than another lab, which only the book can check.
+        Directive::Figure { name, lab: None, options }
+        | Directive::Figure { name, lab: Some(options), options: "" } => check_selection(name, options, lab),
+        Directive::Solution if section < 2 => {
+            Err(text!("the solution must be in its own section; add a `## ...` heading before it"))
+        }
+        Directive::Begin
+        | Directive::Commands
+        | Directive::Course
+        | Directive::Drills
+        | Directive::Labs
+        | Directive::Kubectl(_)
+        | Directive::Schema(_) => Err(text!("this directive cannot be used in a lab's README")),
+        _ => Ok(()),
+    }
+}
+
+fn check_selection(directive: &str, options: &str, lab: &Lab) -> Result<(), Text> {
+    let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
+    let checks = lab.checks().filter(|check| !check.verb().1.patterns().is_empty());
+    let Figure::Messages(selection) = Figure::parse(directive, options)? else { return Ok(()) };
+    // An exam's handout has no checks.
+    let check = selection.check.filter(|_| lab.mode().shows_results());
+    Selection { check, ..selection }
+        .validate(&tasks, &checks.map(|check| check.id.as_str()).collect::<Vec<_>>())
+}
+
+/// Reports links to missing files in the lab or in a neighbouring lab. URLs are not checked, because loading a lab uses
+/// no network.
+fn broken_links(files: &dyn Files, folder: &str, path: &str, page: &Page<'_>) -> Vec<Diagnostic> {
+    let source: Arc<str> = page.text.into();
+    let why = |link: &Link| {
+        if link.target.is_empty() {
+            return Some(text!("the link has no target"));
+        }
+        let file = within(folder, &link.file()?)?;
+        match files.read(&file) {
+            Ok(_) => None,
+            Err(error) if error.kind() == ErrorKind::NotFound => {
+                Some(text!("the link target {file} does not exist"))
+            }
+            Err(error) => Some(text!("the link target {file} cannot be read: {error}")),
+        }
+    };
+    let dead = page.links.iter().filter_map(|link| Some((why(link)?, link.span.clone())));
+    dead.map(|(message, place)| Diagnostic::new(path, &source, place, message)).collect()
+}

@@ -1,0 +1,368 @@
+//! Validates a whole file beyond its JSON schema: ids must be unique, and references to tasks and checks must be valid.
+//! Each verb validates its own fields.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use labkit_notation::cel::VARIABLES;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{Document, PROBLEMS_MAX, Part, list_of, suggestion};
+use labkit_notation::objects::{CustomKinds, collect_custom_kinds};
+use labkit_notation::template::{escaped, plain_text, with_escape_help};
+use labkit_run::Validator;
+use labkit_run::program_cases::GRADING_SEEDS;
+use labkit_steps::{RequestTarget, Step};
+use labkit_text::{Text, text};
+use serde_json::Value;
+
+use super::names::known_names;
+use super::reader::LoadedFile;
+use super::task_references::validate_task;
+use crate::course::Course;
+use crate::drills::Cause;
+use crate::kubeadm;
+use crate::lab::{ApiVersion, Lab, SubmissionRules};
+use crate::submission::Submission;
+
+pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
+    let (mut problems, mut seen) = (Vec::new(), BTreeSet::new());
+    let mut report = |pointer: String, message: Text| {
+        problems.push(loaded.document.problem(&pointer, Part::Value, message));
+    };
+    for (session, of) in loaded.typed.sessions.iter().enumerate() {
+        if !seen.insert(&of.id) {
+            report(format!("/sessions/{session}/id"), text!("duplicate `{name}`", name = of.id));
+        }
+        for (index, entry) in of.labs.iter().enumerate() {
+            let at = |field: &str| format!("/sessions/{session}/labs/{index}/{field}");
+            if !seen.insert(&entry.lab) {
+                report(at("lab"), text!("duplicate `{name}`", name = entry.lab));
+            }
+            if let Some(field) = entry.changed_field().filter(|_| entry.built_in().is_none()) {
+                report(
+                    at(field),
+                    text!("`{field}` applies only to built-in labs; edit this lab's own files"),
+                );
+            }
+            if entry.release_time().is_none() {
+                let message = text!(
+                    "`released` must be true, false, a date such as 2026-10-05, or a time with its offset such as 2026-10-05 09:00+09:00"
+                );
+                report(at("released"), message);
+            }
+        }
+    }
+    problems
+}
+
+/// Validates a lab. `with_files` is the document including the files that its steps refer to.
+pub(super) fn check_lab(loaded: &LoadedFile<Lab>, with_files: &Value, folder: &str) -> Vec<Diagnostic> {
+    let lab = &loaded.typed;
+    let mut validator = validator(&loaded.document, with_files, lab, false);
+    validate_lab(&mut validator, lab, with_files, folder);
+    validator.problems
+}
+
+/// Validates a submission. `with_files` is the document including the files that its steps refer to.
+pub(super) fn check_submission(
+    loaded: &LoadedFile<Submission>,
+    with_files: &Value,
+    lab: &Lab,
+) -> Vec<Diagnostic> {
+    let submission = &loaded.typed;
+    let mut validator = validator(&loaded.document, with_files, lab, true);
+    if submission.lab != lab.metadata.name {
+        let (theirs, ours) = (&submission.lab, &lab.metadata.name);
+        validator.report("/lab", text!("this submission is for the lab `{theirs}`, not for `{ours}`"));
+    }
+    validate_steps(&mut validator, "/steps", &submission.steps, lab, true);
+    let answers = lab.answer_ids();
+    for id in submission.answers.keys().filter(|id| !answers.contains(&id.as_str())) {
+        validator.report_unknown(
+            &format!("/answers/{}", escaped(id)),
+            Part::Key,
+            &text!("answer"),
+            id,
+            &answers,
+        );
+    }
+    let checks: Vec<String> = lab
+        .tasks
+        .iter()
+        .flat_map(|task| task.checks.iter().map(|check| format!("{}/{}", task.id, check.id)))
+        .collect();
+
+    for (index, id) in submission.expect.iter().flat_map(|expect| &expect.fails).enumerate() {
+        validator.one_of(&format!("/expect/fails/{index}"), &text!("check"), id, &checks);
+    }
+    validator.problems
+}
+
+/// Validates a cause of drills. Its repairs are submissions for the drills' lab.
+pub(super) fn check_cause(loaded: &LoadedFile<Cause>, with_files: &Value, lab: &Lab) -> Vec<Diagnostic> {
+    let Cause { breaking, repair, right, wrong, .. } = &loaded.typed;
+    let broken = Lab { setup: [&lab.setup[..], breaking].concat(), ..lab.clone() };
+    let mut validator = validator(&loaded.document, with_files, &broken, false);
+    validate_steps(&mut validator, "/break", breaking, lab, false);
+    validate_steps(&mut validator, "/repair", repair, lab, true);
+    for (field, named) in [("right", right), ("wrong", wrong)] {
+        for (name, steps) in named {
+            validate_steps(&mut validator, &format!("/{field}/{}", escaped(name)), steps, lab, true);
+        }
+    }
+    validator.problems
+}
+
+/// Creates a validator for a document, which is the lab itself or a submission. `with_files` is its content including
+/// the files that its steps refer to.
+fn validator<'a>(
+    document: &'a Document,
+    with_files: &Value,
+    lab: &Lab,
+    in_submission: bool,
+) -> Validator<'a> {
+    Validator::new(document, known_names(lab), &lab.cluster, custom_kinds(lab, with_files), in_submission)
+}
+
+fn custom_kinds(lab: &Lab, document: &Value) -> CustomKinds {
+    let mut custom = CustomKinds::default();
+    let setup = serde_json::to_value(Vec::from_iter(lab.setup_steps())).expect("steps are plain data");
+    collect_custom_kinds(&setup, &mut custom);
+    collect_custom_kinds(document, &mut custom);
+    if lab.cluster.gateway_controller.is_some() {
+        collect_custom_kinds(&Value::from(labkit_cluster::GATEWAY_DEFINITIONS), &mut custom);
+    }
+    custom
+}
+
+pub(super) fn validate_unique<'a>(
+    validator: &mut Validator<'_>,
+    what: &Text,
+    ids: impl Iterator<Item = (String, &'a str)>,
+) {
+    let mut seen: BTreeMap<&str, String> = BTreeMap::new();
+    for (pointer, id) in ids {
+        if let Some(earlier) = seen.get(id) {
+            let line = validator.document.problem(earlier, Part::Value, "").line;
+            validator.report(&pointer, text!("duplicate {what} `{id}`; first defined on line {line}"));
+        } else {
+            seen.insert(id, pointer);
+        }
+    }
+}
+
+fn validate_lab(validator: &mut Validator<'_>, lab: &Lab, value: &Value, folder: &str) {
+    let name = folder.rsplit('/').next().unwrap_or_default();
+    if !name.is_empty() && name != lab.metadata.name {
+        let called = &lab.metadata.name;
+        validator
+            .report("/metadata/name", text!("the lab name `{called}` must match the folder name `{name}`"));
+    }
+    for problem in kubeadm::in_lab::problems(&lab.cluster) {
+        validator.report("/cluster/kubeadm", problem);
+    }
+    for problem in lab.cluster.problems() {
+        validator.report(&format!("/cluster{}", problem.pointer), problem.message);
+    }
+    for (name, program) in &lab.cluster.programs {
+        for kind in program.cached_kinds() {
+            validator.kind(&format!("/cluster/programs/{}", escaped(name)), kind, None);
+        }
+    }
+    validate_submission_rules(validator, lab, value);
+    validate_variants(validator, lab);
+    validate_templates(validator, value, lab);
+    validate_steps(validator, "/setup", &lab.setup, lab, false);
+    validate_steps(validator, "/submission/earlier", &lab.submission.earlier, lab, false);
+    let step_ids = lab
+        .setup
+        .iter()
+        .enumerate()
+        .filter_map(|(i, step)| Some((format!("/setup/{i}/id"), step.id.as_deref()?)));
+    validate_unique(validator, &text!("step"), step_ids);
+    validate_unique(
+        validator,
+        &text!("task"),
+        lab.tasks.iter().enumerate().map(|(i, task)| (format!("/tasks/{i}/id"), task.id.as_str())),
+    );
+    let fault_ids = lab.tasks.iter().enumerate().flat_map(|(t, task)| {
+        task.faults
+            .iter()
+            .enumerate()
+            .map(move |(f, fault)| (format!("/tasks/{t}/faults/{f}/id"), fault.id.as_str()))
+    });
+    validate_unique(validator, &text!("fault"), fault_ids);
+    for (index, task) in lab.tasks.iter().enumerate() {
+        validate_steps(validator, &format!("/tasks/{index}/setup"), &task.setup, lab, false);
+        validate_task(validator, &format!("/tasks/{index}"), task, lab);
+    }
+}
+
+fn validate_submission_rules(validator: &mut Validator<'_>, lab: &Lab, value: &Value) {
+    let rules = &lab.submission;
+    match lab.api_version {
+        ApiVersion::V1 if !value["submission"]["allow"].is_null() => {
+            validator.report(
+                "/submission/allow",
+                text!("labkit.dev/v1 allows every action; remove `allow`, or use `forbid`"),
+            );
+        }
+        ApiVersion::V1Alpha1 if !rules.forbid.is_empty() => {
+            validator.report("/submission/forbid", text!("`forbid` needs `apiVersion: labkit.dev/v1`"));
+        }
+        _ => {}
+    }
+    for (index, verb) in rules.allow.iter().enumerate() {
+        validator.one_of(&format!("/submission/allow/{index}"), &text!("verb"), verb, Step::VERBS);
+    }
+    for (index, verb) in rules.forbid.iter().enumerate() {
+        validator.one_of(
+            &format!("/submission/forbid/{index}"),
+            &text!("verb"),
+            verb,
+            &SubmissionRules::FORBIDDABLE,
+        );
+    }
+}
+
+fn validate_variants(validator: &mut Validator<'_>, lab: &Lab) {
+    let variants = lab.variants.iter().map(|variant| ("variants", variant));
+    for (field, (name, variant)) in variants.chain(lab.inputs.iter().map(|input| ("inputs", input))) {
+        let pointer = format!("/{field}/{}", escaped(name));
+        if field == "inputs" && lab.variants.contains_key(name) {
+            validator.report(&pointer, text!("duplicate `{name}`"));
+        }
+        let most = GRADING_SEEDS + 1;
+        if field == "inputs" && variant.choice.as_ref().is_some_and(|choices| choices.len() as u64 > most) {
+            validator
+                .report(&pointer, text!("`{name}`: grading tries only {most} choices; use several inputs"));
+        }
+        if variant.duration.is_some_and(|[low, high]| low > high)
+            || variant.integer.is_some_and(|[low, high]| low > high)
+            || variant.word.is_some_and(|[low, high]| low > high)
+        {
+            validator.report(&pointer, text!("`{name}`: the minimum is greater than the maximum"));
+        }
+        if VARIABLES.contains(&name.as_str()) || name == "n" {
+            validator.report(&pointer, text!("`{name}` is a reserved name; choose another one"));
+        }
+    }
+}
+
+/// Validates all templates. Outside the setup steps, only variants are available.
+fn validate_templates(validator: &mut Validator<'_>, value: &Value, lab: &Lab) {
+    let mut found = Vec::new();
+    labkit_notation::template::expressions(value, "", &mut found);
+    for (pointer, name) in found.iter().filter(|(_, name)| lab.inputs.contains_key(name)) {
+        validate_use_of_input(validator, pointer, name, lab);
+    }
+    // A check validates the expressions in its sentences.
+    found.retain(|(pointer, _)| match Vec::from_iter(pointer.split('/'))[..] {
+        [.., "checks" | "all" | "any", _, "says", _] | [.., "program", "source"] => false,
+        [.., "checks" | "all" | "any", _, "says", _, field] => field == "when",
+        _ => true,
+    });
+    for (pointer, expression) in found {
+        let in_setup = matches!(
+            Vec::from_iter(pointer.split('/'))[..],
+            [_, "setup", ..]
+                | [_, "tasks", _, "setup", ..]
+                | [_, "tasks", _, "checks", _, "trial", "setup" | "steps", ..]
+                | [_, "tasks", _, "checks", _, "when", ..]
+                | [_, "tasks", _, "checks", _, "all" | "any", _, "when", ..]
+        );
+        if validator.names.variants.contains(&expression) || (expression == "n" && in_setup) {
+            continue;
+        }
+        let problem = if in_setup {
+            validator.names.check_expression(&expression, &[], &[])
+        } else {
+            let variants: Vec<&str> = validator.names.variants.iter().map(String::as_str).collect();
+            let help = suggestion(&expression, variants.iter().copied());
+            Some(text!("unknown variant `{expression}`; {help}"))
+        };
+        if let Some(problem) = problem.filter(|_| validator.problems.len() < PROBLEMS_MAX) {
+            let problem = validator.document.problem(&pointer, Part::Value, problem);
+            validator.problems.push(with_escape_help(problem, &expression));
+        }
+    }
+}
+
+fn validate_use_of_input(validator: &mut Validator<'_>, pointer: &str, name: &str, lab: &Lab) {
+    let trial = || match Vec::from_iter(pointer.split('/'))[..] {
+        [_, "tasks", task, "checks", check, "trial", ..] => lab
+            .tasks
+            .get(task.parse::<usize>().ok()?)?
+            .checks
+            .get(check.parse::<usize>().ok()?)?
+            .trial
+            .as_ref(),
+        _ => None,
+    };
+    if trial().is_none_or(|trial| trial.program.is_none()) {
+        validator.report(pointer, text!("`{name}` is an input, so only the trial of a program can use it"));
+    }
+}
+
+pub(super) fn validate_steps(
+    validator: &mut Validator<'_>,
+    pointer: &str,
+    steps: &[Step],
+    lab: &Lab,
+    is_submitted: bool,
+) {
+    for (index, step) in steps.iter().enumerate() {
+        let at = format!("{pointer}/{index}");
+        let (name, verb) = step.verb();
+        validate_only(validator, &at, step, lab);
+        if is_submitted {
+            validate_submission_step(validator, &at, step, lab);
+        } else if step.task.is_some() {
+            validator.report(&format!("{at}/task"), text!("a setup step cannot belong to a task"));
+        }
+        if step.identity.is_some() && verb.request_target() != RequestTarget::ApiServer {
+            let message = text!(
+                "`as` cannot be used with `{name}`; it applies only to steps that correspond to kubectl commands"
+            );
+            validator.report(&format!("{at}/as"), message);
+        }
+        verb.validate(&format!("{at}/{name}"), step.context(), validator);
+    }
+}
+
+/// Checks that `only` names variants, and values that they can have.
+fn validate_only(validator: &mut Validator<'_>, at: &str, step: &Step, lab: &Lab) {
+    for (name, values) in step.conditions() {
+        let at = format!("{at}/only/{}", escaped(name));
+        if lab.inputs.contains_key(name) {
+            validate_use_of_input(validator, &at, name, lab);
+        }
+        let Some(variant) = lab.variants.get(name).or(lab.inputs.get(name)) else {
+            let names: Vec<&str> = lab.variants.keys().chain(lab.inputs.keys()).map(String::as_str).collect();
+            validator.report_unknown(&at, Part::Key, &text!("variant"), name, &names);
+            continue;
+        };
+        let choices: Vec<String> = variant.choice.iter().flatten().map(plain_text).collect();
+        for value in values.iter().filter(|_| !choices.is_empty()) {
+            validator.one_of(&at, &text!("value"), value, &choices);
+        }
+    }
+}
+
+/// Checks that a step of a submission uses an allowed verb and an existing task.
+fn validate_submission_step(validator: &mut Validator<'_>, at: &str, step: &Step, lab: &Lab) {
+    let (verb, _) = step.verb();
+    let allowed = lab.submission.allow.iter().map(String::as_str);
+    let allowed: Vec<&str> = allowed.filter(|verb| *verb != ANSWER).chain([ANSWER]).collect();
+    if lab.submission.forbids(verb) || !step.is_allowed(&allowed) {
+        let allowed = list_of(allowed);
+        let message = text!("this lab does not allow `{verb}` in a submission; it allows {allowed}");
+        validator.problems.push(validator.document.problem(&format!("{at}/{verb}"), Part::Key, message));
+    }
+    if let Some(task) = step.task.as_ref().filter(|task| lab.task(task).is_none()) {
+        let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
+        validator.report_unknown(&format!("{at}/task"), Part::Value, &text!("task"), task, &tasks);
+    }
+}
+
+/// Verb that is allowed in every submission.
+const ANSWER: &str = "answer";

@@ -1,0 +1,196 @@
+//! Loads the lab's own submissions and those of students.
+
+use std::collections::BTreeMap;
+
+use labkit_notation::cel::Condition;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::Part;
+use labkit_notation::manifests::has_manifest_ending;
+use labkit_notation::template;
+use labkit_text::text;
+use serde_json::Value;
+
+use super::manifests::{Homework, manifest_files};
+use super::names::known_names;
+use super::program_edits::Originals;
+use super::reader::{self, FileKind, LoadedFile};
+use super::{inline, references};
+use crate::lab::Lab;
+use crate::source::{Files, is_absent, join};
+use crate::submission::Submission;
+use crate::variants::template_names;
+
+/// Whether a path in a lab's folder belongs to its reference solution, or to its other right and wrong solutions.
+pub fn is_of_solutions(path: &str) -> bool {
+    matches!(path.split('/').next(), Some("solution" | "right" | "wrong"))
+}
+
+/// Author of a submission.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Author {
+    Course,
+    Student,
+}
+
+/// Loads a student's submission.yaml from `folder`. Templates are not evaluated, and fields for the course's own
+/// submissions are ignored. Its programs can be derived from any of `lab_files`, so pass them only for a folder in a lab's
+/// `right/` or `wrong/`.
+pub fn load_student_submission(
+    files: &dyn Files,
+    folder: &str,
+    lab: &Lab,
+    lab_files: Option<&dyn Files>,
+) -> Result<Submission, Vec<Diagnostic>> {
+    let originals = lab_files.map(|files| Originals { files, folder: "" });
+    load(files, folder, lab, Author::Student, originals).map(Submission::without_course_fields)
+}
+
+/// The submissions in a lab's folder. One that is missing or invalid is empty or left out.
+pub(super) struct CourseSubmissions {
+    pub start: Submission,
+    pub solution: Submission,
+    pub is_students_copy: bool,
+    pub right: BTreeMap<String, Submission>,
+    pub wrong: BTreeMap<String, Submission>,
+    pub invalid: BTreeMap<String, Vec<Diagnostic>>,
+}
+
+/// Loads start/, solution/, right/* and wrong/*. start/ is optional, and the copy for students has no others.
+pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubmissions {
+    let mut invalid = BTreeMap::new();
+    let mut of = |name: &str| match load_one(files, folder, name, lab) {
+        Ok(submission) => Some(submission),
+        Err(problems) => {
+            invalid.insert(name.to_owned(), problems);
+            None
+        }
+    };
+    let list = |kind: &str| files.list(&join(folder, kind));
+    let lacks = |name: &str| is_absent(files, &join(folder, &format!("{name}/submission.yaml")));
+    let is_students_copy = lacks("solution") && manifest_files(files, folder, "solution").is_empty();
+    let start = if lacks("start") { None } else { of("start") };
+    let solution = if is_students_copy { None } else { of("solution") };
+    let [right, wrong]: [BTreeMap<String, Submission>; 2] = ["right", "wrong"].map(|kind| {
+        let names = if is_students_copy { Vec::new() } else { list(kind) };
+        names
+            .iter()
+            .filter_map(|name| Some((without_ending(name).to_owned(), of(&format!("{kind}/{name}"))?)))
+            .collect()
+    });
+    let [start, solution] =
+        [start, solution].map(|own| own.unwrap_or_else(|| Submission::new(&lab.metadata.name)));
+    CourseSubmissions { start, solution, is_students_copy, right, wrong, invalid }
+}
+
+/// The name of a solution that is one manifest or a ZIP file.
+fn without_ending(name: &str) -> &str {
+    let is_file = has_manifest_ending(name) || name.ends_with(".zip");
+    name.rsplit_once('.').filter(|_| is_file).map_or(name, |(stem, _)| stem)
+}
+
+/// Loads a solution that consists of manifests. Only a wrong one may have a broken file.
+fn load_manifests(
+    files: &dyn Files,
+    folder: &str,
+    name: &str,
+    lab: &Lab,
+) -> Option<Result<Submission, Vec<Diagnostic>>> {
+    let Homework { submission, mut problems, .. } =
+        Homework::of_author(lab, &manifest_files(files, folder, name))?;
+    if problems.is_empty() || name.starts_with("wrong/") {
+        return Some(Ok(submission));
+    }
+    problems.iter_mut().for_each(|problem| problem.file = join(folder, &problem.file));
+    Some(Err(problems))
+}
+
+fn load_one(files: &dyn Files, folder: &str, name: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
+    let has_file = files.list(&join(folder, name)).iter().any(|file| file == "submission.yaml");
+    if !has_file && let Some(loaded) = load_manifests(files, folder, name, lab) {
+        return loaded;
+    }
+    let may_derive = name.starts_with("right/") || name.starts_with("wrong/");
+    let originals = may_derive.then_some(Originals { files, folder });
+    let mut submission = load(files, &join(folder, name), lab, Author::Course, originals)?;
+    // A solution that consists of manifests needs the file only for its declarations.
+    if submission.steps.is_empty()
+        && !submission.equivalent.is_empty()
+        && let Some(of_manifests) = load_manifests(files, folder, name, lab)
+    {
+        submission.steps = of_manifests?.steps;
+    }
+    if name.starts_with("wrong/") && submission.expect.is_none() {
+        let message = text!(
+            "`expect` is missing: a wrong submission must list the checks that it fails, as in expect: {{fails: [task/check]}}"
+        );
+        return Err(vec![Diagnostic::of_file(&join(folder, &format!("{name}/submission.yaml")), message)]);
+    }
+    Ok(submission)
+}
+
+fn load(
+    files: &dyn Files,
+    folder: &str,
+    lab: &Lab,
+    author: Author,
+    originals: Option<Originals<'_>>,
+) -> Result<Submission, Vec<Diagnostic>> {
+    let path = join(folder, "submission.yaml");
+    let loaded: LoadedFile<Submission> = reader::read(files, &path, FileKind::Submission, &BTreeMap::new())?;
+    let (value, of_files) = inline::embed_files(files, folder, originals, &loaded);
+    let mut problems = references::check_submission(&loaded, &value, lab);
+    if author == Author::Course {
+        problems.extend(template_problems(&loaded, &value, lab));
+    }
+    problems.extend(script_problem(&loaded, author));
+    problems.extend(of_files);
+    if problems.is_empty() {
+        Ok(serde_json::from_value(value).expect("the submission was valid before its files were embedded"))
+    } else {
+        Err(problems)
+    }
+}
+
+/// Reports an invalid script. Scripts cannot be combined with steps, and only students may use them: the course's own
+/// submissions need steps, which can be replayed on any machine.
+fn script_problem(loaded: &LoadedFile<Submission>, author: Author) -> Option<Diagnostic> {
+    let submission = &loaded.typed;
+    submission.script.as_ref()?;
+    let problem = match author {
+        Author::Course => {
+            text!("a submission that is part of the course cannot use `script`; use `steps` instead")
+        }
+        Author::Student if !submission.steps.is_empty() => {
+            text!("a submission can have `steps` or `script`, but not both")
+        }
+        Author::Student => return None,
+    };
+    Some(loaded.document.problem("/script", Part::Key, problem))
+}
+
+fn template_problems(loaded: &LoadedFile<Submission>, with_files: &Value, lab: &Lab) -> Vec<Diagnostic> {
+    let mut found = Vec::new();
+    template::expressions(with_files, "", &mut found);
+    let names = known_names(lab);
+    found.retain(|(pointer, expression)| {
+        !pointer.ends_with("/program/source")
+            && !names.variants.iter().any(|name| template_names(name).contains(expression))
+    });
+    let submitted: Vec<String> =
+        loaded.typed.steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect();
+    let bad =
+        found.into_iter().filter(|(_, expression)| expression != "n").filter_map(|(pointer, expression)| {
+            let problem = names.check_expression(&expression, &[], &submitted)?;
+            Some(template::with_escape_help(
+                loaded.document.problem(&pointer, Part::Value, problem),
+                &expression,
+            ))
+        });
+    let conditions = loaded.typed.answers.iter().filter_map(|(id, answer)| {
+        let condition = Condition::from_answer(answer)?;
+        let problem = names.check_expression(condition.cel.source(), &condition.bound_names(), &submitted)?;
+        let pointer = format!("/answers/{}/cel", template::escaped(id));
+        Some(loaded.document.problem(&pointer, Part::Value, problem))
+    });
+    bad.chain(conditions).collect()
+}

@@ -1,0 +1,204 @@
+//! Validates a task beyond its JSON schema: its faults, its hints, and how its checks are put together.
+
+use labkit_checks::{Check, Ground, Input, MAY_CHANGE, Task, Timing, TrialCheck};
+use labkit_notation::document::{Part, list_of};
+use labkit_run::Validator;
+use labkit_text::text;
+
+use super::references::{validate_steps, validate_unique};
+use crate::lab::Lab;
+
+pub(super) fn validate_task(validator: &mut Validator<'_>, at: &str, task: &Task, lab: &Lab) {
+    validate_unique(
+        validator,
+        &text!("check"),
+        task.checks
+            .iter()
+            .enumerate()
+            .filter(|(_, check)| !check.id.is_empty())
+            .map(|(i, check)| (format!("{at}/checks/{i}/id"), check.id.as_str())),
+    );
+    for (index, fault) in task.faults.iter().enumerate() {
+        let at = format!("{at}/faults/{index}");
+        if fault.at.is_none() && fault.when.is_none() {
+            let message =
+                text!("the fault has no trigger; add a time such as `at: 3s`, or a condition with `when:`");
+            validator.report(&at, message);
+        }
+        if let Some(when) = &fault.when {
+            validator.condition(&format!("{at}/when"), when);
+        }
+        fault.validate_times(&at, validator);
+    }
+    let checks: Vec<&str> = task.checks.iter().map(|check| check.id.as_str()).collect();
+    for (index, selection) in task.may_change.iter().flatten().enumerate() {
+        let at = format!("{at}/mayChange/{index}");
+        selection.validate(&at, validator);
+        selection.fields.iter().for_each(|path| validator.field_path(&at, path, &selection.reference()));
+    }
+    if task.may_change.is_some() && checks.contains(&MAY_CHANGE) {
+        validator.report(
+            &format!("{at}/mayChange"),
+            text!("`{name}` is a reserved name; choose another one", name = MAY_CHANGE),
+        );
+    }
+    let with_rule =
+        Vec::from_iter(checks.iter().copied().chain(task.may_change.as_ref().map(|_| MAY_CHANGE)));
+    for (index, hint) in task.hints.iter().enumerate() {
+        for (field, id) in [("afterFailed", &hint.after_failed), ("untilPassed", &hint.until_passed)] {
+            if let Some(id) = id {
+                validator.one_of(&format!("{at}/hints/{index}/{field}"), &text!("check"), id, &with_rule);
+            }
+        }
+    }
+    for (index, check) in task.checks.iter().enumerate() {
+        let at = format!("{at}/checks/{index}");
+        for (number, id) in check.after.iter().enumerate() {
+            if id.contains('/') {
+                let earlier = lab.tasks.iter().take_while(|other| other.id != task.id);
+                let names = earlier
+                    .flat_map(|task| task.checks.iter().map(|check| format!("{}/{}", task.id, check.id)));
+                validator.one_of(
+                    &format!("{at}/after/{number}"),
+                    &text!("check"),
+                    id,
+                    &Vec::from_iter(names),
+                );
+            } else if !checks[..index].contains(&id.as_str()) {
+                let pointer = format!("{at}/after/{number}");
+                if checks.contains(&id.as_str()) {
+                    validator.report(
+                        &pointer,
+                        text!("`{id}` is defined later; `after` can only refer to earlier checks"),
+                    )
+                } else {
+                    validator.report_unknown(&pointer, Part::Value, &text!("check"), id, &checks)
+                }
+            }
+        }
+        if check.goal(check.title_words()).is_none() {
+            validator.report(&at, text!("labkit has no words for this check; add a `title`"));
+        }
+        validate_check(validator, &at, check, lab);
+    }
+}
+
+fn validate_trial(validator: &mut Validator<'_>, at: &str, check: &Check, trial: &TrialCheck, lab: &Lab) {
+    if check.timing() != Timing::AtTheEnd {
+        validator.report(at, text!("a trial is evaluated once; give the time window to its own checks"));
+    }
+    let at = format!("{at}/trial");
+    for (index, inner) in trial.checks.iter().enumerate() {
+        if let name @ ("trial" | "answer") = inner.verb().0 {
+            validator
+                .report(&format!("{at}/checks/{index}/{name}"), text!("a trial cannot contain `{name}`"));
+        } else if !inner.when.is_empty() || has_tried_part(inner) {
+            validator.report(
+                &format!("{at}/checks/{index}"),
+                text!("a trial cannot contain `{name}`", name = "when"),
+            );
+        }
+    }
+    for (index, file) in trial.files.iter().enumerate() {
+        if trial.on != Some(Ground::Fresh) {
+            validator
+                .report(&format!("{at}/files"), text!("a copy has all files; `files` needs `on: fresh`"));
+        }
+        validator.one_of(
+            &format!("{at}/files/{index}/node"),
+            &text!("node"),
+            &file.node,
+            &validator.node_names(),
+        );
+    }
+    if let Some(name) = &trial.program {
+        validator.one_of(&format!("{at}/program"), &text!("program"), name, &validator.programs.clone());
+        if trial.on == Some(Ground::Copy) || !trial.files.is_empty() {
+            validator.report(
+                &format!("{at}/program"),
+                text!("the trial of a program gets only its source; remove `on` and `files`"),
+            );
+        }
+        if !lab.submission.allow.iter().any(|verb| verb == "program") {
+            validator.report(
+                &format!("{at}/program"),
+                text!("students cannot submit a program; add `program` to `submission.allow`"),
+            );
+        }
+    } else if trial.quiet || !trial.faults.is_empty() {
+        validator.report(&at, text!("`faults` and `quiet` need `program`"));
+    }
+    validate_steps(validator, &format!("{at}/setup"), &trial.setup, lab, false);
+    validate_steps(validator, &format!("{at}/steps"), &trial.steps, lab, false);
+    validate_task(validator, &at, &Task { checks: trial.checks.clone(), ..Task::default() }, lab);
+}
+
+fn validate_check(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &Lab) {
+    let timings = [
+        ("eventually", check.eventually.is_some()),
+        ("always", check.always.is_some()),
+        ("never", check.never.is_some()),
+        ("throughout", check.throughout.is_some()),
+        ("sometime", check.sometime.is_some()),
+    ];
+    let set: Vec<&str> = timings.iter().filter(|(_, set)| *set).map(|(name, _)| *name).collect();
+    if set.len() > 1 {
+        let set = list_of(set);
+        validator.report(at, text!("{set} are mutually exclusive"));
+    }
+    if let Some(during) = &check.during {
+        during.validate(&format!("{at}/while"), validator);
+        if !matches!(check.timing(), Timing::Throughout | Timing::Sometime) {
+            validator.report(
+                &format!("{at}/while"),
+                text!("`while` needs `sometime: task` or `throughout: task`"),
+            );
+        }
+    }
+    let (name, verb) = check.verb();
+    verb.validate(&format!("{at}/{name}"), validator);
+    check.validate_says(at, validator);
+    validate_when(validator, at, check, lab);
+    for (index, part) in check.parts().iter().enumerate() {
+        validate_part(validator, &format!("{at}/{name}/{index}"), part, lab);
+    }
+    if let Some(trial) = &check.trial {
+        validate_trial(validator, at, check, trial, lab);
+    }
+    if check.live && check.answer.is_none() {
+        let message = text!("`live` can only be used with an `answer` check");
+        validator.report(&format!("{at}/live"), message);
+    }
+}
+
+/// Validates a check in `all` or `any`, which is only a condition.
+fn validate_part(validator: &mut Validator<'_>, at: &str, part: &Check, lab: &Lab) {
+    let (name, verb) = part.verb();
+    let reads_history = !matches!(verb.input(), Input::State | Input::Clock | Input::Containers);
+    if part.answer.is_some() || (reads_history && part.when.is_empty()) {
+        validator.report(
+            &format!("{at}/{name}"),
+            text!("`{name}` needs a check of its own; refer to it with `after`"),
+        );
+    }
+    let has_window = part.timing() != Timing::AtTheEnd && part.when.is_empty();
+    if has_window || part.points > 0 || !part.after.is_empty() || part.hint.is_some() {
+        validator.report(at, text!("points, `after`, a hint and a time window belong to the whole check"));
+    }
+    validate_check(validator, at, part, lab);
+}
+
+fn validate_when(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &Lab) {
+    if !check.when.is_empty() && (check.answer.is_some() || check.trial.is_some() || has_tried_part(check)) {
+        validator.report(&format!("{at}/when"), text!("a trial cannot contain a question or another trial"));
+    }
+    if has_tried_part(check) && !matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_)) {
+        validator.report(at, text!("a trial is evaluated once; give the time window to its own checks"));
+    }
+    let steps = Vec::from_iter(check.when.iter().map(|step| step.0.clone()));
+    validate_steps(validator, &format!("{at}/when"), &steps, lab, false);
+}
+
+fn has_tried_part(check: &Check) -> bool {
+    check.parts().iter().any(|part| part.trial.is_some() || !part.when.is_empty() || has_tried_part(part))
+}

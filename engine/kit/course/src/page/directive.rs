@@ -1,0 +1,149 @@
+//! The directives of a page, such as `{{task ID}}`, and who sees each.
+
+use labkit_text::text;
+
+use super::Kind;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Directive<'a> {
+    Objectives,
+    Task(&'a str),
+    Hints(&'a str),
+    Results,
+    Timeline,
+    /// `{{picture}}` or `{{diagram}}`. It shows the page's own lab, unless it names another.
+    Figure {
+        name: &'a str,
+        lab: Option<&'a str>,
+        options: &'a str,
+    },
+    /// Applies to the next code block.
+    Fold,
+    /// Applies to a question, its options, and a quotation with the outcome.
+    Quiz,
+    /// Applies to the blocks up to the end of the next quotation, which are speaker notes.
+    Notes,
+    /// Applies to its whole section, including the heading.
+    Solution,
+    /// Applies to the rest of its section.
+    Afterwards,
+    Begin,
+    Commands,
+    Course,
+    Drills,
+    Labs,
+    Kubectl(&'a str),
+    Schema(&'a str),
+}
+
+/// The place where a page is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Reader {
+    Book,
+    /// `labkit book build --student`.
+    StudentBook,
+    /// `labkit pack --student`.
+    Handout,
+    /// `labkit pack --exam`.
+    Exam,
+    /// `labkit task`, with or without `--commands`.
+    Terminal {
+        commands: bool,
+    },
+}
+
+/// How much a reader sees of a directive and the blocks that it applies to. Where directives nest, the least wins.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Shown {
+    Nothing,
+    /// The directive without its blocks.
+    Directive,
+    /// The question and the options of a quiz, without the right answer.
+    Question,
+    All,
+}
+
+impl<'a> Directive<'a> {
+    /// The names that a lab's README can use.
+    pub const IN_LABS: [&'static str; 12] = [
+        "hints",
+        "task",
+        "diagram",
+        "picture",
+        "afterwards",
+        "fold",
+        "notes",
+        "objectives",
+        "quiz",
+        "results",
+        "solution",
+        "timeline",
+    ];
+    /// The names that only the other pages of a book can use.
+    pub const IN_CHAPTERS: [&'static str; 7] =
+        ["begin", "commands", "course", "drills", "kubectl", "labs", "schema"];
+
+    pub(super) fn shown_to(self, reader: Reader) -> Shown {
+        use Reader::{Book, Exam, Handout, StudentBook, Terminal};
+        match (self, reader) {
+            (Self::Solution | Self::Notes, Book) => Shown::All,
+            (Self::Solution | Self::Notes, _) => Shown::Nothing,
+            // A handout has no reference run that the directive could show.
+            (Self::Results, Book | Handout) => Shown::All,
+            (Self::Results, _) => Shown::Nothing,
+            (Self::Quiz, Book | StudentBook | Handout) => Shown::All,
+            (Self::Quiz, Exam | Terminal { .. }) => Shown::Question,
+            (Self::Fold, Terminal { commands: false }) => Shown::Directive,
+            (Self::Fold | Self::Hints(_) | Self::Figure { .. } | Self::Timeline, Exam) => Shown::Nothing,
+            (Self::Fold | Self::Hints(_) | Self::Figure { .. } | Self::Timeline, _) => Shown::All,
+            (Self::Objectives | Self::Task(_) | Self::Afterwards, _) => Shown::All,
+            (
+                Self::Begin
+                | Self::Commands
+                | Self::Course
+                | Self::Drills
+                | Self::Labs
+                | Self::Kubectl(_)
+                | Self::Schema(_),
+                _,
+            ) => Shown::All,
+        }
+    }
+
+    /// Reads `{{name argument}}`. Returns `None` for text that only resembles a directive, such as `{{if eq .a .b}}`.
+    pub(super) fn parse(name: &'a str, argument: &'a str) -> Option<Kind<'a>> {
+        let invalid = |message| Some(Kind::Invalid(message));
+        let (first, rest) = argument.split_once(char::is_whitespace).unwrap_or((argument, ""));
+        let directive = match (name, argument) {
+            ("task" | "hints", "") => {
+                return invalid(text!("`{name}` requires a task id: {{{{{name} ID}}}}"));
+            }
+            ("task", id) => Self::Task(id),
+            ("hints", id) => Self::Hints(id),
+            ("kubectl", table) => Self::Kubectl(table),
+            ("schema", file) => Self::Schema(file),
+            ("picture" | "diagram", options) if first.is_empty() || first.contains('=') => {
+                Self::Figure { name, lab: None, options }
+            }
+            ("picture" | "diagram", _) => Self::Figure { name, lab: Some(first), options: rest },
+            ("afterwards", "") => Self::Afterwards,
+            ("begin", "") => Self::Begin,
+            ("commands", "") => Self::Commands,
+            ("course", "") => Self::Course,
+            ("drills", "") => Self::Drills,
+            ("fold", "") => Self::Fold,
+            ("labs", "") => Self::Labs,
+            ("notes", "") => Self::Notes,
+            ("objectives", "") => Self::Objectives,
+            ("quiz", "") => Self::Quiz,
+            ("results", "") => Self::Results,
+            ("solution", "") => Self::Solution,
+            ("timeline", "") => Self::Timeline,
+            _ if Self::IN_LABS.contains(&name) || Self::IN_CHAPTERS.contains(&name) => {
+                return invalid(text!("`{name}` takes no argument"));
+            }
+            _ => return (rest.is_empty() || first.contains('=')).then_some(Kind::Unknown(name)),
+        };
+        Some(Kind::Directive(directive))
+    }
+}

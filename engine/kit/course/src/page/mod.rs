@@ -1,0 +1,177 @@
+//! A page in Markdown, such as a lab's README, parsed into blocks. The loader, the book, the terminal and handouts all
+//! use these blocks, so they agree on where a section or a code block ends.
+//!
+//! - `parse`: finds the blocks, and the part of the page that each directive applies to.
+//! - `directive`: the directives, such as `{{task ID}}`, and who sees each.
+//! - `links`: the links and images. `inline`: a line without its markup.
+//! - `quiz`: the parts of a quiz. `mentions`: the numbers of labs in a text.
+//!
+//! Invariant: the blocks cover the page, so a page from which nothing is left out keeps its text.
+
+mod directive;
+mod inline;
+mod links;
+mod mentions;
+mod parse;
+mod quiz;
+#[cfg(test)]
+mod tests;
+
+use std::borrow::Cow;
+use std::ops::Range;
+
+use labkit_text::Text;
+
+use directive::Shown;
+
+pub use directive::{Directive, Reader};
+pub use inline::without_markup;
+pub use links::{Link, within};
+pub use mentions::lab_numbers;
+pub(crate) use mentions::renumber;
+pub use quiz::{Quiz, QuizOption};
+
+#[derive(Debug)]
+pub struct Page<'a> {
+    pub text: &'a str,
+    pub blocks: Vec<Block<'a>>,
+    /// In the order of the text.
+    pub links: Vec<Link>,
+    /// Directives that have no effect where they are, each with the reason.
+    pub(crate) misplaced: Vec<(Range<usize>, Text)>,
+}
+
+/// One or more whole lines of a page.
+#[derive(Debug, Clone)]
+pub struct Block<'a> {
+    pub kind: Kind<'a>,
+    /// The lines, with their line endings.
+    pub source: Cow<'a, str>,
+    /// Byte offset in the page.
+    pub start: usize,
+    /// The bytes of the block. For a directive, this includes what it applies to: its section, code block or quotation.
+    pub scope: Range<usize>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum Kind<'a> {
+    Blank,
+    /// A line of a paragraph, of a list or of HTML.
+    Prose,
+    /// A line of a quotation, with its `>`.
+    Quote,
+    /// The start of a section. A heading in a quotation, in a list or in HTML does not start one.
+    Heading {
+        level: usize,
+        text: &'a str,
+    },
+    /// `language` is the text after the opening fence. An indented block has none.
+    Code {
+        language: Option<String>,
+        code: String,
+    },
+    /// The cells of each row, beginning with the header.
+    Table(Vec<Vec<&'a str>>),
+    Directive(Directive<'a>),
+    /// A directive that lacks its argument or its blocks, with the reason.
+    Invalid(Text),
+    /// The name of a directive that does not exist.
+    Unknown(&'a str),
+}
+
+impl<'a> Page<'a> {
+    /// Returns the text of the first top-level heading.
+    pub fn title(&self) -> Option<&'a str> {
+        self.blocks.iter().find_map(|block| match block.kind {
+            Kind::Heading { level: 1, text } => Some(text),
+            _ => None,
+        })
+    }
+
+    /// Returns the language and the code of each fenced block.
+    pub fn fenced_code(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.blocks.iter().filter_map(Block::fenced_code)
+    }
+
+    /// Returns the blocks that a reader sees.
+    pub fn blocks_for(&self, reader: Reader) -> Vec<Block<'a>> {
+        let rule = |block: &Block<'_>| Some((block.directive()?.shown_to(reader), block.scope.clone()));
+        let rules: Vec<_> = self.blocks.iter().filter_map(rule).collect();
+        let mut kept: Vec<Block<'a>> = Vec::new();
+        for block in &self.blocks {
+            let applying = rules.iter().filter(|(_, scope)| scope.contains(&block.start));
+            match (applying.map(|(shown, _)| *shown).min().unwrap_or(Shown::All), &block.kind) {
+                (Shown::All, _) | (Shown::Directive, Kind::Directive(_)) => kept.push(block.clone()),
+                (Shown::Question, kind) if !matches!(kind, Kind::Directive(_) | Kind::Quote) => {
+                    let unmarked = block.option().map(|(_, text)| format!("- {text}\n").into());
+                    kept.push(Block { source: unmarked.unwrap_or(block.source.clone()), ..block.clone() });
+                }
+                // The blocks on both sides of the gap must not run together.
+                _ if kept.last().is_some_and(|last| last.kind != Kind::Blank) => {
+                    kept.push(Block { kind: Kind::Blank, source: "\n".into(), ..block.clone() });
+                }
+                _ => {}
+            }
+        }
+        // The sections after the last task usually explain the answers.
+        if reader == Reader::Exam
+            && let Some(last) = kept.iter().rposition(|block| block.task().is_some())
+        {
+            kept.truncate(last + up_to_next_section(&kept[last..]).len());
+            while kept.pop_if(|block| block.kind == Kind::Blank).is_some() {}
+        }
+        kept
+    }
+
+    /// Returns the page as a reader gets it.
+    pub fn markdown_for(&self, reader: Reader) -> String {
+        self.blocks_for(reader).iter().map(|block| &*block.source).collect()
+    }
+}
+
+impl<'a> Block<'a> {
+    pub fn directive(&self) -> Option<Directive<'a>> {
+        if let Kind::Directive(directive) = self.kind { Some(directive) } else { None }
+    }
+
+    /// Returns the id of the task that begins here.
+    pub fn task(&self) -> Option<&'a str> {
+        if let Some(Directive::Task(id)) = self.directive() { Some(id) } else { None }
+    }
+
+    /// Returns the language and the code of a fenced block.
+    pub fn fenced_code(&self) -> Option<(&str, &str)> {
+        if let Kind::Code { language, code } = &self.kind { Some((language.as_ref()?, code)) } else { None }
+    }
+
+    /// Returns the source, without the `>` if this is a line of a quotation.
+    pub fn unquoted(&self) -> &str {
+        let quoted = self.source.trim_start().strip_prefix('>').filter(|_| self.kind == Kind::Quote);
+        quoted.map_or(&self.source, |line| line.strip_prefix(' ').unwrap_or(line))
+    }
+
+    /// Reads an option of a quiz, such as `- [x] blue`. Returns whether it is marked as right, and its text.
+    pub fn option(&self) -> Option<(bool, &str)> {
+        let item = self.source.strip_prefix(['-', '*', '+']).filter(|_| self.kind == Kind::Prose)?;
+        let (mark, text) = item.trim_start().strip_prefix('[')?.split_once(']')?;
+        matches!(mark, "" | " " | "x" | "X").then(|| (mark.eq_ignore_ascii_case("x"), text.trim()))
+    }
+}
+
+/// Splits blocks before each task. The part before the first task has no id.
+pub fn by_task<'a, 'b>(blocks: &'b [Block<'a>]) -> impl Iterator<Item = (Option<&'a str>, &'b [Block<'a>])> {
+    blocks.chunk_by(|_, next| next.task().is_none()).map(|part| (part[0].task(), part))
+}
+
+/// Returns the blocks before the first heading of level 1 or 2, which ends a task.
+pub fn up_to_next_section<'a, 'b>(blocks: &'b [Block<'a>]) -> &'b [Block<'a>] {
+    blocks.split(|block| matches!(block.kind, Kind::Heading { level: ..=2, .. })).next().unwrap_or_default()
+}
+
+/// Skips the top-level heading that a page begins with, if it has one.
+pub fn without_title<'a, 'b>(blocks: &'b [Block<'a>]) -> &'b [Block<'a>] {
+    match blocks.iter().position(|block| block.kind != Kind::Blank) {
+        Some(first) if matches!(blocks[first].kind, Kind::Heading { level: 1, .. }) => &blocks[first + 1..],
+        _ => blocks,
+    }
+}

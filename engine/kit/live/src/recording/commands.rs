@@ -1,0 +1,148 @@
+//! Finds the typed command behind a step, so that undo takes back whole commands. Steps that change nothing have none.
+
+use std::fmt;
+use std::time::Duration;
+
+use labkit_cluster::client::{HttpRequest, HttpResponse};
+use labkit_cluster::etcd::{self, request_of};
+use labkit_reports::request_info::RequestInfo;
+use labkit_sim::Record;
+use labkit_steps::Step;
+use percent_encoding::percent_decode_str;
+
+use super::{Recorder, requests};
+
+/// Maximum length of a label, in characters.
+const LABEL_LENGTH_MAX: usize = 160;
+
+/// A command that has changed something.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Command {
+    /// One line that the student recognizes.
+    pub label: String,
+    pub source: Source,
+}
+
+/// Tells which steps belong to the same command.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Source {
+    /// The command has only this step.
+    Single,
+    /// One run of a program, with its id.
+    Invocation(String),
+    /// A client that does not mark its runs, such as Helm, with its user agent. A pause ends its command.
+    Client(String),
+}
+
+/// Receives a command with the time of its step, before the step is recorded.
+pub(crate) struct CommandObserver(pub Box<dyn Fn(Duration, Command) + Send + Sync>);
+
+impl fmt::Debug for CommandObserver {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("CommandObserver")
+    }
+}
+
+impl Recorder {
+    /// Returns `false` if there already is an observer.
+    pub fn observe_commands(&self, observer: CommandObserver) -> bool {
+        self.command_observer.set(observer).is_ok()
+    }
+
+    /// Must precede the recording of the command's step.
+    pub fn note_command(&self, at: Duration, command: Command) {
+        if let Some(CommandObserver(observe)) = self.command_observer.get()
+            && !self.is_time_up()
+        {
+            observe(at, command);
+        }
+    }
+}
+
+impl Command {
+    pub fn new(line: &str, source: Source) -> Command {
+        let is_space = |character: char| character.is_whitespace() || character.is_control();
+        let words: Vec<&str> = line.split(is_space).filter(|word| !word.is_empty()).collect();
+        let mut label = words.join(" ");
+        if let Some((end, _)) = label.char_indices().nth(LABEL_LENGTH_MAX) {
+            label.truncate(end);
+            label.push('…');
+        }
+        Command { label, source }
+    }
+
+    pub fn single(line: &str) -> Command {
+        Command::new(line, Source::Single)
+    }
+
+    /// Returns the command behind a request to the API server or to etcd, unless it was a read or was refused.
+    pub(super) fn of_request(request: &Record, response: &Record, step: &Step) -> Option<Command> {
+        let was_refused = match request.payload_as::<HttpRequest>() {
+            Some(_) => !(200..300).contains(&response.payload_as::<HttpResponse>()?.code),
+            // A change that timed out can still be committed.
+            None => {
+                response.payload.fields()["error"].as_str().is_some_and(|error| !error.contains("timed out"))
+            }
+        };
+        if was_refused { None } else { Command::of_change(request, step) }
+    }
+
+    /// Returns the command behind a request that may take effect, unless it is a read.
+    pub(super) fn of_change(request: &Record, step: &Step) -> Option<Command> {
+        let Some(sent) = request.payload_as::<HttpRequest>() else {
+            return Command::of_etcd_request(request, step);
+        };
+        if !requests::is_change(sent) {
+            return None;
+        }
+        let info = RequestInfo::of(sent.method.as_str(), &sent.target);
+        let body = step.request.as_ref().and_then(|request| request.body.as_ref());
+        let name = body.and_then(|body| body["metadata"]["name"].as_str()).unwrap_or(info.name);
+        let object = format!("{}/{name}", info.plural);
+        let object = object.trim_end_matches('/');
+        let description = match &sent.full_request.as_ref()?.command.command {
+            Some(command) => format!("{command} ({object})"),
+            None => format!("{} ({} {object})", sent.user_agent, info.verb),
+        };
+        Some(Command::of_client(sent, &description))
+    }
+
+    /// `description` is the label if the client has not sent its command line.
+    pub(super) fn of_client(sent: &HttpRequest, description: &str) -> Command {
+        let Some(whole) = &sent.full_request else { return Command::single(description) };
+        let source = match &whole.command.session {
+            Some(session) => Source::Invocation(session.clone()),
+            None if matches!(&*sent.user_agent, "curl" | "Wget" | "kubectl") => Source::Single,
+            None => Source::Client(sent.user_agent.to_string()),
+        };
+        match &whole.command.line {
+            Some(line) => Command::new(&percent_decode_str(line).decode_utf8_lossy(), source),
+            None => Command::new(description, source),
+        }
+    }
+
+    fn of_etcd_request(request: &Record, step: &Step) -> Option<Command> {
+        let request = request_of(request)?;
+        if !etcd::is_change(request) || matches!(request, etcd::Request::LeaseKeepAlive { .. }) {
+            return None;
+        }
+        if let Some(request) = &step.etcd_request {
+            return Some(Command::single(&format!("etcdctl {}", request.method.to_lowercase())));
+        }
+        // The recorder has added these flags.
+        let is_typed =
+            |word: &&str| !word.starts_with("--endpoints=") && !word.starts_with("--id=") && *word != "--";
+        Some(Command::single(&step.command().split(' ').filter(is_typed).collect::<Vec<_>>().join(" ")))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_label_is_one_short_line_without_escape_sequences() {
+        assert_eq!(Command::single("echo\n  \u{1b}[2Ja\n").label, "echo [2Ja");
+        assert_eq!(Command::single(&"한".repeat(500)).label, "한".repeat(LABEL_LENGTH_MAX) + "…");
+    }
+}

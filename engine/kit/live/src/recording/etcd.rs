@@ -1,0 +1,98 @@
+//! Converts requests to etcd to steps.
+
+use labkit_cluster::etcd::{Request, etcdctl_args, is_change, request_of};
+use labkit_reports::report::StepOutcome;
+use labkit_run::state::Run;
+use labkit_sim::Record;
+use labkit_steps::{EtcdRequest, Etcdctl, Step};
+use serde_json::{Value, json};
+
+/// Converts a request to a step if it may have changed something, or if it `is_needed` for a check. `response` has the
+/// fields of the response.
+pub(super) fn step_of(run: &Run, record: &Record, response: &Value, is_needed: bool) -> Option<Step> {
+    let (member, error) = (&*record.to, response["error"].as_str());
+    let Some(request) = request_of(record) else {
+        let watch = EtcdRequest::watch(&record.payload.fields(), member);
+        return is_needed.then(|| Step { etcd_request: Some(watch), ..Step::default() });
+    };
+    // A change that timed out can still be committed when the cluster has a quorum again.
+    let has_expired = matches!(request, Request::LeaseKeepAlive { .. }) && response["ttl"] == 0;
+    let may_have_changed =
+        is_change(request) && !has_expired && error.is_none_or(|error| error.contains("timed out"));
+    if !may_have_changed && !is_needed {
+        return None;
+    }
+    let outcome = match error {
+        Some(_) if may_have_changed => None,
+        _ if has_expired => None,
+        _ => Some(StepOutcome::of_success(error.is_none())),
+    };
+    let is_for_member = matches!(request, Request::MoveLeader { .. } | Request::Defragment);
+    let members = if is_for_member {
+        Vec::new()
+    } else if error.is_some() || !is_change(request) {
+        vec![member.to_owned()]
+    } else {
+        members_for_change(run, member, is_needed)
+    };
+    let Some(mut words) = etcdctl_args(request, member) else {
+        let mut request = EtcdRequest::of(request, members, response["succeeded"].as_bool());
+        if let Some(results) = response["nested"].as_str() {
+            request.nested = results.split(',').map(|result| result == "true").collect();
+        }
+        return Some(Step { etcd_request: Some(request), outcome, ..Step::default() });
+    };
+    let mut flags =
+        Vec::from_iter((!members.is_empty()).then(|| format!("--endpoints={}", members.join(","))));
+    if let (Request::LeaseGrant { .. }, Some(id)) = (request, response["id"].as_str()) {
+        // Keep the lease id, because later commands refer to it.
+        flags.push(format!("--id={id}"));
+    }
+    let end_of_flags = words.iter().position(|word| word == "--").unwrap_or(words.len());
+    words.splice(end_of_flags..end_of_flags, flags);
+    let line = words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ");
+    Some(Step { etcdctl: Some(Etcdctl(line)), outcome, ..Step::default() })
+}
+
+/// Converts a change whose outcome is not known yet.
+pub(super) fn step_without_response(run: &Run, record: &Record) -> Option<Step> {
+    step_of(run, record, &json!({"error": "timed out"}), false)
+}
+
+/// Returns the members to try for a change that `member` accepted, beginning with that one. The list is empty if the
+/// default order has the same effect.
+fn members_for_change(run: &Run, member: &str, is_needed: bool) -> Vec<String> {
+    let mut members: Vec<String> =
+        run.cluster.etcd().members().into_iter().map(|member| member.name).collect();
+    let member_matters = is_needed || run.cluster.holds_messages() || !run.fault_reports().is_empty();
+    if !member_matters || members.first().is_some_and(|first| first == member) {
+        return Vec::new();
+    }
+    members.sort_by_key(|name| name != member);
+    members
+}
+
+/// Quotes a word for `shell_words::split`.
+fn quoted(word: &str) -> String {
+    let plain = |c: char| c.is_ascii_alphanumeric() || "/_.:=,+@%-".contains(c);
+    if !word.is_empty() && word.chars().all(plain) {
+        word.to_owned()
+    } else {
+        format!("\"{}\"", word.replace('\\', "\\\\").replace('"', "\\\""))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quoting_and_splitting_words_round_trips() {
+        for word in ["a", "", "a b", r#"say "hi" \n"#, "리더", "${n}"] {
+            assert_eq!(
+                labkit_notation::shell_words::split(&format!("put -- {}", quoted(word))).unwrap()[2],
+                word
+            );
+        }
+    }
+}

@@ -1,0 +1,52 @@
+//! A step as saved work stores it. It never changes once it is recorded.
+
+use labkit_reports::report::StepOutcome;
+use labkit_steps::{RequestTarget, Step};
+use serde::{Deserialize, Serialize};
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct RecordedStep {
+    /// Time since the start of the first task.
+    pub at_ms: u64,
+    /// Index of the task, which the time does not determine while the clock is stopped. Snapshots of older versions do
+    /// not have it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub task: Option<usize>,
+    pub step: Step,
+    /// For a request: it was refused, or its outcome is not known.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_fail: bool,
+    /// This and the next field are stored outside `step`, where release 0.1.0 refuses unknown fields.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outcome: Option<StepOutcome>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub after_task: bool,
+}
+
+impl RecordedStep {
+    pub fn new(at_ms: u64, task: usize, mut step: Step) -> RecordedStep {
+        let outcome = step.outcome.take();
+        let may_fail = step.request.is_some() && outcome != Some(StepOutcome::Accepted);
+        let after_task = std::mem::take(&mut step.after_task);
+        RecordedStep { at_ms, task: Some(task), step, may_fail, outcome, after_task }
+    }
+
+    /// Returns the step with its outcome, as a replay runs it.
+    pub fn to_step(&self) -> Step {
+        let mut step = Step { outcome: self.outcome, after_task: self.after_task, ..self.step.clone() };
+        // A labkit command is recorded only if it succeeds.
+        if step.verb().1.request_target() == RequestTarget::None && step.fast_forward.is_none() {
+            step.outcome.get_or_insert(StepOutcome::Accepted);
+        }
+        // Release 0.1.0 has no outcomes, and has left some resource versions as numbers.
+        if let Some(request) = &mut step.request
+            && self.outcome.is_none()
+            && !self.may_fail
+        {
+            request.replace_versions(http::StatusCode::OK.as_u16());
+            step.outcome = Some(StepOutcome::Accepted);
+        }
+        step
+    }
+}

@@ -1,0 +1,65 @@
+//! Takes over recorded work that a live lab repeats. The recorder ignores the repeated requests and keeps the recorded
+//! steps instead, so a step that fails or is late this time stays as it was.
+
+use std::time::Duration;
+
+use labkit_replay::RecordedAnswer;
+use labkit_sim::RecordId;
+
+use super::{Recorder, Recording, TaskEnd};
+
+impl Recorder {
+    /// Ignores the requests after this trace record, and lets webhooks give these answers, whose times count from the
+    /// start of the current task.
+    pub fn begin_repetition(&self, after: RecordId, answers: &[RecordedAnswer]) {
+        let mut recording = self.recording.lock();
+        recording.repetitions.push(after + 1..RecordId::MAX);
+        let began_ms = recording.tasks.last().map_or(0, |task| recording.since_start(task.began));
+        for recorded in answers {
+            recording.size.add_answer(&recorded.answer);
+            let at_ms = began_ms.saturating_add(recorded.at_ms);
+            recording.webhooks.answers.push(RecordedAnswer { at_ms, ..recorded.clone() });
+        }
+    }
+
+    /// Records the requests after this trace record again.
+    pub fn end_repetition(&self, last: RecordId) {
+        self.recording.lock().repetitions.last_mut().expect("a repetition has begun").end = last + 1;
+    }
+
+    pub(super) fn is_repeating(&self) -> bool {
+        self.recording.lock().repetitions.last().is_some_and(|records| records.end == RecordId::MAX)
+    }
+
+    pub(super) fn is_repeated(&self, record: RecordId) -> bool {
+        self.recording.lock().repetitions.iter().any(|records| records.contains(&record))
+    }
+
+    /// Takes the steps and the times of the saved work that has just been replayed.
+    pub fn adopt(&self, saved: Recording) {
+        let mut recording = self.recording.lock();
+        let start = recording.start();
+        for (task, saved) in recording.tasks.iter_mut().zip(saved.tasks) {
+            task.began = start + saved.began;
+            task.setup_began = saved.setup_began.map(|began| start + began);
+            task.ahead = saved.ahead.map(|ahead| start + ahead);
+            task.end = saved.end.map(|end| TaskEnd { at: start + end.at, ..end });
+        }
+        for recorded in saved.steps {
+            recording.size.add(&recorded.step);
+            recording.order.push((start + Duration::from_millis(recorded.at_ms), 0));
+            recording.steps.push(recorded);
+        }
+        recording.boot = saved.boot.or(recording.boot);
+        drop(recording);
+        self.changed();
+    }
+
+    /// Returns the number for a new session with a container.
+    pub(super) fn next_session(&self) -> u32 {
+        let mut recording = self.recording.lock();
+        let used = recording.steps.iter().filter_map(|recorded| recorded.step.exec.as_ref()?.session);
+        recording.last_session = used.fold(recording.last_session, u32::max).saturating_add(1);
+        recording.last_session
+    }
+}

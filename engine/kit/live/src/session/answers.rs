@@ -1,0 +1,131 @@
+//! Records the answers that a student gives in a live lab.
+
+use std::collections::BTreeMap;
+
+use futures::future::BoxFuture;
+use labkit_checks::{AnswerCheck, Task, as_text_list, earlier_wrong_answers};
+use labkit_notation::document::list_of;
+use labkit_replay::answer_text;
+use labkit_text::{Text, text};
+use serde_json::Value;
+
+use super::{AcceptedAnswer, Session};
+use crate::recording::Command;
+
+impl Session {
+    /// Answers a question of the current task. Returns whether the task is done now.
+    pub fn answer<'a>(&'a self, id: &'a str, value: Value) -> BoxFuture<'a, Result<bool, Text>> {
+        Box::pin(async move {
+            let tasks = &self.lab().tasks;
+            let Some(asking) = tasks.iter().position(|task| self.lab().asks(task, id)) else {
+                let ids = list_of(self.lab().answer_ids());
+                return Err(text!("this lab has no question `{id}`; available: {ids}"));
+            };
+            // The last action may have completed the task before this question.
+            while self.lock_and_advance().await {}
+            self.open_for_answer(asking).await;
+            // An evaluation must not note its verdict for an answer that was given in the meantime.
+            let guard = self.lock_judging().await;
+            let (present, is_over) = {
+                let state = self.inner.state.lock();
+                (state.task, state.done.contains_key(&asking))
+            };
+            if is_over && self.lab().written_question(id).is_none() {
+                return Err(text!(
+                    "the task with the question `{id}` has ended, so your answer can no longer be changed"
+                ));
+            }
+            if asking > present {
+                return Err(self.not_open_yet(id, asking, present));
+            }
+            let value = self.read_answer(id, &value)?;
+            self.keep_correct_answer(&tasks[asking], id, &value).await?;
+            self.admit_answer(&tasks[asking], id, &value)?;
+            if !self.has_answer(id, &value) {
+                let line = format!("labkit answer {id} {}", answer_text(&value));
+                self.inner.recorder.note_command(self.inner.run.now(), Command::single(&line));
+                self.inner.state.lock().effort.count_try(id);
+            }
+            self.inner.run.answer(id, value);
+            drop(guard);
+            self.inner.recorder.changed();
+            while self.lock_and_advance().await {}
+            Ok(self.inner.state.lock().done.contains_key(&asking))
+        })
+    }
+
+    /// Whether this is the recorded answer to a question.
+    pub fn has_answer(&self, id: &str, value: &Value) -> bool {
+        self.read_answer(id, value).is_ok_and(|value| self.inner.run.answered(id) == Some(value))
+    }
+
+    /// Fails if a new answer to a typed question would lose a check that the recorded one is known to pass.
+    async fn keep_correct_answer(&self, task: &Task, id: &str, new: &Value) -> Result<(), Text> {
+        let Some(given) = self.inner.run.answered(id).filter(|given| given != new) else { return Ok(()) };
+        for check in &task.checks {
+            let Some(answer) = check.answer.as_ref().filter(|answer| answer.id == id) else { continue };
+            if answer.form.is_none() || !self.may_confirm(answer, &given) {
+                continue;
+            }
+            if self.observed(answer, &given).await.is_some_and(|right| !answer.accepts(&right, new)) {
+                let title = &check.title;
+                let given = as_text_list(&given);
+                return Err(text!("your answer `{given}` already passes “{title}”, so labkit has kept it"));
+            }
+        }
+        Ok(())
+    }
+
+    fn not_open_yet(&self, id: &str, asking: usize, present: usize) -> Text {
+        let title = |index: usize| {
+            let task = &self.lab().tasks[index];
+            task.title.clone().unwrap_or_else(|| Text::plain(task.id.clone()))
+        };
+        let theirs = title(asking);
+        let ours = title(present);
+        let asking = asking + 1;
+        let present = present + 1;
+        if self.is_waiting() {
+            return text!(
+                "the question `{id}` belongs to task {asking}, \"{theirs}\", which you have not opened"
+            );
+        }
+        text!(
+            "the question `{id}` belongs to task {asking}, \"{theirs}\"; finish task {present}, \"{ours}\", first"
+        )
+    }
+
+    /// The answers given in a task, with the correct values for checks that are evaluated live.
+    pub(super) async fn answered(&self, task: &Task) -> BTreeMap<String, AcceptedAnswer> {
+        let mut answered = BTreeMap::new();
+        for check in &task.checks {
+            let Some(answer) = &check.answer else { continue };
+            let Some(given) = self.inner.run.answered(&answer.id) else { continue };
+            let right = if check.live { self.observed(answer, &given).await } else { None };
+            let wrong_tries =
+                Some(earlier_wrong_answers(&self.inner.run, &answer.id)).filter(|count| *count > 0);
+            answered.insert(answer.id.clone(), AcceptedAnswer { given, right, wrong_tries });
+        }
+        answered
+    }
+
+    /// The correct answers at this moment. Only the test that works through labs at random calls this: an answer can
+    /// depend on the state of the run, which is private.
+    #[doc(hidden)]
+    pub fn correct_answers<'a>(&'a self, id: &'a str) -> BoxFuture<'a, Vec<Value>> {
+        Box::pin(async move {
+            let found =
+                self.lab().checks().find_map(|check| check.answer.as_ref().filter(|answer| answer.id == id));
+            match found {
+                Some(answer) => answer.correct_answers(&self.inner.run).await.unwrap_or_default(),
+                None => Vec::new(),
+            }
+        })
+    }
+
+    /// The correct value, if the given answer matches it.
+    pub(super) async fn observed(&self, answer: &AnswerCheck, given: &Value) -> Option<Value> {
+        let right = answer.correct_answers(&self.inner.run).await.unwrap_or_default();
+        right.into_iter().find(|right| answer.accepts(right, given) && self.may_confirm(answer, given))
+    }
+}

@@ -1,0 +1,195 @@
+//! The graph of a live lab's applications. Its objects come from etcd's memory, so reading them takes no time, wakes no
+//! cluster and adds nothing to the trace. This module withholds them whenever kubectl would not get them.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use labkit_cluster::{Cluster, Target};
+use labkit_course::{Mode, PictureView};
+use labkit_reports::application::{ApplicationGraph, PodCall};
+use labkit_sim::ComponentState;
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use super::Session;
+
+/// The kinds of the graph, and the prefixes of their keys.
+const KINDS: [(&str, &str); 13] = [
+    ("ConfigMap", "/registry/configmaps/"),
+    ("CronJob", "/registry/cronjobs/"),
+    ("DaemonSet", "/registry/daemonsets/"),
+    ("Deployment", "/registry/deployments/"),
+    ("Ingress", "/registry/ingress/"),
+    ("Job", "/registry/jobs/"),
+    ("PersistentVolumeClaim", "/registry/persistentvolumeclaims/"),
+    ("Pod", "/registry/pods/"),
+    ("ReplicaSet", "/registry/replicasets/"),
+    ("ReplicationController", "/registry/controllers/"),
+    ("Secret", "/registry/secrets/"),
+    ("Service", "/registry/services/specs/"),
+    ("StatefulSet", "/registry/statefulsets/"),
+];
+
+/// Their objects belong to the cluster, and not to an application.
+const SYSTEM_NAMESPACES: [&str; 5] =
+    ["ingress-nginx", "kube-node-lease", "kube-public", "kube-system", "nginx-gateway"];
+
+/// How long a call stays in the graph.
+const CALL_LIFETIME: Duration = Duration::from_secs(120);
+
+/// How long an answer of the API server counts while the cluster is awake.
+const ANSWER_LIFETIME: Duration = Duration::from_secs(3);
+
+#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
+#[serde(tag = "state", rename_all = "camelCase")]
+pub enum ApplicationUpdate {
+    Changed {
+        graph: ApplicationGraph,
+        version: u64,
+    },
+    Unchanged,
+    /// The API server does not answer.
+    Unavailable,
+}
+
+/// The last graph, and its inputs. It is computed only on request.
+#[derive(Debug, Default)]
+pub(super) struct LiveApplication {
+    /// Each key's stored and decoded value.
+    objects: BTreeMap<Bytes, (Bytes, Value)>,
+    calls: Vec<PodCall>,
+    graph: ApplicationGraph,
+    /// Counts the changes of the graph.
+    version: u64,
+    /// The time of the last request that the API server has answered.
+    answered_at: Option<Duration>,
+}
+
+impl LiveApplication {
+    /// Decodes the objects that have changed. Returns whether any has.
+    fn read_objects(&mut self, cluster: &Cluster) -> bool {
+        let mut previous = std::mem::take(&mut self.objects);
+        let mut has_changed = false;
+        for (kind, prefix) in KINDS {
+            for stored in cluster.etcd().peek(prefix).into_iter().flatten() {
+                let path = String::from_utf8_lossy(&stored.key[prefix.len()..]);
+                let Some((namespace, name)) = path.split_once('/') else { continue };
+                if SYSTEM_NAMESPACES.contains(&namespace) {
+                    continue;
+                }
+                let object = match previous.remove(&stored.key) {
+                    Some((bytes, object)) if bytes == stored.value => object,
+                    _ => {
+                        has_changed = true;
+                        decode(&stored.value, kind, namespace, name)
+                    }
+                };
+                self.objects.insert(stored.key.clone(), (stored.value, object));
+            }
+        }
+        has_changed || !previous.is_empty()
+    }
+}
+
+/// Of an object that is encrypted at rest, only the name is known.
+fn decode(stored: &[u8], kind: &str, namespace: &str, name: &str) -> Value {
+    let decoded = serde_json::from_slice::<Value>(stored).ok().filter(Value::is_object);
+    let mut object = decoded.unwrap_or_else(|| json!({"metadata": {"namespace": namespace, "name": name}}));
+    object["kind"] = kind.into();
+    object
+}
+
+impl Session {
+    /// Returns the view that the picture shows first, or `None` if the cluster has no objects to draw.
+    pub fn first_view(&self) -> Option<PictureView> {
+        let view = self.lab().picture.unwrap_or(PictureView::ControlPlane);
+        super::why::has_stored_objects(self.cluster()).then_some(view)
+    }
+
+    /// Returns the graph of the applications, unless the caller has its current version.
+    pub fn application(&self, known: Option<u64>) -> BoxFuture<'_, ApplicationUpdate> {
+        Box::pin(async move {
+            let mut live = self.inner.application.lock().await;
+            let is_available = self.api_server_answers(&mut live.answered_at).await;
+            // kubectl waits for the end of a setup, whose steps would show how the puzzle is made.
+            if self.inner.setting_up.try_lock().is_err() {
+                return ApplicationUpdate::Unchanged;
+            }
+            if !is_available {
+                return ApplicationUpdate::Unavailable;
+            }
+            self.update_graph(&mut live);
+            if known == Some(live.version) {
+                return ApplicationUpdate::Unchanged;
+            }
+            ApplicationUpdate::Changed { graph: live.graph.clone(), version: live.version }
+        })
+    }
+
+    fn update_graph(&self, live: &mut LiveApplication) {
+        let has_changed = live.read_objects(self.cluster());
+        let objects = Vec::from_iter(live.objects.values().map(|(_, object)| object));
+        let is_exam = self.mode() == Mode::Exam;
+        let calls = if is_exam { Vec::new() } else { self.recent_calls(&objects) };
+        if !has_changed && calls == live.calls {
+            return;
+        }
+        let mut graph = ApplicationGraph::new(&objects, &calls);
+        if is_exam {
+            graph.remove_diagnosis();
+        }
+        live.calls = calls;
+        if graph != live.graph {
+            live.graph = graph;
+            live.version += 1;
+        }
+    }
+
+    /// Leaves out the calls during hidden setups.
+    fn recent_calls(&self, objects: &[&Value]) -> Vec<PodCall> {
+        let clock = self.cluster().world().clock();
+        let now = clock.elapsed();
+        let hidden = self.hidden_setups();
+        let mut calls = Vec::new();
+        for pod in objects.iter().filter(|object| object["kind"] == "Pod") {
+            let Some(uid) = pod["metadata"]["uid"].as_str() else { continue };
+            for call in self.cluster().calls_of(uid) {
+                let date = clock.date_at(call.at);
+                let is_hidden = hidden.iter().any(|task| self.inner.run.was_setting_up(*task, date));
+                if now < call.at + CALL_LIFETIME && !is_hidden {
+                    calls.push(PodCall::new(pod, &call, date, now));
+                }
+            }
+        }
+        calls
+    }
+
+    /// A server that runs can still be cut off from etcd, by a fault in the network or by a mistake in its manifest. Only
+    /// where that is possible, this sends a request, as the dashboard does.
+    async fn api_server_answers(&self, answered_at: &mut Option<Duration>) -> bool {
+        let cluster = self.cluster();
+        let world = cluster.world();
+        let is_running = cluster.components().iter().any(|component| {
+            matches!(component.target, Target::ApiServer(_)) && component.state == ComponentState::Running
+        });
+        if !is_running || !self.can_read_store() {
+            *answered_at = None;
+            return false;
+        }
+        if cluster.spec().control_plane.is_none() && !world.network().has_rules() {
+            return true;
+        }
+        let now = world.clock().elapsed();
+        let is_known = answered_at
+            .is_some_and(|at| now < at + ANSWER_LIFETIME || world.sleep().is_undisturbed_since(at));
+        // While the clock is paused, a request would not end.
+        if !is_known && !world.clock().is_frozen() {
+            let response = self.read_as_dashboard("/api/v1/namespaces/default", "application/json").await;
+            *answered_at = matches!(response, Ok((200, _))).then_some(now);
+        }
+        answered_at.is_some()
+    }
+}

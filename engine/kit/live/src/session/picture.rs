@@ -1,0 +1,152 @@
+//! The picture of a live lab, and its objects for the dashboard. Both read as the grader's component, whose requests
+//! are neither recorded nor seen by checks.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use labkit_api::UserInfo;
+use labkit_cluster::client::Body;
+use labkit_cluster::etcd::records::watch_events;
+use labkit_replay::hidden_setup::SetupFilter;
+use labkit_reports::picture::{Extractor, Frame, Part, Selection, Sources, apply, is_pictured_key};
+use labkit_reports::store_history;
+use labkit_sim::{Record, RecordId};
+use labkit_text::Text;
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::Value;
+
+use super::Session;
+
+/// Number of frames that a reader can go back.
+const FRAMES_MAX: usize = 2_000;
+
+/// Maximum number of frames that one request adds for messages.
+const NEW_MESSAGES_MAX: usize = 150;
+
+/// How long to wait for etcd's history. Without it, the pods are inferred from the trace.
+const HISTORY_TIMEOUT: Duration = Duration::from_secs(1);
+
+const DASHBOARD_NAMESPACE: &str = "kubernetes-dashboard";
+
+/// The frames so far. They are computed only on request.
+#[derive(Debug)]
+pub(super) struct LivePicture {
+    extractor: Extractor,
+    setups: SetupFilter,
+    /// The last record, the number of state changes, and the last revision that the extractor has read.
+    read: (RecordId, usize, i64),
+    /// The cluster before the oldest frame.
+    scene: BTreeMap<String, Part>,
+    frames: VecDeque<Frame>,
+    /// Number of frames so far, including those that were dropped.
+    count: usize,
+}
+
+/// The frames of a live lab since a position.
+#[derive(Debug, Clone, PartialEq, Serialize, JsonSchema)]
+pub struct NewFrames {
+    /// Set if the frames do not continue at the requested position. They then replace all earlier ones.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub scene: Option<BTreeMap<String, Part>>,
+    pub frames: Vec<Frame>,
+    /// The position for the next request.
+    pub position: usize,
+}
+
+impl LivePicture {
+    pub fn new(hides_states: bool) -> LivePicture {
+        let (setups, read, scene, frames) = Default::default();
+        LivePicture { extractor: Extractor::live(hides_states), setups, read, scene, frames, count: 0 }
+    }
+
+    fn since(&self, position: Option<usize>) -> NewFrames {
+        let dropped = self.count - self.frames.len();
+        let known = position.filter(|position| (dropped..=self.count).contains(position));
+        NewFrames {
+            scene: known.is_none().then(|| self.scene.clone()),
+            frames: self.frames.range(known.map_or(0, |position| position - dropped)..).cloned().collect(),
+            position: self.count,
+        }
+    }
+}
+
+impl Session {
+    /// Returns the frames after a position, or all that are kept.
+    pub fn frames(&self, since: Option<usize>) -> BoxFuture<'_, NewFrames> {
+        Box::pin(async move {
+            let (run, mut live) = (&self.inner.run, self.inner.picture.lock().await);
+            let (last_record, state_count, revision) = live.read;
+            let trace = self.cluster().world().trace().since(last_record);
+            let (states, faults, loads) =
+                (self.cluster().state_changes(state_count), self.faults(), run.load_ids());
+            let store = if (last_record == 0 || trace.iter().any(writes_pictured_key))
+                && self.can_read_store()
+            {
+                store_history::history_since(&run.cluster, revision, is_pictured_key, HISTORY_TIMEOUT).await
+            } else {
+                None
+            };
+            live.read = (
+                trace.last().map_or(last_record, |record| record.id),
+                state_count + states.len(),
+                store.as_ref().map_or(revision, |history| history.present),
+            );
+            let (store, start) = (store.as_ref(), run.picture_start());
+            let hidden = &self.hidden_records(&mut live.setups, &trace);
+            let sources = Sources {
+                trace: &trace,
+                states: &states,
+                store,
+                faults: &faults,
+                loads: &loads,
+                start,
+                hidden,
+            };
+            let excerpt = live.extractor.read(sources, &BTreeSet::new());
+            let picture = excerpt.picture(&Selection::default(), NEW_MESSAGES_MAX).unwrap_or_default();
+            live.scene.extend(picture.scene);
+            live.count += picture.frames.len();
+            live.frames.extend(picture.frames);
+            let excess = live.frames.len().saturating_sub(FRAMES_MAX);
+            let LivePicture { scene, frames, .. } = &mut *live;
+            frames.drain(..excess).for_each(|frame| apply(scene, frame.set));
+            live.since(since)
+        })
+    }
+
+    /// Without a leader, a read would wait for as long as the clock is paused. While Raft messages are held, it would
+    /// add to the messages that the student delivers.
+    pub(super) fn can_read_store(&self) -> bool {
+        let cluster = self.cluster();
+        super::why::has_stored_objects(cluster)
+            && cluster.etcd().leader().is_some()
+            && !cluster.holds_messages()
+    }
+
+    /// Reads a path of the API as the dashboard's service account. Returns the status code and the body.
+    pub fn read_as_dashboard<'a>(
+        &'a self,
+        path: &'a str,
+        accept: &'a str,
+    ) -> BoxFuture<'a, Result<(u16, Value), Text>> {
+        Box::pin(async move {
+            // A stored binding would change the lab's revisions, so a group grants the access.
+            let groups = ["system:serviceaccounts", "system:authenticated", "system:masters"];
+            let user =
+                UserInfo::new(&format!("system:serviceaccount:{DASHBOARD_NAMESPACE}:dashboard"), &groups);
+            let request = http::Request::get(path).header(http::header::ACCEPT, accept).extension(user);
+            let request = request.body(Default::default()).map_err(|error| error.to_string())?;
+            let response =
+                self.inner.run.grader()?.forward(request).await.map_err(|error| error.to_string())?;
+            let code = response.status().as_u16();
+            let Body::Full(body) = response.into_body().into_full() else { return Ok((code, Value::Null)) };
+            Ok((code, serde_json::from_slice(&body).map_err(|error| error.to_string())?))
+        })
+    }
+}
+
+fn writes_pictured_key(record: &Record) -> bool {
+    record.to.starts_with("apiServer/") && watch_events(record).iter().any(|(_, key, _)| is_pictured_key(key))
+}

@@ -1,0 +1,137 @@
+//! Follows the points of a live lab, including those of an unfinished task, so that saved work can claim them. The
+//! student gets no verdict from this, so it costs no try.
+
+use std::time::Duration;
+
+use labkit_checks::{judge_now, verdicts};
+use labkit_reports::report::CheckReport;
+
+use super::Session;
+
+/// Limits of the pause between two evaluations. It grows with the time since the student's last action.
+const PAUSE_MIN: Duration = Duration::from_millis(100);
+const PAUSE_MAX: Duration = Duration::from_secs(600);
+
+#[derive(Debug, Default)]
+pub(super) struct PointsLog {
+    /// Each new total, with the time at which it was found.
+    totals: Vec<(Duration, u32)>,
+    /// The count of [`Session::snapshot_changes`] at the start of the last evaluation.
+    evaluated: Option<u64>,
+}
+
+impl PointsLog {
+    fn latest(&self) -> Option<u32> {
+        self.totals.last().map(|(_, points)| *points)
+    }
+}
+
+impl Session {
+    /// The points at the last evaluation. `None` before the first one, and in a lab that shows no points.
+    pub fn points(&self) -> Option<u32> {
+        self.inner.points.borrow().latest()
+    }
+
+    /// Waits until [`Session::points`] has another value.
+    pub async fn wait_for_other_points(&self, points: Option<u32>) {
+        let mut log = self.inner.points.subscribe();
+        log.wait_for(|log| log.latest() != points).await.map(drop).expect("the session holds the sender");
+    }
+
+    /// Waits until the points reflect the actions so far. A check can take arbitrarily long.
+    pub async fn wait_for_points(&self) {
+        let changes = Some(self.snapshot_changes());
+        let mut log = self.inner.points.subscribe();
+        log.wait_for(|log| log.evaluated >= changes).await.map(drop).expect("the session holds the sender");
+    }
+
+    pub(super) fn points_at(&self, at: Duration) -> Option<u32> {
+        let log = self.inner.points.borrow();
+        log.totals.iter().rfind(|(found, _)| *found <= at).map(|(_, points)| *points)
+    }
+
+    /// Notes the results of the task with this index, unless a later one has begun.
+    pub(super) fn note_points(&self, index: usize, checks: &[CheckReport]) {
+        let total: u32 = {
+            let state = self.inner.state.lock();
+            if state.task != index || !self.mode().shows_results() {
+                return;
+            }
+            let open = if state.done.contains_key(&index) { &[] } else { checks };
+            state.done.values().flatten().chain(open).map(|check| check.points).sum()
+        };
+        if self.points() != Some(total) {
+            let now = self.inner.run.now();
+            self.inner.points.send_modify(|log| log.totals.push((now, total)));
+        }
+    }
+
+    /// Evaluates the current task after each action, and more and more rarely while only the cluster changes.
+    pub(super) async fn follow_points(self) {
+        let run = &self.inner.run;
+        let mut acted = run.now();
+        loop {
+            let actions = self.snapshot_changes();
+            let changes = run.change_count();
+            let began = run.now();
+            self.evaluate_points(actions).await;
+            self.inner.points.send_modify(|log| log.evaluated = Some(actions));
+            let pause = ((run.now() - acted) / 8).max((run.now() - began) * 10).clamp(PAUSE_MIN, PAUSE_MAX);
+            let changed = async {
+                tokio::time::sleep(pause).await;
+                run.wait_for_change(changes).await;
+            };
+            tokio::select! {
+                biased;
+                () = self.wait_for_snapshot_change(actions) => acted = run.now(),
+                () = changed, if !self.has_task_ended() => {}
+            }
+        }
+    }
+
+    async fn evaluate_points(&self, actions: u64) {
+        let clock = self.cluster().world().clock();
+        let guard = self.lock_judging().await;
+        // While Raft messages are held, only the student's requests may be in flight.
+        if self.cluster().holds_messages() {
+            return;
+        }
+        // With a stopped clock, a check may never end, and must not block the student's commands.
+        let abandoned = async {
+            clock.frozen().await;
+            drop(guard);
+            self.wait_for_snapshot_change(actions).await;
+        };
+        tokio::select! {
+            biased;
+            () = self.judge_quietly() => {}
+            () = abandoned => {}
+        }
+    }
+
+    async fn judge_quietly(&self) {
+        let run = &self.inner.run;
+        let index = self.inner.state.lock().task;
+        if self.has_task_ended() {
+            return self.note_points(index, &[]);
+        }
+        let task = &self.lab().tasks[index];
+        let watches = self.inner.state.lock().watches.clone();
+        run.trials.note_actions(Some(self.snapshot_changes()), run.now());
+        let mut judgements = judge_now(run, task, &watches).await;
+        let mut judged = task.checks.iter().zip(&judgements);
+        let has_only_questions = judged.all(|(check, judged)| check.answer.is_some() || judged.passed);
+        for (check, judgement) in task.checks.iter().zip(&mut judgements) {
+            let Some(question) = &check.answer else { continue };
+            // The history shows the points, which would tell for free whether this answer is correct.
+            if run.answered(&question.id).is_some_and(|answer| !self.may_confirm(question, &answer)) {
+                judgement.passed = false;
+                judgement.result.held = 0;
+            }
+        }
+        self.note_points(index, &verdicts(task, judgements));
+        if has_only_questions {
+            self.begin_work_ahead_within(index).await;
+        }
+    }
+}

@@ -1,0 +1,408 @@
+//! Resets one task of a live lab. Each task builds on the cluster that the earlier ones leave, so the lab returns to the
+//! moment at which the task began. The work in later tasks is set aside, and repeated when they begin again. It is
+//! recorded and evaluated like new work, so a submission still describes a single run.
+//!
+//! Work that was saved for another version of the lab is treated in the same way, beginning with the first task. So is
+//! the return to an earlier task of an exam, which keeps the work in that task.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use labkit_course::Lab;
+use labkit_replay::RecordedAnswer;
+use labkit_reports::report::CheckReport;
+use labkit_steps::Step;
+use labkit_text::text;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::Session;
+use super::snapshot::{RecordedEnd, Snapshot};
+use crate::recording::RecordedStep;
+
+/// The work in a task that follows a task that was reset.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct LaterWork {
+    /// Their times are measured from the start of the task.
+    steps: Vec<RecordedStep>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    webhooks: Vec<RecordedAnswer>,
+    answers: BTreeMap<String, Value>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    ahead_ms: Option<u64>,
+    /// `None` if the student was still working on the task.
+    end: Option<LaterEnd>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct LaterEnd {
+    lasted_ms: u64,
+    /// The time until the setup of the next task, or until the reset.
+    #[serde(default)]
+    pause_ms: u64,
+    points: u32,
+    /// Whether all checks had passed.
+    #[serde(default)]
+    done: bool,
+}
+
+impl LaterWork {
+    fn is_empty(&self) -> bool {
+        self.end.is_none() && self.steps.is_empty() && self.answers.is_empty()
+    }
+
+    /// Takes over the steps between the previous task and this one, because that task has to be done again.
+    fn take_steps_after(&mut self, previous: &LaterWork) {
+        let Some(end) = previous.end else { return };
+        let between = previous.steps.iter().filter(|step| step.after_task).map(|step| RecordedStep {
+            at_ms: step.at_ms.saturating_sub(end.lasted_ms),
+            after_task: false,
+            ..step.clone()
+        });
+        let between: Vec<RecordedStep> = between.collect();
+        if between.is_empty() {
+            return;
+        }
+        let steps = self.steps.iter_mut().map(|step| &mut step.at_ms);
+        let webhooks = self.webhooks.iter_mut().map(|recorded| &mut recorded.at_ms);
+        let lasted = self.end.as_mut().map(|end| &mut end.lasted_ms);
+        for at_ms in steps.chain(webhooks).chain(&mut self.ahead_ms).chain(lasted) {
+            *at_ms = at_ms.saturating_add(end.pause_ms);
+        }
+        self.steps.splice(0..0, between);
+    }
+}
+
+impl Snapshot {
+    /// The steps that were set aside by the reset of a task.
+    pub fn later_steps(&self) -> impl Iterator<Item = &Step> {
+        self.later.values().flat_map(|work| &work.steps).map(|recorded| &recorded.step)
+    }
+
+    /// Sets all work aside, so that a changed lab repeats it and checks it again. Returns `false`, and leaves the snapshot
+    /// unusable, if a task with work is not in its place any more, or if only one of the two is an exam.
+    pub fn adapt_to(&mut self, lab: &Lab) -> bool {
+        if self.exam.is_some() != lab.mode().has_time_limit() || self.tasks.len() > lab.tasks.len() + 1 {
+            return false;
+        }
+        *self = self.with_limited_absences().into_owned();
+        let done = self.done.clone();
+        for step in self.steps.iter_mut().filter(|step| step.task.is_none()) {
+            step.task = self.tasks.iter().rposition(|began| *began <= step.at_ms);
+        }
+        for index in self.ends.len()..self.tasks.len() {
+            self.ends.push(self.tasks.get(index + 1).map(|next| RecordedEnd { at_ms: *next, done: true }));
+        }
+        self.answers.retain(|id, _| lab.tasks.iter().any(|task| lab.asks(task, id)));
+        for index in (0..self.tasks.len()).rev() {
+            let work = self.take_work(lab);
+            // A task that the student has opened stays open, even without work.
+            let is_known = self.task_ids.get(index) == lab.tasks.get(index).map(|task| &task.id);
+            if !work.is_empty() {
+                self.later.insert(index, work);
+            } else if index > 0 && index < lab.tasks.len() && is_known {
+                self.later.entry(index).or_insert(work);
+            }
+            self.tasks.truncate(index.max(1));
+        }
+        (self.hints, self.failed) = Default::default();
+        self.later.keys().all(|index| {
+            lab.tasks.get(*index).is_some_and(|task| match self.task_ids.get(*index) {
+                Some(id) => *id == task.id,
+                // Without ids, a task is recognized by any of its checks.
+                None => done.get(index).is_none_or(|checks| {
+                    checks.is_empty()
+                        || checks.iter().any(|old| task.checks.iter().any(|new| new.id == old.id))
+                }),
+            })
+        })
+    }
+
+    /// The points of the tasks that have ended.
+    pub fn points_of_ended_tasks(&self) -> u32 {
+        self.done.values().flatten().fold(0, |sum, check| check.points.saturating_add(sum))
+    }
+
+    /// Goes back to a time after the student's last change. A task that has ended since then is open again.
+    pub(super) fn rewind_to(&mut self, at_ms: u64, lab: &Lab) {
+        if let Some(index) = self.ends.iter().position(|end| end.is_some_and(|end| end.at_ms > at_ms)) {
+            self.set_aside_after(index, lab);
+            self.ends[index] = None;
+            self.done.remove(&index);
+            self.answered.retain(|id, _| !lab.asks(&lab.tasks[index], id));
+            self.failed.clear();
+            self.passed.clear();
+        }
+        self.at_ms = self.tasks.last().map_or(at_ms, |began| at_ms.max(*began));
+        self.steps.retain(|step| step.at_ms <= self.at_ms);
+        self.webhooks.retain(|recorded| recorded.at_ms < self.at_ms);
+        self.ahead.retain(|_, ahead_ms| *ahead_ms <= self.at_ms);
+    }
+
+    /// Sets the work in all tasks after this one aside.
+    fn set_aside_after(&mut self, index: usize, lab: &Lab) {
+        if self.exam.is_some() {
+            self.end_current_task();
+        }
+        for later in (index + 1..self.tasks.len()).rev() {
+            let work = self.take_work(lab);
+            if !work.is_empty() {
+                self.later.insert(later, work);
+            }
+            self.tasks.pop();
+            // These are indexes into the hints of the current task.
+            self.hints.clear();
+        }
+        self.setups.retain(|task, _| *task <= index);
+    }
+
+    fn end_current_task(&mut self) {
+        self.ends.resize(self.tasks.len(), None);
+        if let Some(end) = self.ends.last_mut() {
+            end.get_or_insert(RecordedEnd { at_ms: self.at_ms, done: false });
+        }
+    }
+
+    /// Leaves out the steps that have been repeated so far, if the current task still has its work set aside.
+    pub(super) fn without_partial_repetition(mut self, lab: &Lab) -> Snapshot {
+        if self.tasks.len().checked_sub(1).is_some_and(|current| self.later.contains_key(&current)) {
+            self.take_work(lab);
+        }
+        self
+    }
+
+    /// Appends the work that was set aside. In an exam it counts, in whichever task the student is at the end.
+    pub(super) fn with_later_work(mut self, lab: &Lab) -> Snapshot {
+        let mut later = std::mem::take(&mut self.later);
+        later.retain(|index, _| (self.tasks.len().saturating_sub(1)..lab.tasks.len()).contains(index));
+        for (index, LaterWork { steps, webhooks, answers, end, .. }) in later {
+            while self.tasks.len() <= index {
+                self.end_current_task();
+                self.tasks.push(self.at_ms);
+                self.ends.push(None);
+            }
+            let (began, last_step) = (self.at_ms, steps.last().map_or(0, |step| step.at_ms));
+            self.at_ms = began.saturating_add(end.map_or(last_step, |end| end.lasted_ms));
+            self.steps.extend(
+                steps
+                    .into_iter()
+                    .map(|step| RecordedStep { at_ms: began.saturating_add(step.at_ms), ..step }),
+            );
+            for recorded in webhooks {
+                self.webhooks
+                    .push(RecordedAnswer { at_ms: began.saturating_add(recorded.at_ms), ..recorded });
+            }
+            self.answers.extend(answers);
+        }
+        self
+    }
+
+    /// Removes the work in the last task that has begun, and returns it.
+    fn take_work(&mut self, lab: &Lab) -> LaterWork {
+        let index = self.tasks.len() - 1;
+        let (began, end) = (self.tasks[index], self.ends.get(index).copied().flatten());
+        self.ends.truncate(index);
+        let left_ms = self.setups.get(&(index + 1)).copied().unwrap_or(self.at_ms);
+        self.at_ms = began;
+        let mut steps = self.steps.split_off(self.steps.partition_point(|step| step.task < Some(index)));
+        self.omissions.retain(|omission| omission.task < index);
+        steps.retain(|step| step.after_task || end.is_none_or(|end| step.at_ms <= end.at_ms));
+        steps.iter_mut().for_each(|step| step.at_ms = step.at_ms.saturating_sub(began));
+        let mut webhooks =
+            self.webhooks.split_off(self.webhooks.partition_point(|recorded| recorded.task < index));
+        webhooks.iter_mut().for_each(|recorded| recorded.at_ms = recorded.at_ms.saturating_sub(began));
+        let is_earlier = |id: &String| lab.tasks[..index].iter().any(|task| lab.asks(task, id));
+        let (earlier, answers) =
+            std::mem::take(&mut self.answers).into_iter().partition(|(id, _)| is_earlier(id));
+        self.answers = earlier;
+        self.answered.retain(|id, _| is_earlier(id));
+        let points = points(&self.done.remove(&index).unwrap_or_default());
+        LaterWork {
+            steps,
+            webhooks,
+            answers,
+            ahead_ms: self.ahead.remove(&index).map(|ahead_ms| ahead_ms.saturating_sub(began)),
+            end: end.map(|end| LaterEnd {
+                lasted_ms: end.at_ms.saturating_sub(began),
+                pause_ms: left_ms.saturating_sub(end.at_ms),
+                points,
+                done: end.done,
+            }),
+        }
+    }
+}
+
+/// Keeps the steps that followed the task with this index for the next task, unless a setup came in between.
+fn pass_on_work_ahead(later: &mut BTreeMap<usize, LaterWork>, lab: &Lab, index: usize, work: &LaterWork) {
+    if let Some(next) = later.get_mut(&(index + 1))
+        && lab.tasks.get(index + 1).is_some_and(|task| task.setup.is_empty())
+    {
+        next.take_steps_after(work);
+    }
+}
+
+/// Whether a step ends a fault, or gives the cluster time.
+fn recovers(step: &Step) -> bool {
+    step.start.is_some() || step.heal.is_some() || step.fast_forward.is_some()
+}
+
+fn points(checks: &[CheckReport]) -> u32 {
+    checks.iter().map(|check| check.points).sum()
+}
+
+impl Session {
+    /// Returns a snapshot that restores the lab to the start of a task, or `None` if the task has not begun.
+    pub fn snapshot_before_task(&self, digest: u64, index: usize) -> Option<Snapshot> {
+        let mut snapshot = self.snapshot(digest);
+        snapshot.tasks.get(index)?;
+        snapshot.set_aside_after(index, self.lab());
+        let work = snapshot.take_work(self.lab());
+        pass_on_work_ahead(&mut snapshot.later, self.lab(), index, &work);
+        // What the student did just before opening the task may be the mistake, unless it only ended the last task's faults.
+        let is_between =
+            |recorded: &RecordedStep| recorded.after_task && recorded.task == index.checked_sub(1);
+        let own_work =
+            snapshot.steps.iter().position(|recorded| is_between(recorded) && !recovers(&recorded.step));
+        snapshot.steps.truncate(own_work.unwrap_or(usize::MAX));
+        snapshot.failed.clear();
+        snapshot.passed.clear();
+        Some(snapshot)
+    }
+
+    /// Returns a snapshot that continues a task from the moment at which the student left it, or `None` if it has not ended.
+    pub fn snapshot_within_task(&self, digest: u64, index: usize) -> Option<Snapshot> {
+        let mut snapshot = self.snapshot(digest);
+        let left_ms = (*snapshot.ends.get(index)?)?.at_ms;
+        snapshot.set_aside_after(index, self.lab());
+        snapshot.ends.truncate(index);
+        snapshot.done.remove(&index);
+        snapshot.steps.retain(|step| step.at_ms <= left_ms);
+        snapshot.webhooks.retain(|recorded| recorded.at_ms <= left_ms);
+        snapshot.at_ms = left_ms;
+        Some(snapshot)
+    }
+
+    /// The number of tasks whose work is repeated when they begin.
+    pub fn later_tasks(&self) -> usize {
+        self.inner.state.lock().later.len()
+    }
+
+    /// Repeats the work of an [adapted](Snapshot::adapt_to) snapshot, and tells the student how much of it is kept.
+    pub(super) async fn repeat_adapted_work(&self) {
+        let _guard = self.lock_judging().await;
+        let ended = self.inner.state.lock().later.values().filter(|work| work.end.is_some()).count();
+        self.repeat_later_work().await;
+        let (kept, number) = {
+            let state = self.inner.state.lock();
+            (state.done.len(), state.task + 1)
+        };
+        self.warn(if kept >= ended {
+            text!("the lab has changed, so your work was repeated and checked again. All of it is kept")
+        } else {
+            text!("the lab has changed, so your work was repeated and checked again. Task {number} is open again, and earlier tasks are kept. Your work in later tasks is repeated when you reach them")
+        });
+    }
+
+    /// Repeats the work that was set aside for the current task, if there is any.
+    pub(super) fn repeat_later_work(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let (index, work) = {
+                let mut state = self.inner.state.lock();
+                let index = state.task;
+                let Some(work) = state.later.get(&index).cloned() else { return };
+                state.is_restoring = true;
+                (index, work)
+            };
+            let session = self.clone();
+            // A task of its own completes the work even if the request that has ended the previous task is cancelled.
+            let repeated = self.inner.run.component().spawn(async move {
+                let was_paused = session.thaw().await;
+                session.repeat_task(index, work).await;
+                session.inner.state.lock().is_restoring = false;
+                session.pause_again(was_paused).await;
+            });
+            // The world reports a panic as a bug.
+            let _ = repeated.await;
+        })
+    }
+
+    /// Ends the task again if it is as complete as before. Otherwise the student continues with it.
+    async fn repeat_task(&self, index: usize, work: LaterWork) {
+        let (run, number) = (&self.inner.run, index + 1);
+        let clock = self.cluster().world().clock();
+        let count = work.steps.iter().take_while(|step| !step.after_task).count();
+        let (within, afterwards) = work.steps.split_at(count);
+        clock.run_accelerated(self.repeat_to_end(number, within, &work)).await;
+        work.answers.iter().for_each(|(id, answer)| run.answer(id, answer.clone()));
+        // After the end of an exam, the repeated steps were not recorded.
+        if self.exam().is_some_and(|(_, left)| left.is_zero()) {
+            return;
+        }
+        self.inner.state.lock().later.remove(&index);
+        self.inner.recorder.changed();
+        let end = work.end.filter(|_| !self.lab().has_free_order());
+        let Some(LaterEnd { points: before, done: was_done, lasted_ms, pause_ms }) = end else { return };
+        let ended = self.moment();
+        let checks = self.judge_as_graded(index).await;
+        let now = points(&checks);
+        let is_done = self.mode().shows_results() && checks.iter().all(|check| check.verdict.is_good());
+        if now < before && !is_done {
+            self.warn(text!("your earlier work in task {number} was repeated, but now earns {now} points instead of {before}. Complete the task, or run labkit reset --task to start it over"));
+        } else if was_done && !is_done && self.mode().shows_results() {
+            self.warn(text!("your earlier work in task {number} was repeated, but does not pass all of its checks now. Run labkit check to see what is missing"));
+        } else if is_done || number < self.lab().tasks.len() {
+            self.end_task(index, checks, ended, is_done).await;
+            let has_waited = was_done && (pause_ms > 0 || !afterwards.is_empty());
+            if has_waited && number < self.lab().tasks.len() {
+                self.begin_work_ahead();
+                let began = run.now().saturating_sub(Duration::from_millis(lasted_ms));
+                let end_ms = Some(lasted_ms.saturating_add(pause_ms));
+                clock.run_accelerated(self.repeat_steps(number, afterwards, &[], began, end_ms)).await;
+            }
+            self.move_on_from(index).await;
+            return;
+        }
+        pass_on_work_ahead(&mut self.inner.state.lock().later, self.lab(), index, &work);
+    }
+
+    async fn repeat_to_end(&self, number: usize, steps: &[RecordedStep], work: &LaterWork) {
+        let began = self.inner.run.now();
+        let end_ms = work.end.map(|end| end.lasted_ms);
+        let work_ahead = async {
+            if let Some(ahead_ms) = work.ahead_ms
+                && end_ms.is_none_or(|end_ms| ahead_ms < end_ms)
+            {
+                self.sleep_until(began + Duration::from_millis(ahead_ms)).await;
+                self.begin_work_ahead();
+            }
+        };
+        tokio::join!(biased; work_ahead, self.repeat_steps(number, steps, &work.webhooks, began, end_ms));
+    }
+
+    /// Repeats steps whose times count from `began`.
+    async fn repeat_steps(
+        &self,
+        number: usize,
+        steps: &[RecordedStep],
+        webhooks: &[RecordedAnswer],
+        began: Duration,
+        end_ms: Option<u64>,
+    ) {
+        self.inner.recorder.begin_repetition(self.moment().1, webhooks);
+        let at = |at_ms: u64| began + Duration::from_millis(at_ms);
+        for (index, done @ RecordedStep { at_ms, step, .. }) in steps.iter().enumerate() {
+            self.sleep_until(at(*at_ms)).await;
+            let next_ms = steps.get(index + 1).map(|next| next.at_ms).or(end_ms).unwrap_or(*at_ms);
+            if let Err(error) = self.repeat(done, Duration::from_millis(next_ms.saturating_sub(*at_ms))).await
+            {
+                let command = step.command();
+                self.warn(text!("a step of task {number} failed when it was repeated: {command}: {error}"));
+            }
+        }
+        self.sleep_until(at(end_ms.unwrap_or(0))).await;
+        self.inner.recorder.end_repetition(self.moment().1);
+    }
+}

@@ -1,0 +1,179 @@
+//! The saved state of a live lab. A snapshot contains the steps with their times, not the state of the components.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use labkit_notation::duration::millis;
+use labkit_replay::RecordedAnswer;
+use labkit_reports::exam_attempt::ExamAttempt;
+use labkit_reports::report::{CheckReport, StepOutcome};
+use labkit_run::state::TryLog;
+use labkit_sim::Edition;
+use labkit_steps::Step;
+use labkit_work::Release;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde_json::Value;
+
+use super::reset::LaterWork;
+use super::{AcceptedAnswer, Effort, Session};
+use crate::recording::{Omission, Recording};
+
+pub(super) use crate::recording::RecordedStep;
+
+/// All steps and results of a live lab.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(remote = "Self", rename_all = "camelCase")]
+pub struct Snapshot {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) made_with: Option<Release>,
+    pub lab: String,
+    /// Hash of the lab's files. If they have changed, the snapshot must be [adapted](Snapshot::adapt_to).
+    pub digest: u64,
+    /// The lab's [version](labkit_course::LabFolder::version). Snapshots of older versions do not have it.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub(super) lab_version: String,
+    /// Seed of the variants.
+    pub seed: u64,
+    /// Random seed of the run. Snapshots of older versions do not have it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub chance: Option<u64>,
+    /// The date at which the run started, and the time until the lab's setup. Snapshots of older versions have neither.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) date: Option<Timestamp>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) boot_ms: Option<u64>,
+    #[serde(default)]
+    pub(super) edition: Edition,
+    /// Outcomes that depended on timing, such as the winners of elections.
+    #[serde(default)]
+    pub(super) winners: BTreeMap<String, String>,
+    /// Time since the start of the first task.
+    pub at_ms: u64,
+    /// Start time of each task.
+    pub(super) tasks: Vec<u64>,
+    /// The ids of the lab's tasks. Snapshots of older versions do not have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) task_ids: Vec<String>,
+    /// Start time of each setup, by the index of its task.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) setups: BTreeMap<usize, u64>,
+    /// The time from which work has also counted for the next task, by the index of the task before it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) ahead: BTreeMap<usize, u64>,
+    /// End of each task. Snapshots of older versions do not have it; there, each task ended when the next one began.
+    #[serde(default)]
+    pub(super) ends: Vec<Option<RecordedEnd>>,
+    pub(super) steps: Vec<RecordedStep>,
+    /// The answers of webhooks on the student's computer.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) webhooks: Vec<RecordedAnswer>,
+    pub(super) answers: BTreeMap<String, Value>,
+    /// Results of finished tasks.
+    pub(super) done: BTreeMap<usize, Vec<CheckReport>>,
+    pub(super) failed: BTreeSet<String>,
+    /// The checks of the current task that passed when they were last evaluated. A class's wall shows the first other one.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) passed: BTreeSet<String>,
+    pub(super) hints: Vec<usize>,
+    pub(super) faults: u32,
+    #[serde(default)]
+    pub(super) answered: BTreeMap<String, AcceptedAnswer>,
+    /// The work in tasks that follow a task that was reset, by task.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) later: BTreeMap<usize, LaterWork>,
+    #[serde(default)]
+    pub(super) effort: Effort,
+    /// The verdicts on answers, for the questions that have limits.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) tries: BTreeMap<String, TryLog>,
+    /// The attempt, if the lab is an exam.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exam: Option<ExamAttempt>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) omissions: Vec<Omission>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct RecordedEnd {
+    pub at_ms: u64,
+    pub done: bool,
+}
+
+// With `remote = "Self"`, serde derives inherent functions, which these implementations wrap.
+impl<'de> Deserialize<'de> for Snapshot {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Snapshot, D::Error> {
+        let mut snapshot = Snapshot::deserialize(deserializer)?;
+        snapshot.edition = snapshot.edition.with_marks(&mut snapshot.winners);
+        Ok(snapshot)
+    }
+}
+
+impl Serialize for Snapshot {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        Snapshot::serialize(self, serializer)
+    }
+}
+
+impl Snapshot {
+    /// All steps, in order.
+    pub fn steps(&self) -> Vec<&Step> {
+        self.steps.iter().map(|done| &done.step).collect()
+    }
+
+    /// The steps that were not refused, each with its time since the start of the first task, in milliseconds.
+    pub fn accepted_steps(&self) -> Vec<(u64, Step)> {
+        let accepted = self.steps.iter().filter(|done| done.outcome != Some(StepOutcome::Refused));
+        accepted.map(|done| (done.at_ms, done.step.clone())).collect()
+    }
+}
+
+impl Session {
+    /// Creates a snapshot. `digest` is the hash of the lab's files.
+    pub fn snapshot(&self, digest: u64) -> Snapshot {
+        let Recording { boot, tasks, steps, webhooks, omissions, .. } = self.inner.recorder.recording();
+        let began = tasks.first().map_or(Duration::ZERO, |task| task.began);
+        let since = |at: Duration| millis(at.saturating_sub(began));
+        let state = self.inner.state.lock();
+        Snapshot {
+            made_with: Some(Release::current()),
+            lab: self.lab().metadata.name.clone(),
+            digest,
+            lab_version: self.inner.version.clone(),
+            seed: self.inner.seed,
+            chance: Some(self.cluster().world().seed().0),
+            date: Some(self.cluster().world().clock().start_date()),
+            boot_ms: boot.map(millis),
+            edition: self.cluster().world().edition(),
+            winners: self.cluster().world().winners(),
+            at_ms: since(self.inner.run.now()),
+            tasks: tasks.iter().map(|task| since(task.began)).collect(),
+            task_ids: self.lab().tasks.iter().map(|task| task.id.clone()).collect(),
+            setups: (0..)
+                .zip(&tasks)
+                .filter_map(|(index, task)| Some((index, since(task.setup_began?))))
+                .collect(),
+            ahead: (0..).zip(&tasks).filter_map(|(index, task)| Some((index, since(task.ahead?)))).collect(),
+            ends: tasks
+                .iter()
+                .map(|task| task.end.map(|end| RecordedEnd { at_ms: since(end.at), done: end.done }))
+                .collect(),
+            steps,
+            webhooks: webhooks.answers,
+            answers: self.inner.run.answers(),
+            done: state.done.clone(),
+            failed: state.failed.clone(),
+            passed: state.passed.clone(),
+            hints: state.hints.clone(),
+            faults: state.faults,
+            answered: state.answered.clone(),
+            later: state.later.clone(),
+            effort: state.effort.clone(),
+            tries: self.inner.run.try_logs(),
+            exam: self.exam().map(|(attempt, _)| attempt),
+            omissions,
+        }
+        .without_partial_repetition(self.lab())
+    }
+}

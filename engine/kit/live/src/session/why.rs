@@ -1,0 +1,136 @@
+//! `labkit why` in a live lab. The crate `labkit_why` finds the answer, and this module decides how much of it to give.
+
+use std::time::Duration;
+
+use labkit_checks::YOUR_TURN;
+use labkit_cluster::Cluster;
+use labkit_notation::document::{did_you_mean, list_of, suggestion};
+use labkit_text::{Text, text};
+use labkit_why::{ChangeLog, Circumstances, Explanation, Fault, Link, NotFound, Question, State};
+
+use super::Session;
+
+/// Whether the cluster has an API server whose etcd labkit can look into.
+pub(super) fn has_stored_objects(cluster: &Cluster) -> bool {
+    let spec = cluster.spec();
+    spec.api_server.is_some() && spec.etcd.as_ref().is_some_and(|etcd| etcd.external.is_none())
+}
+
+impl Session {
+    /// Explains an object. While the student is meant to find the cause alone, each call adds one link, which counts as a
+    /// hint.
+    pub async fn why(&self, question: Question<'_>, has_given_up: bool) -> Result<Explanation, Text> {
+        let answer =
+            labkit_why::why(self.cluster(), self.change_log()?, &self.circumstances(), question).await;
+        let mut explanation = answer.map_err(|error| not_found(question.object, error))?;
+        if !question.history && !has_given_up && self.is_puzzle() {
+            self.ration(&mut explanation);
+        }
+        Ok(explanation)
+    }
+
+    /// Lists the objects that are stuck, unless the student is meant to find them.
+    pub async fn stuck_objects(
+        &self,
+        namespace: Option<&str>,
+        has_given_up: bool,
+    ) -> Result<Vec<Link>, Text> {
+        let log = self.change_log()?;
+        if !has_given_up && self.is_puzzle() {
+            return Err(text!(
+                "in this task, finding the object is up to you; then ask about it, as in labkit why pod/NAME"
+            ));
+        }
+        Ok(labkit_why::stuck_objects(self.cluster(), log, namespace).await)
+    }
+
+    fn change_log(&self) -> Result<&ChangeLog, Text> {
+        let no_objects =
+            || text!("this lab has no API server, and so no objects; labkit timeline shows what happened");
+        self.inner.changes.as_ref().ok_or_else(no_objects)
+    }
+
+    fn is_puzzle(&self) -> bool {
+        let is_drill = self.lab().metadata.name.starts_with("drill-");
+        self.mode().has_tasks()
+            && !self.is_complete()
+            && (is_drill || self.lab().hides_faults || self.task().id == YOUR_TURN)
+    }
+
+    fn ration(&self, explanation: &mut Explanation) {
+        let (task, links) = (&self.task().id, &explanation.links);
+        let mut state = self.inner.state.lock();
+        let index = state.task;
+        // A text can contain a time, which is different in the next call.
+        let name = |link: &Link| {
+            format!("{} {}", link.subject, link.text.en.replace(|c: char| c.is_ascii_digit(), ""))
+        };
+        let Some(new) = links.iter().position(|link| state.told_links.insert((index, name(link)))) else {
+            return;
+        };
+        state.effort.count_hint(task);
+        self.inner.recorder.changed();
+        // The past of an object that works leads to no cause.
+        if explanation.state == State::Healthy && links.iter().skip(1).all(|link| link.at_ms.is_some()) {
+            state.told_links.extend(links.iter().map(|link| (index, name(link))));
+        } else {
+            explanation.withhold_after(new + 1);
+        }
+    }
+
+    fn circumstances(&self) -> Circumstances {
+        let run = &self.inner.run;
+        let setups = run.task_setups().into_iter().enumerate();
+        let preparations = Vec::from_iter(
+            setups.map(|(task, (before, last))| if task == 0 { 0..=last } else { before + 1..=last }),
+        );
+        let hidden = Vec::from_iter(self.hidden_setups().into_iter().map(|task| preparations[task].clone()));
+        let mut faults = self.faults();
+        faults.retain(|fault| {
+            fault.error.is_none() && !hidden.iter().any(|records| records.contains(&(fault.after + 1)))
+        });
+        let faults = faults.into_iter().map(|fault| Fault {
+            is_students: !self.lab().faults().any(|own| own.id == fault.id),
+            at: Duration::from_millis(fault.at_ms),
+            healed: fault.healed_ms.map(Duration::from_millis),
+            verb: fault.verb,
+            target: fault.target,
+        });
+        Circumstances { faults: faults.collect(), preparations, hidden }
+    }
+}
+
+fn not_found(typed: &str, error: NotFound) -> Text {
+    let typed = typed.escape_debug();
+    match error {
+        NotFound::Reference { known } if known.is_empty() => {
+            text!("`{text}` is not a valid object reference; use KIND/NAME", text = typed)
+        }
+        NotFound::Reference { known } => text!("`{typed}` needs its kind: {known}", known = known.join(", ")),
+        NotFound::Kind { kind, known } => {
+            text!(
+                "unknown kind `{kind}`; {help}",
+                help = suggestion(&kind, known.iter().map(String::as_str)),
+                kind = kind.escape_debug()
+            )
+        }
+        NotFound::Name { namespaces, .. } if !namespaces.is_empty() => {
+            let namespaces = list_of(namespaces.iter().map(String::as_str));
+            text!("{typed} is in another namespace; add -n with one of these: {namespaces}")
+        }
+        NotFound::Name { known, .. } if known.is_empty() => {
+            text!("there is no {typed}, and no other object of its kind")
+        }
+        NotFound::Name { name, known, .. } => {
+            let names = known.iter().map(String::as_str);
+            // The names of pods begin with that of their workload.
+            let help = match did_you_mean(&name, names.clone())
+                .or_else(|| names.clone().find(|own| own.starts_with(&name)))
+            {
+                Some(near) => text!("did you mean `{near}`?"),
+                None => suggestion(&name, names),
+            };
+            text!("there is no {typed}; {help}")
+        }
+    }
+}

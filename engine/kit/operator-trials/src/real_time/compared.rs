@@ -1,0 +1,201 @@
+//! Tests an operator without a lab. The steps apply sample objects and delete them again. After each step, a run with a
+//! fault must arrive at the objects of the undisturbed runs.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use labkit_checks::trial_run::{Outcome, set_up};
+use labkit_checks::{Check, Tested, TrialCheck};
+use labkit_cluster::Cluster;
+use labkit_run::program_cases::Case;
+use labkit_run::state::Run;
+use labkit_steps::{Apply, Delete, Manifest, Step, run_step};
+use labkit_text::{Text, text};
+use serde_json::Value;
+
+use crate::real_time::end_state::{EndState, Reference};
+use crate::real_time::{Attempt, Subject};
+
+/// A run whose objects are as expected, and have then changed again, so often, has failed.
+const RELAPSES_MAX: usize = 3;
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The objects in a file or a folder.
+#[derive(Debug, Clone)]
+pub struct Samples {
+    pub path: String,
+    pub objects: Vec<Value>,
+}
+
+/// What happens in each run.
+#[derive(Debug)]
+pub struct Scenario {
+    setup: Vec<Step>,
+    /// The objects are compared after each group of steps. The last group deletes the samples.
+    groups: Vec<Vec<Step>>,
+    /// A run goes on after this much silence.
+    settling_time: Duration,
+    /// The fields that are not compared.
+    ignored: Vec<String>,
+}
+
+/// The objects after each group of steps, as far as two undisturbed runs agree.
+#[derive(Debug)]
+pub struct Expected(Vec<Reference>);
+
+impl Samples {
+    fn step(&self) -> Step {
+        let (file, manifest) = (Some(self.path.clone()), Some(self.objects.clone().into()));
+        Step { apply: Some(Apply(Manifest { file, manifest, ..Manifest::default() })), ..Step::default() }
+    }
+}
+
+impl Scenario {
+    pub fn new(
+        definitions: &[Samples],
+        samples: &[Samples],
+        settling_time: Duration,
+        ignored: Vec<String>,
+    ) -> Scenario {
+        let mut groups = Vec::from_iter(samples.iter().map(|samples| vec![samples.step()]));
+        groups.push(deletions(definitions, samples));
+        Scenario { setup: definitions.iter().map(Samples::step).collect(), groups, settling_time, ignored }
+    }
+
+    /// Returns what two undisturbed runs have in common.
+    pub fn expected(&self, one: &Attempt, other: &Attempt) -> Expected {
+        let pairs = one.states.iter().zip(&other.states);
+        Expected(pairs.map(|(one, other)| Reference::of(one, other, &self.ignored)).collect())
+    }
+
+    /// Runs one case. Without `expected`, it only has to end.
+    pub async fn attempt(
+        &self,
+        subject: &Subject,
+        cluster: Cluster,
+        case: &Case,
+        expected: Option<&Expected>,
+    ) -> Attempt {
+        let (run, program, mut states) = (Run::of_trial(cluster), subject.program(), Vec::new());
+        let tested = Tested { run: &run, name: &subject.name, program: &program, case };
+        let played = self.play(&tested, subject.patience, expected, &mut states).await;
+        let end = run.cluster.programs().end(&subject.name);
+        let checks = end.map_or(played, Err).map(|()| Vec::new());
+        let does = [self.describe(states.len())].into_iter().chain(tested.happened()).collect::<Vec<_>>();
+        let outcome =
+            Outcome { run: Some(run.clone()), checks, does: Text::joined(&does, " "), lasting_error: None };
+        let trial = TrialCheck { program: Some(subject.name.clone()), ..TrialCheck::default() };
+        let mut attempt = Attempt::of(&run, &trial, &Check::default(), outcome).await;
+        // Only the last group has several steps.
+        attempt.baseline.step_groups = (0..self.groups.len()).collect();
+        Attempt { states, ..attempt }
+    }
+
+    async fn play(
+        &self,
+        tested: &Tested<'_>,
+        patience: Duration,
+        expected: Option<&Expected>,
+        states: &mut Vec<EndState>,
+    ) -> Result<(), Text> {
+        let run = tested.run;
+        let booted = run.etcd_revision();
+        run.cluster.world().clock().run_accelerated(set_up(run, &self.setup)).await?;
+        run.begin_task();
+        tested.start().await?;
+        for (index, group) in self.groups.iter().enumerate() {
+            tested.before_step(index).await;
+            for step in group {
+                let failed = |error| text!("`{step}` did not work: {error}", step = step.command());
+                run_step(run, step, false, None).await.map_err(failed)?;
+            }
+            match expected {
+                None => tested.command_settled(self.settling_time).await?,
+                Some(Expected(references)) => {
+                    let is_last = index + 1 == self.groups.len();
+                    let differences =
+                        || references[index].differences(&EndState::read(&run.cluster, booted), is_last);
+                    arrive(tested, self.settling_time, patience, differences).await?;
+                }
+            }
+            states.push(EndState::read(&run.cluster, booted));
+        }
+        require_writes(run, tested)
+    }
+
+    /// Says what was done, if `finished` groups have ended well.
+    fn describe(&self, finished: usize) -> Text {
+        let begun = self.groups.iter().take(finished + 1).flatten();
+        let files =
+            Vec::from_iter(begun.filter_map(|step| step.apply.as_ref()?.0.file.as_deref())).join(", ");
+        if finished + 1 >= self.groups.len() {
+            text!("We applied {files}, and deleted the samples again.")
+        } else {
+            text!("We applied {files}.")
+        }
+    }
+}
+
+/// Waits until the objects are as expected and stay so. Fails if the command rests before that.
+async fn arrive(
+    tested: &Tested<'_>,
+    settling_time: Duration,
+    patience: Duration,
+    differences: impl Fn() -> Option<Text>,
+) -> Result<(), Text> {
+    let verdict = || differences().map_or(Ok(()), Err);
+    for _ in 0..RELAPSES_MAX {
+        let arrival = async {
+            while differences().is_some() {
+                tokio::time::sleep(POLL_INTERVAL).await;
+            }
+        };
+        tokio::select! {
+            () = arrival => {}
+            rested = tested.command_settled(patience) => return verdict().and(rested),
+        }
+        // A retry can still double what is right now.
+        tested.command_settled(settling_time).await?;
+        if differences().is_none() {
+            break;
+        }
+    }
+    verdict()
+}
+
+fn require_writes(run: &Arc<Run>, tested: &Tested<'_>) -> Result<(), Text> {
+    let trial = TrialCheck { program: Some(tested.name.to_owned()), ..TrialCheck::default() };
+    if tested.case.mishaps.is_empty() && labkit_checks::baseline(run, &trial).writes.is_empty() {
+        return Err(text!(
+            "the command wrote nothing, so there is nothing to test; check that it watches the namespaces of the samples"
+        ));
+    }
+    Ok(())
+}
+
+/// Deletes the samples of the defined kinds, so that the operator still has the other ones. If there are none, deletes all
+/// but the namespaces.
+fn deletions(definitions: &[Samples], samples: &[Samples]) -> Vec<Step> {
+    let objects = |all: &'_ [Samples]| Vec::from_iter(all.iter().flat_map(|samples| samples.objects.clone()));
+    let (definitions, mut samples) = (objects(definitions), objects(samples));
+    let is_defined =
+        |object: &Value| definitions.iter().any(|own| own["spec"]["names"]["kind"] == object["kind"]);
+    let has_defined = samples.iter().any(is_defined);
+    samples.retain(|object| if has_defined { is_defined(object) } else { object["kind"] != "Namespace" });
+    let mut steps = Vec::new();
+    for object in samples {
+        let text = |value: &Value| value.as_str().map(str::to_owned);
+        let delete = Delete {
+            kind: text(&object["kind"]).unwrap_or_default(),
+            api_version: text(&object["apiVersion"]),
+            name: text(&object["metadata"]["name"]),
+            namespace: text(&object["metadata"]["namespace"]),
+            ..Delete::default()
+        };
+        let step = Step { delete: Some(delete), ..Step::default() };
+        if !steps.contains(&step) {
+            steps.push(step);
+        }
+    }
+    steps
+}

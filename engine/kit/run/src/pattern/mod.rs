@@ -1,0 +1,149 @@
+//! Compares an object with a pattern. The book's page on goals states what a pattern means.
+//!
+//! `lists` pairs the items of lists, `operators` has conditions such as `$atLeast`, and `fields` knows Kubernetes' fields.
+
+mod fields;
+mod lists;
+pub(crate) mod operators;
+#[cfg(test)]
+mod tests;
+
+use labkit_api::json::Json;
+use serde_json::{Map, Value};
+
+use fields::{empty_selects_all, means_absent, only_groups_fields, scalars_equal};
+pub(crate) use operators::Operator;
+use operators::searches_text;
+
+/// A field that differs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Difference {
+    /// For example `spec.containers[name=web].image`.
+    pub path: String,
+    pub expected: Value,
+    /// The value at the path, or the whole list if it lacks the item that the path ends with.
+    pub actual: Option<Value>,
+}
+
+impl Difference {
+    /// The actual value for the evidence.
+    pub fn actual_text(&self) -> String {
+        self.actual.as_ref().map_or_else(|| "absent".to_owned(), Value::to_string)
+    }
+
+    /// The path of the list, if the difference is a missing item.
+    pub fn list_path(&self) -> Option<&str> {
+        let is_list = self.actual.as_ref().is_some_and(Value::is_array) && !self.expected.is_array();
+        Some(self.path.strip_suffix(']').filter(|_| is_list)?.rsplit_once('[')?.0)
+    }
+}
+
+/// Returns all differences, and the number of values that were compared.
+pub fn compare(expected: &Value, actual: &Value) -> (Vec<Difference>, u32) {
+    let mut found = Comparison::default();
+    found.value("", expected, Some(actual));
+    (found.differences, found.leaves)
+}
+
+fn matches_at(path: &str, expected: &Value, actual: Option<&Value>) -> bool {
+    let mut found = Comparison::default();
+    found.value(path, expected, actual);
+    found.differences.is_empty()
+}
+
+#[derive(Default)]
+struct Comparison {
+    differences: Vec<Difference>,
+    leaves: u32,
+}
+
+impl Comparison {
+    fn value(&mut self, path: &str, expected: &Value, actual: Option<&Value>) {
+        let actual = actual.filter(|actual| !actual.is_null());
+        let holds = match (expected, actual) {
+            (Value::Object(fields), _) if fields.keys().any(|name| Operator::named(name).is_some()) => {
+                fields.iter().all(|(name, operand)| match Operator::named(name) {
+                    Some(operator) => operator.holds(path, operand, actual),
+                    None => {
+                        matches_at(&below(path, name), operand, actual.and_then(|actual| actual.get(name)))
+                    }
+                })
+            }
+            (Value::Object(fields), Some(Value::Object(found)))
+                if fields.is_empty() && empty_selects_all(path) =>
+            {
+                found.iter().all(|(name, value)| means_absent(&below(path, name), value))
+            }
+            (Value::Object(fields), Some(Value::Object(found))) => return self.fields(path, fields, found),
+            (Value::Object(fields), None)
+                if !fields.is_empty() && (only_groups_fields(path) || has_operator(expected)) =>
+            {
+                fields.iter().all(|(name, field)| matches_at(&below(path, name), field, None))
+            }
+            (Value::Array(items), Some(Value::Array(found))) => return self.list(path, items, found),
+            (_, None) => means_absent(path, expected),
+            (Value::Null, Some(actual)) => means_absent(path, actual),
+            (_, Some(actual)) => scalars_equal(path, expected, actual),
+        };
+        if holds {
+            self.leaves += 1;
+        } else {
+            self.differs(path, expected, actual);
+        }
+    }
+
+    fn fields(&mut self, path: &str, expected: &Map<String, Value>, actual: &Map<String, Value>) {
+        for (name, field) in expected {
+            if name == "command" && searches_text(field) {
+                self.command_line(&below(path, name), field, actual);
+            } else {
+                self.value(&below(path, name), field, actual.get(name));
+            }
+        }
+    }
+
+    /// Searches `command` and `args` as one text. `["sleep 60"]` has the text, but names a program that does not exist.
+    fn command_line(&mut self, path: &str, search: &Value, actual: &Map<String, Value>) {
+        let command = actual.get("command");
+        // A custom resource can have any meaning for `command`.
+        let is_executed = actual.contains_key("image") || path.ends_with("exec.command");
+        if is_executed
+            && let Some(first) = command.and_then(|command| command.get(0))
+            && let Some((program, _)) = first.text().split_once(' ')
+        {
+            self.differs(&format!("{path}[0]"), &program.into(), Some(first));
+        } else if let Some(arguments) = actual.get("args") {
+            let words = command.into_iter().chain([arguments]).flat_map(Json::items);
+            self.value(path, search, Some(&words.cloned().collect()));
+        } else {
+            self.value(path, search, command);
+        }
+    }
+
+    fn differs(&mut self, path: &str, expected: &Value, actual: Option<&Value>) {
+        self.leaves += 1;
+        self.differences.push(Difference {
+            path: path.to_owned(),
+            expected: expected.clone(),
+            actual: actual.cloned(),
+        });
+    }
+}
+
+fn has_operator(pattern: &Value) -> bool {
+    let mut fields = pattern.as_object().into_iter().flatten();
+    fields.any(|(name, field)| Operator::named(name).is_some() || has_operator(field))
+}
+
+/// labkit has no words for such a pattern.
+pub fn has_operator_in_list(pattern: &Value) -> bool {
+    match pattern {
+        Value::Array(items) => items.iter().any(|item| has_operator(item) || has_operator_in_list(item)),
+        Value::Object(fields) => fields.values().any(has_operator_in_list),
+        _ => false,
+    }
+}
+
+fn below(path: &str, name: &str) -> String {
+    if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
+}

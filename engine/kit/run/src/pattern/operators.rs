@@ -1,0 +1,122 @@
+//! Conditions in place of a value, such as `{$atLeast: 500m}`.
+
+use labkit_api::Quantity;
+use labkit_api::json::Json;
+use labkit_notation::template::plain_text;
+use labkit_text::{Text, text};
+use serde_json::Value;
+
+use super::fields::means_absent;
+use super::matches_at;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Operator {
+    Exactly,
+    Contains,
+    Each,
+    AtLeast,
+    AtMost,
+    OneOf,
+    Not,
+}
+
+pub(crate) const OPERATORS: [(&str, Operator); 7] = [
+    ("$exactly", Operator::Exactly),
+    ("$contains", Operator::Contains),
+    ("$each", Operator::Each),
+    ("$atLeast", Operator::AtLeast),
+    ("$atMost", Operator::AtMost),
+    ("$oneOf", Operator::OneOf),
+    ("$not", Operator::Not),
+];
+
+impl Operator {
+    pub fn named(name: &str) -> Option<Operator> {
+        OPERATORS.iter().find(|(known, _)| *known == name).map(|(_, operator)| *operator)
+    }
+
+    pub(super) fn holds(self, path: &str, operand: &Value, actual: Option<&Value>) -> bool {
+        let found = actual.unwrap_or(&Value::Null);
+        let fits = |pattern: &Value| matches_at(path, pattern, actual);
+        let zero = Value::from(0);
+        let number = if actual.is_none() && means_absent(path, &zero) { &zero } else { found };
+        let order = || Some(Quantity::from_value(number).ok()?.cmp(&Quantity::from_value(operand).ok()?));
+        match self {
+            Operator::Exactly => size(operand) == size(found) && (fits(operand) || is_empty(operand, found)),
+            Operator::Contains => {
+                let parts = operand.as_array().map_or(std::slice::from_ref(operand), Vec::as_slice);
+                parts.iter().all(|part| contains(path, found, &plain_text(part)))
+            }
+            Operator::Each => {
+                (found.is_array() || found.is_null())
+                    && found.items().iter().all(|item| matches_at(&format!("{path}[0]"), operand, Some(item)))
+            }
+            Operator::AtLeast => order().is_some_and(|order| order.is_ge()),
+            Operator::AtMost => order().is_some_and(|order| order.is_le()),
+            Operator::OneOf => operand.items().iter().any(fits),
+            Operator::Not => !fits(operand),
+        }
+    }
+
+    /// States the condition. `shown` is its operand in words.
+    pub fn statement(self, subject: &Text, operand: &Value, shown: &Text) -> Text {
+        match self {
+            Operator::Exactly => text!("{subject} is exactly {shown}"),
+            Operator::Contains => text!("{subject} contains {shown}"),
+            Operator::Each => text!("each entry in {subject} matches {shown}"),
+            Operator::AtLeast => text!("{subject} is at least {shown}"),
+            Operator::AtMost => text!("{subject} is at most {shown}"),
+            Operator::OneOf => text!("{subject} is one of {shown}"),
+            Operator::Not if operand.is_null() => text!("{subject} is set"),
+            Operator::Not => text!("{subject} does not match {shown}"),
+        }
+    }
+
+    pub(crate) fn mistake(self, operand: &Value) -> Option<Text> {
+        match self {
+            Operator::AtLeast | Operator::AtMost if Quantity::from_value(operand).is_err() => {
+                Some(text!("write a number or a quantity, such as 3 or 500m"))
+            }
+            Operator::OneOf if operand.items().is_empty() => Some(text!("write a list of alternatives")),
+            Operator::Contains
+                if operand.is_object() || (operand.is_array() && !is_list_of_texts(operand)) =>
+            {
+                Some(text!("write texts; a plain list already means that it contains these items"))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// A command is one text, whichever way it is quoted and divided into words.
+fn contains(path: &str, found: &Value, part: &str) -> bool {
+    let texts = Vec::from_iter([found].into_iter().chain(found.items()).filter_map(Value::as_str));
+    if path.rsplit('.').next() == Some("command") {
+        let plain = |line: &str| Vec::from_iter(line.replace(['"', '\''], "").split_whitespace()).join(" ");
+        let (line, part) = (plain(&texts.join(" ")), plain(part));
+        // `sleep 600` is not a part of `sleep 6000`.
+        let goes_on =
+            |end: usize| part.ends_with(char::is_numeric) && line[end..].starts_with(char::is_numeric);
+        return line.match_indices(&part).any(|(start, _)| !goes_on(start + part.len()));
+    }
+    texts.iter().any(|text| text.contains(part))
+}
+
+/// Whether a pattern looks for a text, or rules one out.
+pub(super) fn searches_text(pattern: &Value) -> bool {
+    pattern.get("$contains").is_some()
+        || pattern.get("$not").is_some_and(searches_text)
+        || pattern["$oneOf"].items().iter().any(searches_text)
+}
+
+fn is_list_of_texts(operand: &Value) -> bool {
+    !operand.items().is_empty() && !operand.items().iter().any(|item| item.is_object() || item.is_array())
+}
+
+fn size(value: &Value) -> usize {
+    value.as_object().map_or(value.items().len(), |fields| fields.len())
+}
+
+fn is_empty(operand: &Value, found: &Value) -> bool {
+    operand.is_object() && found.is_null()
+}

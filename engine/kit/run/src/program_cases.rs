@@ -1,0 +1,162 @@
+//! Generates the runs of a program's trial from its undisturbed run. Pure.
+
+use labkit_cluster::WriteEffect;
+use labkit_sim::Seed;
+use labkit_sim::seed::index_below;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The seeds of a live lab are 1 to this number.
+pub const LIVE_SEEDS: u64 = 2;
+pub const GRADING_SEEDS: u64 = 5;
+
+/// A fault is tried at no more than this number of writes, which are spread evenly.
+const WRITES_MAX: usize = 12;
+
+const FAULTS_PER_SEED: usize = 3;
+
+/// A kind of fault, which a trial tries at every moment at which it can happen.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum ProgramFault {
+    /// The program is killed after a write, and restarts after a second.
+    Crash,
+    /// A write is stored, but its response is lost.
+    LostReply,
+    /// Somebody else changes an object just before the program updates it.
+    Conflict,
+    /// A write is refused with 500.
+    ServerError,
+    /// A write is refused with 429.
+    TooManyRequests,
+    /// The program is paused for 30 seconds just before it sends a write.
+    Pause,
+    /// The events of one watched kind arrive 5 seconds late.
+    StaleCache,
+    /// The program is down for 10 seconds while the steps go on, so it misses events.
+    Downtime,
+}
+
+/// What a program has done in its undisturbed run.
+#[derive(Debug, Clone, Default)]
+pub struct Baseline {
+    /// For each write, whether it is an update.
+    pub writes: Vec<bool>,
+    /// The plural names of the watched resources. For a controller, its own kind comes first.
+    pub watched: Vec<String>,
+    /// The indexes of the steps that follow a wait, and of the first step.
+    pub step_groups: Vec<usize>,
+}
+
+/// One fault at one moment.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Mishap {
+    Write { number: u32, effect: WriteEffect },
+    StaleCache { resource: String },
+    Downtime { step: usize },
+}
+
+/// One run of a trial. The default is the undisturbed one.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Case {
+    /// 0, unless the mishaps and the inputs were drawn.
+    pub seed: u64,
+    pub mishaps: Vec<Mishap>,
+}
+
+impl Case {
+    /// Returns the run with the same inputs and no faults. If it fails too, it is easier to understand.
+    pub fn without_faults(&self) -> Option<Case> {
+        (self.seed > 0 && !self.mishaps.is_empty()).then(|| Case { seed: self.seed, mishaps: Vec::new() })
+    }
+}
+
+impl Baseline {
+    /// Returns a case for each single mishap, and then one for each seed from 1 to `seeds` that gives a new combination,
+    /// or has inputs.
+    pub fn cases(&self, faults: &[ProgramFault], seeds: u64, has_inputs: bool) -> Vec<Case> {
+        let mishaps = faults.iter().flat_map(|fault| self.mishaps(*fault));
+        let mut cases = Vec::from_iter(mishaps.map(|mishap| Case { seed: 0, mishaps: vec![mishap] }));
+        for case in (1..=seeds).map(|seed| self.random_case(faults, seed)) {
+            let repeats = |other: &Case| case.mishaps.iter().all(|mishap| other.mishaps.contains(mishap));
+            if has_inputs || (case.mishaps.len() > 1 && !cases.iter().any(repeats)) {
+                cases.push(case);
+            }
+        }
+        cases
+    }
+
+    pub fn random_case(&self, faults: &[ProgramFault], seed: u64) -> Case {
+        // A program often reads one owned kind to decide about another, which hides a bug until both are stale.
+        if seed == 1 && faults.contains(&ProgramFault::StaleCache) && self.watched.len() > 2 {
+            return Case { seed, mishaps: self.mishaps(ProgramFault::StaleCache).split_off(1) };
+        }
+        let mut rng = Seed(seed).stream("mishaps");
+        let mut kinds = Vec::from_iter(faults.iter().map(|fault| self.mishaps(*fault)));
+        let mut mishaps = Vec::new();
+        for _ in 0..FAULTS_PER_SEED {
+            kinds.retain(|kind| !kind.is_empty());
+            if !kinds.is_empty() {
+                let index = index_below(&mut rng, kinds.len());
+                let kind = &mut kinds[index];
+                mishaps.push(kind.remove(index_below(&mut rng, kind.len())));
+            }
+        }
+        Case { seed, mishaps }
+    }
+
+    fn mishaps(&self, fault: ProgramFault) -> Vec<Mishap> {
+        let effect = match fault {
+            ProgramFault::StaleCache => {
+                return self
+                    .watched
+                    .iter()
+                    .map(|resource| Mishap::StaleCache { resource: resource.clone() })
+                    .collect();
+            }
+            ProgramFault::Downtime => {
+                return self.step_groups.iter().map(|&step| Mishap::Downtime { step }).collect();
+            }
+            ProgramFault::Crash => WriteEffect::Crash,
+            ProgramFault::LostReply => WriteEffect::LostReply,
+            ProgramFault::Conflict => WriteEffect::Conflict,
+            ProgramFault::ServerError => WriteEffect::ServerError,
+            ProgramFault::TooManyRequests => WriteEffect::TooManyRequests,
+            ProgramFault::Pause => WriteEffect::Pause,
+        };
+        let writes =
+            (1..).zip(&self.writes).filter(|(_, is_update)| **is_update || effect != WriteEffect::Conflict);
+        let numbers: Vec<u32> = writes.map(|(number, _)| number).collect();
+        let count = numbers.len().min(WRITES_MAX);
+        (0..count)
+            .map(|index| Mishap::Write { number: numbers[index * numbers.len() / count], effect })
+            .collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn numbers(writes: Vec<bool>, fault: ProgramFault) -> Vec<u32> {
+        let mishaps = Baseline { writes, ..Baseline::default() }.mishaps(fault).into_iter();
+        mishaps.map(|mishap| if let Mishap::Write { number, .. } = mishap { number } else { 0 }).collect()
+    }
+
+    #[test]
+    fn a_fault_is_tried_at_each_write_that_it_can_hit() {
+        assert_eq!(numbers(vec![false, true, false], ProgramFault::Crash), [1, 2, 3]);
+        assert_eq!(numbers(vec![false, true, false], ProgramFault::Conflict), [2]);
+        assert_eq!(numbers(vec![true; 120], ProgramFault::Pause), Vec::from_iter((1..120).step_by(10)));
+    }
+
+    #[test]
+    fn a_live_lab_delays_all_owned_kinds_together() {
+        let watched = ["websites", "deployments", "secrets"].map(str::to_owned).to_vec();
+        let baseline = Baseline { watched, writes: vec![false, false, true], ..Baseline::default() };
+        let cases = baseline.cases(&[ProgramFault::StaleCache, ProgramFault::ServerError], LIVE_SEEDS, false);
+        let both =
+            ["deployments", "secrets"].map(|resource| Mishap::StaleCache { resource: resource.to_owned() });
+        assert!(cases.iter().any(|case| case.mishaps == both), "{cases:?}");
+    }
+}

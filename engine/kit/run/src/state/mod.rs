@@ -1,0 +1,459 @@
+//! The state of a running lab: its cluster, faults, loads and answers. Grading and live sessions both use it. Steps and
+//! checks import this module, which imports none of them.
+
+mod cel_results;
+mod change_notifier;
+mod fault_state;
+mod faults;
+mod gaps;
+mod load;
+mod measurements;
+mod object_names;
+mod pod_sessions;
+mod reads;
+mod removed_events;
+pub mod store;
+mod terminals;
+mod trace_folds;
+pub mod trials;
+mod try_log;
+mod variables;
+pub mod workloads;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Range, RangeInclusive};
+use std::sync::Arc;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use labkit_cluster::client::Client;
+use labkit_cluster::{Cluster, Gaps};
+use labkit_notation::objects::ObjectRef;
+use labkit_reports::clients::{ETCDCTL, GRADER, KUBECTL};
+use labkit_reports::report::{CheckReport, Divergence, FaultReport, StepReport};
+use labkit_sim::{Component, RecordId};
+use labkit_text::{Text, text};
+use parking_lot::Mutex;
+use serde_json::{Value, json};
+
+use crate::secrets::Secrets;
+use crate::step_result::{StepResult, set_outcome};
+use crate::words::Words;
+use cel_results::CelResults;
+use change_notifier::ChangeNotifier;
+use fault_state::FaultState;
+use gaps::MetGaps;
+use measurements::Measurements;
+use object_names::ObjectNames;
+use reads::Reads;
+use removed_events::RemovedEvents;
+use store::Store;
+use terminals::Terminals;
+use trace_folds::TraceFolds;
+use trials::Trials;
+
+pub(crate) use load::Load;
+pub use pod_sessions::PodSession;
+pub use reads::objects_of;
+pub use terminals::ScriptedEditor;
+pub use trace_folds::FoldKey;
+pub use try_log::TryLog;
+pub use variables::Variables;
+
+/// The cluster of a running lab, and its history so far.
+#[derive(Debug)]
+pub struct Run {
+    pub cluster: Cluster,
+    /// Whether templates in submissions are evaluated. This is only allowed for the course's own submissions.
+    pub trusted: bool,
+    /// Whether reports may include the correct answers.
+    pub reveal_answers: bool,
+    /// Deadline for the steps of a submission.
+    pub until: Duration,
+    pub cel_results: CelResults,
+    pub gaps: MetGaps,
+    pub measurements: Measurements,
+    pub object_names: ObjectNames,
+    pub store: Store,
+    pub trials: Trials,
+    /// Is notified when the student uses a live lab, even without a change.
+    pub student_activity: tokio::sync::Notify,
+    grader: Component,
+    changes: ChangeNotifier,
+    reads: Reads,
+    removed_events: RemovedEvents,
+    state: Mutex<State>,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    is_trial: bool,
+    began: TaskStart,
+    /// The last record of the boot.
+    booted: RecordId,
+    boot_time: Duration,
+    /// The records of each task's setup.
+    setups: Vec<Range<RecordId>>,
+    /// The dates of each setup that has ended. The first one includes all that came before it.
+    setup_dates: Vec<RangeInclusive<Timestamp>>,
+    /// Components that a step has stopped, and that no step has started again.
+    stopped: BTreeSet<String>,
+    faults: BTreeMap<String, FaultState>,
+    loads: BTreeMap<String, Load>,
+    answers: BTreeMap<String, Value>,
+    /// By question.
+    try_logs: BTreeMap<String, TryLog>,
+    observed: BTreeMap<String, Value>,
+    /// In the replay of a live lab: the version of that lab.
+    played_version: Option<String>,
+    /// The checks of finished tasks that have not passed, by `task/check`, with the task's number and their title.
+    failed: BTreeMap<String, (usize, Text)>,
+    /// The records during which Raft messages were held.
+    holds: Vec<Range<RecordId>>,
+    steps: Vec<StepReport>,
+    /// The first step whose outcome was not the recorded one, with the moment of its start.
+    divergence: Option<((Duration, RecordId), Divergence)>,
+    terminals: Terminals,
+    /// The sessions that `input` steps refer to, by number.
+    pod_sessions: BTreeMap<u32, PodSession>,
+    /// `None` until a task has begun.
+    trace_folds: Option<Arc<TraceFolds>>,
+}
+
+/// State of the cluster at the start of the current task.
+#[derive(Debug, Clone, Default)]
+pub struct TaskStart {
+    pub at: Duration,
+    pub term: u64,
+    pub leader: Option<String>,
+}
+
+impl Run {
+    /// Creates a run on a booted cluster. `until` is the deadline for steps.
+    pub fn new(cluster: Cluster, trusted: bool, reveal_answers: bool, until: Duration) -> Arc<Run> {
+        let grader = cluster.world().component(GRADER);
+        let changes = ChangeNotifier::start(&grader);
+        let state = Mutex::new(State {
+            booted: cluster.world().trace().last_id(),
+            boot_time: cluster.world().clock().elapsed(),
+            ..State::default()
+        });
+        let (cel_results, store, trials, reads, removed_events) = Default::default();
+        Arc::new(Run {
+            cluster,
+            trusted,
+            reveal_answers,
+            until,
+            cel_results,
+            gaps: MetGaps::default(),
+            measurements: Measurements::default(),
+            object_names: ObjectNames::default(),
+            store,
+            trials,
+            student_activity: tokio::sync::Notify::new(),
+            grader,
+            changes,
+            reads,
+            removed_events,
+            state,
+        })
+    }
+
+    /// Creates the run of a trial, whose steps are the author's.
+    pub fn of_trial(cluster: Cluster) -> Arc<Run> {
+        let run = Run::new(cluster, true, false, Duration::MAX);
+        run.state.lock().is_trial = true;
+        run
+    }
+
+    /// The context for the sentences of a check or a step with these secrets.
+    pub fn words<'a>(&self, secrets: &'a Secrets) -> Words<'a> {
+        Words { secrets, task_began: self.task_start_date(), is_in_trial: self.is_trial() }
+    }
+
+    pub fn is_trial(&self) -> bool {
+        self.state.lock().is_trial
+    }
+
+    /// The component that runs the engine's tasks. They are cancelled when the lab ends.
+    pub fn component(&self) -> &Component {
+        &self.grader
+    }
+
+    pub fn now(&self) -> Duration {
+        self.cluster.world().clock().elapsed()
+    }
+
+    /// The current time and the latest trace record, which orders events while the clock is stopped.
+    pub fn moment(&self) -> (Duration, RecordId) {
+        (self.now(), self.cluster.world().trace().last_id())
+    }
+
+    /// Runs the setup of a task, and notes which records belong to it.
+    pub async fn as_setup<T>(&self, setup: impl Future<Output = T>) -> T {
+        self.state.lock().setups.push(self.last_message() + 1..RecordId::MAX);
+        let is_first = self.state.lock().setup_dates.is_empty();
+        let began = if is_first { Timestamp::MIN } else { self.cluster.world().clock().now() };
+        let result = Gaps::silent().collect(setup).await;
+        let ended = self.cluster.world().clock().now();
+        self.state.lock().setup_dates.push(began..=ended);
+        self.state.lock().setups.last_mut().expect("it was just added").end = self.last_message() + 1;
+        result
+    }
+
+    /// Whether a record was written during the setup of a task.
+    pub fn is_of_setup(&self, record: RecordId) -> bool {
+        self.state.lock().setups.iter().any(|setup| setup.contains(&record))
+    }
+
+    /// Whether the setup of a task was running at a date.
+    pub fn was_setting_up(&self, task: usize, date: Timestamp) -> bool {
+        self.state.lock().setup_dates.get(task).is_some_and(|dates| dates.contains(&date))
+    }
+
+    /// The last record of the boot.
+    pub fn booted(&self) -> RecordId {
+        self.state.lock().booted
+    }
+
+    /// The time at which the boot ended.
+    pub fn boot_time(&self) -> Duration {
+        self.state.lock().boot_time
+    }
+
+    /// For each task, the last record before its setup and the last one of its setup.
+    pub fn task_setups(&self) -> Vec<(RecordId, RecordId)> {
+        self.state.lock().setups.iter().map(|setup| (setup.start - 1, setup.end - 1)).collect()
+    }
+
+    /// Records the start of a task.
+    pub fn begin_task(&self) {
+        let members = self.cluster.etcd().members();
+        let began = TaskStart {
+            at: self.now(),
+            term: members.iter().map(|member| member.term).max().unwrap_or_default(),
+            leader: self.cluster.etcd().leader(),
+        };
+        self.store.reset(&self.cluster);
+        let mut state = self.state.lock();
+        state.began = began;
+        state.trace_folds = Some(Arc::new(TraceFolds::start(self.cluster.world().trace())));
+    }
+
+    /// The last record before the first task, or the last one of the boot if there are no tasks.
+    pub fn picture_start(&self) -> RecordId {
+        let state = self.state.lock();
+        state.setups.first().map_or(state.booted, |setup| setup.end - 1)
+    }
+
+    /// The values that checks compute from the messages since the start of the task.
+    pub fn trace_folds(&self) -> Arc<TraceFolds> {
+        self.state.lock().trace_folds.clone().expect("checks are evaluated within a task")
+    }
+
+    /// Keeps the Events that these references may select after the cluster has removed them.
+    pub fn keep_events(&self, wanted: Vec<ObjectRef>) {
+        self.grader.spawn(self.removed_events.clone().collect(self.cluster.etcd_client(GRADER), wanted));
+    }
+
+    /// Number of relevant changes so far.
+    pub fn change_count(&self) -> u64 {
+        self.changes.count()
+    }
+
+    /// Waits until the number of changes exceeds `count`.
+    pub async fn wait_for_change(&self, count: u64) {
+        self.changes.wait_for_change(count).await;
+    }
+
+    /// Like [`Run::wait_for_change`], but ignores the routine of an idle cluster.
+    pub async fn wait_for_activity(&self, count: u64) {
+        self.changes.wait_for_activity(count).await;
+    }
+
+    /// Reports a change that causes no message in the trace.
+    pub fn notify(&self) {
+        self.changes.notify();
+    }
+
+    pub fn task_start(&self) -> TaskStart {
+        self.state.lock().began.clone()
+    }
+
+    /// The date on the cluster's clock at which the task began.
+    pub fn task_start_date(&self) -> jiff::Timestamp {
+        self.cluster.world().clock().date_at(self.task_start().at)
+    }
+
+    /// API client for steps. It appears as `kubectl` in the trace.
+    pub fn kubectl(&self) -> Result<Client, Text> {
+        self.cluster.kubectl(KUBECTL).ok_or_else(no_api_server)
+    }
+
+    /// etcd client for steps. Like the student's `etcdctl`, it has a certificate for the user `root`.
+    pub fn etcdctl(&self) -> labkit_cluster::etcd::Client {
+        self.cluster.etcd_client(ETCDCTL).with_common_name("root")
+    }
+
+    /// The highest revision of any etcd member. Reading it sends no message.
+    pub fn etcd_revision(&self) -> i64 {
+        self.cluster.etcd().members().iter().map(|member| member.revision).max().unwrap_or(0)
+    }
+
+    /// API client for checks. It has a short timeout, so that a check quickly detects an unavailable API server.
+    pub fn grader(&self) -> Result<Client, Text> {
+        let client = self.cluster.client(GRADER).ok_or_else(no_api_server)?;
+        Ok(client.with_timeout(Duration::from_secs(2)))
+    }
+
+    /// Keeps a session open for later steps.
+    pub fn add_pod_session(&self, number: u32, session: PodSession) {
+        self.state.lock().pod_sessions.insert(number, session);
+    }
+
+    pub fn pod_session(&self, number: u32) -> Option<PodSession> {
+        self.state.lock().pod_sessions.get(&number).cloned()
+    }
+
+    /// Returns the numbers of the sessions that were still open.
+    pub fn disconnect_pod_sessions(&self) -> Vec<u32> {
+        let sessions = &self.state.lock().pod_sessions;
+        sessions.values().for_each(PodSession::disconnect);
+        sessions.iter().filter(|(_, session)| !session.has_ended()).map(|(number, _)| *number).collect()
+    }
+
+    /// Adds a step to the report. Returns its index.
+    pub fn record_step(&self, report: StepReport) -> usize {
+        let mut state = self.state.lock();
+        state.steps.push(report);
+        state.steps.len() - 1
+    }
+
+    /// Notes a step whose outcome is not the recorded one. A step that began earlier may end later.
+    pub fn note_divergence(&self, began: (Duration, RecordId), divergence: Divergence) {
+        let first = &mut self.state.lock().divergence;
+        if first.as_ref().is_none_or(|(earliest, _)| began < *earliest) {
+            *first = Some((began, divergence));
+        }
+    }
+
+    pub fn divergence(&self) -> Option<Divergence> {
+        self.state.lock().divergence.clone().map(|(_, divergence)| divergence)
+    }
+
+    /// Sets the result of a step that was recorded before it finished.
+    pub fn complete_step(&self, index: usize, outcome: StepResult) {
+        set_outcome(&mut self.state.lock().steps[index], outcome);
+    }
+
+    pub fn answer(&self, id: &str, value: Value) {
+        self.state.lock().answers.insert(id.to_owned(), value);
+        self.changes.notify();
+    }
+
+    pub fn answered(&self, id: &str) -> Option<Value> {
+        self.state.lock().answers.get(id).cloned()
+    }
+
+    /// Sets the values that the live run reported.
+    pub fn observe(&self, observed: BTreeMap<String, Value>, played_version: Option<String>) {
+        let mut state = self.state.lock();
+        state.observed = observed;
+        state.played_version = played_version;
+    }
+
+    /// Whether this run replays a live lab with its random seed and times.
+    pub fn is_replay(&self) -> bool {
+        self.state.lock().played_version.is_some()
+    }
+
+    pub fn played_version(&self) -> Option<String> {
+        self.state.lock().played_version.clone()
+    }
+
+    /// Notes the verdicts of a finished task, on which later checks may depend.
+    pub fn note_verdicts(&self, index: usize, task: &str, checks: &[CheckReport]) {
+        let failed = checks.iter().filter(|check| !check.verdict.is_good());
+        let failed = failed.map(|check| (format!("{task}/{}", check.id), (index + 1, check.title.clone())));
+        self.state.lock().failed.extend(failed);
+    }
+
+    /// Returns the task's number and the title, if `task/check` has not passed.
+    pub fn failed_earlier(&self, name: &str) -> Option<(usize, Text)> {
+        self.state.lock().failed.get(name).cloned()
+    }
+
+    pub fn observed(&self, id: &str) -> Option<Value> {
+        self.state.lock().observed.get(id).cloned()
+    }
+
+    pub fn answers(&self) -> BTreeMap<String, Value> {
+        self.state.lock().answers.clone()
+    }
+
+    /// Starts a load generator: see [`Load::start`].
+    pub fn start_load(
+        &self,
+        id: &str,
+        interval: Duration,
+        timeout: Duration,
+        writes: impl Iterator<Item = (String, String)> + Send + 'static,
+    ) -> Result<(), Text> {
+        if self.state.lock().loads.contains_key(id) {
+            return Err(text!("the load {id} already exists"));
+        }
+        let load = Load::start(&self.cluster, id, interval, timeout, writes);
+        self.state.lock().loads.insert(id.to_owned(), load);
+        Ok(())
+    }
+
+    pub fn stop_load(&self, id: &str) -> Result<(), Text> {
+        let load = self.load(id).ok_or_else(|| text!("there is no load {id}"))?;
+        load.stop();
+        Ok(())
+    }
+
+    pub fn load(&self, id: &str) -> Option<Load> {
+        self.state.lock().loads.get(id).cloned()
+    }
+
+    pub fn steps(&self) -> Vec<StepReport> {
+        self.state.lock().steps.clone()
+    }
+
+    pub fn fault_reports(&self) -> Vec<FaultReport> {
+        let state = self.state.lock();
+        let mut reports: Vec<FaultReport> = state.faults.iter().map(|(id, fault)| fault.report(id)).collect();
+        reports.sort_by_key(|report| (report.at_ms, report.id.clone()));
+        reports
+    }
+
+    pub fn load_ids(&self) -> BTreeSet<String> {
+        self.state.lock().loads.keys().cloned().collect()
+    }
+
+    /// Results of all loads, by id.
+    pub fn load_table(&self) -> Value {
+        let now = self.now();
+        let table = self
+            .state.lock()
+            .loads
+            .iter()
+            .map(|(id, load)| {
+                let counts = load.counts(now);
+                (
+                    id.clone(),
+                    json!({
+                        "acknowledged": counts.acknowledged, "failed": counts.failed,
+                        "unknown": counts.unknown, "outageMs": counts.outage_ms, "outage": counts.outage_ms as f64 / 1000.0,
+                    }),
+                )
+            })
+            .collect();
+        Value::Object(table)
+    }
+}
+
+fn no_api_server() -> Text {
+    text!("this lab has no API server")
+}

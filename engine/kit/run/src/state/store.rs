@@ -1,0 +1,236 @@
+//! A view of etcd for checks, which sends no request: the stored objects, and the writes of the current task with their
+//! authors. It works while the API server is down.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use labkit_cluster::Cluster;
+use labkit_cluster::client::HttpRequest;
+use labkit_cluster::etcd::{KeyValue, KeyWrite};
+use labkit_cluster::image::is_routine_key;
+use labkit_cluster::timeline::request_of_write;
+use labkit_reports::clients::is_from_student;
+use labkit_sim::{RecordId, Trace};
+use labkit_text::{Text, text};
+use parking_lot::{Mutex, MutexGuard};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+/// The keys of Kubernetes begin with this.
+pub const REGISTRY: &str = "/registry/";
+
+const OBSERVER: &str = "checks";
+const DECODED_MAX: usize = 2000;
+
+/// The way in which a write reaches etcd.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Through {
+    /// A request of the student to the API server, as any user and with any client.
+    Api,
+    /// A request to etcd that did not come from an API server.
+    Etcd,
+    /// The work of the control plane or a kubelet.
+    Component,
+}
+
+/// A write to one key.
+#[derive(Debug)]
+pub struct Write {
+    pub at: Duration,
+    /// The last record before its commit.
+    pub record: RecordId,
+    pub through: Through,
+    /// The User-Agent of the request to the API server, if there was one.
+    pub client: Option<Arc<str>>,
+    pub before: Option<KeyValue>,
+    pub after: Option<KeyValue>,
+}
+
+/// The result of all writes to one key since the start of the task.
+#[derive(Debug)]
+pub struct NetChange {
+    pub before: Option<KeyValue>,
+    pub after: Option<KeyValue>,
+    /// The time of the student's first write, if there is one.
+    pub students_write_at: Option<Duration>,
+}
+
+/// The writes of the current task.
+#[derive(Debug, Default)]
+pub struct Writes {
+    /// Oldest first.
+    kept: Vec<Write>,
+    /// The number of writes before them.
+    forgotten: usize,
+    /// Routine keys are left out.
+    net: BTreeMap<Bytes, NetChange>,
+}
+
+/// Stored values and what they contain, by key and revision.
+type Decoded = BTreeMap<(Bytes, i64), (Bytes, Arc<Value>)>;
+
+/// The store as checks see it.
+#[derive(Default)]
+pub struct Store {
+    writes: Arc<Mutex<Writes>>,
+    /// Makes the checks of the task read its new writes.
+    read: Mutex<Vec<Box<dyn Fn() + Send>>>,
+    decoded: Mutex<Decoded>,
+    /// The revisions of the boot and of the setups.
+    given: Mutex<Vec<RangeInclusive<i64>>>,
+}
+
+impl Store {
+    /// Drops the writes of the previous task, and collects no more.
+    pub fn reset(&self, cluster: &Cluster) {
+        cluster.etcd().stop_observing_writes(OBSERVER);
+        *self.writes() = Writes::default();
+        self.read.lock().clear();
+    }
+
+    /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
+    pub fn follow(&self, cluster: &Cluster, read: impl Fn() + Send + 'static) {
+        self.read.lock().push(Box::new(read));
+        let (world, writes) = (cluster.world(), self.writes.clone());
+        let (trace, clock) = (world.trace().clone(), world.clock().clone());
+        cluster.etcd().observe_writes(OBSERVER, move |KeyWrite { before, after, cause }| {
+            let (through, client) = origin(&trace, cause).unwrap_or((Through::Component, None));
+            let (at, record) = (clock.elapsed(), trace.last_id());
+            writes.lock().add(Write { at, record, through, client, before, after });
+        });
+    }
+
+    pub fn note_setup(&self, revisions: RangeInclusive<i64>) {
+        self.given.lock().push(revisions);
+    }
+
+    /// Whether the lab has created a key, as opposed to the student.
+    pub fn is_given(&self, stored: &KeyValue) -> bool {
+        self.given.lock().iter().any(|revisions| revisions.contains(&stored.create_revision))
+    }
+
+    /// No write can be committed while the result is held.
+    pub fn writes(&self) -> MutexGuard<'_, Writes> {
+        self.writes.lock()
+    }
+
+    /// Lets the checks of the task read its new writes, and frees them.
+    pub fn release_writes(&self) {
+        self.read.lock().iter().for_each(|read| read());
+        self.writes().forget();
+        self.decoded.lock().clear();
+    }
+
+    /// Returns the object in a key. Any other value, such as an encrypted one, is returned as `{value: TEXT}`.
+    pub fn decode(&self, kv: &KeyValue) -> Arc<Value> {
+        let (version, mut decoded) = ((kv.key.clone(), kv.mod_revision), self.decoded.lock());
+        // A restored store repeats revisions.
+        if let Some((_, value)) = decoded.get(&version).filter(|(bytes, _)| *bytes == kv.value) {
+            return value.clone();
+        }
+        let object =
+            serde_json::from_slice(&kv.value).ok().filter(|_| kv.key.starts_with(REGISTRY.as_bytes()));
+        let plain = || json!({"value": String::from_utf8_lossy(&kv.value)});
+        let value = Arc::new(object.filter(Value::is_object).unwrap_or_else(plain));
+        if decoded.len() == DECODED_MAX {
+            decoded.clear();
+        }
+        decoded.insert(version, (kv.value.clone(), value.clone()));
+        value
+    }
+}
+
+impl std::fmt::Debug for Store {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Store").finish_non_exhaustive()
+    }
+}
+
+impl Writes {
+    /// Includes those that are forgotten.
+    pub fn count(&self) -> usize {
+        self.forgotten + self.kept.len()
+    }
+
+    /// Returns the writes that follow the first `count`.
+    pub fn after(&self, count: usize) -> &[Write] {
+        &self.kept
+            [count.checked_sub(self.forgotten).expect("a write is kept until every check has read it")..]
+    }
+
+    /// Sorted by key.
+    pub fn net_changes(&self) -> impl Iterator<Item = &NetChange> {
+        self.net.values()
+    }
+
+    fn add(&mut self, write: Write) {
+        let is_students = write.through != Through::Component;
+        if !is_routine_key(write.key()) {
+            let own_at = is_students.then_some(write.at);
+            let (before, students_write_at) = match self.net.remove(write.key()) {
+                Some(earlier) => (earlier.before, earlier.students_write_at.or(own_at)),
+                None => (write.before.clone(), own_at),
+            };
+            // An object that components have created and deleted again leaves nothing behind.
+            if students_write_at.is_some() || before.is_some() || write.after.is_some() {
+                let change = NetChange { before, after: write.after.clone(), students_write_at };
+                self.net.insert(write.key().clone(), change);
+            }
+        } else if !is_students {
+            return;
+        }
+        self.kept.push(write);
+    }
+
+    fn forget(&mut self) {
+        self.forgotten += std::mem::take(&mut self.kept).len();
+    }
+}
+
+impl Write {
+    pub fn key(&self) -> &Bytes {
+        &self.after.as_ref().or(self.before.as_ref()).expect("a write has a value before or after it").key
+    }
+}
+
+/// Returns the current keys with a prefix.
+pub fn current(cluster: &Cluster, prefix: &str) -> Result<Vec<KeyValue>, Text> {
+    cluster.etcd().peek(prefix).ok_or_else(|| text!("etcd is down"))
+}
+
+/// Returns the way and the client of a write.
+fn origin(trace: &Trace, cause: Option<RecordId>) -> Option<(Through, Option<Arc<str>>)> {
+    let record = request_of_write(trace, cause?)?;
+    let Some(request) = record.payload_as::<HttpRequest>() else { return Some((Through::Etcd, None)) };
+    let through = if is_from_student(&record, request) { Through::Api } else { Through::Component };
+    Some((through, Some(request.user_agent.clone())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pod_that_has_come_and_gone_takes_no_memory_once_it_is_read() {
+        let pod = Some(KeyValue { key: "/registry/pods/default/job".into(), ..KeyValue::default() });
+        let mut writes = Writes::default();
+        for (before, after) in [(None, pod.clone()), (pod.clone(), pod.clone()), (pod, None)] {
+            writes.add(Write {
+                at: Duration::ZERO,
+                record: 0,
+                through: Through::Component,
+                client: None,
+                before,
+                after,
+            });
+        }
+        assert_eq!((writes.count(), writes.after(2).len()), (3, 1));
+        writes.forget();
+        assert_eq!((writes.count(), writes.kept.len(), writes.net.len()), (3, 0, 0));
+    }
+}

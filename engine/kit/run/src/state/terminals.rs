@@ -1,0 +1,227 @@
+//! Sessions on nodes, and terminals that stay open across steps.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_cluster::Gaps;
+use labkit_cluster::client::{Input, Output, Session};
+use labkit_cluster::node::SessionOptions;
+use labkit_cluster::shell::Editor;
+use labkit_sim::watch;
+use labkit_text::{Text, text};
+use tokio::sync::mpsc;
+use tokio::task::AbortHandle;
+
+use super::Run;
+use crate::file_edit::{EditError, FileEdit};
+
+/// Maximum size of the text that a terminal keeps, in bytes.
+const TEXT_MAX: usize = 64 * 1024;
+
+/// The terminals of a run by their number.
+#[derive(Debug, Default)]
+pub(super) struct Terminals {
+    /// The highest number so far.
+    last: u32,
+    open: BTreeMap<u32, Terminal>,
+}
+
+#[derive(Debug, Clone)]
+struct Terminal {
+    keys: mpsc::Sender<Input>,
+    screen: watch::Sender<Screen>,
+    /// The task that reads the shell's output. The shell ends with it.
+    reader: AbortHandle,
+}
+
+#[derive(Debug, Default)]
+struct Screen {
+    /// The output since the last input.
+    text: Vec<u8>,
+    has_ended: bool,
+    /// The edits that no editor has applied yet.
+    edits: VecDeque<FileEdit>,
+    /// Whether an editor is open, and waits for the edit of a later step.
+    is_editing: bool,
+    /// The error of an edit that did not fit its file, since the last input.
+    edit_error: Option<Text>,
+}
+
+/// An editor that applies the edits of steps. Without a terminal, no later step can add one.
+#[derive(Debug, Clone)]
+pub struct ScriptedEditor {
+    screen: watch::Sender<Screen>,
+    has_terminal: bool,
+}
+
+impl ScriptedEditor {
+    /// Creates the editor of a command without a terminal.
+    pub fn of(edits: &[FileEdit]) -> ScriptedEditor {
+        let screen = watch::Sender::new(Screen { edits: edits.to_vec().into(), ..Screen::default() });
+        ScriptedEditor { screen, has_terminal: false }
+    }
+
+    /// Fails if an edit did not fit, which the exit code of a command need not show.
+    pub fn check(&self) -> Result<(), Text> {
+        self.screen.borrow().edit_error.clone().map_or(Ok(()), Err)
+    }
+}
+
+impl Editor for ScriptedEditor {
+    fn edit<'a>(&'a self, _: &str, _: &'a str, content: &'a [u8]) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        Box::pin(async move {
+            self.screen
+                .send_modify(|screen| screen.is_editing = self.has_terminal && screen.edits.is_empty());
+            // This cannot fail: `self` holds the sender.
+            let _ = self.screen.subscribe().wait_for(|screen| !screen.is_editing).await.map(drop);
+            let mut edit = None;
+            self.screen.send_modify(|screen| edit = screen.edits.pop_front());
+            match edit.ok_or("the step has no edit for this file")?.apply(content) {
+                Ok(edited) => Ok(edited),
+                Err(EditError::EditorFailed) => Err("the editor failed".to_owned()),
+                Err(EditError::DoesNotFit(error)) => {
+                    self.screen.send_modify(|screen| screen.edit_error = Some(error.clone()));
+                    Err(error.en)
+                }
+            }
+        })
+    }
+}
+
+impl Screen {
+    /// Whether the shell or an editor waits for the user, or the shell has ended.
+    fn is_idle(&self) -> bool {
+        self.has_ended || self.is_editing || self.text.ends_with(b"# ")
+    }
+
+    /// Returns the text between the typed command and the next prompt.
+    fn output(&self) -> String {
+        let text = String::from_utf8_lossy(&self.text).replace('\r', "");
+        let printed = text.split_once('\n').map_or("", |(_, printed)| printed);
+        printed.rsplit_once('\n').map_or("", |(printed, _)| printed).to_owned()
+    }
+}
+
+impl Run {
+    /// Runs a command on a node. Without a command, it is a shell.
+    pub fn open_on_node(
+        &self,
+        node: &str,
+        command: Vec<String>,
+        editor: ScriptedEditor,
+    ) -> Result<Session, Text> {
+        let machine = self.cluster.machine(node).ok_or_else(|| text!("there is no node {node}"))?;
+        let options = SessionOptions::on_machine(command, editor.has_terminal);
+        let gaps = Gaps::current().unwrap_or_else(|| self.gaps.of_work.clone());
+        let session = machine.open_host_session(SessionOptions {
+            editor: Some(Arc::new(editor)),
+            gaps: Some(gaps),
+            ..options
+        });
+        session.ok_or_else(|| text!("the node {node} is powered off"))
+    }
+
+    /// Returns the number of a new terminal that a student opens.
+    pub fn next_terminal(&self) -> u32 {
+        let terminals = &mut self.state.lock().terminals;
+        terminals.last += 1;
+        terminals.last
+    }
+
+    /// Types a text into a terminal, which is opened if it is new, and passes edits to its editor. Returns the shell's
+    /// output up to its next prompt.
+    pub async fn type_into_terminal(
+        &self,
+        (node, number): (&str, u32),
+        text: Option<&[u8]>,
+        edits: &[FileEdit],
+    ) -> Result<String, Text> {
+        let known = self.state.lock().terminals.open.get(&number).cloned();
+        let terminal = match known {
+            Some(terminal) => terminal,
+            None => self.open_terminal(node, number).await?,
+        };
+        let closed = || text!("the shell on {node} has exited");
+        if terminal.screen.borrow().has_ended {
+            return Err(closed());
+        }
+        // An editor that is still open closes now. Without an edit, it fails.
+        terminal.screen.send_modify(|screen| {
+            screen.text.clear();
+            screen.edit_error = None;
+            screen.edits.extend(edits.iter().cloned());
+            screen.is_editing = false;
+        });
+        let text = text.unwrap_or_default();
+        // The Enter key sends a carriage return.
+        let keys = Input::Stdin(text.iter().map(|key| if *key == b'\n' { b'\r' } else { *key }).collect());
+        terminal.keys.send(keys).await.map_err(|_| closed())?;
+        let has_several_lines = text.trim_ascii_end().contains(&b'\n');
+        let mut screen = terminal.screen.subscribe();
+        loop {
+            let idle =
+                screen.wait_for(Screen::is_idle).await.map(|screen| (screen.is_editing, screen.output()));
+            match idle.map_err(|_| closed())? {
+                // The step's other lines must not wait for a later step.
+                (true, _) if has_several_lines => {
+                    terminal.screen.send_modify(|screen| screen.is_editing = false)
+                }
+                (_, output) => return terminal.screen.borrow().edit_error.clone().map_or(Ok(output), Err),
+            }
+        }
+    }
+
+    pub fn close_terminal(&self, number: u32) {
+        if let Some(terminal) = self.state.lock().terminals.open.remove(&number) {
+            terminal.reader.abort();
+        }
+    }
+
+    /// Opens a terminal and waits for its first prompt.
+    async fn open_terminal(&self, node: &str, number: u32) -> Result<Terminal, Text> {
+        let (screen, mut shown) = watch::channel(Screen::default());
+        let editor = ScriptedEditor { screen: screen.clone(), has_terminal: true };
+        let Session { input: keys, mut output } = self.open_on_node(node, Vec::new(), editor)?;
+        let printed = screen.clone();
+        let reader = self.component().spawn(async move {
+            while let Some(message) = output.recv().await {
+                if let Output::Stdout(bytes) | Output::Stderr(bytes) = message {
+                    printed.send_modify(|screen| {
+                        screen.text.extend_from_slice(&bytes);
+                        let surplus = screen.text.len().saturating_sub(TEXT_MAX);
+                        screen.text.drain(..surplus);
+                    });
+                }
+            }
+            printed.send_modify(|screen| screen.has_ended = true);
+        });
+        let terminal = Terminal { keys, screen, reader: reader.abort_handle() };
+        {
+            let terminals = &mut self.state.lock().terminals;
+            terminals.last = terminals.last.max(number);
+            terminals.open.insert(number, terminal.clone());
+        }
+        // This cannot fail: `terminal` holds the sender.
+        let _ = shown.wait_for(Screen::is_idle).await;
+        Ok(terminal)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(text: &str, is_idle: bool, output: &str) {
+        let screen = Screen { text: text.into(), ..Screen::default() };
+        assert_eq!((screen.is_idle(), screen.output().as_str()), (is_idle, output), "{text:?}");
+    }
+
+    #[test]
+    fn the_output_is_between_the_command_and_the_next_prompt() {
+        check("ls\r\na\r\nb\r\n/etc # ", true, "a\nb");
+        check("cd /etc\r\n/etc # ", true, "");
+        check("sleep 9\r\n", false, "");
+    }
+}

@@ -1,0 +1,225 @@
+//! Variables for CEL expressions about a run. Only the variables that an expression uses are computed.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use labkit_api::json::Fields;
+use labkit_cluster::etcd::MemberStatus;
+use labkit_expr::Expression;
+use labkit_notation::cel::{Cel, Condition, not_a_boolean};
+use labkit_reports::key_history::key_history;
+use labkit_sim::ComponentState;
+use labkit_text::{Text, text};
+use serde_json::{Map, Value, json};
+use tokio::time::Instant;
+
+use super::Run;
+
+/// Polling interval for conditions on `elapsed`, which change without any event.
+const TICK: Duration = Duration::from_millis(100);
+
+/// The fields in the variable `etcd` that every write changes.
+const PROGRESS_FIELDS: [&str; 4] = ["lastIndex", "commitIndex", "appliedIndex", "revision"];
+
+/// The values of an expression's variables, by name.
+pub type Variables = BTreeMap<String, Value>;
+
+/// The same, with objects that are shared with earlier reads. They are copied only if the expression must be evaluated.
+#[derive(Debug)]
+pub struct SharedVariables(BTreeMap<String, Arc<Value>>);
+
+impl SharedVariables {
+    pub fn copied(&self) -> Variables {
+        self.0.iter().map(|(name, value)| (name.clone(), Value::clone(value))).collect()
+    }
+}
+
+impl PartialEq for SharedVariables {
+    fn eq(&self, other: &SharedVariables) -> bool {
+        let is_same = |(one, other): (&Arc<Value>, &Arc<Value>)| Arc::ptr_eq(one, other) || one.equals(other);
+        self.0.keys().eq(other.0.keys()) && self.0.values().zip(other.0.values()).all(is_same)
+    }
+}
+
+fn reads_progress(condition: &Condition) -> bool {
+    PROGRESS_FIELDS.iter().any(|field| condition.cel.source().contains(field))
+}
+
+impl Run {
+    /// Computes the variables that an expression uses.
+    pub async fn variables(&self, condition: &Condition) -> Result<SharedVariables, Text> {
+        self.variables_shared_with(condition, &condition.cel).await
+    }
+
+    /// The same, with the fields that another expression reads of these variables.
+    pub async fn variables_shared_with(
+        &self,
+        condition: &Condition,
+        other: &Cel,
+    ) -> Result<SharedVariables, Text> {
+        let mut variables = BTreeMap::new();
+        for name in condition.cel.expression().variables() {
+            if let Some(key) = condition.history.get(name) {
+                variables.insert(name.clone(), key_history(&self.cluster, key).await?.into());
+                continue;
+            }
+            if let Some(objects) = condition.objects.get(name) {
+                variables.insert(name.clone(), self.read(objects).await?);
+                continue;
+            }
+            let value = match name.as_str() {
+                "answers" => json!(self.answers()),
+                "elapsed" => json!(self.since_task_began(self.now())),
+                "etcd" => {
+                    if reads_progress(condition) {
+                        self.cluster.world().sleep().catch_up().await;
+                    }
+                    self.etcd_value(&[condition.cel.expression(), other.expression()])
+                }
+                "faults" => self.faults_value(),
+                "load" => self.load_table(),
+                "requests" => json!(self.cluster.request_reports().all()),
+                _ => continue,
+            };
+            variables.insert(name.clone(), value.into());
+        }
+        Ok(SharedVariables(variables))
+    }
+
+    /// Returns what a condition reads, if that is only the faults and the roles of etcd's members.
+    pub fn deciding_state(&self, condition: &Condition) -> Option<Vec<Bytes>> {
+        if !condition.objects.is_empty() || !condition.history.is_empty() {
+            return None;
+        }
+        let role = |own: MemberStatus| {
+            (own.name, own.id, own.state == ComponentState::Running, own.is_leader, own.role, own.term)
+        };
+        let state = |name: &String| match name.as_str() {
+            "etcd" if !reads_progress(condition) => {
+                serde_json::to_vec(&Vec::from_iter(self.cluster.etcd().members().into_iter().map(role))).ok()
+            }
+            "faults" => serde_json::to_vec(&self.faults_value()).ok(),
+            _ => None,
+        };
+        condition.cel.expression().variables().iter().map(|name| state(name).map(Bytes::from)).collect()
+    }
+
+    pub async fn evaluate(&self, condition: &Condition) -> Result<Value, Text> {
+        evaluate(condition, &self.variables(condition).await?)
+    }
+
+    /// Waits until a condition holds. After `at_most`, returns the reason why it does not.
+    pub async fn wait_for_condition(&self, condition: &Condition, at_most: Duration) -> Result<(), Text> {
+        let deadline = Instant::now() + at_most;
+        let ticks = condition.depends_on_time();
+        let mut last = None;
+        loop {
+            let seen = self.changes.count();
+            // Evaluate the expression again only if its variables have changed.
+            let variables = self.variables(condition).await;
+            let held = match last.take() {
+                Some((before, held)) if before == variables => held,
+                _ => {
+                    variables.as_ref().map_err(Text::clone).and_then(|variables| judge(condition, variables))
+                }
+            };
+            if held == Ok(true) {
+                return Ok(());
+            }
+            if Instant::now() >= deadline {
+                return Err(held.err().unwrap_or_else(|| text!("the condition is false")));
+            }
+            last = Some((variables, held));
+            self.wait_for_change_until(seen, deadline, ticks).await;
+        }
+    }
+
+    /// Waits until the number of changes exceeds `seen`, or until the deadline.
+    pub async fn wait_for_change_until(&self, seen: u64, deadline: Instant, ticks: bool) {
+        let until = if ticks { deadline.min(Instant::now() + TICK) } else { deadline };
+        tokio::select! {
+            biased;
+            () = self.changes.wait_for_change(seen) => {}
+            () = tokio::time::sleep_until(until) => {}
+        }
+    }
+
+    fn since_task_began(&self, at: Duration) -> f64 {
+        let millis = at.saturating_sub(self.task_start().at).as_millis();
+        millis as f64 / 1000.0
+    }
+
+    /// The `etcd` variable, with only the fields that the expressions read.
+    fn etcd_value(&self, expressions: &[&Expression]) -> Value {
+        let members = self.cluster.etcd().members();
+        let leader = self.cluster.etcd().leader();
+        let running = || members.iter().filter(|member| member.state == ComponentState::Running);
+        let leader_id = leader.as_ref().and_then(|name| members.iter().find(|member| member.name == *name));
+        let mut fields = Map::new();
+        let mut put = |name: &str, value: &dyn Fn() -> Value| {
+            if expressions.iter().any(|expression| expression.reads("etcd", name)) {
+                fields.insert(name.to_owned(), value());
+            }
+        };
+        put("leader", &|| {
+            let id = leader_id.map(|member| hexadecimal(member.id)).unwrap_or_default();
+            json!({"name": leader.clone().unwrap_or_default(), "id": id})
+        });
+        let shown = |member: &MemberStatus| {
+            json!({
+                "name": member.name,
+                "id": hexadecimal(member.id),
+                "running": member.state == ComponentState::Running,
+                "isLeader": member.is_leader,
+                "role": member.role,
+                "term": member.term,
+                "lastIndex": member.raft_index,
+                "commitIndex": member.commit_index,
+                "appliedIndex": member.applied_index,
+                "revision": member.revision,
+            })
+        };
+        put("members", &|| members.iter().map(shown).collect());
+        put("term", &|| json!(running().map(|member| member.term).max().unwrap_or_default()));
+        put("revision", &|| json!(running().map(|member| member.revision).max().unwrap_or_default()));
+        put("termAtTaskStart", &|| json!(self.task_start().term));
+        put("leaderAtTaskStart", &|| json!(self.task_start().leader.unwrap_or_default()));
+        Value::Object(fields)
+    }
+
+    fn faults_value(&self) -> Value {
+        let faults: Map<String, Value> = self
+            .fault_reports()
+            .into_iter()
+            .filter(|fault| fault.error.is_none())
+            .map(|fault| {
+                let at = self.since_task_began(Duration::from_millis(fault.at_ms));
+                let healed =
+                    fault.healed_ms.map(|healed| self.since_task_began(Duration::from_millis(healed)));
+                // The name without its kind, as used by etcdctl and kubectl.
+                let name = fault.target.rsplit('/').next().unwrap_or_default().to_owned();
+                (fault.id, json!({"target": fault.target, "name": name, "at": at, "healedAt": healed}))
+            })
+            .collect();
+        Value::Object(faults)
+    }
+}
+
+fn evaluate(condition: &Condition, variables: &SharedVariables) -> Result<Value, Text> {
+    condition.cel.eval(&variables.copied()).map_err(|error| Text::plain(error.to_string()))
+}
+
+/// Evaluates a condition. Fails if the result is not a boolean.
+fn judge(condition: &Condition, variables: &SharedVariables) -> Result<bool, Text> {
+    match evaluate(condition, variables)? {
+        Value::Bool(holds) => Ok(holds),
+        other => Err(not_a_boolean(&other)),
+    }
+}
+
+/// Formats an id like etcdctl.
+fn hexadecimal(id: u64) -> String {
+    format!("{id:x}")
+}

@@ -1,0 +1,141 @@
+//! Finds the pods that a name such as `deployment/web` stands for. It reads etcd, so it sends no request, and works
+//! without an API server.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use labkit_api::json::{Json, is_terminating};
+use labkit_api::selector::{FieldSelector, LabelSelector};
+use labkit_api::{ObjectKey, Scope};
+use labkit_cluster::image::is_ready;
+use labkit_cluster::node::Machine;
+use labkit_notation::objects::{ObjectRef, built_in_kind};
+use labkit_notation::template::plain_text;
+use labkit_text::Text;
+use serde_json::Value;
+
+use super::Run;
+use super::store::current;
+
+/// The kinds that stand for pods. A Service stands for those that it selects, and a node for those on it.
+pub(crate) const KINDS_WITH_PODS: [&str; 9] =
+    ["Pod", "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job", "CronJob", "Service", "Node"];
+
+/// A named object with its pods, including those that are being deleted.
+pub struct Workload {
+    pub object: Arc<Value>,
+    pub pods: Vec<Arc<Value>>,
+}
+
+impl Run {
+    /// Returns each named object that exists.
+    pub fn workloads(&self, of: &ObjectRef) -> Result<Vec<Workload>, Text> {
+        let mut objects = self.stored(&of.kind, of)?;
+        objects.retain(|object| selects(of, object));
+        let pods = self.stored("Pod", of)?;
+        let between =
+            kind_between(&of.kind).map(|kind| self.stored(kind, of)).transpose()?.unwrap_or_default();
+        let with_pods = |object: Arc<Value>| {
+            let pods = if of.kind == "Pod" {
+                vec![object.clone()]
+            } else {
+                pods.iter().filter(|pod| has_pod(&object, pod, &between)).cloned().collect()
+            };
+            Workload { object, pods }
+        };
+        Ok(objects.into_iter().map(with_pods).collect())
+    }
+
+    /// Returns the pods of the named objects that are not being deleted.
+    pub fn pods(&self, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> {
+        let pods = self.workloads(of)?.into_iter().flat_map(|workload| workload.pods);
+        Ok(pods.filter(|pod| !is_terminating(pod)).collect())
+    }
+
+    /// Returns all that [`Run::workloads`] reads, without decoding it.
+    pub fn workload_state(&self, of: &ObjectRef) -> Option<Vec<Bytes>> {
+        let mut state = Vec::new();
+        for kind in [of.kind.as_str(), "Pod"].into_iter().chain(kind_between(&of.kind)) {
+            state
+                .extend(self.cluster.etcd().peek(&prefix(kind, of)?)?.into_iter().map(|stored| stored.value));
+        }
+        Some(state)
+    }
+
+    /// Whether a pod's node runs one of its containers. Anybody can write a status that says so.
+    pub fn is_running(&self, pod: &Value) -> bool {
+        self.machine_of(pod).is_some_and(|machine| machine.runs_pod(&key_of(pod)))
+    }
+
+    pub fn is_ready(&self, pod: &Value) -> bool {
+        is_ready(pod) && self.is_running(pod)
+    }
+
+    pub fn machine_of(&self, pod: &Value) -> Option<&Machine> {
+        self.cluster.machine(pod["spec"]["nodeName"].as_str()?)
+    }
+
+    /// Returns the objects of a kind in the namespace of a name.
+    fn stored(&self, kind: &str, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> {
+        let Some(prefix) = prefix(kind, of) else { return Ok(Vec::new()) };
+        Ok(current(&self.cluster, &prefix)?.iter().map(|stored| self.store.decode(stored)).collect())
+    }
+}
+
+pub fn key_of(object: &Value) -> ObjectKey {
+    ObjectKey::new(object["metadata"]["namespace"].text(), object["metadata"]["name"].text())
+}
+
+/// Whether an object has the name and matches the selectors.
+pub fn selects(of: &ObjectRef, object: &Value) -> bool {
+    let metadata = &object["metadata"];
+    let has_labels = |selector: &str| {
+        LabelSelector::parse(selector)
+            .is_ok_and(|selector| selector.matches(&metadata["labels"].string_map()))
+    };
+    let field = |path: &str| {
+        Some(object.pointer(&format!("/{}", path.replace('.', "/"))).map(plain_text).unwrap_or_default())
+    };
+    let has_fields =
+        |selector: &str| FieldSelector::parse(selector).is_ok_and(|selector| selector.matches(field));
+    of.name.as_ref().is_none_or(|name| metadata["name"] == **name)
+        && of.label_selector.as_deref().is_none_or(has_labels)
+        && of.field_selector.as_deref().is_none_or(has_fields)
+}
+
+fn prefix(kind: &str, of: &ObjectRef) -> Option<String> {
+    let kind = built_in_kind(kind)?;
+    let is_whole_node = of.kind == "Node" && of.namespace.is_none();
+    if kind.scope == Scope::Cluster || of.all_namespaces || is_whole_node {
+        return Some(format!("/registry/{}/", kind.prefix));
+    }
+    Some(format!("/registry/{}/{}/", kind.prefix, of.namespace.as_deref().unwrap_or("default")))
+}
+
+/// The kind through which a workload owns its pods.
+fn kind_between(kind: &str) -> Option<&'static str> {
+    match kind {
+        "Deployment" => Some("ReplicaSet"),
+        "CronJob" => Some("Job"),
+        _ => None,
+    }
+}
+
+fn has_pod(object: &Value, pod: &Value, between: &[Arc<Value>]) -> bool {
+    match object["kind"].text() {
+        "Node" => pod["spec"]["nodeName"] == object["metadata"]["name"],
+        "Service" => {
+            let selector = object["spec"]["selector"].entries();
+            !selector.is_empty()
+                && object["spec"]["type"] != "ExternalName"
+                && pod["metadata"]["namespace"] == object["metadata"]["namespace"]
+                && selector.iter().all(|(key, value)| pod["metadata"]["labels"][key] == **value)
+        }
+        _ => owns(object, pod) || between.iter().any(|child| owns(object, child) && owns(child, pod)),
+    }
+}
+
+fn owns(owner: &Value, object: &Value) -> bool {
+    let references = object["metadata"]["ownerReferences"].items();
+    references.iter().any(|reference| reference["uid"] == owner["metadata"]["uid"])
+}

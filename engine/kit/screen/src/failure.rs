@@ -1,0 +1,119 @@
+//! Exit codes, and errors for the user.
+
+use labkit_cluster::BootError;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_text::{Text, text};
+use labkit_work::{NewerRelease, WorkError};
+use schemars::JsonSchema;
+use serde_json::json;
+
+use crate::screen::{Screen, Style};
+
+/// The documented exit codes.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "camelCase")]
+pub enum Exit {
+    /// 0: everything passed.
+    Passed,
+    /// 1: something failed, or a score is below full marks.
+    Failed,
+    /// 2: wrong usage, or a file with errors.
+    Usage,
+    /// 3: a bug in labkit.
+    Bug,
+}
+
+pub type Outcome = Result<Exit, Failure>;
+
+/// An error that is reported to the user.
+#[derive(Debug, Clone)]
+pub struct Failure {
+    pub exit: Exit,
+    /// The problem, in one sentence.
+    pub message: Text,
+    /// A command or an action that helps.
+    pub next: Option<Text>,
+    /// Problems in files, with their positions.
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+impl From<BootError> for Failure {
+    fn from(error: BootError) -> Failure {
+        Failure::bug(text!("the lab's control plane did not start: {error}"))
+    }
+}
+
+impl Failure {
+    fn new(exit: Exit, message: impl Into<Text>) -> Failure {
+        Failure { exit, message: message.into(), next: None, diagnostics: Vec::new() }
+    }
+
+    /// The command was valid, but it did not succeed.
+    pub fn failed(message: impl Into<Text>) -> Failure {
+        Failure::new(Exit::Failed, message)
+    }
+
+    /// The command or a file is invalid.
+    pub fn usage(message: impl Into<Text>) -> Failure {
+        Failure::new(Exit::Usage, message)
+    }
+
+    /// A file is from a newer release.
+    pub fn newer_release(file: &str, newer: &NewerRelease) -> Failure {
+        Failure::usage(newer.message(Text::plain(file))).next(newer.advice())
+    }
+
+    /// Saved work cannot be read. `file` is its name in the message.
+    pub fn of_work(file: Text, error: WorkError) -> Failure {
+        let failure = Failure::usage(error.message(file));
+        match error {
+            WorkError::Newer(newer) => failure.next(newer.advice()),
+            _ => failure,
+        }
+    }
+
+    pub fn bug(message: impl Into<Text>) -> Failure {
+        Failure::new(Exit::Bug, message)
+    }
+
+    /// Problems in the files of a lab or a course.
+    pub fn diagnostics(diagnostics: Vec<Diagnostic>) -> Failure {
+        let message = text!("{count} problem found" | "{count} problems found", count = diagnostics.len());
+        Failure { diagnostics, ..Failure::usage(message) }
+    }
+
+    pub fn next(self, step: impl Into<Text>) -> Failure {
+        Failure { next: Some(step.into()), ..self }
+    }
+
+    /// Prints the error on the screen's error stream.
+    pub fn report(&self, screen: &Screen) {
+        let (message, next) =
+            (screen.localize(&self.message), self.next.as_ref().map(|next| screen.localize(next)));
+        if screen.json {
+            let diagnostics = self.diagnostics.iter().map(|problem| {
+                let (message, help) = (screen.localize(&problem.message), problem.help.as_ref().map(|help| screen.localize(help)));
+                json!({"file": problem.file, "line": problem.line, "column": problem.column, "message": message, "help": help})
+            });
+            let error =
+                json!({"message": message, "next": next, "diagnostics": diagnostics.collect::<Vec<_>>()});
+            return screen.print_error(json!({ "error": error }).to_string());
+        }
+        for diagnostic in &self.diagnostics {
+            screen.print_error(if screen.color_errors {
+                diagnostic.render_fancy(screen.language)
+            } else {
+                diagnostic.render_plain(screen.language)
+            });
+        }
+        let label = if self.exit == Exit::Bug { text!("bug in labkit") } else { text!("error") };
+        let label = screen.paint_error(Style::Red, label);
+        screen.print_error(screen.wrap("", format!("{label}: {message}")).join("\n"));
+        if let Some(next) = next {
+            let label = screen.paint_error(Style::Cyan, text!("next"));
+            screen.print_error(screen.wrap("  ", format!("{label}: {next}")).join("\n"));
+        }
+    }
+}

@@ -1,0 +1,214 @@
+//! Lays out text for a terminal: wrapping, columns and durations. Widths are in columns; a Korean character takes two.
+
+use labkit_text::{Text, text};
+use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
+
+pub use textwrap::core::display_width as columns;
+
+/// A non-breaking space. It is printed as an ordinary space.
+pub const NO_BREAK: &str = "\u{a0}";
+
+/// The words with which a command begins in a message. `.` is the shell's command that reads a file.
+const PROGRAMS: [&str; 6] = ["labkit", "kubectl", "etcdctl", "export", "cd", "."];
+
+/// The words with which an English sentence continues after a command.
+const AFTER_COMMAND: [&str; 21] = [
+    "and", "are", "as", "at", "for", "from", "if", "in", "is", "lists", "not", "on", "or", "shows", "that",
+    "the", "to", "was", "when", "which", "with",
+];
+
+/// Wraps paragraphs at blanks to lines of `width` columns, including `indent`. Lines that begin with a blank are code and
+/// stay as they are, apart from the items of a nested list. Commands and paths are never wrapped, even if they are wider, so that they can be copied.
+pub fn wrap(text: &str, width: usize, indent: &str) -> Vec<String> {
+    let room = width.saturating_sub(columns(indent)).max(10);
+    let mut lines = Vec::new();
+    for line in text.lines() {
+        let item = line.strip_prefix("  ").unwrap_or(line);
+        let marker = list_marker(item).map(|marker| line.len() - item.len() + marker.len());
+        if (line.starts_with(' ') && marker.is_none()) || columns(line) <= room {
+            lines.push(line.to_owned());
+            continue;
+        }
+        let hanging = if line.starts_with("> ") { "> ".to_owned() } else { " ".repeat(marker.unwrap_or(0)) };
+        let options = Options::new(room)
+            .subsequent_indent(&hanging)
+            .break_words(false)
+            .word_separator(WordSeparator::AsciiSpace)
+            .word_splitter(WordSplitter::NoHyphenation)
+            .wrap_algorithm(WrapAlgorithm::FirstFit);
+        lines.extend(textwrap::wrap(&protect_commands(line), options).into_iter().map(String::from));
+    }
+    let indented =
+        |line: String| if line.is_empty() { line } else { format!("{indent}{line}").replace(NO_BREAK, " ") };
+    lines.into_iter().map(indented).collect()
+}
+
+/// Returns the marker with which an item of a list begins, including its blank: `- `, `12. ` or `a) `.
+pub fn list_marker(line: &str) -> Option<&str> {
+    let (word, _) = line.split_once(' ')?;
+    let is_number = word.strip_suffix(['.', ')']).is_some_and(|number| number.parse::<u8>().is_ok());
+    let is_marker = is_number || matches!(word.as_bytes(), [b'-' | b'*' | b'+'] | [b'a'..=b'z', b')']);
+    is_marker.then(|| &line[..=word.len()])
+}
+
+/// Replaces the blanks in commands, in paths and between backticks with [`NO_BREAK`].
+pub fn protect_commands(text: &str) -> String {
+    let (mut protected, mut rest, mut in_command) = (String::new(), text, false);
+    loop {
+        let (word, after) = rest.split_at(word_length(rest, if in_command { "`'\"" } else { "`" }));
+        protected += &word.replace(' ', NO_BREAK);
+        let Some(after) = after.strip_prefix(' ') else { return protected };
+        let (word, next) = (without_style(word), after.split(' ').next().unwrap_or_default());
+        // Korean attaches the next part of the sentence to the last word of a command.
+        let is_last = word.ends_with(['.', ',', ';', ':', ')']) || !word.ends_with(|c: char| c.is_ascii());
+        let is_argument =
+            next.starts_with(|c: char| c.is_ascii() && c != '(') && !AFTER_COMMAND.contains(&next);
+        in_command =
+            (PROGRAMS.contains(&word.trim_start_matches('(')) || in_command && !is_last) && is_argument;
+        let in_path = word.contains('/') && !is_last && next.find('/').is_some_and(|at| at > 0);
+        protected += if in_command || in_path { NO_BREAK } else { " " };
+        rest = after;
+    }
+}
+
+/// Returns the length of the text up to the first blank that is not between a pair of `quotes`.
+fn word_length(text: &str, quotes: &str) -> usize {
+    let mut at = 0;
+    while let Some(c) = text[at..].chars().next().filter(|c| *c != ' ') {
+        let is_apostrophe = c == '\'' && text[..at].ends_with(char::is_alphanumeric);
+        at += c.len_utf8();
+        if quotes.contains(c) && !is_apostrophe {
+            at += text[at..].find(c).map_or(0, |end| end + 1);
+        }
+    }
+    at
+}
+
+/// Removes the escape sequence that begins a coloured word.
+fn without_style(word: &str) -> &str {
+    word.strip_prefix('\u{1b}').and_then(|rest| rest.split_once('m')).map_or(word, |(_, word)| word)
+}
+
+/// Pads a text with blanks to `width` columns.
+pub fn pad(text: &str, width: usize) -> String {
+    format!("{text}{}", " ".repeat(width.saturating_sub(columns(text))))
+}
+
+/// Pads the cells of a table so that its columns are aligned. The first `text_columns` columns are aligned to the left, the
+/// numbers after them to the right.
+pub fn aligned(rows: &[Vec<String>], text_columns: usize) -> Vec<String> {
+    let width = |column: usize| rows.iter().map(|row| columns(&row[column])).max().unwrap_or(0);
+    let widths: Vec<usize> = (0..rows.first().map_or(0, Vec::len)).map(width).collect();
+    let align = |(column, cell): (usize, &String)| {
+        let blanks = " ".repeat(widths[column] - columns(cell));
+        if column < text_columns { format!("{cell}{blanks}") } else { format!("{blanks}{cell}") }
+    };
+    let line = |row: &Vec<String>| row.iter().enumerate().map(align).collect::<Vec<_>>().join("  ");
+    rows.iter().map(|row| line(row).trim_end().to_owned()).collect()
+}
+
+/// Shortens a text to `width` columns.
+pub fn truncate(text: &str, width: usize) -> String {
+    if columns(text) <= width {
+        return text.to_owned();
+    }
+    let mut used = 0;
+    let kept = text.chars().take_while(|c| {
+        used += columns(c.encode_utf8(&mut [0; 4]));
+        used < width
+    });
+    format!("{}…", kept.collect::<String>())
+}
+
+/// `a or b`
+pub fn alternatives(names: &[impl AsRef<str>]) -> Text {
+    let names: Vec<Text> = names.iter().map(|name| Text::plain(name.as_ref())).collect();
+    Text::joined(&names, text!(" or ", context = "between suggestions"))
+}
+
+/// `3 steps, 1 answer`
+pub fn steps_and_answers(steps: usize, answers: usize) -> Text {
+    Text::joined(
+        &[
+            text!("{count} step" | "{count} steps", count = steps),
+            text!("{count} answer" | "{count} answers", count = answers),
+        ],
+        ", ",
+    )
+}
+
+/// Converts a duration to milliseconds.
+pub fn millis(duration: std::time::Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+}
+
+/// Formats a lab time, such as `4m05s`.
+pub fn format_duration(millis: u64) -> String {
+    let seconds = millis / 1000;
+    let days = seconds / (24 * 3600);
+    if days > 0 {
+        return format!("{days}d{:02}h{:02}m", seconds / 3600 % 24, seconds / 60 % 60);
+    }
+    match (seconds / 3600, seconds / 60 % 60, seconds % 60) {
+        (0, 0, seconds) if millis < 10_000 => format!("{seconds}.{}s", millis % 1000 / 100),
+        (0, 0, seconds) => format!("{seconds}s"),
+        (0, minutes, seconds) => format!("{minutes}m{seconds:02}s"),
+        (hours, minutes, seconds) => format!("{hours}h{minutes:02}m{seconds:02}s"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn wrap(text: &str, width: usize, indent: &str) -> String {
+        super::wrap(text, width, indent).join("\n") + "\n"
+    }
+
+    #[test]
+    fn prose_is_wrapped_and_code_is_not() {
+        let text = "one two three four\n  $ a line of code that is longer than the rest\n";
+        let expected = "> one two\n> three four\n>   $ a line of code that is longer than the rest\n";
+        assert_eq!(wrap(text, 14, "> "), expected);
+        assert_eq!(wrap("- one two three", 9, ""), "- one two\n  three\n");
+        assert_eq!(wrap("  - one two three", 11, ""), "  - one two\n    three\n");
+        assert_eq!(wrap("a) one two three", 10, ""), "a) one two\n   three\n");
+        assert_eq!(wrap("    - name: in YAML", 10, ""), "    - name: in YAML\n");
+        assert_eq!(wrap("one two 0/2\u{a0}not\u{a0}yet", 14, ""), "one two\n0/2 not yet\n");
+        assert_eq!(wrap("\u{1b}[1mone\u{1b}[0m two", 10, ""), "\u{1b}[1mone\u{1b}[0m two\n");
+    }
+
+    /// Checks that the parts of a text in brackets stay on one line at any width, and that all other blanks can break.
+    #[track_caller]
+    fn check_unbroken(marked: &str) {
+        let text = marked.replace(['«', '»'], "");
+        let parts = marked.split(['«', '»']).enumerate();
+        let expected: String = parts
+            .map(|(index, part)| part.replace(' ', if index % 2 == 0 { " " } else { NO_BREAK }))
+            .collect();
+        assert_eq!(protect_commands(&text), expected);
+        let wrapped = wrap(&text, 10, "");
+        assert!(marked.split(['«', '»']).skip(1).step_by(2).all(|part| wrapped.contains(part)), "{wrapped}");
+    }
+
+    #[test]
+    fn commands_and_paths_are_never_wrapped() {
+        check_unbroken("run «labkit stop --lab a-node-dies» to stop it, or «labkit status». Then look again");
+        check_unbroken("Type this: «labkit fault partition \"a | b, c\"». Then look");
+        check_unbroken("try «kubectl get pods -l 'app in (a, b)'» and «`crictl ps | grep web`» next");
+        check_unbroken("type «. '/home/a b/lab/env'», or «export XDG_STATE_HOME=DIR»; then retry");
+        check_unbroken("cannot read «/mnt/c/Users/First Last/My Labs/a-lab/lab.yaml»: no such file");
+        check_unbroken("먼저 «labkit reset --task 2»를 실행한 뒤 «labkit submit --out DIR» 명령을 쓰세요");
+        check_unbroken(
+            "use kubectl and etcdctl with the lab's \"long quoted title\" («labkit start LAB») now",
+        );
+        check_unbroken("\u{1b}[2m«labkit check --json» shows it\u{1b}[0m");
+    }
+
+    #[test]
+    fn korean_takes_two_columns() {
+        assert_eq!(pad("리더", 6), "리더  ");
+        assert_eq!(truncate("리더 선출", 6), "리더 …");
+        assert_eq!(truncate("leader", 6), "leader");
+    }
+}

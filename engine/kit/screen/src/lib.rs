@@ -1,0 +1,15 @@
+//! Output for a person or a script, on any host.
+//!
+//! - [`Screen`]: prints in the reader's language, with colours, on a [`Terminal`].
+//! - [`layout`]: wrapping, columns and durations.
+//! - [`Failure`]: errors for the user, and exit codes.
+//!
+//! Invariants: a message is a `Text` in all languages until it is printed or sent. An error includes the next step. This
+//! crate does no I/O.
+
+mod failure;
+pub mod layout;
+mod screen;
+
+pub use failure::{Exit, Failure, Outcome};
+pub use screen::{Localize, Screen, Style, Terminal};

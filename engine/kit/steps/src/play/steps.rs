@@ -1,0 +1,174 @@
+//! Runs steps and adds them to the report.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use labkit_api::duration::format_duration;
+use labkit_notation::cel::{Cel, Condition};
+use labkit_notation::duration::{SkippedTime, millis};
+use labkit_notation::template;
+use labkit_reports::report::{StepReport, shortened};
+use labkit_run::state::Run;
+use labkit_run::{StepResult, set_outcome};
+use labkit_sim::Difference;
+use labkit_text::{Text, text};
+use serde_json::Value;
+use tokio::task::{JoinError, JoinHandle};
+
+use super::outcome::run_and_compare;
+use crate::step_verb::RequestTarget;
+use crate::verbs::{RequestMethod, Step};
+
+/// Output of a step that has not finished.
+const PENDING_OUTPUT: &str = "(no response yet)";
+
+/// Minimum time to wait for a step, so that steps in quick succession run in order.
+const STEP_TIMEOUT_MIN: Duration = Duration::from_secs(1);
+
+/// Progress of a step.
+pub enum StepProgress {
+    Done(StepResult),
+    /// The step has to wait for a later event, such as the release of held messages.
+    Waiting(JoinHandle<StepResult>),
+}
+
+/// Runs a step and adds it to the report. Its templates are evaluated if `templates` is set. If the step sends a
+/// request to the cluster, the function waits for at most `timeout`.
+pub async fn run_step(
+    run: &Arc<Run>,
+    step: &Step,
+    templates: bool,
+    timeout: Option<Duration>,
+) -> Result<(), Text> {
+    let (at, after) = (run.now(), run.last_message());
+    let mut waits = None;
+    let evaluated = if templates {
+        with_templates_evaluated(run, step).await
+    } else if step.only.is_empty() {
+        Ok(step.clone())
+    } else {
+        Err(text!("a student's submission cannot use `only`"))
+    };
+    let (command, outcome) = match evaluated {
+        Ok(step) => {
+            let left = run.until.saturating_sub(at);
+            let outcome = match tokio::time::timeout(left, perform(run, &step, timeout)).await {
+                Ok(StepProgress::Done(outcome)) => outcome,
+                Ok(StepProgress::Waiting(answer)) => {
+                    waits = Some(answer);
+                    Ok(PENDING_OUTPUT.to_owned())
+                }
+                Err(_elapsed) => {
+                    let limit = format_duration(run.until);
+                    Err(text!("the run has reached its time limit of {limit}").into())
+                }
+            };
+            (step.command(), outcome)
+        }
+        Err(error) => (step.command(), Err(error.into())),
+    };
+    let error = outcome.as_ref().err().map(|failure| failure.error.clone());
+    let mut report =
+        StepReport { command: shortened(command), at_ms: millis(at), after, ..StepReport::default() };
+    set_outcome(&mut report, outcome);
+    let index = run.record_step(report);
+    if let Some(answer) = waits {
+        let run = run.clone();
+        run.component().clone().spawn(async move {
+            // The world already reports a panic as a bug.
+            if let Ok(outcome) = answer.await {
+                run.complete_step(index, outcome);
+            }
+        });
+    }
+    error.map_or(Ok(()), Err)
+}
+
+/// Lets a deletion finish before a step that was recorded in the same millisecond. The live client has waited for the
+/// object to disappear, which can take no lab time at all.
+pub async fn await_deletion(run: &Run, previous: &Step, step: &Step) {
+    let deletes =
+        |step: &Step| step.request.as_ref().is_some_and(|request| request.method == RequestMethod::Delete);
+    if deletes(previous) && !deletes(step) {
+        run.cluster.world().settle().await;
+    }
+}
+
+/// Runs a step. If Raft messages are held, a request to the cluster cannot finish before later steps release them, so
+/// it continues in the background. The same applies to a request or a jump of days that takes longer than `timeout`.
+pub async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duration>) -> StepProgress {
+    let (_, verb) = step.verb();
+    let is_held = run.cluster.holds_messages();
+    let is_jump = step.fast_forward.is_some_and(SkippedTime::suspends_machines)
+        && run.cluster.world().edition().has(Difference::StepsDuringDateJumps);
+    let may_continue = is_jump || verb.request_target() != RequestTarget::None;
+    if !may_continue || (!is_held && timeout.is_none()) {
+        return StepProgress::Done(run_and_compare(run, step).await);
+    }
+    let mut answer = {
+        let (run, step) = (run.clone(), step.clone());
+        run.component().clone().spawn(async move { run_and_compare(&run, &step).await })
+    };
+    match timeout.filter(|_| !is_held) {
+        None => run.cluster.world().settle().await,
+        Some(timeout) => {
+            tokio::select! {
+                biased;
+                done = &mut answer => return StepProgress::Done(done.unwrap_or_else(panicked)),
+                () = tokio::time::sleep(timeout.max(STEP_TIMEOUT_MIN)) => {}
+            }
+        }
+    }
+    if answer.is_finished() {
+        StepProgress::Done(answer.await.unwrap_or_else(panicked))
+    } else {
+        StepProgress::Waiting(answer)
+    }
+}
+
+fn panicked(_: JoinError) -> StepResult {
+    Err(text!("the step stopped unexpectedly").into())
+}
+
+/// Evaluates the templates of a step. `${n}` is left for the load generator.
+pub async fn with_templates_evaluated(run: &Run, step: &Step) -> Result<Step, Text> {
+    let mut value = serde_json::to_value(step).expect("a step is plain data");
+    if step.program.is_some() || (!template::contains_template(&value) && step.answer.is_none()) {
+        // Skip deserialization, which would compile all expressions again.
+        return Ok(step.clone());
+    }
+    evaluate_templates(run, &mut value).await?;
+    if let Some(answer) = value.pointer_mut("/answer/value") {
+        // An answer may also be an expression with objects or histories: `{cel: ..., history: ...}`.
+        if let Some(condition) = Condition::from_answer(answer) {
+            *answer = run.evaluate(&condition).await?;
+        }
+    }
+    serde_json::from_value(value).map_err(|error| Text::plain(error.to_string()))
+}
+
+/// Evaluates all templates in a value.
+async fn evaluate_templates(run: &Run, value: &mut Value) -> Result<(), Text> {
+    let mut found = Vec::new();
+    template::expressions(value, "", &mut found);
+    let mut known = BTreeMap::new();
+    for (_, expression) in found {
+        if expression != "n" && !known.contains_key(&expression) {
+            let cel = Cel::compile(&expression).map_err(|error| error.to_string())?;
+            let result = run.evaluate(&Condition::alone(cel)).await;
+            let result = result.map_err(|error| error.map(|error| format!("${{{expression}}}: {error}")))?;
+            known.insert(expression, result);
+        }
+    }
+    template::substitute(value, &known, template::Pass::Second);
+    Ok(())
+}
+
+/// Runs a step that the report does not list.
+pub async fn run_unlisted(run: &Arc<Run>, step: &Step) -> Result<(), Text> {
+    match perform(run, &with_templates_evaluated(run, step).await?, None).await {
+        StepProgress::Done(Err(failure)) => Err(failure.error),
+        _ => Ok(()),
+    }
+}

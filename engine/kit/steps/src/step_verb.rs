@@ -1,0 +1,78 @@
+//! The interface of steps.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_cluster::client::Client;
+use labkit_notation::identity::Identity;
+use labkit_notation::objects::ObjectRef;
+use labkit_run::state::Run;
+use labkit_run::words::Words;
+use labkit_run::{StepResult, Validator};
+use labkit_text::{Text, text};
+
+/// The server that a step sends requests to. Such steps may have to wait while Raft messages are held.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RequestTarget {
+    None,
+    ApiServer,
+    Etcd,
+    /// A program on a node, which may send requests itself.
+    Node,
+}
+
+/// The fields of a step that its verb uses.
+#[derive(Debug, Clone, Copy)]
+pub struct StepContext<'a> {
+    /// The step's name.
+    pub id: Option<&'a str>,
+    /// The user that the step acts as.
+    pub identity: Option<&'a Identity>,
+}
+
+impl StepContext<'_> {
+    /// API client with the step's identity.
+    pub fn client(self, run: &Run) -> Result<Client, Text> {
+        let client = run.kubectl()?;
+        Ok(match self.identity {
+            Some(identity) => {
+                let client = client.with_user(identity.user_info());
+                identity
+                    .0
+                    .impersonated_by
+                    .as_ref()
+                    .map_or(client.clone(), |user| client.impersonated_by(user))
+            }
+            None => client,
+        })
+    }
+}
+
+/// A kind of step, such as `apply`.
+pub trait StepVerb: Send + Sync {
+    fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult>;
+
+    /// Equivalent command line.
+    fn command(&self) -> String;
+
+    /// Tells a student what a trial has done with this step. The title of the check already names its `subject`.
+    fn account(&self, _subject: Option<&ObjectRef>, words: Words<'_>) -> Text {
+        text!(
+            "We ran `{command}`.",
+            command = words.written(self.command().lines().next().unwrap_or_default())
+        )
+    }
+
+    /// Reports mistakes in the step that the JSON schema cannot detect. `at` is the JSON pointer of the verb's value.
+    fn validate(&self, _at: &str, _step: StepContext<'_>, _validator: &mut Validator<'_>) {}
+
+    /// Whether the step is equivalent to one of these verbs, and therefore allowed together with them.
+    fn is_equivalent_to(&self, _verbs: &[&str]) -> bool {
+        false
+    }
+
+    /// The server that the step sends requests to.
+    fn request_target(&self) -> RequestTarget {
+        RequestTarget::None
+    }
+}

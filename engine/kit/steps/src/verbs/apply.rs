@@ -1,0 +1,167 @@
+//! `apply`: client-side apply as in kubectl, with a three-way merge of the last applied, the new and the live object.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use http::{Method, StatusCode};
+use labkit_api::patch::apply_patch;
+use labkit_api::{Object, Resource, Status};
+use labkit_cluster::client::{Client, DeleteOptions, Error, PatchKind};
+use labkit_notation::objects::is_built_in;
+use labkit_run::StepResult;
+use labkit_run::state::Run;
+use labkit_text::Text;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::manifest::{Manifest, kubectl_name};
+use crate::step_verb::{RequestTarget, StepContext, StepVerb};
+
+pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+
+/// The kinds that a controller completes before other objects can rely on them, and the time that it gets.
+const PREPARED_KINDS: [&str; 3] = ["Namespace", "CustomResourceDefinition", "ResourceQuota"];
+const PREPARATION_TIME: Duration = Duration::from_secs(1);
+
+/// Twice the default grace period of a pod.
+const DELETION_SECONDS_MAX: u32 = 60;
+
+/// `apply: {file: web.yaml}`
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(transparent)]
+pub struct Apply(pub Manifest);
+
+impl StepVerb for Apply {
+    fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
+        Box::pin(async move {
+            let client = step.client(run)?;
+            let mut printed = Vec::new();
+            for item in self.0.items()? {
+                let (resource, object) =
+                    item.resolve(&client).await.map_err(|error| self.located("", error))?;
+                let done = if self.0.force {
+                    apply_by_force(&client, &resource, &object).await
+                } else {
+                    apply(&client, &resource, &object).await
+                };
+                let done =
+                    done.map_err(|error| self.located(&refused_field(&error), error.to_string().into()))?;
+                printed.push(format!("{} {done}", kubectl_name(&resource, &object.metadata.name)));
+            }
+            Ok(printed.join("\n"))
+        })
+    }
+
+    fn command(&self) -> String {
+        self.0.command("apply")
+    }
+
+    fn request_target(&self) -> RequestTarget {
+        RequestTarget::ApiServer
+    }
+}
+
+impl Apply {
+    fn located(&self, field: &str, error: Text) -> Text {
+        match &self.0.origin {
+            Some(origin) => error.map(|error| format!("{}: {error}", origin.place(field))),
+            None => error,
+        }
+    }
+}
+
+/// Returns the path of the field that the API server names. For an unknown field, only its message has that.
+fn refused_field(error: &Error) -> String {
+    let Some(status) = error.status() else { return String::new() };
+    let of_cause =
+        status.details.as_ref().and_then(|details| details.causes.first()).map(|cause| cause.field.as_str());
+    let unknown = || status.message.split_once("unknown field \"")?.1.split('"').next();
+    of_cause.or_else(unknown).unwrap_or_default().to_owned()
+}
+
+/// Like `kubectl apply --force`, but it deletes nothing for an object that could not be created either.
+async fn apply_by_force(
+    client: &Client,
+    resource: &Resource,
+    object: &Object,
+) -> Result<&'static str, Error> {
+    let metadata = &object.metadata;
+    // The manifest of an existing object may lack required fields, so only the decoding counts here.
+    let trial = create_as_dry_run(client, resource, object).await?;
+    let is_valid = match trial {
+        Some(status) if status.code == StatusCode::BAD_REQUEST => return Err(Error::Api(status.into())),
+        Some(status) => status.code == StatusCode::CONFLICT,
+        None => true,
+    };
+    if metadata.name.is_empty() {
+        return client.create(resource, object).await.map(|_| "created");
+    }
+    let mut done = apply(client, resource, object).await;
+    let status = done.as_ref().err().and_then(Error::status);
+    if is_valid && status.is_some_and(|status| status.code == StatusCode::UNPROCESSABLE_ENTITY) {
+        client.delete(resource, &metadata.namespace, &metadata.name, &DeleteOptions::default()).await?;
+        for _ in 0..DELETION_SECONDS_MAX {
+            if client.get(resource, &metadata.namespace, &metadata.name).await.is_err() {
+                done = apply(client, resource, object).await.map(|_| "replaced");
+                break;
+            }
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+    }
+    if PREPARED_KINDS.contains(&object.kind.as_str()) {
+        tokio::time::sleep(PREPARATION_TIME).await;
+    }
+    done
+}
+
+/// Returns the refusal, if there is one.
+async fn create_as_dry_run(
+    client: &Client,
+    resource: &Resource,
+    object: &Object,
+) -> Result<Option<Status>, Error> {
+    let target =
+        format!("{}?dryRun=All&fieldValidation=Strict", resource.path(&object.metadata.namespace, None));
+    let (code, body) = client.raw(Method::POST, &target, Some(object.to_value())).await?;
+    Ok(if code < 300 { None } else { serde_json::from_slice(&body).ok() })
+}
+
+async fn apply(client: &Client, resource: &Resource, object: &Object) -> Result<&'static str, Error> {
+    let (namespace, name) = (&object.metadata.namespace, &object.metadata.name);
+    let modified = with_last_applied(object.to_value());
+    let live = match client.get(resource, namespace, name).await {
+        Ok(live) => live.to_value(),
+        Err(error) if error.is_not_found() => {
+            let object = Object::from_value(modified).expect("only an annotation was added");
+            client.create(resource, &object).await?;
+            return Ok("created");
+        }
+        Err(error) => return Err(error),
+    };
+    let last_applied = live["metadata"]["annotations"][LAST_APPLIED].as_str();
+    let last_applied = last_applied.and_then(|text| serde_json::from_str(text).ok()).unwrap_or(Value::Null);
+    let patch = apply_patch(&resource.gvk, &last_applied, &modified, &live);
+    if patch.as_object().is_none_or(serde_json::Map::is_empty) {
+        return Ok("unchanged");
+    }
+    // Clients do not know the merge keys of custom resources.
+    let is_built_in = is_built_in(&resource.gvk.api_version());
+    let kind = if is_built_in { PatchKind::Strategic } else { PatchKind::Merge };
+    client.patch(resource, namespace, name, None, kind, patch).await?;
+    Ok("configured")
+}
+
+/// Adds the `last-applied-configuration` annotation, in the same format as kubectl.
+fn with_last_applied(mut object: Value) -> Value {
+    if let Some(annotations) = object["metadata"]["annotations"].as_object_mut() {
+        annotations.shift_remove(LAST_APPLIED);
+    } else {
+        object["metadata"]["annotations"] = json!({});
+    }
+    let mut sorted = object.clone();
+    sorted.sort_all_objects();
+    object["metadata"]["annotations"][LAST_APPLIED] = json!(format!("{sorted}\n"));
+    object
+}

@@ -1,0 +1,123 @@
+//! `replacePods`, `hang`, `leak` and `loseNode`: the things that happen to the pods of a workload. With them, a check
+//! tries a template, a probe or a limit instead of reading it.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use labkit_api::json::Json;
+use labkit_cluster::client::DeleteOptions;
+use labkit_notation::objects::{ObjectRef, resource};
+use labkit_run::state::Run;
+use labkit_run::state::workloads::key_of;
+use labkit_run::words::Words;
+use labkit_run::{StepResult, Validator};
+use labkit_text::{Text, text};
+use serde_json::Value;
+use tokio::time::Instant;
+
+use crate::faults::{FaultSpec, schedule};
+use crate::step_verb::{StepContext, StepVerb};
+
+/// How long pods get to start or to stop.
+const PATIENCE: Duration = Duration::from_secs(90);
+
+macro_rules! disruption {
+    ($Name:ident, $verb:literal, $act:ident, $account:expr) => {
+        #[derive(Debug, Clone, PartialEq, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
+        #[serde(transparent)]
+        pub struct $Name(pub ObjectRef);
+
+        impl StepVerb for $Name {
+            fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
+                Box::pin(async move {
+                    $act(run, &self.0).await?;
+                    Ok(String::new())
+                })
+            }
+
+            fn command(&self) -> String {
+                format!("# {} {}", $verb, self.0.name.as_ref().unwrap_or(&self.0.kind))
+            }
+
+            fn account(&self, subject: Option<&ObjectRef>, words: Words<'_>) -> Text {
+                let account: fn(Text) -> Text = $account;
+                let is_one_pod = self.0.kind == "Pod" && self.0.name.is_some();
+                let is_subject = subject == Some(&self.0) && !is_one_pod;
+                account(if is_subject { text!("the pods") } else { words.pods_of(&self.0) })
+            }
+
+            fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
+                validator.workload(at, &self.0);
+            }
+        }
+    };
+}
+
+disruption!(ReplacePods, "replacePods", replace_pods, |pods| text!("We deleted {pods}."));
+disruption!(Hang, "hang", hang, |pods| text!("We made {pods} hang."));
+disruption!(Leak, "leak", leak, |pods| text!("We made {pods} leak memory."));
+disruption!(LoseNode, "loseNode", lose_node, |pods| text!("We powered off a node with {pods}."));
+
+/// Ends when as many new pods are ready, or when they have had their time.
+async fn replace_pods(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
+    let old = run.pods(of)?;
+    let client = run.kubectl()?;
+    let pods = resource("Pod", None)?;
+    for key in old.iter().map(|pod| key_of(pod)) {
+        let deleted = client.delete(&pods, &key.namespace, &key.name, &DeleteOptions::default()).await;
+        if let Some(error) = deleted.err().filter(|error| !error.is_not_found()) {
+            return Err(error.to_string().into());
+        }
+    }
+    wait_for_pods(run, of, |pods| pods.iter().filter(|pod| run.is_ready(pod)).count() >= old.len()).await?;
+    Ok(())
+}
+
+async fn hang(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
+    for pod in ready_pods(run, of).await? {
+        run.machine_of(&pod).expect("a ready pod has a node").hang_pod(&key_of(&pod));
+    }
+    Ok(())
+}
+
+async fn leak(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
+    for pod in ready_pods(run, of).await? {
+        run.machine_of(&pod).expect("a ready pod has a node").leak_memory(&key_of(&pod));
+    }
+    Ok(())
+}
+
+/// Takes the node with the most of the pods, which is the worst case.
+async fn lose_node(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
+    let pods = ready_pods(run, of).await?;
+    let nodes = || pods.iter().map(|pod| pod["spec"]["nodeName"].text());
+    let busiest = BTreeSet::from_iter(nodes())
+        .into_iter()
+        .max_by_key(|name| nodes().filter(|node| node == name).count());
+    schedule::inject(run, &FaultSpec::loss_of_node(busiest.expect("there is a pod"))).await.map(drop)
+}
+
+/// Returns at least one pod.
+async fn ready_pods(run: &Run, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> {
+    let mut pods =
+        wait_for_pods(run, of, |pods| !pods.is_empty() && pods.iter().all(|pod| run.is_ready(pod))).await?;
+    pods.retain(|pod| run.is_ready(pod));
+    if pods.is_empty() { Err(text!("no pod is ready")) } else { Ok(pods) }
+}
+
+async fn wait_for_pods(
+    run: &Run,
+    of: &ObjectRef,
+    is_done: impl Fn(&[Arc<Value>]) -> bool,
+) -> Result<Vec<Arc<Value>>, Text> {
+    let deadline = Instant::now() + PATIENCE;
+    loop {
+        let pods = run.pods(of)?;
+        if is_done(&pods) || Instant::now() >= deadline {
+            return Ok(pods);
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+}

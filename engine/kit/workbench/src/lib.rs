@@ -1,0 +1,14 @@
+//! The lab's side of the workbench, which is the part of a page that has terminals, an editor and the checks.
+//!
+//! - [`page`]: the messages of a page, and the lab in a web worker that answers them.
+//! - `workstation`: the `labkit` program of the simulated workstation, which runs in the page's terminals.
+//! - [`paste()`]: the points that a page gives away, for `labkit lint`.
+//!
+//! Invariant: this crate does no I/O, so the same code answers a page in a web worker and behind `labkit book serve`.
+
+pub mod page;
+mod paste;
+mod workstation;
+
+pub use paste::paste;
+pub use workstation::open_session;

@@ -1,0 +1,197 @@
+//! Connects a terminal of a page to a shell on the workstation, with flow control in both directions.
+
+use std::sync::Arc;
+
+use labkit_cluster::client::{Input, Output, Session};
+use labkit_cluster::node::{SessionOptions, Workstation};
+use labkit_cluster::shell::Editor;
+use labkit_text::text;
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
+
+use super::messages::{Outbox, ToPage};
+
+/// Maximum size of an `output` message, in bytes.
+const OUTPUT_MAX: usize = 32 * 1024;
+
+/// Number of unacknowledged `output` messages at which a program has to wait.
+const UNACKNOWLEDGED_MAX: u32 = 4;
+
+/// Maximum size of the input that waits for the shell, in MiB.
+const TYPED_MIB_MAX: usize = 4;
+
+/// With this many unread bytes, a shell's terminal takes no more keys, including Ctrl-C.
+const UNREAD_MAX: usize = 1 << 20;
+
+const INTERRUPT: &str = "\u{3}";
+
+/// A message of the page for one terminal.
+pub(super) enum Event {
+    Input(String),
+    /// Columns and rows.
+    Resize((u16, u16)),
+    Ack,
+}
+
+/// Starts a shell. It ends when the returned sender is dropped.
+pub(super) fn open(
+    number: u32,
+    size: (u16, u16),
+    workstation: Workstation,
+    editor: Arc<dyn Editor>,
+    outbox: Outbox,
+) -> UnboundedSender<Event> {
+    let options = SessionOptions {
+        editor: Some(editor),
+        language: outbox.language,
+        ..SessionOptions::on_machine(Vec::new(), true)
+    };
+    let shell = Shell::start(workstation.open_session(options.clone()), size);
+    let (sender, events) = unbounded_channel();
+    let terminal = Terminal { number, size, workstation, options, outbox, shell, unacknowledged: 0 };
+    labkit_sim::spawn(terminal.run(events));
+    sender
+}
+
+struct Terminal {
+    number: u32,
+    size: (u16, u16),
+    workstation: Workstation,
+    options: SessionOptions,
+    outbox: Outbox,
+    shell: Shell,
+    unacknowledged: u32,
+}
+
+struct Shell {
+    session: Session,
+    /// Input that the shell has not taken yet, and the size of all input that it has taken.
+    typed: Vec<u8>,
+    taken_bytes: usize,
+    /// Output that the page has not got yet.
+    printed: Vec<u8>,
+    exit_code: Option<i32>,
+}
+
+impl Terminal {
+    async fn run(mut self, mut events: UnboundedReceiver<Event>) {
+        loop {
+            self.send_output();
+            let shell = &mut self.shell;
+            if let Some(code) = shell.exit_code.filter(|_| shell.printed.is_empty()) {
+                return self.outbox.send(&ToPage::Exited { terminal: self.number, code });
+            }
+            let (input, has_room) = (shell.session.input.clone(), shell.printed.len() < OUTPUT_MAX);
+            tokio::select! {
+                biased;
+                event = events.recv() => match event {
+                    Some(event) => self.receive(event),
+                    None => return,
+                },
+                // Input waits here until the channel is empty, so that it has room for changes of the size.
+                Ok(mut permits) = input.reserve_many(input.max_capacity()), if !shell.typed.is_empty() => {
+                    shell.taken_bytes = shell.taken_bytes.saturating_add(shell.typed.len());
+                    let keys = Input::Stdin(std::mem::take(&mut shell.typed).into());
+                    permits.next().expect("the channel has a capacity").send(keys);
+                }
+                output = shell.session.output.recv(), if has_room && shell.exit_code.is_none() => {
+                    shell.collect(output);
+                }
+            }
+        }
+    }
+
+    fn receive(&mut self, event: Event) {
+        match event {
+            Event::Input(text) if text == INTERRUPT => self.interrupt(),
+            Event::Input(text) if self.shell.typed.len() + text.len() > TYPED_MIB_MAX << 20 => {
+                self.outbox.warn(&text!(
+                    "the input was discarded, because a terminal accepts at most {TYPED_MIB_MAX} MiB at once"
+                ));
+            }
+            Event::Input(text) => self.shell.typed.extend_from_slice(text.as_bytes()),
+            Event::Resize(size) => {
+                self.size = size;
+                self.shell.resize(size);
+            }
+            Event::Ack => self.unacknowledged = self.unacknowledged.saturating_sub(1),
+        }
+    }
+
+    /// Like a tty, discards the output that is piling up. If a large paste blocks the keys, replaces the shell.
+    fn interrupt(&mut self) {
+        let Shell { session, typed, taken_bytes, printed, .. } = &mut self.shell;
+        if *taken_bytes >= UNREAD_MAX && session.input.capacity() < session.input.max_capacity() {
+            self.shell = Shell::start(self.workstation.open_session(self.options.clone()), self.size);
+            return self.shell.printed.extend_from_slice(b"^C\r\n");
+        }
+        if printed.len() > OUTPUT_MAX {
+            printed.clear();
+        }
+        typed.extend_from_slice(INTERRUPT.as_bytes());
+    }
+
+    fn send_output(&mut self) {
+        let Shell { printed, exit_code, .. } = &mut self.shell;
+        while self.unacknowledged < UNACKNOWLEDGED_MAX {
+            let is_last = exit_code.is_some() && printed.len() <= OUTPUT_MAX;
+            let length = if is_last { printed.len() } else { complete_length(printed) };
+            if length == 0 {
+                return;
+            }
+            let text = String::from_utf8_lossy(&printed[..length]).into_owned();
+            printed.drain(..length);
+            self.unacknowledged += 1;
+            self.outbox.send(&ToPage::Output { terminal: self.number, text });
+        }
+    }
+}
+
+impl Shell {
+    fn start(session: Session, size: (u16, u16)) -> Shell {
+        let shell =
+            Shell { session, typed: Vec::new(), taken_bytes: 0, printed: Vec::new(), exit_code: None };
+        shell.resize(size);
+        shell
+    }
+
+    fn resize(&self, (width, height): (u16, u16)) {
+        // The channel is full only while the shell reads no input.
+        let _ = self.session.input.try_send(Input::Resize { width, height });
+    }
+
+    /// Stores a message of the session, and those that follow it immediately.
+    fn collect(&mut self, first: Option<Output>) {
+        let mut next = Some(first.unwrap_or(Output::End(Ok(1))));
+        while let Some(output) = next {
+            match output {
+                Output::Stdout(bytes) | Output::Stderr(bytes) => self.printed.extend_from_slice(&bytes),
+                Output::End(Ok(code)) => self.exit_code = Some(code),
+                Output::End(Err(why)) => {
+                    self.printed.extend_from_slice(format!("{why}\r\n").as_bytes());
+                    self.exit_code = Some(1);
+                }
+            }
+            next = (self.printed.len() < OUTPUT_MAX).then(|| self.session.output.try_recv().ok()).flatten();
+        }
+    }
+}
+
+/// Returns the length of the next message, which must not end inside a character.
+fn complete_length(printed: &[u8]) -> usize {
+    let head = &printed[..printed.len().min(OUTPUT_MAX)];
+    let rest = head.utf8_chunks().last().map_or(&[][..], |chunk| chunk.invalid());
+    let is_incomplete = str::from_utf8(rest).is_err_and(|error| error.error_len().is_none());
+    head.len() - if is_incomplete { rest.len() } else { 0 }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_never_ends_inside_a_character() {
+        assert_eq!(complete_length(&"a한".as_bytes()[..3]), 1);
+        assert_eq!(complete_length(b"a\xff"), 2);
+        assert_eq!(complete_length("한".repeat(OUTPUT_MAX).as_bytes()), OUTPUT_MAX / 3 * 3);
+    }
+}

@@ -1,0 +1,127 @@
+//! Measures the points of a student who pastes a page's open commands into the workstation, and skips every task that
+//! they do not solve.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use futures::future::BoxFuture;
+use jiff::Timestamp;
+use labkit_cluster::client::{Input, Output, Session};
+use labkit_cluster::node::SessionOptions;
+use labkit_cluster::{Gap, Gaps};
+use labkit_course::page::{Block, Kind, Page, Reader, by_task};
+use labkit_course::{LabFolder, Submission};
+use labkit_live::{BestScore, Host, LiveLab, LiveOptions, Machine};
+use labkit_replay::GradeOptions;
+use labkit_reports::report::{Pasted, Report};
+use labkit_screen::Failure;
+use labkit_sim::World;
+use labkit_text::{Language, Text};
+use labkit_work::Changes;
+
+use crate::workstation;
+
+/// The pause after each block.
+const READING_TIME: Duration = Duration::from_secs(3);
+/// The student waits this long for a block, such as a watch, and then continues in another terminal.
+const PATIENCE: Duration = Duration::from_secs(30);
+/// The same for a block that advances the lab's clock.
+const PATIENCE_WITH_CLOCK: Duration = Duration::from_secs(2 * 3600);
+
+/// What a student gets who pastes a page's commands.
+#[derive(Debug)]
+pub struct PasteResult {
+    pub points: Pasted,
+    /// The gaps that the commands print, unless the page quotes them.
+    pub unexplained_gaps: Vec<Text>,
+}
+
+/// The world must run in virtual time. Returns `None` if the lab's cluster does not boot.
+pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>> {
+    Box::pin(async move {
+        let options = LiveOptions::new(lab.clone(), None, Language::En);
+        let page = lab.readme_in(Language::En)?;
+        let cluster = options.boot_cluster(&world, None).await.ok()?;
+        let (session, _) = options.start_session(cluster, None).await;
+        let live = Arc::new(LiveLab::new(session.clone(), options, Forgetful));
+        let gaps = Gaps::silent();
+        let page = session.fill_in_variants(page);
+        let (blocks, mut number) = (Page::parse(&page).blocks_for(Reader::Terminal { commands: false }), 0);
+        for (task, blocks) in by_task(&blocks).collect::<Vec<_>>() {
+            number += usize::from(task.is_some());
+            session.wait_for_setup().await;
+            while live.task_number() < number && session.next().await.is_ok() {}
+            for script in blocks.iter().filter_map(script) {
+                run(&live, script, &gaps).await;
+                tokio::time::sleep(READING_TIME).await;
+            }
+        }
+        tokio::time::sleep(PATIENCE).await;
+        let Report { points, points_max, .. } = session.check().await;
+        let prose = page.split_whitespace().collect::<Vec<_>>().join(" ");
+        let mut unexplained_gaps = Vec::from_iter(gaps.met().iter().map(Gap::text));
+        unexplained_gaps.retain(|gap| !prose.contains(&gap.en));
+        Some(PasteResult { points: Pasted { points, points_max }, unexplained_gaps })
+    })
+}
+
+async fn run(live: &Arc<LiveLab>, script: String, gaps: &Arc<Gaps>) {
+    let patience = if script.contains("labkit clock") { PATIENCE_WITH_CLOCK } else { PATIENCE };
+    let options =
+        SessionOptions { gaps: Some(gaps.clone()), ..SessionOptions::on_machine(vec![script], false) };
+    let Session { input, mut output } = workstation::open(live, Language::En, None).open_session(options);
+    let ended = labkit_sim::spawn(async move {
+        let _ = input.send(Input::StdinEnd).await;
+        while !matches!(output.recv().await, None | Some(Output::End(_))) {}
+    });
+    let _ = tokio::time::timeout(patience, ended).await;
+}
+
+/// Returns the commands of a code block that the book lets a reader click.
+fn script(block: &Block<'_>) -> Option<String> {
+    let Kind::Code { language, code } = &block.kind else { return None };
+    let commands: Vec<&str> = match language.as_deref().unwrap_or_default() {
+        "" | "sh" | "bash" | "shell" => code.lines().collect(),
+        "console" => code.lines().filter_map(|line| line.strip_prefix("$ ")).collect(),
+        _ => return None,
+    };
+    Some(commands.join("\n"))
+}
+
+/// A host that stores nothing, and whose real time is the lab's.
+struct Forgetful;
+
+#[async_trait]
+impl Host for Forgetful {
+    fn machine(&self) -> &dyn Machine {
+        self
+    }
+
+    async fn store(&self, _: Changes) -> Result<(), Text> {
+        Ok(())
+    }
+
+    fn record_score(&self, _: BestScore) -> Result<(), Text> {
+        Ok(())
+    }
+}
+
+#[async_trait]
+impl Machine for Forgetful {
+    async fn grade(&self, _: LabFolder, _: Submission, _: GradeOptions) -> Result<Report, Failure> {
+        Err(Failure::usage("lint creates no submissions"))
+    }
+
+    fn uptime(&self) -> Duration {
+        Duration::ZERO
+    }
+
+    async fn sleep(&self, duration: Duration) {
+        tokio::time::sleep(duration).await;
+    }
+
+    fn calendar(&self) -> fn() -> Timestamp {
+        || Timestamp::UNIX_EPOCH
+    }
+}

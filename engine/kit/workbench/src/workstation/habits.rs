@@ -1,0 +1,100 @@
+//! The commands that people type on a workstation out of habit: `help`, `k`, `ssh`, the programs of nodes, and typos.
+
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+use labkit_cluster::Gap;
+use labkit_cluster::node::Workstation;
+use labkit_cluster::shell::{self, Call, CommandResult, ProcessContext, Program};
+use labkit_commands::help::is_command;
+use labkit_commands::keyboard_advice;
+use labkit_notation::document::did_you_mean;
+use labkit_text::{Language, text};
+
+pub(super) fn install(workstation: &mut Workstation, language: Language) {
+    let habits: Arc<dyn Program> = Arc::new(Habits { language });
+    workstation.programs.extend(["help", "ssh"].map(|name| (name, habits.clone())));
+    workstation.programs.push(("k", Arc::new(ShortKubectl)));
+    workstation.fallback = Some(habits);
+}
+
+struct Habits {
+    language: Language,
+}
+
+impl Program for Habits {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        Box::pin(async move {
+            let (name, arguments) = (call.name(), call.arguments());
+            let message = match (name, arguments) {
+                ("help", _) => return call.print(help().for_language(self.language)).await.map(|()| 0),
+                ("ssh", _) if let Some((node, command)) = shell::ssh_operands(arguments) => {
+                    return run(call, &["labkit", "node", &node, "--"], &command).await;
+                }
+                ("ssh", _) => {
+                    let gap = Gap::only("ssh", "ssh [-qt] [-i FILE] [-o OPTION] NODE [COMMAND]");
+                    return call.print_error(gap.message()).await;
+                }
+                ("crictl" | "journalctl" | "systemctl", _) => {
+                    text!("this program is only on the nodes. Run it there: labkit node NODE -- {name}")
+                }
+                _ => return call.fail(127, not_found(call, self.language)).await,
+            };
+            call.print_error(message.for_language(self.language)).await
+        })
+    }
+}
+
+/// `k`
+struct ShortKubectl;
+
+impl Program for ShortKubectl {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        Box::pin(run(call, &["kubectl"], call.arguments()))
+    }
+
+    fn complete<'a>(&'a self, arguments: &'a [String], at: &'a ProcessContext) -> BoxFuture<'a, Vec<String>> {
+        Box::pin(async move {
+            match at.runtime.installed().into_iter().find(|(name, _)| *name == "kubectl") {
+                Some((_, kubectl)) => kubectl.complete(arguments, at).await,
+                None => Vec::new(),
+            }
+        })
+    }
+}
+
+fn not_found(call: &Call<'_>, language: Language) -> String {
+    let name = call.name();
+    shell::report_missing_program(call.context, name);
+    let advice = match did_you_mean(name, ["kubectl", "etcdctl", "labkit"]) {
+        Some(near) => text!("Did you mean {near}?"),
+        None if is_command(name) => text!("Did you mean {near}?", near = format!("labkit {name}")),
+        None => keyboard_advice(name).unwrap_or_else(|| text!("Type help for a list of commands.")),
+    };
+    format!("sh: {name}: not found\n{}\n", advice.for_language(language))
+}
+
+/// Runs another program of the workstation with the streams of this call.
+pub(super) async fn run(call: &Call<'_>, first: &[&str], rest: &[String]) -> CommandResult {
+    let words = first.iter().map(|word| (*word).to_owned()).chain(rest.iter().cloned()).collect();
+    match shell::spawn(words, call.context.clone(), call.io.clone()).await {
+        Ok(code) => Ok(code),
+        Err(why) => call.print_error(why).await,
+    }
+}
+
+fn help() -> labkit_text::Text {
+    text!(
+        "This is a simulated computer that is connected to the cluster.
+
+  kubectl, k      use the Kubernetes API
+  etcdctl         use etcd
+  ssh NODE        open a shell on a node, like labkit node NODE
+  vi FILE         edit a file
+  labkit check    check your work
+  labkit help     list the commands for hints, faults and the clock
+
+Tab completes commands and arguments. Ctrl-C interrupts a command.
+"
+    )
+}
