@@ -12,7 +12,8 @@ use labkit_work::EntryId;
 
 use crate::class::StudentSubmission;
 use crate::gradebook::GradedLab;
-use crate::results::{file_name, write_together};
+use crate::result_paths::file_name;
+use crate::stored::write_together;
 
 /// The folder beside a lab's `reports/`.
 const ACCEPTED: &str = ".accepted";

@@ -20,7 +20,8 @@ use labkit_text::{Language, Text, text};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-use crate::protocol::{Answer, CommandWork, Replay};
+use crate::grade_result::Replay;
+use crate::protocol::{Answer, CommandWork};
 use crate::sandbox::command::SandboxedCommand;
 use crate::sandbox::write_copy;
 

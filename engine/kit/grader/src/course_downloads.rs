@@ -16,11 +16,13 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 
 use crate::download::{Download, Upload};
-use crate::gradebook::{ClassTerms, KnownLab};
+use crate::gradebook::ClassTerms;
+use crate::printable::readable;
 use crate::roster::Roster;
 use crate::roster::table::TABLE_BYTES_MAX;
+use crate::rules::KnownLab;
 use crate::submission_files::manifests::labs_with_manifests;
-use crate::submission_files::names::{readable, student_of_file};
+use crate::submission_files::names::student_of_file;
 use crate::submission_files::sources::files_at;
 
 /// The downloads of a course.

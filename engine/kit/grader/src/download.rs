@@ -9,10 +9,11 @@ use labkit_course::LabFolder;
 use labkit_reports::report::{Platform, Source};
 
 use crate::gradescope_export::{METADATA, METADATA_MAX, Metadata};
+use crate::printable::readable;
 use crate::roster::Student;
 use crate::submission_files::file_tree::{Entry, EntryKind, FileTree};
 use crate::submission_files::manifests::object_names;
-use crate::submission_files::names::{PlatformName, is_export, readable, student_of_file};
+use crate::submission_files::names::{PlatformName, is_export, student_of_file};
 use crate::submission_files::sources::is_source;
 use crate::submission_files::survey::{Outline, survey};
 use crate::submission_files::{

@@ -6,8 +6,8 @@ use std::io;
 
 use serde::Deserialize;
 
+use crate::printable::readable;
 use crate::roster::Student;
-use crate::submission_files::names::readable;
 
 pub(crate) const METADATA: &str = "submission_metadata.yml";
 /// Maximum size of the file, in bytes. It includes the autograder's output for every attempt.

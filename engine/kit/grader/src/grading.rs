@@ -12,9 +12,10 @@ use parking_lot::Mutex;
 
 use crate::class::StudentSubmission;
 use crate::commit_time::commit_time;
+use crate::grade_result::GradeResult;
 use crate::history::Assessment;
 use crate::kept::Kept;
-use crate::pool::{GradeResult, Pool, StartError};
+use crate::pool::{Pool, StartError};
 use crate::results::{EarlierGrade, Reports, Results};
 
 /// The submissions of a class, with their grades so far.

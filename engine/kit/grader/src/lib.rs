@@ -7,13 +7,15 @@
 //!   [`class_folder`] and [`class_work`]: the students of a class server, and the work that it has received.
 //! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
-//! - `terms`: a student's deadline and penalty, and the instructor's decision.
+//! - [`Rules`]: the grading policy, with its deadlines resolved. `penalty`: the cost of late work. `terms`: a student's
+//!   deadline and penalty, and the instructor's decision.
 //! - `history`: chooses the version that counts, if work has several. [`Acceptance`]: the instructor's decision about one.
 //! - [`Grading`]: grades them and collects the results. [`Results`]: stores the reports, and finds those of an earlier run.
 //!   `kept`: the copy of a submission for later runs. `commit_time` and `time`: when it was submitted.
+//!   `result_paths`: the names of the files. `stored`: reads and replaces them. `printable`: escapes names for output.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
 //! - [`Pool`]: runs the worker processes. [`Sandbox`]: runs the scripts and programs of submissions.
-//! - [`worker`]: the code in a worker process; `protocol`: its messages; [`Limits`]: its resource limits.
+//! - [`worker`]: the code in a worker process; `protocol`: its messages; `grade_result`: its result; [`Limits`]: its resource limits.
 //!
 //! Invariants: a submission that crashes its process affects no other submission. The grade is what a fresh process
 //! returns: if a process crashes that has graded other submissions before, the submission is graded again in a new
@@ -28,6 +30,7 @@ mod commands;
 mod commit_time;
 mod course_downloads;
 mod download;
+mod grade_result;
 mod gradebook;
 mod gradescope_export;
 mod grading;
@@ -35,10 +38,14 @@ mod history;
 mod html;
 mod kept;
 mod limits;
+mod penalty;
 mod pool;
+mod printable;
 mod protocol;
+mod result_paths;
 mod results;
 mod roster;
+mod rules;
 mod sandbox;
 mod stored;
 mod submission_files;
@@ -53,21 +60,22 @@ pub use commands::serve_command;
 pub use course_downloads::CourseDownloads;
 pub use download::{ClassError, Download};
 pub use gradebook::{
-    Answer, AnswerSheet, Change, Concern, Context, Feedback, Grade, Gradebook, GradedLab, KnownLab,
-    LabVersion, LoweredGrade, Mark, Marking, Marks, Overview, Remedy, RepeatCommand, Review, Row, Rules,
-    Status, StoredGradebook, Ungraded, WrittenFiles, WrittenMark,
+    Answer, AnswerSheet, Change, Concern, Context, Feedback, Grade, Gradebook, GradedLab, LabVersion,
+    LoweredGrade, Mark, Marking, Marks, Overview, Remedy, RepeatCommand, Review, Row, Status,
+    StoredGradebook, Ungraded, WrittenFiles, WrittenMark,
 };
 pub use grading::{Event, Grading, Outdated};
 pub use history::counted_submission;
 pub use limits::Limits;
 pub use pool::{Isolation, Pool, StartError};
+pub use printable::readable;
 pub use results::{Merge, Results, ResultsOptions, stamped_files};
 pub use roster::table::TABLE_BYTES_MAX;
 pub use roster::{Enrollment, Roster, Student};
+pub use rules::{KnownLab, Rules};
 pub use sandbox::{Sandbox, SandboxError};
 pub use submission_files::SubmissionFiles;
 pub use submission_files::commands::find_command;
 pub use submission_files::manifests::{FoundHomework, manifests_in_archive};
-pub use submission_files::names::readable;
 pub use submission_files::sources::{find_sources, student_programs};
 pub use variants::Assignment;

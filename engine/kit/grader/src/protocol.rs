@@ -5,13 +5,14 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 
 use labkit_reports::copies::Fingerprint;
-use labkit_reports::report::{Outcome, Report, Work};
+use labkit_reports::report::Outcome;
 use labkit_work::Version;
 use serde::{Deserialize, Serialize};
 
+use crate::grade_result::Replay;
 use crate::history::History;
 use crate::kept::Kept;
-use crate::variants::{Assignment, Claim};
+use crate::variants::Assignment;
 
 /// Maximum size of an answer, in bytes.
 pub const ANSWER_MAX: u64 = 64 << 20;
@@ -72,20 +73,6 @@ pub struct CommandWork {
     pub files: BTreeMap<String, String>,
     /// Notes for the student about the submitted files.
     pub notes: Vec<String>,
-}
-
-/// The result of replaying a submission.
-#[derive(Debug, Serialize, Deserialize)]
-pub struct Replay {
-    pub report: Report,
-    /// Notes for the student about the submitted files.
-    pub notes: Vec<String>,
-    pub claim: Option<Claim>,
-    /// The points with the variants that the student worked on, if the report has others and they earn more.
-    pub points_as_played: Option<u32>,
-    pub work: Work,
-    /// The packed picture of the run.
-    pub picture: Option<String>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

@@ -6,7 +6,7 @@ use labkit_course::policy::LatePenalty;
 use labkit_work::{Candidate, EntryId};
 use serde::{Deserialize, Serialize};
 
-use crate::gradebook::deadlines::{days_late, penalty_percent};
+use crate::penalty::{days_late, penalty_percent};
 
 /// Late work keeps at most this share, so that equal work that was on time is preferred even if there is no penalty.
 const LATE_SHARE_MAX: f64 = 1.0 - 1e-9;

@@ -19,9 +19,9 @@ use labkit_reports::report::{GradedSubmission, Platform, Source};
 use labkit_text::{Language, Text, text};
 
 use crate::download::{Download, Upload};
-use crate::gradebook::Rules;
+use crate::printable::readable;
 use crate::roster::{Roster, Student};
-use crate::submission_files::names::readable;
+use crate::rules::Rules;
 use crate::terms::Terms;
 use crate::variants::Assignment;
 use owner::{Evidence, Owner};

@@ -8,8 +8,9 @@ use labkit_text::{Text, text};
 use super::Candidate;
 use super::owner::{self, Evidence, Owner};
 use crate::download::Upload;
+use crate::printable::readable;
 use crate::roster::{Roster, Worksheet, contains_name};
-use crate::submission_files::names::{readable, student_of_file};
+use crate::submission_files::names::student_of_file;
 use crate::time::WrittenTime;
 
 /// A student's index on the roster, with the participant number in Moodle.

@@ -15,8 +15,9 @@ use super::{
 use crate::class_work;
 use crate::course_downloads::CourseDownloads;
 use crate::download::{Download, Upload};
-use crate::gradebook::{ClassTerms, KnownLab};
+use crate::gradebook::ClassTerms;
 use crate::roster::{Enrollment, Roster, Student};
+use crate::rules::KnownLab;
 
 /// The part of `class.json` that grading needs.
 #[derive(Default, Deserialize)]

@@ -9,9 +9,10 @@ use labkit_text::{Text, text};
 
 use super::deadlines::Deadlines;
 use super::platform::PlatformColumn;
-use super::rules::{Exception, Rules};
-use super::{Context, Grade, Gradebook, GradedLab, Row, Status, rounded};
+use super::{Context, Grade, Gradebook, GradedLab, Row, Status};
+use crate::penalty::rounded;
 use crate::roster::{Roster, Student, id_key};
+use crate::rules::{Exception, Rules};
 
 impl Gradebook {
     /// Applies a policy to the results of the labs.

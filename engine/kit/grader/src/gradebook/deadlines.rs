@@ -5,31 +5,15 @@ use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
-use labkit_course::policy::LatePenalty;
 use labkit_reports::report::{GradedSubmission, Platform, Source, WorkChoice};
 use labkit_text::{Text, text};
 
-use super::rules::{Exception, LabRules, Rules};
-use super::{Grade, rounded};
+use super::Grade;
 use crate::class::StudentSubmission;
+use crate::penalty::{days_late, penalty_percent};
 use crate::roster::Receipt;
+use crate::rules::{Exception, LabRules, Rules};
 use crate::time::WrittenTime;
-
-const MINUTES_PER_DAY: u64 = 24 * 60;
-
-/// Returns the days after a deadline, rounded up. A deadline of 23:59 includes that minute.
-pub fn days_late(due: Timestamp, submitted: Timestamp, late: LatePenalty) -> u32 {
-    let minute = |time: Timestamp| time.as_second().div_euclid(60);
-    let minutes = u64::try_from(minute(submitted) - minute(due)).unwrap_or(0);
-    if minutes <= u64::from(late.grace_minutes) {
-        return 0;
-    }
-    u32::try_from(minutes.div_ceil(MINUTES_PER_DAY)).unwrap_or(u32::MAX)
-}
-
-pub fn penalty_percent(days_late: u32, late: LatePenalty) -> f64 {
-    rounded((f64::from(days_late) * late.percent_per_day).min(late.percent_max.unwrap_or(100.0)))
-}
 
 impl Rules {
     /// Copies the policy's times and penalty into the terms of the work from the folder of a class.

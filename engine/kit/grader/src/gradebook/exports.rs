@@ -13,8 +13,9 @@ use labkit_reports::report::csv::line;
 use labkit_text::Language;
 
 use super::platform::PlatformColumn;
-use super::{Grade, Gradebook, GradedLab, Row, Rules, Status};
+use super::{Grade, Gradebook, GradedLab, Row, Status};
 use crate::roster::{Enrollment, Roster, Student, Worksheet};
+use crate::rules::Rules;
 
 /// The platforms that import files, with the first word of these files' names.
 pub(super) const PLATFORMS: [(Platform, &str); 3] =

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::exports::PLATFORMS;
 use super::{Grade, Gradebook, GradedLab, Row, Status};
 use crate::kept::zipped;
-use crate::results::file_name;
+use crate::result_paths::file_name;
 use crate::submission_files::names::PlatformName;
 
 /// The first is a web page. Canvas shows a file under the name of the student's upload, so it gets plain text.

@@ -14,11 +14,12 @@ use serde::{Deserialize, Serialize};
 
 use super::exports::{Export, PLATFORMS};
 use super::{
-    AnswerSheet, Change, Grade, Gradebook, KnownLab, LabVersion, LoweredGrade, Marks, Review, Row, Rules,
-    Status, WrittenMark, versions,
+    AnswerSheet, Change, Grade, Gradebook, LabVersion, LoweredGrade, Marks, Review, Row, Status, WrittenMark,
+    versions,
 };
-use crate::results::write_together;
 use crate::roster::{Enrollment, Roster, Student};
+use crate::rules::{KnownLab, Rules};
+use crate::stored::write_together;
 
 const JSON: &str = "gradebook.json";
 

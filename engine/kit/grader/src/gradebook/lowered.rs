@@ -8,7 +8,7 @@ use labkit_reports::report::{EarlierPoints, GradedSubmission, Outcome};
 use labkit_text::{Language, Text, text};
 
 use super::{Grade, Gradebook, GradedLab, Status};
-use crate::results::write_together;
+use crate::stored::write_together;
 
 const FILE: &str = "lowered-grades.csv";
 const COLUMNS: [&str; 11] = [

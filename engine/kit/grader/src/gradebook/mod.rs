@@ -1,6 +1,5 @@
 //! A graded course: one row per student and one grade per lab, after deadlines, overrides and weights.
 //!
-//! - [`rules`]: the grading policy, with its deadlines resolved.
 //! - [`build`]: computes the grades from the results of the labs. [`deadlines`]: decides what is late, and what is due.
 //! - [`written`]: the sheet in which the instructor grades written answers.
 //! - [`changes`]: compares the grades with those of the previous run. [`review`]: lists what needs a person.
@@ -16,7 +15,7 @@
 mod build;
 mod changes;
 mod class_terms;
-pub(crate) mod deadlines;
+mod deadlines;
 mod exports;
 mod feedback;
 mod files;
@@ -25,7 +24,6 @@ mod overview;
 mod pending;
 mod platform;
 mod review;
-mod rules;
 #[cfg(test)]
 mod tests;
 mod versions;
@@ -41,6 +39,7 @@ use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::penalty::rounded;
 use crate::roster::Student;
 
 pub use changes::{Change, Mark, Marks};
@@ -51,7 +50,6 @@ pub use lowered::LoweredGrade;
 pub use overview::{Answer, Overview};
 pub use pending::Ungraded;
 pub use review::{Concern, Remedy, Review};
-pub use rules::{KnownLab, Rules};
 pub use versions::RepeatCommand;
 pub use written::{AnswerSheet, MARKS, Marking, WrittenMark};
 
@@ -244,9 +242,4 @@ impl GradedLab {
     fn percent(&self, points: f64) -> f64 {
         rounded(100.0 * points / f64::from(self.points_max().max(1)))
     }
-}
-
-/// Rounds to two decimals, the precision of Canvas and Moodle.
-fn rounded(points: f64) -> f64 {
-    (points * 100.0).round() / 100.0
 }

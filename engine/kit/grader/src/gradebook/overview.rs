@@ -9,8 +9,9 @@ use labkit_text::{Language, Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::{Concern, Feedback, Grade, Gradebook, GradedLab, Remedy, Row, Status};
-use crate::results::{report_in_course, write_together};
+use crate::result_paths::report_in_course;
 use crate::stored::read_json;
+use crate::stored::write_together;
 
 const FILE: &str = ".overview.json";
 

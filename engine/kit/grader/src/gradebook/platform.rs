@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use labkit_reports::report::Platform;
 use labkit_text::{Language, Text, text};
 
-use super::{Grade, GradedLab, Rules, Status};
+use super::{Grade, GradedLab, Status};
 use crate::roster::table::parse_number;
 use crate::roster::{Assignment, Receipt, Roster, Student, Worksheet, id_key};
+use crate::rules::Rules;
 
 /// What the platforms have for one lab.
 pub(super) struct PlatformColumn<'a> {

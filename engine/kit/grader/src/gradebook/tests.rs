@@ -6,6 +6,7 @@ use labkit_reports::report::{GradedSubmission, Outcome, Platform, Source};
 
 use super::*;
 use crate::roster::Roster;
+use crate::rules::{KnownLab, Rules};
 
 const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\nkind: GradingPolicy\n";
 const PENALTY: &str = "timeZone: America/New_York\nlate: {percentPerDay: 10, percentMax: 25, graceMinutes: 5}\n\

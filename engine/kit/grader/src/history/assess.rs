@@ -11,7 +11,7 @@ use labkit_work::{Candidate, Choice, Confirmed, Decision, Policy, Replay, Versio
 use super::History;
 use super::written::Written;
 use crate::class::{SeparateUpload, StudentSubmission};
-use crate::pool::GradeResult;
+use crate::grade_result::GradeResult;
 use crate::terms::Terms;
 
 /// A worker's response to a submission.

@@ -9,8 +9,7 @@ use serde_json::json;
 
 use super::*;
 use crate::download::{Download, Upload};
-use crate::pool::GradeResult;
-use crate::protocol::Replay;
+use crate::grade_result::{GradeResult, Replay};
 use crate::{Class, Roster, Rules};
 
 /// The cause of a version, its claim, and the points of its replay. Without points, the replay exceeds a limit.

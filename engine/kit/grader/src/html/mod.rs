@@ -23,7 +23,7 @@ use labkit_work::Release;
 use serde_json::{Value, json};
 
 use crate::gradebook::{Gradebook, Review, Row};
-use crate::results::write_together;
+use crate::stored::write_together;
 
 const TEMPLATES: [(&str, &str); 4] = [
     ("report", include_str!("templates/report.hbs")),

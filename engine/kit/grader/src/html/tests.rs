@@ -4,8 +4,9 @@ use labkit_reports::report::{ClassReport, GradedSubmission, Tries, Work, WorkSte
 use labkit_text::{Language, Text};
 use serde_json::json;
 
-use crate::gradebook::{Context, Gradebook, GradedLab, Rules};
+use crate::gradebook::{Context, Gradebook, GradedLab};
 use crate::roster::Roster;
+use crate::rules::Rules;
 
 /// A student who has failed the second of two checks if `wrong` has any answers.
 fn graded(student: &str, seed: u64, wrong: &[&str], steps: &[&str]) -> GradedSubmission {

@@ -13,54 +13,24 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use labkit_reports::report::{FailedReplay, Outcome};
+use labkit_reports::report::Outcome;
 use labkit_text::{Language, Text, text};
 use labkit_work::Version;
 use nix::sys::signal::Signal;
 
 use crate::class::StudentSubmission;
 use crate::commands::{Job, grade_in_process};
+use crate::grade_result::GradeResult;
 use crate::history::{Assessment, Response, assess};
 use crate::kept::Kept;
 use crate::limits::Limits;
-use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, Replay, WithProgram};
+use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, WithProgram};
 use crate::sandbox::command::SandboxedCommand;
 use crate::sandbox::{Sandbox, ScriptResult};
 use process::{Worker, WorkerExit, WorkerReply};
 
 /// The steps of a submission take at most eight hours.
 const HALF_HOURS_MAX: u32 = 16;
-
-/// The result for one submission.
-#[derive(Debug)]
-pub enum GradeResult {
-    /// A report. Its notes include the error of the submission's script.
-    Report(Box<Replay>),
-    /// No report, with the outcome and its reasons.
-    Failed(Outcome, Vec<String>),
-}
-
-impl GradeResult {
-    pub fn points(&self) -> u32 {
-        match self {
-            GradeResult::Report(replay) => replay.report.points,
-            GradeResult::Failed(..) => 0,
-        }
-    }
-
-    /// Returns the reason if the grader has failed. An invalid submission is not such a failure.
-    pub fn failure(&self) -> Option<FailedReplay> {
-        let (outcome, problems) = match self {
-            GradeResult::Report(replay) if !replay.report.bugs.is_empty() => {
-                (Outcome::EngineBug, &replay.report.bugs)
-            }
-            GradeResult::Failed(outcome, problems) if outcome.is_pending() => (*outcome, problems),
-            _ => return None,
-        };
-        let problem = problems.first().and_then(|problem| problem.lines().next());
-        Some(FailedReplay { outcome, problem: problem.unwrap_or_default().to_owned() })
-    }
-}
 
 /// Why a job takes no further submission.
 enum Stop {

@@ -12,8 +12,10 @@ use labkit_text::text;
 
 use super::{MadeWith, Results, StoredReport, upgrade};
 use crate::class::StudentSubmission;
-use crate::gradebook::{GradedLab, Rules};
+use crate::gradebook::GradedLab;
+use crate::result_paths::folder_name;
 use crate::roster::{Roster, Student};
+use crate::rules::Rules;
 use crate::stored::read_if_valid;
 use crate::terms::Terms;
 
@@ -304,7 +306,7 @@ impl GradedLab {
             let mut class: ClassReport = serde_json::from_slice(&fs::read(&path)?)
                 .map_err(|error| io::Error::other(format!("{}: {error}", path.display())))?;
             // A copy of a lab's folder is not another lab.
-            let is_own = folder == out || folder.ends_with(super::lab_folder::folder_name(&class.lab));
+            let is_own = folder == out || folder.ends_with(folder_name(&class.lab));
             if is_own && !skipped.contains(&class.lab.as_str()) {
                 class.submissions.iter_mut().for_each(upgrade::mark);
                 labs.push(GradedLab::new(class, Some(folder)));

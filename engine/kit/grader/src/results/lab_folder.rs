@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
+use crate::result_paths::folder_name;
 use crate::stored::read_if_valid;
 
 /// File with the name of the lab that uses the folder. It exists until grading ends.
@@ -60,11 +61,6 @@ impl Drop for ResultsFolder {
             let _ = fs::remove_file(claim);
         }
     }
-}
-
-/// Returns the name of the subfolder. A lab named `reports` gets `reports_`, which cannot be a lab's name.
-pub(super) fn folder_name(lab: &str) -> &str {
-    if lab == "reports" { "reports_" } else { lab }
 }
 
 /// Returns the lab whose results a folder contains. Reads it from the summary, else from the first report, else from

@@ -15,10 +15,8 @@ mod uploads;
 mod waiting;
 
 use std::collections::BTreeMap;
-use std::fs::{self, Permissions};
-use std::io::{self, Write};
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use labkit_course::LabFolder;
 use labkit_course::variants::starting_seed;
@@ -28,13 +26,13 @@ use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use tempfile::TempPath;
 
 use crate::acceptance;
 use crate::class::{StudentSubmission, add_class_ids};
-use crate::gradebook::Rules;
 use crate::kept::Kept;
-use crate::stored::read_if_valid;
+use crate::result_paths::file_name;
+use crate::rules::Rules;
+use crate::stored::{prepare, read_if_valid};
 use crate::terms::Terms;
 use crate::variants::Claim;
 use earlier::origin;
@@ -42,9 +40,6 @@ use lab_folder::ResultsFolder;
 
 pub use earlier::Merge;
 pub use upgrade::stamped_files;
-
-/// Maximum length of a file name that is derived from a student's name, in bytes.
-const NAME_MAX: usize = 120;
 
 /// The folder with the packed picture of each run, beside `reports/`. No lab can have this name.
 const PICTURES: &str = ".pictures";
@@ -413,11 +408,6 @@ fn no_newer_time() -> Text {
     )
 }
 
-/// Returns the path of a student's JSON report in the folder of a gradebook.
-pub(crate) fn report_in_course(out: &Path, lab: &str, student: &str) -> PathBuf {
-    out.join(lab_folder::folder_name(lab)).join("reports").join(format!("{}.json", file_name(student)))
-}
-
 /// Reads the picture of a student's run from the folder of a lab.
 pub(crate) fn read_picture(folder: &Path, student: &str) -> Option<String> {
     fs::read_to_string(picture_path(folder, student)).ok()
@@ -425,62 +415,4 @@ pub(crate) fn read_picture(folder: &Path, student: &str) -> Option<String> {
 
 fn picture_path(folder: &Path, student: &str) -> PathBuf {
     folder.join(PICTURES).join(format!("{}.b64", file_name(student)))
-}
-
-/// Writes files that only their owner can read. None is replaced before all are on the disk, so a full disk changes none.
-/// Returns for each whether it has changed.
-pub(crate) fn write_together(files: &[(PathBuf, Vec<u8>)]) -> io::Result<Vec<bool>> {
-    let mut prepared = Vec::new();
-    for (path, content) in files {
-        fs::create_dir_all(path.parent().unwrap_or(path))?;
-        let is_same = fs::read(path).is_ok_and(|there| there == *content);
-        prepared.push(if is_same { None } else { Some(prepare(path, content, 0o600)?) });
-    }
-    let persist = |(new, (path, _)): (Option<TempPath>, &(PathBuf, Vec<u8>))| match new {
-        Some(new) => Ok(new.persist(path).map(|()| true)?),
-        None => Ok(false),
-    };
-    prepared.into_iter().zip(files).map(persist).collect()
-}
-
-/// Writes a temporary file beside a path.
-fn prepare(path: &Path, content: &[u8], mode: u32) -> io::Result<TempPath> {
-    let folder = path.parent().unwrap_or(Path::new("."));
-    let mut file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(folder)?;
-    file.write_all(content)?;
-    Ok(file.into_temp_path())
-}
-
-/// Derives a file name from a student's name. Letters and digits of any script, `-`, `_`, `.` and blanks stay, and
-/// other characters become %XX. A name that is too long is shortened and gets a hash.
-pub(crate) fn file_name(student: &str) -> String {
-    let mut name = String::new();
-    for (index, c) in student.chars().enumerate() {
-        if c.is_alphanumeric() || c == '-' || c == '_' || ((c == '.' || c == ' ') && index > 0) {
-            name.push(c)
-        } else {
-            c.encode_utf8(&mut [0; 4]).bytes().for_each(|byte| name.push_str(&format!("%{byte:02X}")))
-        }
-    }
-    if name.len() > NAME_MAX {
-        let number = fnv1a(student.as_bytes());
-        name.truncate(name.floor_char_boundary(NAME_MAX));
-        name.push_str(&format!("%-{number:016x}"));
-    }
-    name
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn report_file_names_are_safe_and_unique() {
-        assert_eq!(file_name("김민수_12"), "김민수_12");
-        assert_eq!(file_name("../x"), "%2E.%2Fx");
-        assert_eq!(file_name("a%2Fb"), "a%252Fb");
-        assert_eq!(file_name("a\\x1b"), "a%5Cx1b");
-        let (one, other) = (file_name(&"가".repeat(200)), file_name(&"가".repeat(201)));
-        assert!(one != other && one.len() < 160, "{one} {other}");
-    }
 }

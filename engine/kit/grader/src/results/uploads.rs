@@ -7,10 +7,11 @@ use std::{fs, io};
 use labkit_reports::report::{Outcome, Source};
 use labkit_sim::seed::fnv1a;
 
-use super::{Results, file_name};
+use super::Results;
 use crate::acceptance;
 use crate::class::{SeparateUpload, StudentSubmission};
-use crate::gradebook::Rules;
+use crate::result_paths::file_name;
+use crate::rules::Rules;
 use crate::stored::read_if_valid;
 use crate::terms::Terms;
 

@@ -6,8 +6,9 @@ use std::path::PathBuf;
 
 use labkit_reports::report::{GradedSubmission, Outcome};
 
-use super::{Results, StoredReport, file_name};
+use super::{Results, StoredReport};
 use crate::class::StudentSubmission;
+use crate::result_paths::file_name;
 use crate::stored::read_if_valid;
 
 /// The folder beside `reports/`.

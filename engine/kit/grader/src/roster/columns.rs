@@ -11,7 +11,7 @@ use unicode_normalization::UnicodeNormalization;
 use super::assignment::canvas_title;
 use super::student::{Enrollment, Student};
 use super::table::Record;
-use crate::submission_files::names::readable;
+use crate::printable::readable;
 
 /// Maximum number of title rows above the header.
 pub(super) const TITLE_ROWS_MAX: usize = 20;

@@ -11,10 +11,11 @@ use labkit_notation::manifests::{MANIFEST_BYTES_MAX, ManifestFile, NeededFiles, 
 use labkit_text::{Text, text};
 
 use super::located::{self, Located};
-use super::names::{is_set_aside, match_name, original_name, readable};
+use super::names::{is_set_aside, match_name, original_name};
 use super::survey::survey;
 use super::{FILES_READ_MAX, SUBMISSION_MAX, is_submission_name, unreadable};
 use crate::kept::Kept;
+use crate::printable::readable;
 
 /// Maximum number of notes about the files of one student.
 const NOTES_MAX: usize = 20;

@@ -30,7 +30,9 @@ use labkit_notation::document::decode_leniently;
 use labkit_text::{Text, text};
 
 use file_tree::{Entry, EntryKind, FileTree};
-use names::{PlatformName, is_export, match_name, readable, to_nfc};
+use names::{PlatformName, is_export, match_name, to_nfc};
+
+use crate::printable::readable;
 
 const SUBMISSION: &str = "submission.yaml";
 /// The start of a file with the records of a history, as a class server or a terminal stores them.

@@ -44,21 +44,21 @@ impl KnownLab {
 /// A valid policy. The default has no deadlines and gives all labs the same weight.
 #[derive(Debug, Default)]
 pub struct Rules {
-    pub(super) is_from_file: bool,
-    pub(super) time_zone: Option<TimeZone>,
-    pub(super) late: LatePenalty,
+    pub(crate) is_from_file: bool,
+    pub(crate) time_zone: Option<TimeZone>,
+    pub(crate) late: LatePenalty,
     assigned_variants: bool,
     labs: BTreeMap<String, LabRules>,
     /// For the labs that the policy does not name.
     of_other_labs: LabRules,
     /// By the lab, and by the key of the student's id.
-    pub(super) exceptions: BTreeMap<(String, String), Exception>,
+    pub(crate) exceptions: BTreeMap<(String, String), Exception>,
     /// The ids of students, by the name of their upload.
     pub(crate) owners: BTreeMap<String, String>,
 }
 
 #[derive(Debug, Default)]
-pub(super) struct LabRules {
+pub(crate) struct LabRules {
     pub weight: Option<f64>,
     pub due: Option<Zoned>,
     pub late: Option<LatePenalty>,
@@ -69,7 +69,7 @@ pub(super) struct LabRules {
 
 /// An override.
 #[derive(Debug, Default)]
-pub(super) struct Exception {
+pub(crate) struct Exception {
     /// As the policy spells the id.
     pub student: String,
     pub points: Option<f64>,
@@ -100,11 +100,11 @@ impl Rules {
         self.of(lab).assigned_variants.unwrap_or(self.assigned_variants)
     }
 
-    pub(super) fn of(&self, lab: &str) -> &LabRules {
+    pub(crate) fn of(&self, lab: &str) -> &LabRules {
         self.labs.get(lab).unwrap_or(&self.of_other_labs)
     }
 
-    pub(super) fn exception(&self, lab: &str, student: &str) -> Option<&Exception> {
+    pub(crate) fn exception(&self, lab: &str, student: &str) -> Option<&Exception> {
         self.exceptions.get(&(lab.to_owned(), id_key(student)))
     }
 
