@@ -1,11 +1,13 @@
 //! The class server: a mailbox for the students' work, with a wall from which the instructor runs a whole term.
 //!
-//! - [`Folder`]: the class on disk. `work`: merges and stores a student's work.
-//! - [`Room`]: the running class, with a `session` for each student. `roster` and `policy`: the two files that it follows.
+//! - [`protocol`]: the requests and replies. `code`: the short code of a workshop. `body` and `token_bucket`: limits.
+//! - [`Folder`]: the class on disk. `work`: merges and stores a student's work. `session`: a student's state in memory.
+//! - `policy`: the grading policy. `roster`: the effect of a new roster. `grader`: the state of the gradebook.
+//! - [`Room`]: the running class, which holds all of these and follows the files of the roster and the policy.
 //! - `background`: notices changes, and keeps the gradebook current through the [`Host`].
-//! - `students` and `staff`: their requests. `routes`: HTTP, with its guards. [`protocol`]: the requests and replies.
-//! - `code`: the short code of a workshop. `body` and `token_bucket`: limits.
+//! - `students` and `staff`: their requests. `routes`: HTTP, with its guards.
 //! - [`site`]: the files of a book. [`Listener`]: connections and TLS.
+//! - `typescript`: a test that generates the types of the page's scripts.
 //!
 //! Invariants: work is acknowledged only once it is on the disk. The folder is the only state that matters, and
 //! `labkit grade --all` reads it without a server. The server replays nothing itself, does not choose which work counts, and
@@ -19,6 +21,7 @@ mod background;
 mod body;
 mod code;
 mod folder;
+mod grader;
 mod listener;
 mod policy;
 pub mod protocol;
@@ -32,6 +35,8 @@ mod site;
 mod staff;
 mod students;
 mod token_bucket;
+#[cfg(test)]
+mod typescript;
 mod work;
 
 pub use folder::{Author, Change, Folder};

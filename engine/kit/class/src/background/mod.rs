@@ -1,22 +1,20 @@
 //! The threads that keep a class current without a restart.
 //!
-//! - `grader`: runs the grader whenever something has changed.
+//! - `grading`: runs the grader whenever something has changed.
 //! - `watch`: notices edited files, passing deadlines and released labs.
 
-mod grader;
+mod grading;
 mod watch;
 
 use std::io;
 use std::sync::Arc;
-
-pub(crate) use grader::Grader;
 
 use crate::room::Room;
 
 /// The threads end with the process.
 pub(crate) fn start(room: &Arc<Room>) -> io::Result<()> {
     // Building a book and grading each take minutes in a large course, and an edited file must not wait for them.
-    let loops: [fn(&Room) -> !; 3] = [grader::run, watch::files, watch::course];
+    let loops: [fn(&Room) -> !; 3] = [grading::run, watch::files, watch::course];
     for run in loops {
         let room = Arc::clone(room);
         std::thread::Builder::new().spawn(move || run(&room))?;

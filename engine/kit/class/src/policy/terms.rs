@@ -43,7 +43,7 @@ impl Policy {
     }
 
     /// `moved` has each member before and after a change.
-    pub(super) fn with_new_ids(&self, moved: &[(&Member, &Member)]) -> Vec<Edit> {
+    pub fn with_new_ids(&self, moved: &[(&Member, &Member)]) -> Vec<Edit> {
         let edit = |(index, own): (usize, &Override)| {
             let id = &own.student.0;
             let (_, after) = moved
@@ -126,6 +126,7 @@ fn number(value: f64) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use labkit_grader::class_folder::enrolled;
     use labkit_grader::{Roster, Student};
 
     use super::*;
@@ -148,14 +149,14 @@ mod tests {
             json!({"student": renumbered(), "token": key}).to_string(),
         )
         .unwrap();
-        super::super::enrolled(class.path(), &mut roster).unwrap();
+        enrolled(class.path(), &mut roster).unwrap();
         Policy::parse_leniently("policy", source.as_bytes(), &[web()], &roster)
             .and_then(Policy::without_problems)
             .unwrap()
     }
 
     fn edited(policy: &Policy, edits: Vec<Edit>) -> Policy {
-        parse(&edits.iter().fold(policy.source.clone(), |source, edit| edit.apply(&source)))
+        parse(&policy.edited_source(&edits))
     }
 
     #[test]

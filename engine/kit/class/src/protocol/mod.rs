@@ -6,8 +6,6 @@
 
 mod students;
 mod term;
-#[cfg(test)]
-mod typescript;
 mod wall;
 
 pub use students::*;

@@ -1,4 +1,9 @@
 //! The running class: its course, its settings, and a session for each student.
+//!
+//! - `roster` and `policy`: the two files that it follows.
+
+mod policy;
+mod roster;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -13,9 +18,9 @@ use labkit_grader::class_folder::{Member, Window};
 use labkit_text::{Language, Text, text};
 use parking_lot::Mutex;
 
-use crate::background::Grader;
 use crate::code::{self, Guess, Guesses};
 use crate::folder::{Author, Change, Folder, Settings};
+use crate::grader::Grader;
 use crate::policy::Policy;
 use crate::refusal::Refusal;
 use crate::secrets::{is_same_token, key_of};
@@ -67,7 +72,7 @@ pub struct Room {
     /// Held while the settings are written, so that their readers do not wait for the disk.
     editing_settings: Mutex<()>,
     /// Held while the policy's file is read or written.
-    pub(crate) editing_policy: Mutex<()>,
+    editing_policy: Mutex<()>,
     pub(crate) grader: Grader,
     pub(crate) problems: Mutex<BTreeMap<Subject, Text>>,
     /// Limits how fast participants are added to a workshop.

@@ -4,7 +4,7 @@ use labkit_grader::Feedback;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
-use super::{
+use crate::protocol::{
     Acknowledgement, Identity, JournalStored, OwnGrades, Pulse, PulseRequest, Refused, RosterEffect, Wall,
     Welcome,
 };

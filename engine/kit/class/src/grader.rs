@@ -1,21 +1,13 @@
-//! Keeps the gradebook current. A change by the staff is graded at once. New work arrives all the time, so it waits for a
-//! pause that grows with the time that a run takes.
+//! The state of the gradebook: its latest overview, and the changes that still wait for a run of the grader.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use labkit_grader::Overview;
-use labkit_text::{Language, Text, text};
+use labkit_text::{Language, Text};
 use parking_lot::{Condvar, Mutex};
 
 use crate::folder::Folder;
-use crate::room::{Room, Subject};
-
-const PAUSE_MIN: Duration = Duration::from_secs(10);
-/// The pause is this many times as long as the last run.
-const PAUSE_FACTOR: u32 = 3;
-/// A run that has failed is repeated after this time, because the cause may be outside the class.
-const RETRY_PAUSE: Duration = Duration::from_secs(60);
 
 pub(crate) struct Grader {
     state: Mutex<State>,
@@ -76,7 +68,7 @@ impl Grader {
     }
 
     /// Returns the number of changes that the next run sees, and its language.
-    fn wait_for_turn(&self, pause: Duration) -> (u64, Language) {
+    pub fn wait_for_turn(&self, pause: Duration) -> (u64, Language) {
         let mut state = self.state.lock();
         self.changed.wait_while_for(&mut state, |state| !state.is_urgent, pause);
         if state.failure.is_some() {
@@ -86,21 +78,12 @@ impl Grader {
         state.is_urgent = false;
         (state.changes, state.language)
     }
-}
 
-pub(super) fn run(room: &Room) -> ! {
-    let mut pause = Duration::ZERO;
-    loop {
-        let (changes, language) = room.grader.wait_for_turn(pause);
-        let start = Instant::now();
-        let read = || Overview::read(&room.folder.gradebook()).map_err(|error| Text::of_io_error(&error));
-        let result = room.host.grade(language).and_then(|()| read());
-        pause = (PAUSE_FACTOR * start.elapsed()).max(if result.is_ok() { PAUSE_MIN } else { RETRY_PAUSE });
-        let problem = |why: &Text| text!("the gradebook is out of date, because grading has failed: {why}");
-        room.set_problem(Subject::Grading, result.as_ref().err().map(problem));
-        let mut state = room.grader.state.lock();
+    /// Stores the result of a run that has seen this number of changes, and wakes those who wait for it.
+    pub fn finish_turn(&self, changes: u64, result: Result<Overview, Text>) {
+        let mut state = self.state.lock();
         state.graded = changes;
         state.failure = result.map(|overview| state.overview = Arc::new(overview)).err();
-        room.grader.changed.notify_all();
+        self.changed.notify_all();
     }
 }
