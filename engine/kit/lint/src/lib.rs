@@ -3,27 +3,36 @@
 //!
 //! `effect` is what a task's solution achieves, and `demands` is what its text asks for. A draft of a lab is made from the
 //! same two, so that lint has nothing to find in it.
+//!
+//! Mutants and probes share `subject`, a task and its runs. Below it are `actions`, the kinds of steps; `seeds`, the seeds
+//! to grade on; `failures`, the summary of a failed run; and `executor`, which runs the jobs.
 
+mod actions;
 pub mod demands;
 pub mod effect;
 pub mod executor;
+mod failures;
 mod lint;
 mod lint_drills;
 mod lint_languages;
 mod mutants;
 mod probes;
 mod record;
+mod seeds;
 mod silent_checks;
+mod subject;
 #[cfg(test)]
 mod tests;
 
-pub use lint::{LintOptions, LintResult, Survivor, lint_with};
+pub use actions::manifests;
+pub use effect::is_essential;
+pub use lint::{LintOptions, LintResult, lint_with};
 pub use lint_drills::{lint_drill, lint_drills};
 pub use lint_languages::{lint_languages, misnamed_pages};
+pub use mutants::Survivor;
 pub use mutants::excess::{Switch, switches};
 pub use mutants::literals::{Substitution, substitutions};
-pub use mutants::values::{Mistake, is_essential, mistakes};
-pub use probes::Finding;
-pub use probes::actions::manifests;
+pub use mutants::values::{Mistake, mistakes};
 pub use record::{Recorded, only_looks, readable, record};
 pub use silent_checks::SilentCheck;
+pub use subject::Finding;

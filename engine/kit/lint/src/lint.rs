@@ -7,30 +7,26 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_checks::Timing;
 use labkit_course::page::{Block, Page, by_task};
-use labkit_course::{ApiVersion, LabFolder, Submission, kubeadm, variants};
+use labkit_course::{ApiVersion, LabFolder, Submission, kubeadm};
 use labkit_live::session::task_needs;
-use labkit_notation::template::plain_text;
 use labkit_replay::grade::{for_verdicts, grade_and_observe};
 use labkit_replay::{Observation, grade};
 use labkit_reports::report::{GapReport, Pasted, Report, Verdict};
-use labkit_sim::Seed;
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
 use serde::Serialize;
-use serde_json::Value;
 
 use crate::effect::title_of;
 use crate::executor::{self, Executor};
-use crate::mutants;
-use crate::probes::subject::Subject;
-use crate::probes::{self, Finding, SEED};
+use crate::failures::failure_summary;
+use crate::mutants::{self, Survivor};
+use crate::probes;
+use crate::seeds::{SEED, seeds_for_every_case};
 use crate::silent_checks::{self, SilentCheck};
+use crate::subject::{Finding, Subject};
 
 /// Maximum number of seeds for grading mutants. The lab's own submissions are graded on all seeds.
 const MUTANT_SEEDS_MAX: u64 = 3;
-
-/// Number of seeds to search for a combination of variants.
-const VARIANT_SEEDS_MAX: u64 = 1000;
 
 /// A submission that does nothing may get at most one fifth of the points.
 const IDLE_POINTS_DIVISOR: u32 = 5;
@@ -82,21 +78,6 @@ pub struct LintResult {
     /// The result of pasting the page's open commands. `labkit_workbench::paste` measures it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pasted: Option<Pasted>,
-}
-
-/// A mutant that got full marks.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Survivor {
-    /// The mutant's name, as in `equivalent` of the solution: `without-step-3`.
-    pub mutant: String,
-    /// Description of the mistake.
-    pub what: Text,
-    /// Seeds on which it got full marks.
-    pub seeds: Vec<u64>,
-    /// The reason why the solution lists it as equivalent.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub because: Option<Text>,
 }
 
 /// Lints a lab. The result does not depend on the executor.
@@ -319,25 +300,6 @@ fn check_skeletons(lab: &LabFolder, result: &mut LintResult) {
     }
 }
 
-/// Returns the first seed for each value that a step names in `only`.
-pub(crate) fn seeds_for_every_case(lab: &LabFolder) -> BTreeSet<u64> {
-    let mut seeds = BTreeSet::new();
-    for step in lab.lab.setup_steps().chain(&lab.solution.steps) {
-        for (name, values) in step.conditions() {
-            seeds.extend(values.iter().filter_map(|value| {
-                let mut fitting = draws(lab).filter(|(_, drawn)| step.applies_to(drawn));
-                fitting.find(|(_, drawn)| plain_text(&drawn[name]) == *value).map(|(seed, _)| seed)
-            }));
-        }
-    }
-    seeds
-}
-
-/// The seeds in order, each with its variants.
-pub(crate) fn draws(lab: &LabFolder) -> impl Iterator<Item = (u64, BTreeMap<String, Value>)> {
-    (1..=VARIANT_SEEDS_MAX).map(|seed| (seed, variants::draw(&lab.lab.variants, lab.name(), Seed(seed))))
-}
-
 impl Own<'_> {
     fn problems(&self, report: &Report) -> Vec<Text> {
         let (name, seed) = (&self.name, report.seed);
@@ -457,17 +419,4 @@ fn missing_commands((first_file, first): &Commands, (other_file, other): &Comman
         }
     }
     problems
-}
-
-/// The failed checks of a report, with their expected and actual values.
-pub(crate) fn failure_summary(report: &Report) -> Text {
-    let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
-    let failed = failed.map(|(task, check)| {
-        let (id, (expected, actual)) = (&check.id, check.values());
-        if expected.en.is_empty() {
-            return actual.map(|actual| format!("{task}/{id} ({actual})"));
-        }
-        text!("{task}/{id} (expected {expected}; actual {actual})")
-    });
-    Text::joined(&failed.collect::<Vec<_>>(), "; ")
 }

@@ -11,7 +11,8 @@ use labkit_steps::Step;
 use labkit_text::{Language, Text, text};
 
 use crate::executor::{self, Executor};
-use crate::lint::{LintResult, failure_summary};
+use crate::failures::failure_summary;
+use crate::lint::LintResult;
 
 /// The result that some steps must get.
 #[derive(Clone, Copy)]

@@ -13,7 +13,7 @@ use labkit_notation::manifests::stage;
 use labkit_steps::Step;
 use serde_json::{Map, Value, json};
 
-pub use parts::{Part, decoded, replaced};
+pub use parts::{Part, decoded, is_essential, replaced};
 pub use written::{without_defaults, written};
 
 /// The defaults that a text often states, by their JSON pointers.

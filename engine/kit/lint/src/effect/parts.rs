@@ -217,3 +217,18 @@ pub fn replaced(whole: &Value, pointer: &str, value: &Value) -> Value {
     }
     whole
 }
+
+/// Whether an object does not do its job without a part, so that the text need not mention the part.
+pub fn is_essential(part: &Part<'_>) -> bool {
+    match part.change.kind() {
+        "Service" if part.change.after["spec"]["type"] == "ExternalName" => part.key() == "externalName",
+        "Service" => matches!(part.key(), "selector" | "targetPort"),
+        "NetworkPolicy" => matches!(part.key(), "podSelector" | "policyTypes" | "ingress" | "egress"),
+        "PodDisruptionBudget" => part.key() == "selector",
+        "HorizontalPodAutoscaler" => part.key() == "scaleTargetRef",
+        "Ingress" => part.key() == "http",
+        "RoleBinding" | "ClusterRoleBinding" => matches!(part.key(), "subjects" | "roleRef"),
+        "Role" | "ClusterRole" => matches!(part.key(), "verbs" | "resources" | "resourceNames"),
+        _ => false,
+    }
+}

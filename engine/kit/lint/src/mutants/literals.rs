@@ -8,10 +8,9 @@ use labkit_steps::Step;
 use serde_json::{Map, Value, json};
 
 use super::alternatives::other_literal;
-use super::only_reads;
+use crate::actions::{only_reads, waits_or_answers, with_manifests_as_data};
 use crate::demands::{Demands, places_of_word};
 use crate::effect::Effect;
-use crate::probes::actions::{waits_or_answers, with_manifests_as_data};
 
 /// Maximum number of values that are tried in one task.
 const LITERALS_MAX: usize = 10;

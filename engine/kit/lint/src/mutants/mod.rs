@@ -27,19 +27,17 @@ use labkit_replay::grade;
 use labkit_replay::grade::{for_verdicts, steps_by_task};
 use labkit_steps::Step;
 use labkit_text::{Text, text};
+use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::actions::{manifests, only_reads, runs_kubectl, writes_to_api};
 use crate::demands::Demands;
 use crate::effect::Effect;
 use crate::executor::{self, Executor};
-use crate::lint::{Survivor, draws};
-use crate::probes::SEED;
-use crate::probes::actions::{manifests, runs_kubectl, writes_to_api};
-use crate::probes::subject::Subject;
+use crate::seeds::{SEED, draws};
+use crate::subject::Subject;
 use results::Tried;
 use trespasses::Trespass;
-
-pub(crate) use steps::only_reads;
 
 /// A solution with one mistake.
 #[derive(Debug, Clone)]
@@ -51,6 +49,21 @@ struct Mutant {
     submission: Submission,
     /// The index of the step that has the mistake.
     step: Option<usize>,
+}
+
+/// A mutant that got full marks.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Survivor {
+    /// The mutant's name, as in `equivalent` of the solution: `without-step-3`.
+    pub mutant: String,
+    /// Description of the mistake.
+    pub what: Text,
+    /// Seeds on which it got full marks.
+    pub seeds: Vec<u64>,
+    /// The reason why the solution lists it as equivalent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub because: Option<Text>,
 }
 
 #[derive(Debug, Default)]

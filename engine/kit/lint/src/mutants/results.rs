@@ -10,12 +10,12 @@ use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::excess::{switches, without_node};
-use super::values::{Mistake, is_essential, mistakes, weakening};
+use super::values::{Mistake, mistakes, weakening};
+use crate::actions::{acts_on_managed_objects, may_write, writes_to_api};
 use crate::demands::{Demands, is_command, places_of_word, script_of};
-use crate::effect::{Change, Effect, Part, is_same, kubectl_name, title_of, written};
+use crate::effect::{Change, Effect, Part, is_essential, is_same, kubectl_name, title_of, written};
 use crate::executor::{self, Executor};
-use crate::probes::actions::{acts_on_managed_objects, may_write, writes_to_api};
-use crate::probes::subject::{Outcome, Subject};
+use crate::subject::{Outcome, Subject};
 
 /// Maximum number of parts that are tried in one task.
 const PARTS_MAX: usize = 30;

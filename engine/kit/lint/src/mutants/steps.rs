@@ -4,21 +4,17 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use labkit_course::Submission;
-use labkit_live::is_read_only;
 use labkit_notation::template::escaped;
-use labkit_steps::{Kubectl, Step, with_tasks};
+use labkit_steps::{Step, with_tasks};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::Mutant;
+use crate::actions::{is_reading_client, only_reads};
 use crate::effect::title_of;
 
 /// Maximum number of changed fields, taken in file order.
 const FIELDS_MAX: usize = 40;
-
-/// Read-only etcdctl commands. Leaving one out changes nothing, so it makes no useful mutant.
-const READ_ONLY_COMMANDS: [&str; 8] =
-    ["get", "endpoint", "member list", "watch", "version", "lease list", "lease timetolive", "alarm list"];
 
 /// Fields that identify an object or a step. They are not changed.
 const IDENTIFYING_FIELDS: [&str; 10] =
@@ -88,26 +84,6 @@ pub(super) fn is_noise(step: &Step, id: &str) -> bool {
     let is_pause = step.wait.is_some() || step.fast_forward.is_some_and(|time| time.0 <= SHORT_PAUSE);
     let is_recorded = step.exec.is_some() || step.input.is_some() || step.node.is_some();
     is_pause || only_reads(step) || (is_recorded && !id.starts_with("without-"))
-}
-
-pub(crate) fn only_reads(step: &Step) -> bool {
-    // A shell without arguments gets its commands from later steps of its session.
-    let in_container = step
-        .exec
-        .as_ref()
-        .filter(|exec| exec.stdin.is_none() && (exec.session.is_none() || exec.command.len() > 1));
-    let on_node = step.node.as_ref().filter(|node| node.stdin.is_none() && node.edits.is_empty());
-    let words = step.kubectl.as_ref().map(Kubectl::words_from_command).unwrap_or_default();
-    let by_kubectl = words.split(|word| word == "--").nth(1).filter(|_| words[0] == "exec");
-    let command =
-        in_container.map(|exec| &exec.command[..]).or(on_node.map(|node| &node.command[..])).or(by_kubectl);
-    is_reading_client(step) || command.is_some_and(is_read_only)
-}
-
-fn is_reading_client(step: &Step) -> bool {
-    let line = step.etcdctl.as_ref().map(|etcdctl| etcdctl.0.trim());
-    line.is_some_and(|line| READ_ONLY_COMMANDS.iter().any(|reading| line.starts_with(reading)))
-        || step.kubectl.as_ref().is_some_and(Kubectl::only_reads)
 }
 
 /// Returns one copy of the step for each value that can be changed, with the path, the old value and the new value.

@@ -6,10 +6,10 @@ use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
+use crate::actions::step;
 use crate::demands::Demands;
 use crate::effect::workloads::keeps_running;
 use crate::effect::{Change, Effect, is_same, kubectl_name, merge_patch_between, title_of, written};
-use crate::probes::actions::step;
 
 /// Maximum number of protected objects that are tried.
 const OBJECTS_MAX: usize = 3;

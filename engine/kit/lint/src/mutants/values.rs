@@ -9,7 +9,7 @@ use super::alternatives::alternatives;
 use super::{network, permissions};
 use crate::demands::{Demands, Leaf, branches, is_default, leaves};
 use crate::effect::workloads::{pod_pointer, reference_in};
-use crate::effect::{Effect, Part, decoded, replaced, title_of, without_defaults};
+use crate::effect::{Effect, Part, decoded, is_essential, replaced, title_of, without_defaults};
 
 /// Maximum number of mistakes in one part.
 const MISTAKES_MAX: usize = 12;
@@ -40,21 +40,6 @@ pub struct Mistake {
 impl Mistake {
     pub(super) fn of_object(what: Text, manifest: Value) -> Mistake {
         Mistake { what, pointer: String::new(), manifest, is_mirror: false }
-    }
-}
-
-/// Whether an object does not do its job without a part, so that the text need not mention the part.
-pub fn is_essential(part: &Part<'_>) -> bool {
-    match part.change.kind() {
-        "Service" if part.change.after["spec"]["type"] == "ExternalName" => part.key() == "externalName",
-        "Service" => matches!(part.key(), "selector" | "targetPort"),
-        "NetworkPolicy" => matches!(part.key(), "podSelector" | "policyTypes" | "ingress" | "egress"),
-        "PodDisruptionBudget" => part.key() == "selector",
-        "HorizontalPodAutoscaler" => part.key() == "scaleTargetRef",
-        "Ingress" => part.key() == "http",
-        "RoleBinding" | "ClusterRoleBinding" => matches!(part.key(), "subjects" | "roleRef"),
-        "Role" | "ClusterRole" => matches!(part.key(), "verbs" | "resources" | "resourceNames"),
-        _ => false,
     }
 }
 

@@ -4,7 +4,7 @@ use labkit_notation::objects::{namespace, resource};
 use labkit_steps::{Kubectl, Request, RequestMethod, Step, documents};
 use serde_json::{Value, json};
 
-use super::only_waits;
+use crate::actions::only_waits;
 
 /// A step's writes to objects of built-in kinds, as dry runs. Waits are kept, and all other steps are dropped.
 pub(super) fn dry_runs(step: &Step) -> Vec<Step> {

@@ -9,14 +9,12 @@ use labkit_steps::Step;
 use labkit_text::text;
 use serde_json::{Value, json};
 
-use super::actions::{in_place_of, step, writes_to_api};
 use super::dry_run::{dry_runs, writes};
-use super::subject::{Outcome, Subject};
-use super::{inventory, only_waits};
+use crate::actions::{in_place_of, only_waits, step, writes_to_api};
 use crate::demands::Demands;
-use crate::effect::Change;
 use crate::effect::workloads::pod_of;
-use crate::mutants::values::is_essential;
+use crate::effect::{Change, is_essential};
+use crate::subject::{Outcome, Subject, inventory};
 
 /// Maximum number of objects that a fake changes for one selector.
 const OBJECTS_MAX: usize = 10;

@@ -6,7 +6,7 @@ use labkit_steps::Step;
 use labkit_text::text;
 use serde_json::Value;
 
-use super::subject::Subject;
+use crate::subject::Subject;
 
 /// The usual suspects. They are more than any question should accept in a list.
 const NAMES: [&str; 12] = [

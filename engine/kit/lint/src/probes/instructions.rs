@@ -5,9 +5,9 @@ use labkit_api::json::Json;
 use labkit_course::page::{Page, Reader, by_task, up_to_next_section};
 use serde_json::{Value, json};
 
-use super::actions::{is_generator, manifests};
-use super::subject::Subject;
+use crate::actions::{is_generator, manifests};
 use crate::demands::{places_of_word, words_for};
+use crate::subject::Subject;
 
 pub(super) struct Instructions {
     /// The task's section in all languages, and its titles, in lower case.

@@ -8,9 +8,10 @@ use labkit_replay::grade::for_verdicts;
 use labkit_steps::Step;
 use labkit_text::text;
 
-use super::subject::Subject;
-use super::{Finding, SEED, joined, only_waits, solution_by_task};
-use crate::lint::failure_summary;
+use crate::actions::only_waits;
+use crate::failures::failure_summary;
+use crate::seeds::SEED;
+use crate::subject::{Finding, Subject, joined, solution_by_task};
 
 const PAUSE: Duration = Duration::from_secs(2 * 3600);
 

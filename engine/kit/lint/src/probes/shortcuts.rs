@@ -5,14 +5,14 @@ use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
-use super::actions::{
+use crate::actions::{
     acts_on_cluster, edits, in_place_of, runs_kubectl, runs_program, step, waits_or_answers, writes_to_api,
 };
-use super::inventory::{creation, deletion, kind, listed};
-use super::subject::{Outcome, Subject};
 use crate::demands::Demands;
 use crate::effect::workloads::{has_crashed, is_behind, is_pod_of, keeps_running, pod_of, pod_pointer};
 use crate::effect::{Change, Part, kubectl_name, replaced, title_of, without_templates, written};
+use crate::subject::inventory::{creation, deletion, kind, listed};
+use crate::subject::{Outcome, Subject};
 
 /// Maximum number of pods that stand in for one workload.
 const BARE_PODS_MAX: u64 = 5;

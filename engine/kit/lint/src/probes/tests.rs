@@ -2,8 +2,8 @@
 
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
 
-use super::subject::Subject;
 use super::{fakes, guesses, shortcuts, variations};
+use crate::subject::Subject;
 
 const ETCD: &str = "cluster: {etcd: {members: 1}}";
 const API: &str = "cluster: {etcd: {members: 1}, apiServer: {flags: {authorization-mode: RBAC}}}";

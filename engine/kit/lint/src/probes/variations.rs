@@ -7,15 +7,15 @@ use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
-use super::actions::{
-    in_place_of, is_generator, manifests, mentions, runs_kubectl, step, with_manifests, writes_to_api,
-};
 use super::dry_run::writes;
 use super::instructions::Instructions;
-use super::inventory::{Changes, creation, kind, listed};
-use super::subject::{Outcome, Subject};
+use crate::actions::{
+    in_place_of, is_generator, manifests, mentions, runs_kubectl, step, with_manifests, writes_to_api,
+};
 use crate::demands::ORDER_WORDS;
 use crate::effect::is_same;
+use crate::subject::inventory::{Changes, creation, kind, listed};
+use crate::subject::{Outcome, Subject};
 
 /// A description and the steps of a variation, if it applies to the task.
 type Variation = Option<(Text, Vec<Step>)>;

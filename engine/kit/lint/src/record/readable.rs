@@ -6,8 +6,8 @@ use labkit_notation::objects::built_in_kind;
 use labkit_steps::{Request, RequestMethod, RequestPatch, Step};
 use serde_json::{Value, json};
 
+use crate::actions::only_reads;
 use crate::effect::{kubectl_name, without_defaults};
-use crate::mutants::only_reads;
 
 /// The fields of an object's metadata that the API server maintains.
 const MAINTAINED: [&str; 5] = ["creationTimestamp", "generation", "managedFields", "resourceVersion", "uid"];

@@ -16,8 +16,7 @@ use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::lint::seeds_for_every_case;
-use crate::probes::SEED;
+use crate::seeds::{SEED, seeds_for_every_case};
 use names::Names;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -1,16 +1,18 @@
 //! Tells what a step does, and rewrites lists of steps.
 
-use labkit_steps::{RequestMethod, Step, documents};
+use labkit_live::is_read_only;
+use labkit_steps::{Kubectl, RequestMethod, Step, documents};
 use serde_json::Value;
-
-use super::only_waits;
-use crate::mutants::only_reads;
 
 /// kubectl commands that change an existing object.
 const EDITING: [&str; 7] = ["annotate", "label", "patch", "replace", "rollout", "scale", "set"];
 
 /// kubectl commands that write no object, although they may change something.
 const WITHOUT_OBJECT: [&str; 4] = ["attach", "config", "cp", "exec"];
+
+/// Read-only etcdctl commands. Leaving one out changes nothing, so it makes no useful mutant.
+const READ_ONLY_COMMANDS: [&str; 8] =
+    ["get", "endpoint", "member list", "watch", "version", "lease list", "lease timetolive", "alarm list"];
 
 pub(crate) fn step(value: Value) -> Step {
     serde_json::from_value(value).expect("the step is valid")
@@ -24,10 +26,30 @@ pub(crate) fn runs_kubectl(step: &Step, commands: &[&str]) -> bool {
 
 /// Whether a step creates an object from flags, as `kubectl run` does, and leaves its node and its addresses to the
 /// cluster.
-pub(super) fn is_generator(step: &Step) -> bool {
+pub(crate) fn is_generator(step: &Step) -> bool {
     let has_flag = |flag: &str| step.kubectl.as_ref().is_some_and(|kubectl| kubectl.0.contains(flag));
     runs_kubectl(step, &["autoscale", "create", "expose", "run"])
         && ![" -f", "--filename", "--raw", "--overrides", "--cluster-ip"].into_iter().any(has_flag)
+}
+
+pub(crate) fn only_reads(step: &Step) -> bool {
+    // A shell without arguments gets its commands from later steps of its session.
+    let in_container = step
+        .exec
+        .as_ref()
+        .filter(|exec| exec.stdin.is_none() && (exec.session.is_none() || exec.command.len() > 1));
+    let on_node = step.node.as_ref().filter(|node| node.stdin.is_none() && node.edits.is_empty());
+    let words = step.kubectl.as_ref().map(Kubectl::words_from_command).unwrap_or_default();
+    let by_kubectl = words.split(|word| word == "--").nth(1).filter(|_| words[0] == "exec");
+    let command =
+        in_container.map(|exec| &exec.command[..]).or(on_node.map(|node| &node.command[..])).or(by_kubectl);
+    is_reading_client(step) || command.is_some_and(is_read_only)
+}
+
+pub(crate) fn is_reading_client(step: &Step) -> bool {
+    let line = step.etcdctl.as_ref().map(|etcdctl| etcdctl.0.trim());
+    line.is_some_and(|line| READ_ONLY_COMMANDS.iter().any(|reading| line.starts_with(reading)))
+        || step.kubectl.as_ref().is_some_and(Kubectl::only_reads)
 }
 
 pub(crate) fn writes_to_api(step: &Step) -> bool {
@@ -53,7 +75,7 @@ pub(crate) fn acts_on_managed_objects(step: &Step) -> bool {
 }
 
 /// Whether a step changes an existing object through the API.
-pub(super) fn edits(step: &Step) -> bool {
+pub(crate) fn edits(step: &Step) -> bool {
     let method = step.request.as_ref().map(|request| request.method);
     matches!(step.verb_name(), "replace" | "patch" | "scale")
         || matches!(method, Some(RequestMethod::Put | RequestMethod::Patch))
@@ -61,7 +83,7 @@ pub(super) fn edits(step: &Step) -> bool {
 }
 
 /// Whether a name is in the command or the path of a write, or is the name of its object.
-pub(super) fn mentions(write: &Step, name: &str) -> bool {
+pub(crate) fn mentions(write: &Step, name: &str) -> bool {
     write.kubectl.as_ref().is_some_and(|kubectl| kubectl.0.contains(name))
         || write.request.as_ref().is_some_and(|request| request.path.contains(name))
         || write.patch.as_ref().is_some_and(|patch| patch.name == name)
@@ -71,13 +93,17 @@ pub(super) fn mentions(write: &Step, name: &str) -> bool {
 }
 
 /// Whether a step acts on etcd or on a component.
-pub(super) fn acts_on_cluster(step: &Step) -> bool {
+pub(crate) fn acts_on_cluster(step: &Step) -> bool {
     matches!(step.verb_name(), "etcdctl" | "fault" | "heal" | "stop" | "start" | "raft") && !only_reads(step)
 }
 
 /// Whether a step loads a program, or runs a command on a node or in a container. It may act, or only look.
-pub(super) fn runs_program(step: &Step) -> bool {
+pub(crate) fn runs_program(step: &Step) -> bool {
     step.program.is_some() || step.node.is_some() || step.exec.is_some()
+}
+
+pub(crate) fn only_waits(step: &Step) -> bool {
+    step.wait.is_some() || step.fast_forward.is_some()
 }
 
 pub(crate) fn waits_or_answers(step: &Step) -> bool {
@@ -91,7 +117,7 @@ pub fn manifests(step: &Step) -> Vec<Value> {
 }
 
 /// Edits each object that the steps create or apply. Returns `None` if that changes nothing.
-pub(super) fn with_manifests(steps: &[Step], edit: impl Fn(&mut Value)) -> Option<Vec<Step>> {
+pub(crate) fn with_manifests(steps: &[Step], edit: impl Fn(&mut Value)) -> Option<Vec<Step>> {
     let edited = Vec::from_iter(steps.iter().map(|step| with_objects(step, &edit)));
     (edited != with_manifests_as_data(steps)).then_some(edited)
 }
@@ -116,6 +142,6 @@ fn with_objects(step: &Step, edit: &dyn Fn(&mut Value)) -> Step {
 }
 
 /// Gives a step the time and the user of the step that it replaces.
-pub(super) fn in_place_of(replaced: &Step, step: Step) -> Step {
+pub(crate) fn in_place_of(replaced: &Step, step: Step) -> Step {
     Step { identity: replaced.identity.clone(), at: replaced.at, ..step }
 }

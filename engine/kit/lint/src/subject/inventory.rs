@@ -5,7 +5,7 @@ use labkit_api::json::Json;
 use labkit_steps::Step;
 use serde_json::{Value, json};
 
-use super::actions::step;
+use crate::actions::step;
 use crate::effect::is_same;
 
 /// The kinds that students usually write, in an order in which they can be created.
@@ -38,12 +38,12 @@ const KINDS: [&str; 23] = [
 /// The names of objects that controllers create in every namespace.
 const IN_EVERY_NAMESPACE: [&str; 2] = ["default", "kube-root-ca.crt"];
 
-pub(super) fn of(stored: &[Value]) -> Vec<Value> {
+pub(crate) fn of(stored: &[Value]) -> Vec<Value> {
     KINDS.iter().flat_map(|wanted| stored.iter().filter(|object| kind(object) == *wanted)).cloned().collect()
 }
 
 /// The objects that differ between two inventories, as they are in the second. Those of controllers are left out.
-pub(super) struct Changes {
+pub(crate) struct Changes {
     pub created: Vec<Value>,
     pub modified: Vec<Value>,
 }
@@ -76,7 +76,7 @@ impl Changes {
     }
 }
 
-pub(super) fn kind(object: &Value) -> &str {
+pub(crate) fn kind(object: &Value) -> &str {
     object["kind"].as_str().unwrap_or_default()
 }
 
@@ -102,7 +102,7 @@ fn retain(object: &mut Value, pointer: &str, is_kept: impl Fn(&str) -> bool) {
 }
 
 /// A step that creates an object, and leaves its node and its addresses to the cluster.
-pub(super) fn creation(object: &Value) -> Step {
+pub(crate) fn creation(object: &Value) -> Step {
     let mut manifest = content(object);
     if let Some(annotations) = object["metadata"].get("annotations") {
         manifest["metadata"]["annotations"] = annotations.clone();
@@ -111,7 +111,7 @@ pub(super) fn creation(object: &Value) -> Step {
     step(json!({"apply": {"manifest": manifest}}))
 }
 
-pub(super) fn deletion(object: &Value) -> Step {
+pub(crate) fn deletion(object: &Value) -> Step {
     step(json!({"delete": {
         "apiVersion": object["apiVersion"], "kind": kind(object), "namespace": object["metadata"]["namespace"],
         "name": object.name(), "gracePeriodSeconds": 0,
@@ -119,6 +119,6 @@ pub(super) fn deletion(object: &Value) -> Step {
 }
 
 /// Lists objects for a finding: `Deployment web, Service web`.
-pub(super) fn listed<'a>(objects: impl IntoIterator<Item = &'a Value>) -> String {
+pub(crate) fn listed<'a>(objects: impl IntoIterator<Item = &'a Value>) -> String {
     Vec::from_iter(objects.into_iter().map(|object| format!("{} {}", kind(object), object.name()))).join(", ")
 }

@@ -1,6 +1,10 @@
-//! The task that is probed. It grades other steps in place of the solution's, and collects the findings.
+//! The task that mutants and probes test. It grades other steps in place of the solution's, and collects the findings.
+//!
+//! - `inventory`: the objects after a run.
 
-use std::collections::BTreeMap;
+pub(crate) mod inventory;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_checks::{CelCheck, Check, Task};
 use labkit_course::{LabFolder, Submission};
@@ -8,17 +12,18 @@ use labkit_notation::cel::{Cel, Condition};
 use labkit_notation::duration::LabDuration;
 use labkit_notation::objects::ObjectRef;
 use labkit_replay::grade;
-use labkit_replay::grade::{for_verdicts, grade_and_observe};
+use labkit_replay::grade::{for_verdicts, grade_and_observe, steps_by_task};
 use labkit_reports::report::{CheckReport, Tables, Verdict};
 use labkit_steps::{Step, Wait};
 use labkit_text::Text;
 use parking_lot::Mutex;
+use serde::Serialize;
 use serde_json::Value;
 
-use super::actions::waits_or_answers;
-use super::inventory::{self, Changes};
-use super::{Finding, Probed, SEED, joined, only_waits, solution_by_task};
+use crate::actions::{only_waits, waits_or_answers};
 use crate::effect::Effect;
+use crate::seeds::SEED;
+use inventory::Changes;
 
 /// Time for a decoy to start, and for a controller to correct a status.
 const SETTLE_TIME: LabDuration = LabDuration::seconds(10);
@@ -35,7 +40,7 @@ pub(crate) struct Subject<'a> {
     /// What the steps achieve.
     pub effect: Effect,
     /// The same for the common kinds, as stored objects.
-    pub(super) changes: Changes,
+    pub changes: Changes,
     pub probed: Mutex<Probed>,
 }
 
@@ -51,6 +56,27 @@ pub(crate) struct Outcome {
     pub tables: Tables,
     /// Number of failed steps and of bugs.
     pub errors: usize,
+}
+
+/// A probe that got the wrong points.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Finding {
+    /// The probe's name, as in `equivalent` of the solution: `pause.deploy`.
+    pub probe: String,
+    /// The action, and the checks that got it wrong.
+    pub what: Text,
+}
+
+/// The results of some probes.
+#[derive(Debug, Default)]
+pub(crate) struct Probed {
+    pub probes: u64,
+    /// Number of graded runs.
+    pub runs: u64,
+    pub findings: Vec<Finding>,
+    /// The checks that a run has failed, as `task/check`.
+    pub failed: BTreeSet<String>,
 }
 
 impl Outcome {
@@ -162,6 +188,20 @@ impl<'a> Subject<'a> {
             self.probed.lock().findings.push(finding);
         }
     }
+}
+
+/// The solution's steps in each task.
+pub(crate) fn solution_by_task(lab: &LabFolder) -> Vec<Vec<Step>> {
+    let mut steps = steps_by_task(&lab.lab, &lab.solution.steps);
+    (0..lab.lab.tasks.len()).map(|index| steps.remove(&index).unwrap_or_default()).collect()
+}
+
+/// Joins the steps of the lab's tasks, and names the task of each.
+pub(crate) fn joined(lab: &LabFolder, by_task: Vec<Vec<Step>>) -> Vec<Step> {
+    let tasks = lab.lab.tasks.iter().zip(by_task);
+    tasks
+        .flat_map(|(task, steps)| steps.into_iter().map(|step| Step { task: Some(task.id.clone()), ..step }))
+        .collect()
 }
 
 /// Grades the solution up to a task, with other steps in that task.
