@@ -11,8 +11,9 @@ use labkit_steps::Step;
 use labkit_text::{Language, Text, text};
 use serde_json::{Value, json};
 
+use crate::names::{slug, title_of_name};
 use crate::work::Work;
-use crate::{Demonstration, DraftError, LabFiles, cluster, slug};
+use crate::{Demonstration, DraftError, LabFiles, cluster};
 
 /// The time that a check gets to settle. In a draft's runs, it passes once for all checks.
 const SETTLING_TIME: &str = "60s";
@@ -76,6 +77,18 @@ impl Bench {
         Bench { demonstration, cluster, add_ons: Vec::new(), tasks }
     }
 
+    /// Gives the lab its own cluster. Returns a note if labkit does not know some of its images.
+    pub fn shrink_cluster(&mut self) -> Result<Option<Text>, DraftError> {
+        let mut stored = Vec::new();
+        for index in 0..self.tasks.len() {
+            stored.extend(self.trial(index, &[])?.run_solution().objects);
+        }
+        let needs = cluster::needs(self.demonstration.cluster.as_ref(), &stored);
+        self.cluster = needs.cluster;
+        self.add_ons = needs.add_ons;
+        Ok(needs.note)
+    }
+
     /// All files, with a page that only names the tasks.
     pub fn files(&self) -> LabFiles {
         let mut files = LabFiles::new();
@@ -111,7 +124,7 @@ impl Bench {
     pub fn title(&self) -> String {
         match &self.demonstration.tasks[..] {
             [only] => only.title.clone(),
-            _ => crate::page::title_of_name(&self.demonstration.name),
+            _ => title_of_name(&self.demonstration.name),
         }
     }
 

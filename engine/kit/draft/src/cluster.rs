@@ -10,9 +10,6 @@ use labkit_lint::effect::written;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
-use crate::DraftError;
-use crate::bench::Bench;
-
 /// The label and the taint of a control plane node.
 const CONTROL_PLANE_ROLE: &str = "node-role.kubernetes.io/control-plane";
 
@@ -57,16 +54,22 @@ fn as_mapping(cluster: &Value) -> Value {
     if cluster.is_string() { json!({"preset": cluster}) } else { cluster.clone() }
 }
 
-/// Gives the lab its own cluster, and declares the images that labkit does not know.
-pub(crate) fn shrink(bench: &mut Bench) -> Result<Option<Text>, DraftError> {
-    let mut stored = Vec::new();
-    for index in 0..bench.tasks.len() {
-        stored.extend(bench.trial(index, &[])?.run_solution().objects);
-    }
+/// The cluster that a lab needs.
+pub(crate) struct Needs {
+    /// As in `lab.yaml`. It declares the images that labkit does not know.
+    pub cluster: Value,
+    /// The objects that must exist before the author's setup.
+    pub add_ons: Vec<Value>,
+    /// Tells the author which images were declared.
+    pub note: Option<Text>,
+}
+
+/// `chosen` is the author's own cluster, and `stored` has the objects at the end of each task.
+pub(crate) fn needs(chosen: Option<&Value>, stored: &[Value]) -> Needs {
     let objects = Vec::from_iter(stored.iter().filter_map(written));
-    let mut cluster = bench.demonstration.cluster.as_ref().map_or_else(|| smallest(&objects), as_mapping);
-    bench.add_ons = missing_storage_classes(&stored);
-    if stored.iter().chain(&bench.add_ons).any(|object| object["kind"] == "StorageClass") {
+    let mut cluster = chosen.map_or_else(|| smallest(&objects), as_mapping);
+    let add_ons = missing_storage_classes(stored);
+    if stored.iter().chain(&add_ons).any(|object| object["kind"] == "StorageClass") {
         merge_patch(&mut cluster, &provisioner());
     }
     let mut images = unknown_images(&objects);
@@ -80,11 +83,11 @@ pub(crate) fn shrink(bench: &mut Bench) -> Result<Option<Text>, DraftError> {
     for (name, image) in images {
         cluster["images"][name] = image;
     }
-    bench.cluster = match cluster.entries()[..] {
+    let cluster = match cluster.entries()[..] {
         [("preset", preset)] => preset.clone(),
         _ => cluster.clone(),
     };
-    Ok(note)
+    Needs { cluster, add_ons, note }
 }
 
 fn smallest(objects: &[Value]) -> Value {

@@ -1,8 +1,8 @@
 //! Writes a lab from a demonstration of it.
 //!
 //! - `work`: the author's commands and files, as steps. `typed` has the commands of kubectl as they were typed.
+//! - `cluster`: the smallest cluster that the lab needs. `names`: converts between titles and ids.
 //! - `bench`: runs the lab while it is being written.
-//! - `cluster`: the smallest cluster that the lab needs.
 //! - `goals`: the checks of a task. `may_change`: its rule.
 //! - `page`: the instructions.
 //!
@@ -14,6 +14,7 @@ mod bench;
 mod cluster;
 mod goals;
 mod may_change;
+mod names;
 mod page;
 #[cfg(test)]
 mod tests;
@@ -29,7 +30,7 @@ use serde_json::Value;
 
 use bench::Bench;
 pub use cluster::for_demonstration;
-pub use page::title_of_name;
+pub use names::title_of_name;
 pub use typed::Typed;
 pub use work::Work;
 
@@ -82,7 +83,7 @@ impl DemonstratedTask {
 pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
     let mut bench = Bench::new(demonstration);
     let mut notes = bench.leave_out_failing_steps()?;
-    notes.extend(cluster::shrink(&mut bench)?);
+    notes.extend(bench.shrink_cluster()?);
     let mut sections = Vec::new();
     for index in 0..bench.demonstration.tasks.len() {
         let mut effect = bench.effect(index)?;
@@ -126,17 +127,4 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
     let titles = |task: &labkit_checks::Task| task.checks.iter().map(|check| check.title.clone()).collect();
     let tasks = bench.demonstration.tasks.iter().zip(&lab.lab.tasks);
     Ok(Draft { files, tasks: tasks.map(|(own, task)| (own.title.clone(), titles(task))).collect(), notes })
-}
-
-/// Turns words into an id: `repair-the-shop`.
-fn slug(words: &str) -> String {
-    let mut spaced = String::new();
-    for (letter, previous) in words.chars().zip(" ".chars().chain(words.chars())) {
-        if letter.is_ascii_uppercase() && previous.is_ascii_lowercase() {
-            spaced.push(' ');
-        }
-        spaced.push(letter.to_ascii_lowercase());
-    }
-    let words = spaced.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-    Vec::from_iter(words).join("-")
 }

@@ -32,12 +32,6 @@ pub(crate) fn write(demonstration: &Demonstration, lab: &LabFolder, goals: &[Vec
     blocks.join("\n\n") + "\n"
 }
 
-/// `Wrong port` for `wrong-port`.
-pub fn title_of_name(name: &str) -> String {
-    let (first, rest) = name.split_at(name.len().min(1));
-    first.to_uppercase() + &rest.replace('-', " ")
-}
-
 /// A heading of the first two levels would end the task.
 fn as_section(instructions: &str) -> String {
     let page = Page::parse(instructions);

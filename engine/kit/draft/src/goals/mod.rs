@@ -24,8 +24,9 @@ use labkit_lint::effect::{Effect, kubectl_name, without_templates};
 use labkit_text::Text;
 use serde_json::{Value, json};
 
+use crate::DraftError;
 use crate::bench::Bench;
-use crate::{DraftError, slug};
+use crate::names::slug;
 use choices::Choices;
 pub(crate) use choices::restore_stated_defaults;
 

@@ -1,0 +1,20 @@
+//! Converts between titles and the names of labs, tasks and checks.
+
+/// `Wrong port` for `wrong-port`.
+pub fn title_of_name(name: &str) -> String {
+    let (first, rest) = name.split_at(name.len().min(1));
+    first.to_uppercase() + &rest.replace('-', " ")
+}
+
+/// Turns words into an id: `repair-the-shop`.
+pub(crate) fn slug(words: &str) -> String {
+    let mut spaced = String::new();
+    for (letter, previous) in words.chars().zip(" ".chars().chain(words.chars())) {
+        if letter.is_ascii_uppercase() && previous.is_ascii_lowercase() {
+            spaced.push(' ');
+        }
+        spaced.push(letter.to_ascii_lowercase());
+    }
+    let words = spaced.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    Vec::from_iter(words).join("-")
+}
