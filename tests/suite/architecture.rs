@@ -69,9 +69,14 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("operator-trials", &["live"]),
             ("grader", &["operator-trials"]),
             ("class", &["grader"]),
+            ("built-in", &[]),
+            ("storage", &["commands"]),
+            ("course-files", &["storage", "grader", "built-in"]),
+            ("class-client", &["storage"]),
+            ("daemon", &["workbench", "course-files", "class-client"]),
         ],
     ),
-    ("", &[("web", &["workbench"]), ("cli", &["workbench", "book", "draft", "class"])]),
+    ("", &[("web", &["workbench"]), ("cli", &["daemon", "book", "draft", "class"])]),
 ];
 
 /// The most lines of a crate of the kit, and of the command line, without their tests.

@@ -7,12 +7,12 @@ use clap::{Arg, Command, CommandFactory};
 use labkit_commands::arguments::{LabSelector, OutputOptions};
 use labkit_commands::help::{self, EarlyOptions};
 use labkit_screen::{Exit, Failure, Screen};
+use labkit_storage::State;
 use labkit_text::text;
 
 use crate::arguments::Global;
 use crate::commands::{Arguments, etcd};
 use crate::course;
-use crate::state::State;
 use crate::terminal::{self, language};
 
 /// Parses the command line. Returns `Err` if help was printed or the command line is wrong.

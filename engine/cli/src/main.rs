@@ -1,45 +1,25 @@
-//! The `labkit` binary: arguments, the terminal, files and sockets. A running lab is in `labkit-live`, and grading a class
-//! in `labkit-grader`.
+//! The `labkit` binary: arguments, the terminal, files and sockets. A lab runs in `labkit-daemon`, `labkit-storage` keeps
+//! the student's work, and `labkit-grader` grades a class.
 //!
-//! - [`arguments`]: the global options; [`help`]: parses the command line and prints its help.
+//! - [`arguments`]: the global options; [`course`]: the course that they select; [`help`]: parses the command line and
+//!   prints its help.
 //! - [`commands`]: one file per command, with its arguments.
-//! - [`course`]: finds the course and the lab; [`files`]: reads them from a folder or from the binary, and writes files.
-//! - [`daemon`]: runs a lab; [`control`]: connects a terminal to it, unless it is [`suspended`].
-//! - [`node_session`]: sessions on the nodes of a cluster.
-//! - [`state`]: the files of running labs; [`saved`]: the saved work in each lab; [`unfinished`]: labs that can
-//!   continue; [`progress`]: the student's best scores; [`last_run`]: the report of the last run.
-//! - [`course_key`]: recognizes a course.
-//! - [`joined`]: exchanges work with a class server.
+//! - [`control`]: connects a terminal to a running lab; [`console`]: connects it to a session on a node.
 //! - [`parallel`]: work on several labs at once. [`terminal`]: language, colours and width of the output.
-//!   [`real_time`]: the machine's clock.
 //!
 //! Invariants: `~/.kube/config` is never changed. An error message includes the next step. A lab that has ended leaves
 //! no process and no socket.
 
 mod arguments;
 mod commands;
+mod console;
 mod control;
 mod course;
-mod course_key;
-mod course_lock;
-mod daemon;
 mod demonstration;
-mod edits;
-mod files;
 mod help;
-mod joined;
-mod last_run;
-mod node_session;
-mod open_files;
 mod parallel;
-mod progress;
 mod progress_bar;
-mod real_time;
-mod saved;
-mod state;
-mod suspended;
 mod terminal;
-mod unfinished;
 
 use std::ffi::OsString;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -47,6 +27,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use labkit_course_files::use_catalogues;
 use labkit_screen::Failure;
 use labkit_text::text;
 use labkit_work::Release;
@@ -65,13 +46,13 @@ fn main() -> ExitCode {
     }
     // With a handler, a write past `ulimit -f` fails with an error that can be reported. Other programs do not inherit it.
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
-    course::use_catalogues(None);
+    use_catalogues(None);
     let (arguments, screen) = match help::parse(command_line) {
         Ok(parsed) => parsed,
         Err(exit) => return ExitCode::from(exit as u8),
     };
     if let Some(named) = &arguments.global.course {
-        course::use_catalogues(Some(named));
+        use_catalogues(Some(named));
     }
 
     let outcome = catch_unwind(AssertUnwindSafe(|| commands::run(&screen, arguments)));

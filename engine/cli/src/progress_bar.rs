@@ -6,10 +6,9 @@ use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
 use labkit_screen::{Localize, Screen};
+use labkit_storage::real_time;
 use labkit_text::Language;
 use parking_lot::Mutex;
-
-use crate::real_time;
 
 /// Minimum time between two plain lines with details.
 const DETAIL_INTERVAL: Duration = Duration::from_secs(10);

@@ -4,13 +4,11 @@ use std::io::{ErrorKind, IsTerminal, Write, stderr, stdout};
 use std::sync::Arc;
 
 use labkit_screen::{Screen, Terminal};
+use labkit_storage::environment::{LAB_LANGUAGE_VARIABLE, language_of_system, variable};
 use labkit_text::{Language, text};
 
 /// Exit code of a process that SIGPIPE has ended, as shells report it.
 const EXIT_READER_GONE: i32 = 141;
-
-/// The variable that a lab's env file sets to the lab's language.
-pub const LAB_LANGUAGE_VARIABLE: &str = "LABKIT_LANG";
 
 #[derive(Debug)]
 struct StandardStreams(Language);
@@ -82,17 +80,6 @@ fn write(text: &str) -> std::io::Result<()> {
 pub fn language(wanted: Option<&str>) -> Language {
     let locale = wanted.map(str::to_owned).or_else(|| variable(LAB_LANGUAGE_VARIABLE));
     locale.map_or_else(language_of_system, |locale| Language::of_tag(&locale))
-}
-
-/// Returns the language of the locale variables, with the precedence of the C library.
-pub fn language_of_system() -> Language {
-    let locale = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().find_map(variable);
-    locale.map_or(Language::En, |locale| Language::of_tag(&locale))
-}
-
-/// Returns an environment variable, unless it is empty.
-pub fn variable(name: &str) -> Option<String> {
-    std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
 /// Whether a person has typed this command. An interactive shell gives each command a process group of its own, whereas

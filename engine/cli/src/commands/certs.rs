@@ -5,12 +5,13 @@ use clap::{Args, Subcommand};
 use labkit_commands::arguments::LabSelector;
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::LabState;
+use labkit_storage::running::select_cluster;
 use labkit_text::text;
 use serde_json::{Value, json};
 
 use super::node;
-use crate::control::{ask, select_cluster};
-use crate::state::LabState;
+use crate::control::ask;
 
 /// Ends the containers of the control plane. The kubelet starts them again.
 const RESTART: &str = "crictl stop $(crictl ps -q)";

@@ -6,9 +6,8 @@ use labkit_cluster::etcd::ctl;
 use labkit_commands::arguments::LabSelector;
 use labkit_flags::flag_names;
 use labkit_sim::Pace;
-
-use crate::control::select_cluster;
-use crate::terminal::variable;
+use labkit_storage::environment::variable;
+use labkit_storage::running::select_cluster;
 
 /// The flags that select a cluster. Each has an environment variable.
 const CONNECTION_FLAGS: [&str; 4] = ["endpoints", "cacert", "cert", "key"];

@@ -1,19 +1,18 @@
 //! What `labkit history`, `undo` and `redo` do if their lab does not run.
 
+use labkit_class_client::student_of;
 use labkit_commands::LabCommand;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::undo::UndoArguments;
 use labkit_live::protocol::replies::HistoryView;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Screen};
+use labkit_storage::unfinished::{describe_end, select_ended};
+use labkit_storage::{SavedWork, State};
 use labkit_text::text;
 
 use crate::arguments::Global;
 use crate::course;
-use crate::saved::SavedWork;
-use crate::saved::student::Student;
-use crate::state::State;
-use crate::unfinished::{describe_end, select_ended};
 
 /// Returns `None` unless the selected lab has ended.
 pub fn of_ended_lab(
@@ -27,7 +26,7 @@ pub fn of_ended_lab(
     let next = text!("run this command in the folder of your course");
     let found = course::find(global, &latest.lab_argument).map_err(|failure| failure.next(next.clone()))?;
     let owner = found.owner();
-    let Some(saved) = owner.saved_work(&SavedWork::all(&state), name, &Student::of(&owner.course, None))
+    let Some(saved) = owner.saved_work(&SavedWork::all(&state), name, &student_of(&owner.course, None))
     else {
         return Err(Failure::usage(text!("you have no saved work in {name}")).next(next));
     };

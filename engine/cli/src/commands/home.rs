@@ -1,25 +1,23 @@
 //! `labkit` without a command: shows the course, the student's progress, and the next command.
 
+use labkit_class_client::student_of;
 use labkit_course::{LabOutline, Mode};
+use labkit_course_files::{Outline, Session};
 use labkit_live::protocol::requests;
 use labkit_live::{BestScore, BestScores};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::layout::{columns, pad, truncate};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::environment::variable;
+use labkit_storage::unfinished::{describe_end, ended};
+use labkit_storage::{LAB_VARIABLE, Owner, SavedWork, State, Summary, progress};
 use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::drill;
 use crate::arguments::Global;
 use crate::control::ask;
-use crate::saved::SavedWork;
-use crate::saved::owner::Owner;
-use crate::saved::student::Student;
-use crate::saved::summary::Summary;
-use crate::state::{LAB_VARIABLE, State};
-use crate::terminal::variable;
-use crate::unfinished::{describe_end, ended};
-use crate::{course, progress};
+use crate::course;
 
 /// Minimum width at which a lab takes one line.
 const WIDE_MIN: usize = 60;
@@ -39,7 +37,7 @@ struct StudentProgress {
 }
 
 impl StudentProgress {
-    fn of(course: &course::Outline) -> Result<StudentProgress, Failure> {
+    fn of(course: &Outline) -> Result<StudentProgress, Failure> {
         let state = State::open()?;
         let owner = |name: &str| {
             let mode = course.labs().find(|(_, lab)| lab.name() == name).map(|(_, lab)| lab.lab.mode());
@@ -49,7 +47,7 @@ impl StudentProgress {
         let running =
             running.map(|lab| (lab.occupant().is_none_or(|own| own.owner.is(&owner(&lab.name))), lab.name));
         let all = SavedWork::all(&state);
-        let student = Student::of(&course.key(), None);
+        let student = student_of(&course.key(), None);
         let own_work = |name: &str| owner(name).saved_work(&all, name, &student);
         // A lab of another course can be continued from here only by its path.
         let can_continue = |saved: &SavedWork, latest: &Summary| {
@@ -140,20 +138,14 @@ pub fn labs(screen: &Screen, global: &Global) -> Result<Vec<String>, Failure> {
 }
 
 /// Returns the index of the session that the student works on.
-fn open_session(course: &course::Outline, student: &StudentProgress) -> usize {
+fn open_session(course: &Outline, student: &StudentProgress) -> usize {
     let name = student.running.first().map(|(_, name)| name.clone()).or_else(|| open_lab(course, student));
-    let has_lab =
-        |session: &course::Session| session.labs.iter().any(|(_, lab)| Some(lab.name()) == name.as_deref());
+    let has_lab = |session: &Session| session.labs.iter().any(|(_, lab)| Some(lab.name()) == name.as_deref());
     course.sessions().iter().position(has_lab).unwrap_or(0)
 }
 
 /// With `only`, lists the labs of that session, and the titles and points of the others.
-fn page(
-    screen: &Screen,
-    course: &course::Outline,
-    student: &StudentProgress,
-    only: Option<usize>,
-) -> Vec<String> {
+fn page(screen: &Screen, course: &Outline, student: &StudentProgress, only: Option<usize>) -> Vec<String> {
     let language = screen.language;
     let mut page = screen.wrap("", screen.paint(Style::Bold, course.course.title.for_language(language)));
     let name_width = course.labs().map(|(_, lab)| lab.name().len()).max().unwrap_or(0);
@@ -180,7 +172,7 @@ fn page(
 }
 
 /// Formats a session on one line: status, number, title and points.
-fn folded_row(screen: &Screen, session: &course::Session, student: &StudentProgress) -> String {
+fn folded_row(screen: &Screen, session: &Session, student: &StudentProgress) -> String {
     let first = session.labs.first().map_or("", |(number, _)| number);
     let number = first.split('.').next().unwrap_or(first);
     let labs = || session.labs.iter().map(|(_, lab)| lab);
@@ -209,7 +201,7 @@ fn has_full_marks(screen: &Screen, name: &str) -> bool {
 }
 
 /// Returns the command that the student needs next. The advice in JSON is for a script, so it opens no shell.
-fn next(screen: &Screen, course: &course::Outline, student: &StudentProgress) -> String {
+fn next(screen: &Screen, course: &Outline, student: &StudentProgress) -> String {
     let terminals_lab = variable(LAB_VARIABLE);
     let of_terminal = student.running.iter().find(|(_, name)| Some(name) == terminals_lab.as_ref());
     if let Some((_, name)) = of_terminal.or(student.running.first()) {
@@ -233,7 +225,7 @@ fn next(screen: &Screen, course: &course::Outline, student: &StudentProgress) ->
 
 /// Returns the lab that was interrupted last, else the first one without full marks. The search begins at the lab of this
 /// terminal, or else at the first one with a score: a student who began with session 1 does not need session 0.
-fn open_lab(course: &course::Outline, student: &StudentProgress) -> Option<String> {
+fn open_lab(course: &Outline, student: &StudentProgress) -> Option<String> {
     if let Some((_, found)) = student.unfinished.first() {
         return Some(found.lab_argument.clone());
     }
@@ -255,7 +247,7 @@ pub fn next_lab(global: &Global) -> Result<String, Failure> {
     })
 }
 
-fn sum(course: &course::Outline, student: &StudentProgress) -> (u32, u32) {
+fn sum(course: &Outline, student: &StudentProgress) -> (u32, u32) {
     let all = course.labs().map(|(_, lab)| lab.lab.points_max()).sum();
     (course.labs().filter_map(|(_, lab)| student.points(lab)).sum(), all)
 }

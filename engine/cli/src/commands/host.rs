@@ -5,23 +5,23 @@ use std::io::{ErrorKind, IsTerminal, Read, stdin};
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
+use labkit_class_client::Membership;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::status::Scores;
 use labkit_commands::{CommandHost, Store, confirmation, submit};
+use labkit_course_files::scores_of_running;
 use labkit_live::protocol::Client;
 use labkit_live::protocol::replies::{HistoryView, Status};
 use labkit_screen::{Failure, Screen};
+use labkit_storage::files::{cannot_read, cannot_write, create_parent, write_atomically};
+use labkit_storage::running::select_lab;
+use labkit_storage::{SavedWork, State};
 use labkit_text::Text;
 
 use super::history;
 use super::new::schema;
 use crate::arguments::Global;
-use crate::control::{Connection, select_lab};
-use crate::files::{cannot_read, cannot_write, create_parent, write_atomically};
-use crate::joined::Membership;
-use crate::progress;
-use crate::saved::SavedWork;
-use crate::state::State;
+use crate::control::Connection;
 
 pub struct ThisComputer<'a> {
     pub screen: &'a Screen,
@@ -74,7 +74,7 @@ impl CommandHost for ThisComputer<'_> {
     }
 
     fn best_scores(&self, status: &Status) -> Option<Scores> {
-        progress::scores_of_running(status)
+        scores_of_running(status)
     }
 }
 

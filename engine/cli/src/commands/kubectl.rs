@@ -3,12 +3,12 @@
 use std::ffi::OsString;
 
 use labkit_commands::arguments::LabSelector;
+use labkit_storage::environment::variable;
+use labkit_storage::running::select_cluster;
+use labkit_storage::{LAB_VARIABLE, State};
 use labkit_text::Language;
 
-use crate::control::select_cluster;
 use crate::demonstration::typed;
-use crate::state::{LAB_VARIABLE, State};
-use crate::terminal::variable;
 
 pub fn run(arguments: &[OsString]) -> ! {
     let arguments: Vec<String> = arguments.iter().map(|word| word.to_string_lossy().into_owned()).collect();

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use labkit_course::drills::{self, Catalogue};
 use labkit_course::{Files, LabFolder, Page, load_pages};
+use labkit_course_files::{as_path, course_files, course_lock, read_lab, require_submissions, with_folder};
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::{LintOptions, LintResult, lint_drills, lint_languages, lint_with, misnamed_pages};
 use labkit_reports::report::Pasted;
@@ -15,7 +16,7 @@ use labkit_workbench::paste;
 
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
-use crate::{course, course_lock, parallel};
+use crate::{course, parallel};
 
 /// If pasting earns a larger share of the points, `lint` prints advice.
 const LAB_PASTED_PERCENT_MAX: u32 = 50;
@@ -42,7 +43,7 @@ pub struct LintArguments {
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
     let (labs, catalogues) = (labs(screen, global, arguments)?, catalogues(global, arguments)?);
-    course::require_submissions(&labs, |_| true)?;
+    require_submissions(&labs, |_| true)?;
     let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64);
     let lint = |lab: &LabFolder, executor: Executor<'_>| {
         progress.set_message(lab.name());
@@ -126,14 +127,14 @@ fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<V
 /// Loads a lab by its name, number or path, and warns about translations that are not read.
 fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<LabFolder, Failure> {
     let warn = |root: Option<&Path>, folder: &str| {
-        misnamed_pages(course::files(root).as_ref(), folder)
+        misnamed_pages(course_files(root).as_ref(), folder)
             .into_iter()
             .for_each(|warning| screen.warn(warning));
     };
-    if let Some(path) = course::as_path(word) {
+    if let Some(path) = as_path(word) {
         // The warning may explain why the lab does not load.
         warn(Some(path.as_path()), "");
-        return course::read_lab(&path);
+        return read_lab(&path);
     }
     let lab = course::find(global, word)?.folder;
     warn(course::folder(global)?.as_deref(), &lab.dir.to_string_lossy());
@@ -160,7 +161,7 @@ fn catalogues(
     for (course, part) in named.chain(arguments.labs.is_empty().then(|| (global.course.clone(), all()))) {
         let global = Global { course, ..global.clone() };
         // labkit's own tests cover the drills that a course refers to.
-        if course::files(course::folder(&global)?.as_deref()).is_built_in(drills::FOLDER) {
+        if course_files(course::folder(&global)?.as_deref()).is_built_in(drills::FOLDER) {
             continue;
         }
         let Some(drills) = course::drills(&global)? else { continue };
@@ -195,7 +196,7 @@ fn in_catalogue(path: &Path) -> Option<(PathBuf, DrillSelection)> {
 fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure> {
     let course = course::open(global)?;
     if let Some(folder) = course::folder(global)? {
-        let files = course::files(Some(&folder));
+        let files = course_files(Some(&folder));
         pages(&folder, files.as_ref())?;
         lint_languages(files.as_ref(), &course.loaded).into_iter().for_each(|warning| screen.warn(warning));
     }
@@ -211,7 +212,7 @@ fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure
 
 /// Loads the questions of a course's own practice exam.
 fn questions(global: &Global) -> Result<Vec<LabFolder>, Failure> {
-    if course::files(course::folder(global)?.as_deref()).is_built_in(drills::FOLDER) {
+    if course_files(course::folder(global)?.as_deref()).is_built_in(drills::FOLDER) {
         return Ok(Vec::new());
     }
     let exam = course::drills(global)?.and_then(|drills| drills.exam);
@@ -221,7 +222,7 @@ fn questions(global: &Global) -> Result<Vec<LabFolder>, Failure> {
 
 /// Loads the pages that a course has beside its labs.
 pub(super) fn pages(folder: &Path, files: &dyn Files) -> Result<Vec<Page>, Failure> {
-    load_pages(files).map_err(|problems| Failure::diagnostics(course::with_folder(folder, problems)))
+    load_pages(files).map_err(|problems| Failure::diagnostics(with_folder(folder, problems)))
 }
 
 fn is_course(path: &Path) -> bool {

@@ -46,7 +46,6 @@ use labkit_screen::{Outcome, Screen};
 
 use crate::arguments::Global;
 use crate::control::block_on;
-use crate::joined::Membership;
 use host::ThisComputer;
 use new::NewCommand;
 
@@ -319,7 +318,7 @@ pub enum Command {
 /// Runs the command of the command line, or [`home`] if there is none.
 pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
     let global = &arguments.global;
-    let screen = &Screen { is_in_class: Membership::applies_here(global), ..screen.clone() };
+    let screen = &Screen { is_in_class: crate::course::is_in_class(global), ..screen.clone() };
     let Some(command) = arguments.command else { return home::run(screen, global) };
     match command {
         Command::Tour(arguments) => tour::run(screen, global, &arguments),

@@ -2,21 +2,23 @@
 
 use std::time::Duration;
 
+use labkit_class_client::send_rest;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::next::{self, NextArguments};
 use labkit_commands::{announce, check};
 use labkit_course::drills;
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::running::select_lab;
 use labkit_text::text;
 
 use super::host::ThisComputer;
 use super::shell::{self, ShellArguments};
 use super::stop;
 use crate::arguments::Global;
-use crate::control::{Connection, ask, block_on, select_lab};
+use crate::control::{Connection, ask, block_on};
+use crate::course;
 use crate::terminal::is_typed;
-use crate::{course, joined};
 
 /// The longest time for which a lab that hangs delays a prompt. One that works limits the time for its checks itself.
 const ANNOUNCEMENT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -49,7 +51,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &NextArguments) -> Outco
         points = check::points(screen, &checked)
     ));
     if let Some(occupant) = occupant {
-        joined::send_rest(screen, &occupant.owner.course);
+        send_rest(screen, &occupant.owner.course);
     }
     screen.print("");
     shell::run(screen, global, &ShellArguments { lab: Some(following), ..ShellArguments::default() })

@@ -6,14 +6,15 @@ use std::os::unix::net::UnixStream;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use labkit_commands::node::{NodeArguments, note_after_failure, note_before};
+use labkit_daemon::{NodeOutput, connect, json_line};
 use labkit_live::protocol::{Request, requests};
 use labkit_screen::{Failure, Outcome, Screen};
+use labkit_storage::LabState;
+use labkit_storage::running::select_cluster;
 use labkit_text::text;
 
-use crate::control::{block_on, connect, json_line, select_cluster};
-use crate::node_session::NodeOutput;
-use crate::node_session::client::Console;
-use crate::state::LabState;
+use crate::console::Console;
+use crate::control::block_on;
 
 pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
     let place = select_cluster(&arguments.selector)?;

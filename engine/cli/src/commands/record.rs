@@ -8,6 +8,7 @@ use clap::Args;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::submit;
 use labkit_course::{Lab, MemoryFiles, Submission, manifest_files};
+use labkit_course_files::{FolderFiles, read_lab};
 use labkit_lint::{Recorded, record};
 use labkit_live::protocol::replies::ExportedSubmission;
 use labkit_live::protocol::requests;
@@ -15,16 +16,16 @@ use labkit_live::session::load_submission;
 use labkit_notation::document::to_compact_yaml;
 use labkit_screen::layout::steps_and_answers;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::running::select_lab;
 use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::draft;
 use super::host::write_submission;
 use crate::arguments::Global;
-use crate::control::{ask, select_lab};
+use crate::control::ask;
 use crate::course;
 use crate::demonstration::Stage;
-use crate::files::FolderFiles;
 use crate::progress_bar::Progress;
 
 #[derive(Debug, Args)]
@@ -71,7 +72,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
         (None, None) => {}
     }
     let folder = arguments.dir.clone().map_or_else(|| find_folder(global, &running.name), Ok)?;
-    let lab = course::read_lab(&folder)?;
+    let lab = read_lab(&folder)?;
     if !lab.lab.mode().shows_results() {
         let message = text!("an exam has no checks to record a solution for");
         return Err(Failure::usage(message).next(text!("to submit your work, run labkit submit")));

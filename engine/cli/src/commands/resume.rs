@@ -3,14 +3,15 @@
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::clock;
 use labkit_screen::{Outcome, Screen};
+use labkit_storage::environment::variable;
+use labkit_storage::unfinished::select_ended;
+use labkit_storage::{LAB_VARIABLE, State};
 use labkit_text::text;
 
 use super::shell::{self, ShellArguments};
 use crate::arguments::Global;
 use crate::control::{Connection, block_on};
-use crate::state::{LAB_VARIABLE, State};
-use crate::terminal::{is_typed, variable};
-use crate::unfinished::select_ended;
+use crate::terminal::is_typed;
 
 pub fn run(screen: &Screen, global: &Global, selector: &LabSelector) -> Outcome {
     let is_interactive = is_typed(screen);

@@ -6,19 +6,20 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use labkit_course::Submission;
 use labkit_course::variants::starting_seed;
+use labkit_course_files::{SelectedLab, is_authors, read_submission, require_checks, require_submissions};
 use labkit_grader::Assignment;
 use labkit_live::BestScore;
 use labkit_replay::grade::RunHistory;
 use labkit_replay::{GradeOptions, grade, grade_with_history};
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::files::{cannot_write, write_atomically};
+use labkit_storage::{last_run, progress};
 use labkit_text::text;
 
 use crate::arguments::Global;
-use crate::course::{self, SelectedLab};
-use crate::files::{cannot_write, write_atomically};
 use crate::progress_bar::Progress;
-use crate::{last_run, parallel, progress};
+use crate::{course, parallel};
 
 #[derive(Debug, Args)]
 pub struct RunArguments {
@@ -64,7 +65,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
     let found = course::find_all(global, &arguments.labs)?;
     let mut jobs = Vec::new();
     for found in &found {
-        course::require_checks(&found.folder)?;
+        require_checks(&found.folder)?;
         jobs.push((found, GradedSubmission::choose(screen, arguments, found)?));
     }
     let work = Progress::of_steps(screen, jobs.len() as u64);
@@ -120,7 +121,7 @@ impl GradedSubmission {
         found: &SelectedLab,
     ) -> Result<GradedSubmission, Failure> {
         if let Some(folder) = &arguments.submission {
-            let submission = course::submission(screen, folder, found)?;
+            let submission = read_submission(screen, folder, found)?;
             if submission.script.is_some() {
                 let message = text!("this submission is a script, which `labkit run` does not run");
                 return Err(Failure::usage(message).next("labkit grade LAB DIR --allow-scripts"));
@@ -132,7 +133,7 @@ impl GradedSubmission {
             }
             let name = folder.file_name().map(|name| name.to_string_lossy().into_owned());
             return Ok(GradedSubmission {
-                is_students: !course::is_authors(folder, &submission, &found.folder),
+                is_students: !is_authors(folder, &submission, &found.folder),
                 submission,
                 name: name.unwrap_or_else(|| "submission".to_owned()),
             });
@@ -147,7 +148,7 @@ impl GradedSubmission {
         } else {
             (&found.folder.start, "start")
         };
-        course::require_submissions([&found.folder], |own| own == name)?;
+        require_submissions([&found.folder], |own| own == name)?;
         Ok(GradedSubmission { submission: submission.clone(), name: name.to_owned(), is_students: false })
     }
 

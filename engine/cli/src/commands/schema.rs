@@ -4,13 +4,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use labkit_course_files::course_above;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::files::write_file;
 use labkit_text::text;
 use serde_json::json;
 
 use crate::arguments::Global;
 use crate::course;
-use crate::files::write_file;
 
 #[derive(Debug, Args)]
 pub struct SchemaArguments {
@@ -78,7 +79,7 @@ fn default_folder(global: &Global) -> Result<PathBuf, Failure> {
 pub(super) fn nearest(folder: &Path) -> PathBuf {
     let whole = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
     let there = whole.ancestors().map(|folder| folder.join("schemas")).find(|schemas| has_schemas(schemas));
-    let of_course = || course::course_above(&whole).map(|course| of_course(&course));
+    let of_course = || course_above(&whole).map(|course| of_course(&course));
     there.or_else(of_course).unwrap_or_else(|| whole.join("schemas"))
 }
 

@@ -3,20 +3,21 @@
 use std::time::Duration;
 
 use clap::Args;
+use labkit_class_client::send_rest;
 use labkit_commands::arguments::LabSelector;
 use labkit_live::protocol::requests;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::running::find_cluster;
+use labkit_storage::unfinished::describe_progress;
+use labkit_storage::{LabState, SavedWork, State};
 use labkit_text::text;
 use labkit_work::EndReason;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::json;
 
-use crate::control::{ask, find_cluster};
-use crate::saved::SavedWork;
-use crate::state::{LabState, State};
-use crate::unfinished::describe_progress;
+use crate::control::ask;
 
 /// A lab normally ends within milliseconds. A busy machine may take longer.
 const END_TIMEOUT: Duration = Duration::from_secs(10);
@@ -53,7 +54,7 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
         print_saved_work(screen, &saved);
     }
     for course in &courses {
-        crate::joined::send_rest(screen, course);
+        send_rest(screen, course);
     }
     Ok(Exit::Passed)
 }

@@ -4,12 +4,18 @@ use std::collections::BTreeMap;
 use std::io::{self, Cursor, Write};
 use std::path::Path;
 
+use labkit_class_client::{Membership, Standing, send_rest, student_of};
 use labkit_commands::CommandHost;
 use labkit_commands::student::is_same_id;
 use labkit_commands::submit::{self, SubmitArguments};
 use labkit_course::LabOutline;
+use labkit_course_files::Outline;
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::files::{cannot_write, create_parent, write_atomically};
+use labkit_storage::running::select_lab;
+use labkit_storage::unfinished::describe_progress;
+use labkit_storage::{CourseKey, Loaded, Owner, SavedWork, State, progress};
 use labkit_text::{Text, text};
 use labkit_work::Candidate;
 use serde::Deserialize;
@@ -21,17 +27,8 @@ use zip::write::SimpleFileOptions;
 use super::host::ThisComputer;
 use super::join;
 use crate::arguments::Global;
-use crate::control::{ask, block_on, select_lab};
-use crate::course_key::CourseKey;
-use crate::files::{cannot_write, create_parent, write_atomically};
-use crate::joined::standing::Standing;
-use crate::joined::{self, Membership};
-use crate::saved::owner::Owner;
-use crate::saved::student::Student;
-use crate::saved::{Loaded, SavedWork};
-use crate::state::State;
-use crate::unfinished::describe_progress;
-use crate::{course, progress};
+use crate::control::{ask, block_on};
+use crate::course;
 
 /// The work in one lab, and its version that counts.
 struct BestWork<'a> {
@@ -65,7 +62,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Out
 
 /// Says whether the class server has the work in these folders, if the course has a class.
 fn report_class(screen: &Screen, course: &CourseKey, folders: &[SavedWork]) {
-    let Some(standings) = joined::send_rest(screen, course) else { return };
+    let Some(standings) = send_rest(screen, course) else { return };
     let labs: Vec<_> =
         folders.iter().filter_map(|saved| Some((standings.get(&saved.name)?, &saved.lab))).collect();
     let unsaved: Vec<_> = labs.iter().filter(|(standing, _)| **standing != Standing::Saved).collect();
@@ -137,10 +134,10 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
     Ok(Exit::Passed)
 }
 
-fn find_best_work<'a>(screen: &Screen, course: &'a course::Outline) -> Result<Vec<BestWork<'a>>, Failure> {
+fn find_best_work<'a>(screen: &Screen, course: &'a Outline) -> Result<Vec<BestWork<'a>>, Failure> {
     let state = State::open()?;
     let all = SavedWork::all(&state);
-    let student = Student::of(&course.key(), None);
+    let student = student_of(&course.key(), None);
     let mut chosen = Vec::new();
     for (_, lab) in course.labs() {
         let owner = Owner { course: course.key(), mode: lab.lab.mode() };

@@ -5,10 +5,10 @@ use labkit_commands::timeline::TimelineFormat;
 use labkit_commands::timeline::{self, TimelineArguments};
 use labkit_live::protocol::Client;
 use labkit_screen::{Outcome, Screen};
+use labkit_storage::State;
+use labkit_storage::last_run::LastRun;
 
 use crate::control::{Connection, block_on};
-use crate::last_run::LastRun;
-use crate::state::State;
 
 pub fn run(screen: &Screen, arguments: &TimelineArguments) -> Outcome {
     let shows_last_run =

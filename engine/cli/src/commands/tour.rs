@@ -6,6 +6,7 @@ use clap::Args;
 use include_dir::{Dir, include_dir};
 use labkit_commands::check::row;
 use labkit_course::{LabFolder, load_lab};
+use labkit_course_files::EmbeddedFiles;
 use labkit_live::readme::{Part, Readme};
 use labkit_replay::{GradeOptions, grade};
 use labkit_reports::report::Report;
@@ -15,7 +16,6 @@ use labkit_text::{Text, text};
 
 use crate::arguments::Global;
 use crate::course;
-use crate::files::EmbeddedFiles;
 
 static TOUR: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/tour");
 

@@ -18,19 +18,18 @@ use labkit_cluster::{
 use labkit_commands::status::{print_env, public_variables};
 use labkit_course::MemoryFiles;
 use labkit_course::kubeadm::{self, Kubeadm};
+use labkit_daemon::{ShutdownSignals, components, open_files, serve_without_tasks};
 use labkit_live::LiveLab;
 use labkit_screen::layout::millis;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::{Pace, World};
+use labkit_storage::files::cannot_read;
+use labkit_storage::{LabState, State};
 use labkit_text::text;
 use labkit_workbench::page::Shape;
 use serde_json::json;
 
-use crate::daemon::{ShutdownSignals, components, serve_without_tasks};
-use crate::files::cannot_read;
-use crate::open_files;
 use crate::progress_bar::Progress;
-use crate::state::{LabState, State};
 
 /// The flags that describe a cluster, which a shape does by itself.
 const CLUSTER_FLAGS: [&str; 21] = [

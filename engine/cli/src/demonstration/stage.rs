@@ -5,19 +5,20 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_course::files_below;
+use labkit_course_files::FolderFiles;
 use labkit_draft::{DemonstratedTask, Demonstration, LabFiles, Work, for_demonstration};
 use labkit_lint::only_looks;
 use labkit_live::Snapshot;
 use labkit_notation::document::to_compact_yaml;
 use labkit_screen::{Failure, Screen};
 use labkit_steps::Step;
+use labkit_storage::State;
+use labkit_storage::files::{cannot_read, cannot_write, write_file};
 use labkit_text::{Language, text};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::typed;
-use crate::files::{FolderFiles, cannot_read, cannot_write, write_file};
-use crate::state::State;
 
 /// The running lab is NAME-draft, so that the author can also run NAME.
 const SUFFIX: &str = "-draft";

@@ -5,15 +5,17 @@ use std::io::Write;
 use std::path::Path;
 
 use labkit_commands::arguments::LabSelector;
+use labkit_daemon::{ask_if_running, json_line};
 use labkit_draft::Typed;
 use labkit_live::protocol::requests;
 use labkit_notation::document::decode;
 use labkit_steps::Step;
+use labkit_storage::environment::variable;
+use labkit_storage::running::find_cluster;
+use labkit_storage::{LAB_VARIABLE, LabState, State};
 
 use super::Stage;
-use crate::control::{ask_if_running, block_on, find_cluster, json_line};
-use crate::state::{LAB_VARIABLE, LabState, State};
-use crate::terminal::variable;
+use crate::control::block_on;
 
 /// Runs a command of kubectl, and returns its exit code. If it cannot be noted, the draft has its requests instead.
 pub fn noting(arguments: &[String], run: impl FnOnce() -> i32) -> i32 {

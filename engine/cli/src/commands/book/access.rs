@@ -11,11 +11,10 @@ use std::path::Path;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use labkit_screen::Failure;
+use labkit_storage::files::cannot_read;
 use warp::http::StatusCode;
 use warp::reject::Reject;
 use warp::{Filter, Rejection, Reply};
-
-use crate::files::cannot_read;
 
 /// A secret of one run of the server.
 #[derive(Clone)]

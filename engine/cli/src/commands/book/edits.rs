@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use labkit_course_files::{POLL_INTERVAL, Stamp};
 use labkit_notation::diagnostic::render_plain;
 use labkit_screen::Failure;
 use labkit_text::Language;
@@ -12,7 +13,6 @@ use serde_json::json;
 use warp::{Filter, Rejection, Reply};
 
 use super::access::Token;
-use crate::edits::{POLL_INTERVAL, Stamp};
 
 /// The state of the book that is served.
 #[derive(Debug, Default)]

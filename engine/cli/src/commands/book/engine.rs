@@ -8,12 +8,12 @@ use labkit_book::Engine;
 use labkit_course::drills::{self, DrillExam};
 use labkit_course::translations::LOCALES;
 use labkit_course::{Files, files_below, is_of_solutions, load_drills};
+use labkit_course_files::OpenCourse;
 use labkit_screen::Screen;
 use labkit_text::{Text, text};
 use serde_json::json;
 
 use crate::commands::pack::{Handout, pack_lab};
-use crate::course::OpenCourse;
 
 /// Explains how to get a module.
 pub(super) fn missing_module() -> Text {

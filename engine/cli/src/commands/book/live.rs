@@ -6,8 +6,10 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use futures::stream::{self, Stream, StreamExt};
+use labkit_daemon::ask_if_running;
 use labkit_live::protocol::requests;
 use labkit_reports::query::Query;
+use labkit_storage::{LabState, State};
 use labkit_text::Language;
 use serde_json::{Value, json};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
@@ -15,8 +17,6 @@ use warp::sse::Event;
 use warp::{Filter, Rejection, Reply};
 
 use super::access::Token;
-use crate::control::ask_if_running;
-use crate::state::{LabState, State};
 
 /// How often to check whether a lab has started.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);

@@ -20,6 +20,7 @@ use clap::{Args, Subcommand};
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
 use labkit_commands::help::examples;
 use labkit_course::{LabEntry, LabFolder, LoadedCourse};
+use labkit_course_files::{OpenCourse, report_withheld, require_submissions};
 use labkit_lint::lint_languages;
 use labkit_replay::{GradeOptions, grade_with_excerpt};
 use labkit_reports::report::Report;
@@ -31,9 +32,8 @@ use serde_json::json;
 use crate::arguments::Global;
 use crate::commands::pack::Handout;
 use crate::commands::run::exit;
-use crate::course::{self, OpenCourse};
-use crate::parallel;
 use crate::progress_bar::Progress;
+use crate::{course, parallel};
 use source::Source;
 
 #[derive(Debug, Subcommand)]
@@ -152,7 +152,7 @@ fn build(
 ) -> Result<Built, Failure> {
     let module = module::find(arguments.engine.as_deref())?;
     let course = course::open(global)?;
-    let invalid = course::require_submissions(course.loaded.labs.values(), is_shown).err();
+    let invalid = require_submissions(course.loaded.labs.values(), is_shown).err();
     let source = Source::find(screen, global)?;
     let pages = source.pages()?;
     lint_languages(source.files.as_ref(), &course.loaded)
@@ -273,7 +273,7 @@ impl Built {
             return;
         }
         print_table(screen, &self.reports);
-        course::report_withheld(screen, &self.withheld);
+        report_withheld(screen, &self.withheld);
         let index = self.index.display();
         screen.print_prose(text!("The book is in {index}"));
     }
@@ -319,7 +319,7 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
     let global = Global { course: global.course.clone().or(beside), ..global.clone() };
     let course = course::open(&global)?;
-    course::require_submissions(course.loaded.labs.values(), is_shown)?;
+    require_submissions(course.loaded.labs.values(), is_shown)?;
     let runs = graded(&screen.with_json(true), &course, &mut Runs::new());
     let loaded: &LoadedCourse = &course.loaded;
     let program = |language| program(screen, language);

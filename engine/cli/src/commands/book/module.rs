@@ -5,14 +5,11 @@ use std::io::Read;
 use std::path::Path;
 
 use flate2::bufread::GzDecoder;
+use labkit_built_in::ENGINE_MODULE;
 use labkit_screen::Failure;
+use labkit_storage::files::cannot_read;
 use labkit_text::{Text, text};
 use labkit_work::Release;
-
-use crate::files::cannot_read;
-
-/// Empty unless `LABKIT_ENGINE` named the module when this binary was built.
-static EMBEDDED: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/engine.wasm.gz"));
 
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 /// The magic number and the version of WebAssembly's binary format.
@@ -37,8 +34,8 @@ pub fn find(file: Option<&Path>) -> Result<Option<Vec<u8>>, Failure> {
             let module = std::fs::read(file).map_err(|error| cannot_read(file, &error))?;
             (Text::plain(file.display().to_string()), module)
         }
-        None if EMBEDDED.is_empty() => return Ok(None),
-        None => (text!("the file that LABKIT_ENGINE named when labkit was built"), EMBEDDED.to_vec()),
+        None if ENGINE_MODULE.is_empty() => return Ok(None),
+        None => (text!("the file that LABKIT_ENGINE named when labkit was built"), ENGINE_MODULE.to_vec()),
     };
     match check(&module) {
         Ok(()) => Ok(Some(module)),

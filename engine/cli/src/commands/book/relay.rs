@@ -5,8 +5,10 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use labkit_daemon::{connect, json_line};
 use labkit_live::protocol::{Reply, Request, requests};
 use labkit_screen::{Failure, Screen, Terminal};
+use labkit_storage::{LabState, State, suspended};
 use labkit_text::{Language, Text, text};
 use labkit_workbench::page::{self, Channel, Start};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
@@ -14,9 +16,7 @@ use tokio::net::UnixStream;
 
 use crate::arguments::Global;
 use crate::commands::start::{self, StartArguments};
-use crate::control::{connect, json_line};
-use crate::state::{LabState, State};
-use crate::{course, daemon, suspended};
+use crate::course;
 
 /// Maximum time between the end of a lab's socket and the end of its process.
 const END_TIMEOUT: Duration = Duration::from_secs(10);
@@ -53,7 +53,7 @@ impl Labs {
         };
         let Some(name) = start.lab.clone() else {
             // A world needs a thread of its own, which must not keep the server from exiting.
-            let _ = std::thread::Builder::new().spawn(move || daemon::run_playground(start, channel));
+            let _ = std::thread::Builder::new().spawn(move || labkit_daemon::run_playground(start, channel));
             return;
         };
         let language = start.language;

@@ -6,7 +6,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use labkit_course_files::Stamp;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::files::cannot_read;
 use labkit_text::text;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
@@ -18,8 +20,6 @@ use super::{
 use crate::arguments::Global;
 use crate::control::block_on;
 use crate::course;
-use crate::edits::Stamp;
-use crate::files::cannot_read;
 
 pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Outcome {
     // Bind first: a port that is in use should be reported before the book is built.

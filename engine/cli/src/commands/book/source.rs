@@ -4,14 +4,15 @@ use std::io::Cursor;
 use std::path::{Path, PathBuf};
 
 use labkit_course::{Files, Page};
+use labkit_course_files::course_files;
 use labkit_screen::{Failure, Screen};
+use labkit_storage::files::{cannot_create, cannot_write};
 use labkit_text::text;
 use zip::ZipArchive;
 
 use crate::arguments::Global;
 use crate::commands::lint::pages;
 use crate::course;
-use crate::files::{cannot_create, cannot_write};
 
 /// The chapters and other input of the book.
 pub(super) struct Source {
@@ -29,7 +30,7 @@ impl Source {
     /// Finds the `book/` beside the course's `labs/`, else unpacks the one in the binary.
     pub fn find(screen: &Screen, global: &Global) -> Result<Source, Failure> {
         let own = course::folder(global)?;
-        let files = course::files(own.as_deref());
+        let files = course_files(own.as_deref());
         let labs = own.clone().map(|labs| labs.canonicalize().unwrap_or(labs));
         let beside =
             labs.as_deref().and_then(Path::parent).filter(|root| root.join("book/book.toml").is_file());
@@ -60,8 +61,8 @@ impl Source {
 
 /// Unpacks the chapters and the theme that the binary contains.
 fn unpack() -> Result<tempfile::TempDir, Failure> {
-    let archive: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/book.zip"));
-    let mut archive = ZipArchive::new(Cursor::new(archive)).expect("build.rs writes a valid archive");
+    let mut archive =
+        ZipArchive::new(Cursor::new(labkit_built_in::BOOK)).expect("build.rs writes a valid archive");
     let folder = tempfile::Builder::new().prefix("labkit-book-").tempdir();
     let folder = folder.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
     archive.extract(folder.path()).map_err(|error| cannot_write(folder.path(), &error.into()))?;

@@ -9,16 +9,17 @@ use std::process::{Command, Output, Stdio};
 
 use labkit_class::Folder;
 use labkit_course::{LabEntry, files_below};
+use labkit_course_files::{FolderFiles, OpenCourse, course_files};
 use labkit_screen::{Exit, Failure, Screen};
 use labkit_sim::seed::fnv1a;
+use labkit_storage::files::{cannot_write, executable};
 use labkit_text::{Text, text};
 use labkit_work::Release;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use crate::arguments::Global;
-use crate::course::{self, OpenCourse};
-use crate::files::{FolderFiles, cannot_write, executable};
+use crate::course;
 use crate::progress_bar::Progress;
 
 /// The file that says what the books were built from.
@@ -126,7 +127,7 @@ impl Books {
 
     /// Returns a digest of the course's files, and of which labs are released now.
     pub fn edition(&self, course: &OpenCourse) -> String {
-        let source = course::files(self.labkit.course.as_deref());
+        let source = course_files(self.labkit.course.as_deref());
         // The folder of the class may be inside the course's, so only the labs and the pages count.
         let labs = course.labs().map(|(_, lab)| lab.dir.to_string_lossy().into_owned());
         let pages = source.list("").into_iter().filter(|name| {
@@ -141,7 +142,7 @@ impl Books {
             files_below(source.as_ref(), &path).0.into_iter().chain(own)
         });
         let digests = files.flat_map(|(path, bytes)| [fnv1a(path.as_bytes()), fnv1a(&bytes)]);
-        let now = crate::real_time::date();
+        let now = labkit_storage::real_time::date();
         let withheld = course.loaded.course.entries().map(|entry| u8::from(entry.is_withheld(now)));
         let release = Release::current().to_string().into_bytes();
         format!(

@@ -7,6 +7,7 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 
 use labkit_class::{ClassLab, Course, Folder, Host};
+use labkit_course_files::OpenCourse;
 use labkit_grader::class_folder::describe_problems;
 use labkit_grader::{KnownLab, class_work};
 use labkit_screen::{Failure, Screen};
@@ -15,7 +16,7 @@ use parking_lot::Mutex;
 
 use super::books::{self, Books, Labkit};
 use crate::arguments::Global;
-use crate::course::{self, OpenCourse};
+use crate::course;
 
 pub struct ClassHost {
     screen: Screen,
@@ -97,7 +98,7 @@ impl Host for ClassHost {
 }
 
 fn class_course(course: &OpenCourse, edition: &str) -> Course {
-    let now = crate::real_time::date();
+    let now = labkit_storage::real_time::date();
     let labs = course.labs().map(|(number, lab)| {
         let entry = course.loaded.course.entries().find(|entry| entry.name() == lab.name());
         Arc::new(ClassLab {

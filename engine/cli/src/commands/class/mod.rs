@@ -11,11 +11,11 @@ use labkit_class::{Author, Folder};
 use labkit_commands::help::examples;
 use labkit_grader::class_folder::{Member, SETTINGS};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::files::{cannot_read, cannot_write, check_release};
 use labkit_text::text;
 use serde_json::json;
 
 use crate::arguments::Global;
-use crate::files::{cannot_read, cannot_write, check_release};
 
 #[derive(Debug, Subcommand)]
 pub enum ClassCommand {

@@ -5,9 +5,11 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_class::{Folder, Listener, Room};
+use labkit_course_files::OpenCourse;
 use labkit_grader::KnownLab;
 use labkit_grader::class_folder::{SETTINGS, enrolled};
 use labkit_screen::{Failure, Outcome, Screen, Style};
+use labkit_storage::files::{cannot_create, cannot_read, cannot_write, check_release};
 use labkit_text::{Text, text};
 use serde_json::json;
 
@@ -15,8 +17,7 @@ use super::host::ClassHost;
 use crate::arguments::Global;
 use crate::commands::book::module;
 use crate::commands::grade::inputs::{read_policy, read_rosters};
-use crate::course::{self, OpenCourse};
-use crate::files::{cannot_create, cannot_read, cannot_write, check_release};
+use crate::course;
 
 #[derive(Debug, Args)]
 pub struct ServeArguments {
@@ -55,7 +56,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     if Folder::existing(dir).is_none_or(|folder| !folder.follows_rosters(&arguments.roster)) {
         read_rosters(&arguments.roster)?;
     }
-    crate::open_files::raise_limit();
+    labkit_daemon::open_files::raise_limit();
     let listener = listen(arguments)?;
     let cannot_serve =
         |error| Failure::failed(text!("cannot serve: {error}", error = Text::of_io_error(&error)));

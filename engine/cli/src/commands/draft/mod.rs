@@ -8,19 +8,20 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use labkit_course::page::{Link, Page, within, without_markup};
 use labkit_course::{Files, is_of_solutions, manifest_files};
+use labkit_course_files::FolderFiles;
 use labkit_draft::{DemonstratedTask, Demonstration, DraftError, LabFiles, Work, draft};
 use labkit_live::protocol::requests;
 use labkit_notation::document::decode;
 use labkit_notation::manifests::Manifests;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::LabState;
+use labkit_storage::files::cannot_read;
 use labkit_text::text;
 use serde_json::{Value, json};
 
 use crate::control::ask;
 use crate::demonstration::Stage;
-use crate::files::{FolderFiles, cannot_read};
 use crate::progress_bar::Progress;
-use crate::state::LabState;
 
 #[derive(Debug, Args)]
 pub struct DraftArguments {

@@ -6,11 +6,11 @@ use std::path::Path;
 use labkit_draft::{Draft, LabFiles};
 use labkit_notation::document::decode_leniently;
 use labkit_screen::{Failure, Screen, Style};
+use labkit_storage::files::{cannot_write, write_file};
 use labkit_text::{Text, text};
 use serde_json::json;
 
 use crate::commands::new::{add_to_its_course, schema};
-use crate::files::{cannot_write, write_file};
 
 /// Returns the new `earlier`. A file whose edits conflict keeps its old one, so that the next draft merges it again.
 pub(super) fn write(

@@ -11,10 +11,14 @@ use std::path::{Path, PathBuf};
 use labkit_commands::CommandHost;
 use labkit_commands::arguments::LabSelector;
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
+use labkit_course_files::course_files;
 use labkit_live::practice::{self, Place, QuestionResult};
 use labkit_live::protocol::requests;
 use labkit_screen::layout::{format_duration, millis};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::files::{cannot_write, write_atomically, write_file};
+use labkit_storage::running::select_lab;
+use labkit_storage::{LabState, State, progress, real_time};
 use labkit_text::{Text, text};
 use labkit_work::{HomeFiles, Journal, JournalHeader};
 
@@ -25,11 +29,9 @@ use crate::commands::host::ThisComputer;
 use crate::commands::shell::{self, ShellArguments};
 use crate::commands::start::{self, StartArguments};
 use crate::commands::stop;
-use crate::control::{ask, block_on, select_lab};
-use crate::files::{cannot_write, write_atomically, write_file};
+use crate::control::{ask, block_on};
+use crate::course;
 use crate::progress_bar::Progress;
-use crate::state::{LabState, State};
-use crate::{course, progress, real_time};
 
 /// The exam that is in progress.
 struct Exam {
@@ -245,14 +247,14 @@ impl Exam {
 
     /// Loads a question with its checks.
     fn original(&self, index: usize) -> Result<LabFolder, Failure> {
-        let files = course::files(self.paper.course.folder.as_deref());
+        let files = course_files(self.paper.course.folder.as_deref());
         load_lab(files.as_ref(), &self.paper.questions[index].folder())
             .map_err(|problems| Failure::diagnostics(problems).next(start_over()))
     }
 
     fn write_handout(&self, index: usize) -> Result<(), Failure> {
         let (source, folder) =
-            (course::files(self.paper.course.folder.as_deref()), self.paper.questions[index].folder());
+            (course_files(self.paper.course.folder.as_deref()), self.paper.questions[index].folder());
         let place =
             Place { attempt: self.paper.attempt, number: index + 1, total: self.paper.questions.len() };
         let MemoryFiles(files) = practice::handout(source.as_ref(), &folder, place)

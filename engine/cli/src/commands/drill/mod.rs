@@ -14,15 +14,14 @@ use labkit_course::load_lab;
 use labkit_live::BestScore;
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::{CourseKey, State, progress};
 use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::shell::{self, ShellArguments};
 use crate::arguments::Global;
 use crate::control::ask;
-use crate::course_key::CourseKey;
-use crate::state::State;
-use crate::{course, progress};
+use crate::course;
 use history::History;
 
 #[derive(Debug, Args)]

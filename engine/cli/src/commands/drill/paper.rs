@@ -10,14 +10,13 @@ use labkit_live::practice::{Miss, QuestionResult};
 use labkit_live::{BestScore, BestScores};
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_screen::Failure;
+use labkit_storage::files::{cannot_read, cannot_write, create_parent, write_atomically};
+use labkit_storage::{CourseKey, real_time};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::history::History;
-use crate::course_key::CourseKey;
-use crate::files::{cannot_read, cannot_write, create_parent, write_atomically};
-use crate::real_time;
 
 const FILE: &str = "exam.json";
 

@@ -15,6 +15,7 @@ use labkit_cluster::etcd::process::{
 };
 use labkit_cluster::etcd::wal::WalError;
 use labkit_cluster::etcd::{AutoCompaction, EtcdConfig};
+use labkit_daemon::ShutdownSignals;
 use labkit_notation::duration::LabDuration;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::{Pace, World};
@@ -22,7 +23,6 @@ use labkit_text::{Text, text};
 use serde_json::json;
 use tokio::net::TcpListener;
 
-use crate::daemon::ShutdownSignals;
 use arguments::{ClusterState, CompactionMode};
 
 pub use arguments::EtcdArguments;

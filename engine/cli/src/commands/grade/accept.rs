@@ -6,12 +6,12 @@ use labkit_grader::class_folder::is_class_folder;
 use labkit_grader::{Acceptance, GradedLab, RepeatCommand};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::Failure;
+use labkit_storage::files::{cannot_read, cannot_write};
 use labkit_text::text;
 
 use super::arguments::{GradeArguments, MEMORY_MIB, TIME_LIMIT_SECONDS};
 use super::inputs::Inputs;
 use crate::arguments::Global;
-use crate::files::{cannot_read, cannot_write};
 
 /// Stores the decisions on the command line, unless one of them is invalid.
 pub fn store(arguments: &GradeArguments, inputs: &Inputs) -> Result<(), Failure> {

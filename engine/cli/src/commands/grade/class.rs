@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use labkit_grader::class_folder::{GOOD_POLICY, GRADEBOOK, MARKS, POLICY, is_class_folder, lock, shown_path};
 use labkit_grader::{AnswerSheet, Context};
 use labkit_screen::Failure;
+use labkit_storage::files::{cannot_read, cannot_write};
 use labkit_text::{Text, text};
 
 use super::arguments::GradeArguments;
-use crate::files::{cannot_read, cannot_write};
 
 /// Waits for the server's own run if this one writes the same gradebook.
 pub fn lock_gradebook(arguments: &GradeArguments) -> Result<Option<File>, Failure> {

@@ -7,10 +7,10 @@ use labkit_grader::class_folder::is_class_folder;
 use labkit_grader::{ClassError, StoredGradebook};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::Failure;
+use labkit_storage::files::cannot_read;
 use labkit_text::{Text, text};
 
 use super::arguments::{GradeArguments, GradeFormat};
-use crate::files::cannot_read;
 
 /// Refuses combinations of arguments that clap cannot express.
 pub fn check_arguments(arguments: &GradeArguments) -> Result<(), Failure> {

@@ -6,13 +6,13 @@ use labkit_grader::{Change, Grade, Gradebook, GradedLab, Marks, Review, Status, 
 use labkit_reports::report::{ClassReport, Outcome};
 use labkit_screen::layout::truncate;
 use labkit_screen::{Exit, Failure, Screen, Style};
+use labkit_storage::files::cannot_read;
 use labkit_text::{Text, text};
 
 use super::arguments::GradeFormat;
 use super::failures::{no_downloads, not_written};
 use super::lab::{LabRun, Run};
 use super::{copies, summary, upgrade};
-use crate::files::cannot_read;
 
 /// Maximum width of an id or a name in a table.
 const NAME_WIDTH_MAX: usize = 28;

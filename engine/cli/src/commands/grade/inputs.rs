@@ -6,12 +6,14 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use labkit_course::{LabFolder, MemoryFiles, PolicyFile};
+use labkit_course_files::require_checks;
 use labkit_grader::class_folder::is_class_folder;
 use labkit_grader::{
     AnswerSheet, Class, Context, CourseDownloads, Download, KnownLab, Roster, Rules, StoredGradebook,
     TABLE_BYTES_MAX, readable,
 };
 use labkit_screen::{Failure, Screen};
+use labkit_storage::files::cannot_read;
 use labkit_text::{Text, text};
 
 use super::accept::repeat_command;
@@ -20,7 +22,6 @@ use super::class;
 use super::failures::{missing_input, no_class, no_downloads};
 use crate::arguments::Global;
 use crate::course;
-use crate::files::cannot_read;
 
 pub struct Inputs {
     pub classes: Vec<(LabFolder, Class)>,
@@ -86,10 +87,10 @@ impl Inputs {
             Some(text) => inputs.rules.time(text).ok_or_else(|| {
                 Failure::usage(text!("`{text}` is not a valid time; write it as `2026-10-05 23:59`"))
             })?,
-            None => crate::real_time::date(),
+            None => labkit_storage::real_time::date(),
         });
         for (lab, downloads) in downloads {
-            course::require_checks(&lab)?;
+            require_checks(&lab)?;
             let mut class = Class::new(lab.name(), downloads, &inputs.roster, &inputs.rules, screen.language);
             inputs.warnings.append(&mut class.warnings);
             inputs.classes.push((lab, class));

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use labkit_course::LabFolder;
+use labkit_course_files::as_path;
 use labkit_grader::{
     Event, GradedLab, Grading, LabVersion, Limits, Marks, Outdated, Pool, Results, ResultsOptions,
     StudentSubmission,
@@ -14,6 +15,7 @@ use labkit_grader::{
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome as GradeOutcome};
 use labkit_screen::layout::truncate;
 use labkit_screen::{Failure, Screen};
+use labkit_storage::files::{cannot_read, cannot_write, executable};
 use labkit_text::text;
 
 use super::arguments::{GradeArguments, GradeFormat};
@@ -21,8 +23,6 @@ use super::failures::no_worker;
 use super::inputs::Inputs;
 use super::sandboxes;
 use crate::arguments::Global;
-use crate::course;
-use crate::files::{cannot_read, cannot_write, executable};
 use crate::progress_bar::Progress;
 
 /// One invocation of `labkit grade`.
@@ -73,7 +73,7 @@ impl Run<'_> {
         let class = grading.into_report();
         let mut merged =
             GradedLab::new(class.clone(), results.as_ref().map(|results| results.folder().to_owned()));
-        let is_outside_course = !is_update && arguments.lab.as_deref().and_then(course::as_path).is_some();
+        let is_outside_course = !is_update && arguments.lab.as_deref().and_then(as_path).is_some();
         merged.version = LabVersion { lab_digest: Some(format!("{:016x}", lab.digest())), is_outside_course };
         let mut run = LabRun { class, merged, has_summary: false, is_update, is_untouched: false, unwritten };
         // A shard writes no summary. The summary is written once all shards are done.

@@ -145,7 +145,7 @@ pub fn worker(screen: &Screen, global: &Global, arguments: &WorkerArguments) -> 
     let served = match worker {
         Some(worker) => worker.serve(&lab, screen.language),
         None => {
-            crate::open_files::raise_limit();
+            labkit_daemon::open_files::raise_limit();
             labkit_grader::serve_command(&lab, screen.language)
         }
     };

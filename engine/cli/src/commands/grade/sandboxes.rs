@@ -4,15 +4,16 @@ use std::path::Path;
 
 use labkit_course::translations::catalogues;
 use labkit_course::{LabFolder, MemoryFiles};
+use labkit_course_files::{as_path, course_above, course_files};
 use labkit_grader::{Isolation, Limits, Sandbox, SandboxError, student_programs};
 use labkit_screen::{Failure, Screen};
+use labkit_storage::files::executable;
 use labkit_text::text;
 
 use super::arguments::GradeArguments;
 use crate::arguments::Global;
 use crate::commands::pack::{Handout, copy_of_lab};
 use crate::course;
-use crate::files::executable;
 
 /// A lab with the name or the path that selects it.
 type Selected<'a> = (&'a str, &'a LabFolder);
@@ -75,17 +76,17 @@ fn sandbox(
     limits: Limits,
 ) -> Result<Result<Sandbox, SandboxError>, Failure> {
     let course = course::folder(global)?;
-    let own = course::as_path(word).and_then(|path| path.canonicalize().ok());
+    let own = as_path(word).and_then(|path| path.canonicalize().ok());
     let (root, prefix) = match &own {
         Some(own) => (own.parent(), ""),
         None => (course.as_deref(), "labs/"),
     };
-    let mut files = copy_of_lab(course::files(root).as_ref(), lab, handout)?.0;
+    let mut files = copy_of_lab(course_files(root).as_ref(), lab, handout)?.0;
     if matches!(handout, Handout::WithAnswers) {
         // The report is written in the sandbox, so it needs the course's translations. labkit looks for them beside
         // a course.yaml.
-        let folder = own.as_deref().and_then(course::course_above).or_else(|| course.clone());
-        let source = course::files(folder.as_deref());
+        let folder = own.as_deref().and_then(course_above).or_else(|| course.clone());
+        let source = course_files(folder.as_deref());
         let paths = catalogues(source.as_ref()).into_iter().map(|(_, path)| path);
         files.extend(paths.filter_map(|path| source.read(&path).ok().map(|bytes| (path, bytes))));
         files.insert("course.yaml".to_owned(), Vec::new());

@@ -5,11 +5,11 @@ use std::path::Path;
 
 use labkit_grader::{Gradebook, class_folder, stamped_files};
 use labkit_screen::{Failure, Screen};
+use labkit_storage::files::check_release;
 use labkit_text::text;
 use labkit_work::Release;
 
 use super::arguments::GradeArguments;
-use crate::files::check_release;
 
 /// Fails if a newer release has served the class or written to the output folder.
 pub fn check_folders(arguments: &GradeArguments) -> Result<(), Failure> {

@@ -3,20 +3,19 @@
 use std::io::{IsTerminal, stdin};
 use std::path::{Path, PathBuf};
 
+use labkit_class_client::{Membership, Seat, Server, printable, send_rest};
+use labkit_course_files::handout;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Outcome, Screen, Style};
+use labkit_storage::files::cannot_read;
+use labkit_storage::{CourseKey, State, progress};
 use labkit_text::{Text, text};
 
 use super::{JoinArguments, folder, in_folder, overview};
 use crate::arguments::Global;
 use crate::commands::{start, stop};
-use crate::course_key::CourseKey;
-use crate::files::cannot_read;
-use crate::joined::server::{Seat, Server, printable};
-use crate::joined::{self, Membership, handout};
-use crate::state::State;
+use crate::course;
 use crate::terminal::print_raw;
-use crate::{course, progress};
 
 pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArguments) -> Outcome {
     let mut server = Server::of_link(link, screen.language)?;
@@ -81,7 +80,7 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
 /// Makes a student the one who works in the course on this computer. Labs with another student's work are stopped.
 fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
     if Membership::of(&class.course).is_some_and(|earlier| earlier.id != class.id) {
-        joined::send_rest(screen, &class.course);
+        send_rest(screen, &class.course);
     }
     remember(class)?;
     for place in State::open()?.running() {

@@ -2,15 +2,13 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use labkit_class_client::{Membership, printable};
 use labkit_grader::Feedback;
 use labkit_screen::{Exit, Outcome, Screen, Style};
 use labkit_text::{Text, text};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
-
-use crate::joined::Membership;
-use crate::joined::server::printable;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -1,22 +1,19 @@
 //! `labkit join --keep-local` and `--keep-server`: merge the server's work, and choose where the lab continues. The other
 //! version stays in the history.
 
+use labkit_class_client::{LabWork, Membership};
 use labkit_live::Snapshot;
 use labkit_live::protocol::requests;
 use labkit_screen::{Failure, Screen};
+use labkit_storage::files::{cannot_write, write_atomically};
+use labkit_storage::{Continues, LabState, Loaded, SavedWork, State, real_time};
 use labkit_text::text;
 use labkit_work::{Cause, Journal, Version, Work, WorkError};
 
 use super::{exam_folder, folder, in_folder};
 use crate::arguments::Global;
 use crate::control::ask;
-use crate::files::{cannot_write, write_atomically};
-use crate::joined::Membership;
-use crate::joined::work::LabWork;
-use crate::saved::student::Continues;
-use crate::saved::{Loaded, SavedWork};
-use crate::state::{LabState, State};
-use crate::{course, real_time};
+use crate::course;
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Side {

@@ -8,6 +8,8 @@ mod overview;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
+use labkit_class_client::{ExamState, Membership, printable, send_rest};
+use labkit_course_files::{Outline, handout};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::text;
 use serde_json::json;
@@ -15,8 +17,6 @@ use serde_json::json;
 use super::shell::{self, ShellArguments};
 use crate::arguments::Global;
 use crate::course;
-use crate::joined::server::{ExamState, printable};
-use crate::joined::{self, Membership, handout};
 use keep::Side;
 
 /// The subfolder of a class with a handout for each exam.
@@ -131,7 +131,7 @@ fn exam_folder(class: &Membership, lab: &str) -> PathBuf {
 }
 
 /// Returns the exams that this computer has fetched. Each is a course of its own. Warns about those that it cannot read.
-pub(super) fn fetched_exams(screen: &Screen, global: &Global, class: &Membership) -> Vec<course::Outline> {
+pub(super) fn fetched_exams(screen: &Screen, global: &Global, class: &Membership) -> Vec<Outline> {
     let entries = std::fs::read_dir(folder(class).join(EXAMS)).into_iter().flatten().flatten();
     let mut folders: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
     folders.sort();
@@ -168,9 +168,9 @@ fn take_exam(screen: &Screen, global: &Global, class: &Membership, lab: &str) ->
 }
 
 fn leave(screen: &Screen, class: &Membership) -> Outcome {
-    joined::send_rest(screen, &class.course);
+    send_rest(screen, &class.course);
     Membership::change(|all| all.retain(|own| !own.is_for(&class.course)))?;
-    crate::progress::remember_student(&class.course, "")?;
+    labkit_storage::progress::remember_student(&class.course, "")?;
     if screen.json {
         screen.print_json(&json!({"left": class.title}));
     } else {

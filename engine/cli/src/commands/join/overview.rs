@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use labkit_class_client::{Exam, ExamState, Membership, Pulse, Standing, Standings, printable};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::layout::format_duration;
 use labkit_screen::{Exit, Outcome, Screen, Style};
@@ -9,9 +10,6 @@ use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::folder;
-use crate::joined::server::{Exam, ExamState, Pulse, printable};
-use crate::joined::standing::Standing;
-use crate::joined::{Membership, Standings};
 
 /// Fails after the overview if the work cannot be sent.
 pub fn run(screen: &Screen, class: &Membership) -> Outcome {

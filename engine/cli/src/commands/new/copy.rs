@@ -3,13 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use labkit_course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, renamed_copy};
+use labkit_course_files::{FolderFiles, as_path, built_in_course, course_above, read_lab};
 use labkit_screen::Failure;
+use labkit_storage::files::write_file;
 use labkit_text::text;
 
 use super::template::schema_line;
 use crate::arguments::Global;
 use crate::course;
-use crate::files::{FolderFiles, write_file};
 
 /// Writes the copy into `folder`, whose path in its course is `in_course`. Returns the paths of the files.
 pub fn write(
@@ -38,14 +39,14 @@ pub fn write(
 /// A name means the course's own lab before the built-in one. The copy of a built-in lab has none of the changes that
 /// course.yaml makes.
 fn copy(global: &Global, word: &str, to: &str) -> Result<MemoryFiles, Failure> {
-    if let Some(path) = course::as_path(word) {
-        course::read_lab(&path)?;
+    if let Some(path) = as_path(word) {
+        read_lab(&path)?;
         let whole = path.canonicalize().unwrap_or(path);
-        let inside = course::course_above(&whole).and_then(|course| whole.strip_prefix(course).ok());
+        let inside = course_above(&whole).and_then(|course| whole.strip_prefix(course).ok());
         let from = inside.map_or(to.into(), Path::to_string_lossy);
         return Ok(renamed_copy(files_below(&FolderFiles::new(&whole), ""), &from, to, None));
     }
-    let (built_in, mut name) = (course::built_in(), word.trim_start_matches(BUILT_IN_PREFIX).to_owned());
+    let (built_in, mut name) = (built_in_course(), word.trim_start_matches(BUILT_IN_PREFIX).to_owned());
     // course.yaml may already list the copy, and then does not load.
     let outline = course::outline(global);
     if name == word

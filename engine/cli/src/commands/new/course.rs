@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use include_dir::{Dir, include_dir};
 use labkit_screen::{Exit, Outcome, Screen};
+use labkit_storage::files::cannot_read;
 use labkit_text::{Language, text};
 use serde_json::json;
 
 use super::template::{TemplateValues, write};
 use super::{LAB, new_folder, steps};
 use crate::commands::schema;
-use crate::files::cannot_read;
 
 static COURSE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-course");
 

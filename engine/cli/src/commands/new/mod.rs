@@ -14,16 +14,16 @@ use include_dir::{Dir, include_dir};
 use labkit_cluster::programs::TYPES;
 use labkit_commands::help::examples;
 use labkit_course::{add_lab_to_course, load_course};
+use labkit_course_files::{course_above, course_files};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::files::{cannot_read, write_atomically, write_file};
 use labkit_text::{Language, Text, text};
 use serde_json::json;
 
 use super::draft::{self, DraftArguments};
 use super::schema::nearest;
 use crate::arguments::Global;
-use crate::course::course_above;
 use crate::demonstration::Stage;
-use crate::files::{cannot_read, write_atomically, write_file};
 use template::{TemplateValues, write};
 
 pub use course::course;
@@ -185,7 +185,7 @@ fn suggestion(name: &str, what: &str) -> String {
 
 /// Returns the languages of the course, or the built-in ones if there is no readable course.
 fn languages(course: Option<&Path>) -> Vec<Language> {
-    let course = course.and_then(|folder| load_course(crate::course::files(Some(folder)).as_ref()).ok());
+    let course = course.and_then(|folder| load_course(course_files(Some(folder)).as_ref()).ok());
     course.map_or_else(|| Language::built_in().collect(), |course| course.languages())
 }
 

@@ -5,9 +5,8 @@ use std::path::{Component, Path, PathBuf};
 
 use include_dir::{Dir, DirEntry};
 use labkit_screen::Failure;
+use labkit_storage::files::write_file;
 use labkit_text::Language;
-
-use crate::files::write_file;
 
 /// The values to insert into a template.
 #[derive(Debug)]

@@ -1,11 +1,11 @@
 //! `labkit new translation`: writes an empty catalogue of labkit's messages.
 
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::files::write_file;
 use labkit_text::{Language, text};
 use serde_json::json;
 
 use crate::arguments::Global;
-use crate::files::write_file;
 
 pub fn translation(screen: &Screen, global: &Global, language: Language) -> Outcome {
     if language == Language::En {

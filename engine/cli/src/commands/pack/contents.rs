@@ -8,9 +8,8 @@ use std::path::Path;
 use labkit_course::page::{Link, Page, Reader, within};
 use labkit_course::{Files, LabFolder, is_of_solutions, parse_lab};
 use labkit_screen::Failure;
+use labkit_storage::files::cannot_read;
 use serde_json::Value;
-
-use crate::files::cannot_read;
 
 /// Endings of the files that editors and `patch` leave behind.
 const BACKUP_ENDINGS: [&str; 6] = ["~", "#", ".bak", ".old", ".orig", ".swp"];

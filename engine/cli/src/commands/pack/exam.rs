@@ -1,10 +1,9 @@
 //! Warns about labs that are not suitable for an exam.
 
 use labkit_course::{LabFolder, load_lab_by_name};
+use labkit_course_files::EmbeddedFiles;
 use labkit_live::readme::{Part, Readme};
 use labkit_text::{Text, text};
-
-use crate::files::EmbeddedFiles;
 
 /// Returns the reasons why a lab may not work as an exam.
 pub fn warnings(lab: &LabFolder) -> Vec<Text> {

@@ -10,14 +10,15 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use labkit_course::page::{Page, Reader};
 use labkit_course::{Files, LabEntry, LabFolder, MemoryFiles, drill_files, load_lab};
+use labkit_course_files::{OpenCourse, course_files, report_withheld, require_checks, require_submissions};
 use labkit_notation::document::decode;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::files::{cannot_read, write_file};
 use labkit_text::{Text, text};
 use serde_json::json;
 
 use crate::arguments::Global;
-use crate::course::{self, OpenCourse};
-use crate::files::{cannot_read, write_file};
+use crate::course;
 use contents::Contents;
 
 #[derive(Debug, Args)]
@@ -63,7 +64,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     let (open_course, withheld) =
         if wanted.is_empty() { whole.for_students()? } else { (whole.with_drills(&wanted)?, Vec::new()) };
     let chosen = chosen(&open_course, &wanted)?;
-    course::require_submissions(chosen.iter().copied(), |name| name == "start")?;
+    require_submissions(chosen.iter().copied(), |name| name == "start")?;
     let out = &arguments.out;
     if out.symlink_metadata().is_ok() {
         let shown = out.display();
@@ -71,7 +72,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         let next = text!("choose another folder with --out");
         return Err(Failure::usage(message).next(next));
     }
-    let source = course::files(course::folder(global)?.as_deref());
+    let source = course_files(course::folder(global)?.as_deref());
     let handout =
         if arguments.exam { Handout::Exam { minutes: arguments.minutes } } else { Handout::Practice };
     let Contents { files, left_out } = collect(source.as_ref(), &open_course, &chosen, handout)?;
@@ -99,7 +100,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         return Ok(Exit::Passed);
     }
     screen.print_prose(summary(arguments, &chosen));
-    course::report_withheld(screen, &withheld);
+    report_withheld(screen, &withheld);
     if !left_out.is_empty() {
         screen.print_prose(text!(
             "These files were left out. To include one, mention it in the lab's README or move it to start/."
@@ -181,7 +182,7 @@ fn own_files(
     handout: Handout,
 ) -> Result<BTreeMap<String, String>, Failure> {
     let definition = if let Handout::Exam { minutes } = handout {
-        course::require_checks(lab)?;
+        require_checks(lab)?;
         lab.exam_handout(minutes.unwrap_or(lab.lab.minutes))
     } else {
         let path = lab.dir.join("lab.yaml");

@@ -10,13 +10,13 @@ use std::process::Command;
 use labkit_commands::status::UP_FOLDER;
 use labkit_screen::{Failure, Screen};
 use labkit_sim::seed::fnv1a;
+use labkit_storage::environment::{LAB_LANGUAGE_VARIABLE, language_of_system};
+use labkit_storage::files::{cannot_create, executable};
+use labkit_storage::{LabState, State};
 
 use super::link::LINK_VARIABLE;
 use crate::arguments::Global;
 use crate::demonstration::Stage;
-use crate::files::{cannot_create, executable};
-use crate::state::{LabState, State};
-use crate::terminal::{LAB_LANGUAGE_VARIABLE, language_of_system};
 
 /// Variables that some labs do not set. Values from an earlier lab must not remain.
 pub const OPTIONAL_VARIABLES: [&str; 4] = [UP_FOLDER, "ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"];

@@ -8,8 +8,12 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use clap_complete::Shell;
+use labkit_daemon::ShutdownSignals;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Screen};
+use labkit_storage::LabState;
+use labkit_storage::environment::variable;
+use labkit_storage::files::{cannot_create, write_file};
 use labkit_text::text;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -20,10 +24,6 @@ use super::link;
 use crate::arguments::Global;
 use crate::commands::completion;
 use crate::control::block_on;
-use crate::daemon::ShutdownSignals;
-use crate::files::{cannot_create, write_file};
-use crate::state::LabState;
-use crate::terminal::variable;
 
 /// The program in `SHELL`.
 pub struct UserShell {

@@ -6,11 +6,10 @@ use std::path::Path;
 use std::{fs, io};
 
 use labkit_screen::Failure;
+use labkit_storage::LabState;
+use labkit_storage::environment::variable;
+use labkit_storage::files::cannot_create;
 use labkit_text::Language;
-
-use crate::files::cannot_create;
-use crate::state::LabState;
-use crate::terminal::variable;
 
 pub(super) const LINK_VARIABLE: &str = "LABKIT_SHELL";
 

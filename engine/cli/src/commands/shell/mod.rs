@@ -19,15 +19,17 @@ use labkit_live::protocol::replies::Status;
 use labkit_live::protocol::requests;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::environment::variable;
+use labkit_storage::running::{select_cluster, terminals_cluster};
+use labkit_storage::{LAB_VARIABLE, LabState, State};
 use labkit_text::text;
 
 use super::home;
 use super::start::{self, Pace, StartArguments, Started};
 use crate::arguments::Global;
-use crate::control::{ask, select_cluster, terminals_cluster};
+use crate::control::ask;
 use crate::course;
-use crate::state::{LAB_VARIABLE, LabState, State};
-use crate::terminal::{has_person, variable};
+use crate::terminal::has_person;
 use environment::Environment;
 use interactive::UserShell;
 

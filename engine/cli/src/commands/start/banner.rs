@@ -7,10 +7,10 @@ use labkit_live::readme::{Part, Readme};
 use labkit_live::{LiveLab, LiveOptions};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Screen, Style};
+use labkit_storage::{LabState, State};
 use labkit_text::{Text, text};
 
 use super::plan::StartPlan;
-use crate::state::{LabState, State};
 
 /// A lab that has just started.
 pub struct Started {

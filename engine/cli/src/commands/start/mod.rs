@@ -11,23 +11,22 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::process::{Command, Stdio};
 
 use clap::Args;
+use labkit_class_client::{Membership, catch_up, send_rest, student_of};
 use labkit_commands::student::is_same_id;
 use labkit_course::{LabFolder, Mode};
+use labkit_course_files::SelectedLab;
+use labkit_daemon::Announcement;
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::Ready;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::files::{cannot_write, executable};
+use labkit_storage::{Continues, LabState, RunLock, SavedWork, State};
 use labkit_text::{Text, text};
 
 use crate::arguments::Global;
 use crate::commands::shell::link;
-use crate::course::{self, SelectedLab};
-use crate::daemon::{self, Announcement};
-use crate::files::{cannot_write, executable};
-use crate::joined::{self, Membership};
+use crate::course;
 use crate::progress_bar::Progress;
-use crate::saved::SavedWork;
-use crate::saved::student::{Continues, Student};
-use crate::state::{LabState, RunLock, State};
 use plan::StartPlan;
 
 pub(super) use banner::{Started, print_connected};
@@ -88,7 +87,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         // An exam may have asked for the ID, which selects the saved work.
         let arguments = StartArguments { student: start.student, ..arguments.clone() };
         let outcome = foreground(screen, &arguments, found);
-        joined::send_rest(screen, &course);
+        send_rest(screen, &course);
         return outcome;
     }
     let ready = background(screen, global, arguments, &found.folder, &place, &start)?;
@@ -133,7 +132,7 @@ fn plan(
         ));
     }
     let saved = open_saved_work(screen, arguments, found, continues)?;
-    joined::catch_up(screen, found, &saved);
+    catch_up(screen, &found.owner(), &saved);
     StartPlan::of(screen, arguments, found, saved, continues)
 }
 
@@ -144,7 +143,7 @@ fn open_saved_work(
     continues: Continues,
 ) -> Result<SavedWork, Failure> {
     let owner = found.owner();
-    let student = Student::of(&owner.course, student::given(arguments));
+    let student = student_of(&owner.course, student::given(arguments));
     owner.open(screen, &State::open()?, &found.folder, &student, continues)
 }
 
@@ -198,7 +197,7 @@ fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -
     let options = start.clone().options(screen, found, place.clone(), true)?;
     let progress = Progress::spinning(screen);
     progress.set_message(booting(&lab, &start));
-    daemon::run(options, running, |ready| {
+    labkit_daemon::run(options, running, |ready| {
         drop(progress);
         Started::new(&lab, ready.clone(), start).print_with_components(screen);
         if !screen.json {
@@ -295,7 +294,7 @@ fn detached(screen: &Screen, global: &Global, arguments: &StartArguments) -> Out
     let place = running.lab().clone();
     let (dir, log) = (place.dir.clone(), place.log());
     let options = start.options(screen, found, place, false)?;
-    daemon::run(options, running, |ready| {
+    labkit_daemon::run(options, running, |ready| {
         announce(&Announcement::Ready(ready.clone()))?;
         // The terminal closes the pipe now. Later output goes to the log.
         let log = OpenOptions::new().append(true).create(true).mode(0o600).open(log)?;

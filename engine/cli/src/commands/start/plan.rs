@@ -3,24 +3,20 @@
 
 use labkit_commands::restore;
 use labkit_course::LabFolder;
+use labkit_course_files::SelectedLab;
+use labkit_daemon::DaemonOptions;
 use labkit_live::protocol::replies::Resumed;
 use labkit_live::{Computer, LiveOptions, StartPoint};
 use labkit_screen::{Failure, Screen};
+use labkit_storage::files::cannot_read;
+use labkit_storage::unfinished::describe_end;
+use labkit_storage::{Continues, LabState, Loaded, SavedWork, Summary, progress, real_time};
 use labkit_text::{Text, text};
 
 use super::{Pace, StartArguments, student};
 use crate::arguments::Global;
 use crate::commands::host::{Disk, ThisComputer};
 use crate::control::block_on;
-use crate::course::SelectedLab;
-use crate::daemon::DaemonOptions;
-use crate::files::cannot_read;
-use crate::saved::student::Continues;
-use crate::saved::summary::Summary;
-use crate::saved::{Loaded, SavedWork};
-use crate::state::LabState;
-use crate::unfinished::describe_end;
-use crate::{progress, real_time};
 
 /// The point at which a lab begins, and its student.
 #[derive(Debug, Clone)]
@@ -132,7 +128,7 @@ impl StartPlan {
         let mut live =
             LiveOptions::new(lab, self.student.clone().filter(|id| !id.is_empty()), screen.language);
         live.pace = self.pace.into();
-        live.is_in_class = crate::joined::Membership::of(&course).is_some();
+        live.is_in_class = labkit_class_client::Membership::of(&course).is_some();
         // The secret has a file of its own, so that the files with the work contain none.
         let computer = Computer { id: self.loaded.computer, secret: None, lab_argument };
         live.open_work(self.loaded.work, computer, real_time::date());

@@ -5,18 +5,19 @@ use std::io::{IsTerminal, stdin};
 
 use labkit_commands::student::is_same_id;
 use labkit_course::LabFolder;
+use labkit_course_files::SelectedLab;
 use labkit_live::LiveOptions;
 use labkit_live::protocol::requests;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Screen};
+use labkit_storage::LabState;
+use labkit_storage::environment::variable;
+use labkit_storage::progress::remembered_student;
 use labkit_text::{Text, text};
 
 use super::StartArguments;
 use crate::control::ask;
-use crate::course::SelectedLab;
-use crate::progress::remembered_student;
-use crate::state::LabState;
-use crate::terminal::{print_raw, variable};
+use crate::terminal::print_raw;
 
 /// Returns the ID of the flag or the variable. It is empty if the student wants none.
 pub(super) fn given(arguments: &StartArguments) -> Option<String> {

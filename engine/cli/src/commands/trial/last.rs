@@ -9,12 +9,11 @@ use labkit_live::protocol::{Client, Request, TypedRequest};
 use labkit_live::trial_view;
 use labkit_operator_trials::{Finding, Findings, TrialFinding};
 use labkit_screen::Failure;
+use labkit_storage::State;
+use labkit_storage::files::{cannot_write, write_atomically};
 use labkit_text::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-
-use crate::files::{cannot_write, write_atomically};
-use crate::state::State;
 
 #[derive(Serialize, Deserialize)]
 struct FailedRun {

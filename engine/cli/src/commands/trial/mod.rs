@@ -9,6 +9,8 @@ use std::time::Duration;
 
 use labkit_commands::trial::{self, CommandArguments, TrialArguments};
 use labkit_course::{LabFolder, manifest_files};
+use labkit_course_files::{FolderFiles, require_checks};
+use labkit_daemon::open_files;
 use labkit_notation::manifests::Manifests;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_operator_trials::{
@@ -19,14 +21,15 @@ use labkit_reports::report::{Report, Verdict};
 use labkit_run::program_cases::LIVE_SEEDS;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Seed;
+use labkit_storage::files::{cannot_read, write_file};
+use labkit_storage::running::find_lab;
 use labkit_text::text;
 
 use super::grade::install_interrupt_flag;
 use crate::arguments::Global;
-use crate::control::{block_on, find_lab};
-use crate::files::{FolderFiles, cannot_read, write_file};
+use crate::control::block_on;
+use crate::course;
 use crate::progress_bar::Progress;
-use crate::{course, open_files};
 
 const SETTLE_SECONDS: u64 = 10;
 
@@ -99,7 +102,7 @@ fn lab(global: &Global, arguments: &TrialArguments) -> Result<LabFolder, Failure
         None => find_lab(&arguments.selector).map_err(|failure| failure.next(without_lab()))?.name,
     };
     let lab = course::find(global, &name)?.folder;
-    course::require_checks(&lab)?;
+    require_checks(&lab)?;
     Ok(lab)
 }
 

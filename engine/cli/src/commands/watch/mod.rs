@@ -8,16 +8,18 @@ use std::time::Duration;
 
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::{check, hint, lesson};
+use labkit_daemon::ask_if_running;
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::LabState;
+use labkit_storage::running::select_lab;
 use labkit_text::text;
 use tokio::time::Instant;
 
 use crate::arguments::Global;
 use crate::commands::home;
-use crate::control::{ask_if_running, block_on, select_lab};
-use crate::state::LabState;
+use crate::control::block_on;
 use crate::terminal::resized;
 use input::{InputEvent, Key, TerminalInput};
 use view::View;

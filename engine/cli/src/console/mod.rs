@@ -1,0 +1,169 @@
+//! The terminal's side of a session on a node: its keys, its size, and its editor.
+
+mod editor;
+
+use std::io::{Write, stdin};
+use std::os::fd::AsFd;
+use std::os::unix::net::UnixStream;
+use std::sync::Arc;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use labkit_daemon::{NodeInput, NodeOutput, json_line};
+use labkit_screen::Screen;
+use nix::errno::Errno;
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use nix::sys::termios::{SetArg, Termios, cfmakeraw, tcgetattr, tcsetattr};
+use parking_lot::Mutex;
+
+use crate::terminal;
+use editor::EditedFile;
+
+/// Tells the terminal to stop marking pasted text. The node's shell cannot do that if the connection breaks.
+const UNMARK_PASTES: &str = "\x1b[?2004l";
+
+/// Sends the standard input to a session, and answers the session's requests.
+pub struct Console<'a> {
+    screen: &'a Screen,
+    /// While this is locked, the standard input is not read, so that an editor can read it.
+    keyboard: Arc<Mutex<()>>,
+    sender: Arc<Mutex<Sender>>,
+    raw_mode: Option<RawMode>,
+    /// The file of the last edit.
+    edited: Option<EditedFile>,
+    /// Whether the node has sent nothing since that edit.
+    is_unconfirmed: bool,
+}
+
+struct Sender {
+    stream: UnixStream,
+    /// The size that was sent last. A lab of an older labkit does not ask for one.
+    size: Option<(u16, u16)>,
+}
+
+impl<'a> Console<'a> {
+    pub fn start(screen: &'a Screen, stream: UnixStream, tty: bool) -> Console<'a> {
+        let (keyboard, sender) =
+            (Arc::new(Mutex::new(())), Arc::new(Mutex::new(Sender { stream, size: None })));
+        let raw_mode = tty.then(RawMode::enter).flatten();
+        let shared = (keyboard.clone(), sender.clone());
+        #[expect(clippy::disallowed_methods, reason = "this process runs no simulation")]
+        std::thread::spawn(move || forward_stdin(&shared.0, &shared.1));
+        Console { screen, keyboard, sender, raw_mode, edited: None, is_unconfirmed: false }
+    }
+
+    /// Reacts to a message of the node.
+    pub fn receive(&mut self, message: &NodeOutput) {
+        self.is_unconfirmed = false;
+        match message {
+            NodeOutput::SizeWanted => self.sender.lock().send_size(),
+            NodeOutput::Edit { program, file, content } => {
+                let content = STANDARD.decode(content).unwrap_or_default();
+                let edited = self.without_raw_mode(|console| console.edit(program, file, &content));
+                self.sender.lock().send(&NodeInput::Edited(edited));
+            }
+            NodeOutput::KeepCopy => self.without_raw_mode(Console::keep_copy),
+            _ => {}
+        }
+    }
+
+    /// Restores the terminal. An edit that the node may not have saved is kept.
+    pub fn finish(mut self) {
+        self.raw_mode = None;
+        if self.is_unconfirmed {
+            self.keep_copy();
+        }
+    }
+
+    fn edit(&mut self, program: &str, file: &str, content: &[u8]) -> Result<String, String> {
+        let copy = EditedFile::create(file, content).map_err(|why| self.screen.localize(why))?;
+        let edited = copy.edit(program);
+        self.edited = copy.read().is_ok_and(|new| new != content).then_some(copy);
+        self.is_unconfirmed = true;
+        if edited.is_err() {
+            self.keep_copy();
+        }
+        edited.map(|new| STANDARD.encode(new)).map_err(|why| self.screen.localize(why))
+    }
+
+    fn keep_copy(&mut self) {
+        if let Some(copy) = self.edited.take() {
+            self.screen.print_error(copy.keep());
+        }
+    }
+
+    /// Leaves the terminal to other code for a while.
+    fn without_raw_mode<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> T {
+        let keyboard = self.keyboard.clone();
+        let (_locked, was_raw) = (keyboard.lock(), self.raw_mode.take().is_some());
+        let result = work(self);
+        self.raw_mode = was_raw.then(RawMode::enter).flatten();
+        result
+    }
+}
+
+impl Sender {
+    /// An error is ignored here, because reading from the connection reports it.
+    fn send(&mut self, message: &NodeInput) {
+        let _ = self.stream.write_all(&json_line(message));
+    }
+
+    fn send_size(&mut self) {
+        let size = terminal_size::terminal_size().map_or((0, 0), |(width, height)| (width.0, height.0));
+        if self.size.replace(size) != Some(size) {
+            self.send(&NodeInput::Resize { width: size.0, height: size.1 });
+        }
+    }
+}
+
+/// Forwards the standard input until it ends. A new size of the terminal is sent with the next key.
+fn forward_stdin(keyboard: &Mutex<()>, sender: &Mutex<Sender>) {
+    let (stdin, mut buffer) = (stdin(), [0; 4096]);
+    let is_readable = |timeout: PollTimeout| {
+        !matches!(
+            poll(&mut [PollFd::new(stdin.as_fd(), PollFlags::POLLIN)], timeout),
+            Ok(0) | Err(Errno::EINTR)
+        )
+    };
+    loop {
+        is_readable(PollTimeout::NONE);
+        let locked = keyboard.lock();
+        if !is_readable(PollTimeout::ZERO) {
+            continue;
+        }
+        let read = nix::unistd::read(&stdin, &mut buffer);
+        drop(locked);
+        let mut sender = sender.lock();
+        if sender.size.is_some() {
+            sender.send_size();
+        }
+        match read {
+            Err(Errno::EINTR | Errno::EAGAIN) => {}
+            Ok(0) | Err(_) => return sender.send(&NodeInput::StdinEnd),
+            Ok(length) => sender.send(&NodeInput::Stdin(STANDARD.encode(&buffer[..length]))),
+        }
+    }
+}
+
+/// The terminal in raw mode: the node's shell edits lines itself. Dropping this restores the previous mode.
+struct RawMode {
+    before: Termios,
+}
+
+impl RawMode {
+    fn enter() -> Option<RawMode> {
+        let before = tcgetattr(stdin()).ok()?;
+        let mut raw = before.clone();
+        cfmakeraw(&mut raw);
+        tcsetattr(stdin(), SetArg::TCSANOW, &raw).ok()?;
+        Some(RawMode { before })
+    }
+}
+
+impl Drop for RawMode {
+    fn drop(&mut self) {
+        terminal::print_raw(UNMARK_PASTES);
+        // Nothing can be done if the terminal has gone.
+        let _ = tcsetattr(stdin(), SetArg::TCSANOW, &self.before);
+    }
+}

@@ -1,0 +1,187 @@
+//! The classes that this computer has joined, and the work of their members.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::{fs, io};
+
+use labkit_course::Mode;
+use labkit_screen::{Failure, Screen};
+use labkit_storage::files::{cannot_read, cannot_write, lock, write_atomically};
+use labkit_storage::progress::remembered_student;
+use labkit_storage::{Continues, CourseKey, Owner, SavedWork, State, Student};
+use labkit_text::{Text, text};
+use serde::{Deserialize, Serialize};
+
+use crate::server::{Pulse, Server};
+use crate::standing::Standing;
+use crate::work::LabWork;
+
+/// By the name of each lab's folder. A running lab can save again at any moment, so a command reports the result of its own
+/// exchange instead of reading the work again.
+pub type Standings = BTreeMap<String, Standing>;
+
+/// A student's place in a class. A course has at most one.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Membership {
+    pub server: Server,
+    pub id: String,
+    pub name: String,
+    pub title: Text,
+    /// Its folder is the `labs/` of the handout.
+    pub course: CourseKey,
+    /// The announcements that a command or a lab has received.
+    #[serde(default)]
+    pub announced: BTreeSet<u64>,
+    /// Identifies the class at any address. `None` until a server has sent it.
+    #[serde(default)]
+    pub class: Option<String>,
+    /// The edition of the course that was fetched last.
+    #[serde(default)]
+    pub edition: Option<String>,
+}
+
+impl Membership {
+    pub fn all() -> Result<Vec<Membership>, Failure> {
+        let file = State::open()?.classes_file();
+        match fs::read(&file) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+            Err(error) => Err(cannot_read(&file, &error)),
+            // The parser's message could quote a token.
+            Ok(bytes) => serde_json::from_slice(&bytes).map_err(|_| {
+                Failure::usage(text!("{file} is damaged", file = file.display()))
+                    .next(text!("delete it, then run labkit join with your link"))
+            }),
+        }
+    }
+
+    pub fn of(course: &CourseKey) -> Option<Membership> {
+        Membership::all().ok()?.into_iter().find(|own| own.is_for(course))
+    }
+
+    pub fn is_for(&self, course: &CourseKey) -> bool {
+        let owner = |course: &CourseKey| Owner { course: course.clone(), mode: Mode::Practice };
+        owner(&self.course).is(&owner(course))
+    }
+
+    /// Changes the list of classes under a lock.
+    pub fn change(change: impl FnOnce(&mut Vec<Membership>)) -> Result<(), Failure> {
+        let file = State::open()?.classes_file();
+        let _lock = lock(&file.with_extension("lock")).map_err(|error| cannot_write(&file, &error))?;
+        let mut all = Membership::all()?;
+        change(&mut all);
+        let bytes = serde_json::to_vec_pretty(&all).expect("its paths are in UTF-8");
+        write_atomically(&file, &bytes, 0o600).map_err(|error| cannot_write(&file, &error))
+    }
+
+    /// Records that the student has got the announcements of a pulse, and the identity of the class. After an error, the
+    /// announcements are only shown again.
+    pub fn note_pulse(&self, pulse: &Pulse) {
+        let ids: BTreeSet<u64> = pulse.announcements.iter().map(|announcement| announcement.id).collect();
+        if !ids.is_subset(&self.announced) || self.class != pulse.class {
+            let _ = Membership::change(|all| {
+                for own in all.iter_mut().filter(|own| own.is_for(&self.course)) {
+                    own.announced.clone_from(&ids);
+                    own.class.clone_from(&pulse.class);
+                }
+            });
+        }
+    }
+
+    pub fn student(&self) -> Student {
+        Student::Member(self.id.clone())
+    }
+
+    /// Returns the member's work in the labs and exams of the course. This claims the work from before joining.
+    pub fn labs(&self) -> Vec<LabWork<'_>> {
+        let mut labs = Vec::new();
+        for (mode, folders) in self.folders() {
+            if let Some(saved) = self.student().select(&folders, Continues::Any) {
+                saved.claim(&self.id);
+                labs.push(LabWork { class: self, is_exam: mode == Mode::Exam, saved: saved.clone() });
+            }
+        }
+        labs
+    }
+
+    /// Whether a folder of the course is the member's.
+    pub fn owns(&self, saved: &SavedWork) -> bool {
+        match saved.claimant() {
+            Some(claimant) => claimant == self.id,
+            None => self.labs().iter().any(|work| work.saved.name == saved.name),
+        }
+    }
+
+    /// Returns a warning for the work that is not sent, although it may be the member's.
+    pub fn work_kept_apart(&self) -> Vec<Text> {
+        let student = self.student();
+        let groups = self.folders().into_iter();
+        groups
+            .flat_map(|(_, folders)| student.advice(&folders, student.select(&folders, Continues::Any)))
+            .collect()
+    }
+
+    /// Returns the folders of all students in the course, grouped by lab and mode.
+    fn folders(&self) -> Vec<(Mode, Vec<SavedWork>)> {
+        let all = State::open().map(|state| SavedWork::all(&state)).unwrap_or_default();
+        let labs: BTreeSet<&str> = all.iter().map(|saved| saved.lab.as_str()).collect();
+        let mut groups = Vec::new();
+        for mode in [Mode::Exam, Mode::Practice] {
+            let owner = Owner { course: self.course.clone(), mode };
+            groups.extend(labs.iter().map(|lab| (mode, owner.folders(&all, lab))));
+        }
+        groups
+    }
+
+    /// Sends all work that is waiting. Stops at the first error, so labs with work of a newer release come last.
+    pub fn send_all(&self, pulse: &Pulse) -> Result<Standings, Failure> {
+        let mut labs = self.labs();
+        labs.sort_by_cached_key(|work| work.saved.read().is_err());
+        labs.iter().map(|work| Ok((work.saved.name.clone(), work.send(pulse)?))).collect()
+    }
+
+    /// Uses only what earlier exchanges have stored.
+    pub fn standings(&self) -> Standings {
+        self.labs().iter().map(|work| (work.saved.name.clone(), work.standing())).collect()
+    }
+}
+
+/// Before a lab starts: merges the server's work in this lab, and sends the work that is left in any. Without the server,
+/// the lab starts with the work on this computer.
+pub fn catch_up(screen: &Screen, owner: &Owner, saved: &SavedWork) {
+    let Some(class) = Membership::of(&owner.course) else { return };
+    let work = LabWork { class: &class, is_exam: owner.mode == Mode::Exam, saved: saved.clone() };
+    let caught_up = class.server.pulse(None, None).and_then(|pulse| {
+        let has_work = pulse.revisions()?.contains_key(&saved.lab) && work.belongs(&pulse);
+        if has_work && work.merge_fetched(&work.fetch()?)? {
+            screen.print_error(text!("Fetched your work from the class server."));
+        }
+        work.send(&pulse)?.warning(&saved.lab).into_iter().for_each(|warning| screen.warn(warning));
+        class.send_all(&pulse).map(drop)
+    });
+    if let Err(Failure { message, .. }) = caught_up {
+        screen.warn(text!("starting with the work on this computer: {message}"));
+    }
+}
+
+/// Sends what is left in a course, and warns if that fails. Returns `None` if the course has no class.
+pub fn send_rest(screen: &Screen, course: &CourseKey) -> Option<Standings> {
+    let class = Membership::of(course)?;
+    let standings = class.standings();
+    if standings.values().all(|standing| *standing != Standing::Waiting) {
+        return Some(standings);
+    }
+    let sent = class.server.pulse(None, None).and_then(|pulse| class.send_all(&pulse));
+    Some(sent.unwrap_or_else(|Failure { message, .. }| {
+        screen.warn(text!(
+            "some work has not reached the class server; to send it later, run labkit join: {message}"
+        ));
+        class.standings()
+    }))
+}
+
+/// Identifies the person at the terminal. `given` is the ID of the command line.
+pub fn student_of(course: &CourseKey, given: Option<String>) -> Student {
+    if let Some(class) = Membership::of(course) {
+        return Student::Member(class.id);
+    }
+    given.or_else(|| remembered_student(course)).map_or(Student::Anonymous, Student::Named)
+}

@@ -1,0 +1,311 @@
+//! The requests to a class server. Its texts are printed, so their control characters are removed.
+
+use std::collections::BTreeMap;
+use std::sync::mpsc;
+use std::time::Duration;
+
+use http::{Method, Request, Response, StatusCode, Uri};
+use jiff::Timestamp;
+use labkit_kubectl::computer::ConnectionError;
+use labkit_screen::Failure;
+use labkit_text::{Language, Text, text};
+use labkit_work::Changes;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// Commands wait for a pulse, and send nothing else if it fails.
+const PULSE_TIMEOUT: Duration = Duration::from_secs(4);
+const WORK_TIMEOUT: Duration = Duration::from_secs(20);
+const HANDOUT_TIMEOUT: Duration = Duration::from_secs(120);
+/// Maximum size of a reply, in bytes.
+const REPLY_MAX: usize = 64 << 20;
+
+/// The number of letters in a workshop's code.
+const CODE_LENGTH: usize = 6;
+
+/// It has no `Debug`, so that the token cannot reach a log.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Server {
+    /// The address of the book, with a last slash.
+    pub url: String,
+    pub token: String,
+    /// The certificates to trust instead of the system's.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub authority_pem: String,
+    /// The language of its messages.
+    pub language: String,
+}
+
+#[derive(Deserialize)]
+pub struct Welcome {
+    pub course: Text,
+    /// Identifies the class at any address. Earlier releases send none.
+    pub class: Option<String>,
+    /// `None` if a workshop needs a name.
+    #[serde(flatten)]
+    pub seat: Option<Seat>,
+}
+
+#[derive(Deserialize)]
+pub struct Seat {
+    pub token: String,
+    pub id: String,
+    pub name: String,
+}
+
+#[derive(Deserialize)]
+pub struct Pulse {
+    pub hand: bool,
+    pub announcements: Vec<Announcement>,
+    /// The revision of each lab that has work. A server of release 0.1.0 does not send this.
+    pub records: Option<BTreeMap<String, String>>,
+    pub exams: Vec<Exam>,
+    pub class: Option<String>,
+    pub student: Option<WhoAmI>,
+    /// It changes whenever a lab is released or changed.
+    pub edition: Option<String>,
+    /// The labs whose grades the student can see.
+    #[serde(default)]
+    pub released: Vec<String>,
+}
+
+/// The student as the class knows them now.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct WhoAmI {
+    pub id: String,
+    pub has_left: bool,
+}
+
+#[derive(Deserialize, Serialize)]
+pub struct Announcement {
+    pub id: u64,
+    at: Timestamp,
+    pub text: String,
+}
+
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Exam {
+    pub lab: String,
+    pub state: ExamState,
+    pub minutes: u32,
+    pub seconds_left: u32,
+    pub seconds_until_open: u32,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum ExamState {
+    Scheduled,
+    Open,
+    Closed,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Stored {
+    /// `None` if the server has no work in the lab.
+    pub revision: Option<String>,
+    /// Whether the server may have lost lines that it had acknowledged.
+    pub needs_all: bool,
+    /// The key of its latest entry.
+    pub latest: Option<String>,
+    pub is_late: bool,
+}
+
+/// The server's answer to lines of work.
+pub(crate) enum Receipt {
+    Stored(Stored),
+    /// Sending the same lines again would not help.
+    Refused(String),
+}
+
+impl Pulse {
+    /// Fails if the server cannot merge work.
+    pub fn revisions(&self) -> Result<&BTreeMap<String, String>, Failure> {
+        self.records.as_ref().ok_or_else(|| {
+            Failure::failed(text!(
+                "the class server runs an earlier version of labkit, which cannot receive your work. Ask your instructor to upgrade it. If a deadline comes first, run labkit submit --all and send the file to your instructor"
+            ))
+        })
+    }
+
+    pub fn exam(&self, lab: &str) -> Option<&Exam> {
+        self.exams.iter().find(|exam| exam.lab == lab)
+    }
+}
+
+impl Server {
+    /// Parses `URL#join=TOKEN`, or a workshop's `HOST/CODE`. An error does not repeat the link.
+    pub fn of_link(link: &str, language: Language) -> Result<Server, Failure> {
+        let is_word =
+            |token: &str| token.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+        let link = in_full(link.trim());
+        let parsed = link.split_once("#join=").and_then(|(url, token)| {
+            let uri: Uri = url.parse().ok()?;
+            let scheme = uri.scheme_str().filter(|scheme| ["http", "https"].contains(scheme))?;
+            let host = uri.authority().filter(|host| !host.as_str().contains('@'))?;
+            let root = uri.path().trim_end_matches("index.html").trim_end_matches('/');
+            (!token.is_empty() && is_word(token))
+                .then(|| (format!("{scheme}://{host}{root}/"), token.to_owned()))
+        });
+        let (url, token) = parsed.ok_or_else(|| {
+            Failure::usage(text!("this is not a student's link to a class")).next(text!(
+                "copy the whole link, in quotes: labkit join 'https://example.edu/k8s/#join=TOKEN'"
+            ))
+        })?;
+        Ok(Server { url, token, authority_pem: String::new(), language: language.code().to_owned() })
+    }
+
+    pub fn link(&self) -> String {
+        format!("{}#join={}", self.url, self.token)
+    }
+
+    pub fn join(&self, name: Option<&str>) -> Result<Welcome, Failure> {
+        let body = json!({ "name": name }).to_string().into_bytes();
+        self.parse(self.send(Method::POST, "join", body, WORK_TIMEOUT)?)
+    }
+
+    /// `hand` raises or lowers the student's hand.
+    pub fn pulse(&self, lab: Option<&str>, hand: Option<bool>) -> Result<Pulse, Failure> {
+        let body = json!({"lab": lab, "hand": hand}).to_string().into_bytes();
+        self.parse(self.send(Method::POST, "pulse", body, PULSE_TIMEOUT)?)
+    }
+
+    /// `base` is the revision of the last receipt. Without it, `lines` must be the whole work.
+    pub(crate) fn store(&self, lab: &str, lines: &Changes, base: Option<&str>) -> Result<Receipt, Failure> {
+        let query = base.map(|base| format!("?base={base}")).unwrap_or_default();
+        let body = lines.to_text().into_bytes();
+        let reply = self.send(Method::POST, &format!("records/{lab}{query}"), body, WORK_TIMEOUT)?;
+        match (reply.status().as_u16(), reason(&reply)) {
+            (400 | 404 | 413, Some(reason)) => Ok(Receipt::Refused(reason)),
+            _ => self.parse(reply).map(Receipt::Stored),
+        }
+    }
+
+    /// Returns all lines of the work in a lab.
+    pub fn fetch(&self, lab: &str) -> Result<Vec<u8>, Failure> {
+        let reply = self.send(Method::GET, &format!("records/{lab}"), Vec::new(), WORK_TIMEOUT)?;
+        self.accept(reply).map(Response::into_body)
+    }
+
+    /// Returns the reply to a GET request below `class/`.
+    pub fn read<T: DeserializeOwned>(&self, path: &str) -> Result<T, Failure> {
+        self.parse(self.send(Method::GET, path, Vec::new(), WORK_TIMEOUT)?)
+    }
+
+    /// Returns the ZIP file of the course, or of an exam.
+    pub fn handout(&self, exam: Option<&str>) -> Result<Vec<u8>, Failure> {
+        let path = exam.map(|lab| format!("exam/{lab}/")).unwrap_or_default() + "handout.zip";
+        self.accept(self.send(Method::GET, &path, Vec::new(), HANDOUT_TIMEOUT)?).map(Response::into_body)
+    }
+
+    fn parse<T: DeserializeOwned>(&self, reply: Response<Vec<u8>>) -> Result<T, Failure> {
+        let reply = self.accept(reply)?;
+        serde_json::from_slice(reply.body()).map_err(|_| self.is_no_class(reply.status()))
+    }
+
+    fn accept(&self, reply: Response<Vec<u8>>) -> Result<Response<Vec<u8>>, Failure> {
+        if reply.status().is_success() {
+            return Ok(reply);
+        }
+        Err(reason(&reply).map_or_else(|| self.is_no_class(reply.status()), Failure::failed))
+    }
+
+    fn is_no_class(&self, status: StatusCode) -> Failure {
+        Failure::failed(text!("{url} does not answer like a class server (HTTP {status})", url = self.url))
+            .next(text!("check the link, and whether the network requires you to sign in"))
+    }
+
+    /// Sends a request from a thread of its own, so that the timeout also covers the lookup of the host's name.
+    fn send(
+        &self,
+        method: Method,
+        path: &str,
+        body: Vec<u8>,
+        timeout: Duration,
+    ) -> Result<Response<Vec<u8>>, Failure> {
+        let request = Request::builder().method(method).uri(format!("{}class/{path}", self.url));
+        let request = request.header("authorization", format!("Bearer {}", self.token));
+        let request =
+            request.header("accept-language", &self.language).header("content-type", "application/json");
+        let (request, authority_pem) = (request.body(body), self.authority_pem.clone().into_bytes());
+        let (sender, replies) = mpsc::channel();
+        let exchange = move || {
+            let request = request.map_err(|error| ConnectionError::Other(error.to_string()));
+            let send =
+                |request| labkit_kubectl::computer::exchange(request, authority_pem, REPLY_MAX, timeout);
+            drop(sender.send(request.and_then(send)));
+        };
+        let reply = match std::thread::Builder::new().spawn(exchange) {
+            Ok(_) => replies.recv_timeout(timeout).unwrap_or_else(|_| Err("i/o timeout".into())),
+            Err(error) => Err(error.to_string().into()),
+        };
+        reply.map_err(|error| {
+            let next = if matches!(error, ConnectionError::Untrusted(_)) {
+                text!("if your instructor has given you a certificate, run labkit join LINK --ca-cert FILE")
+            } else if let Some(variable) = self.proxy_variable() {
+                text!("check your network; labkit does not use the proxy in {variable}, so if you need it to reach the server, open your link in a browser")
+            } else {
+                text!("check your network, then try again; if the class has a new address, run labkit join with your new link")
+            };
+            Failure::failed(text!("cannot reach the class server at {url}: {error}", url = self.url, error = error.to_string()))
+                .next(next)
+        })
+    }
+
+    /// Returns the variable that makes other programs use a proxy for this server's scheme, if one is set.
+    fn proxy_variable(&self) -> Option<String> {
+        let own = if self.url.starts_with("https:") { "https_proxy" } else { "http_proxy" };
+        let mut names =
+            [own, "all_proxy"].into_iter().flat_map(|name| [name.to_owned(), name.to_uppercase()]);
+        names.find(|name| std::env::var_os(name).is_some_and(|value| !value.is_empty()))
+    }
+}
+
+/// Undoes the escapes of a mail filter, and completes a link that was typed from a projector.
+fn in_full(link: &str) -> String {
+    let is_code = |word: &str| word.replace('-', "").len() == CODE_LENGTH;
+    match link.rsplit_once('/').filter(|(_, last)| is_code(last) && !link.contains('#')) {
+        Some((url, code)) if url.contains("://") => format!("{url}/#join={code}"),
+        Some((url, code)) => format!("http://{url}/#join={code}"),
+        None => link.replacen("%23join", "#join", 1).replacen("#join%3D", "#join=", 1),
+    }
+}
+
+/// Returns the sentence with which the server has refused a request.
+fn reason(reply: &Response<Vec<u8>>) -> Option<String> {
+    serde_json::from_slice::<serde_json::Value>(reply.body()).ok()?["error"].as_str().map(printable)
+}
+
+pub fn printable(text: &str) -> String {
+    text.replace(char::is_control, " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_link_has_a_root_and_a_token() {
+        let root = |link| Server::of_link(link, Language::En).ok().map(|server| server.url);
+        assert_eq!(root("http://[::1]:8080#join=a1").unwrap(), "http://[::1]:8080/");
+        assert_eq!(
+            root(" https://example.edu/k8s/index.html#join=a1\n").unwrap(),
+            "https://example.edu/k8s/"
+        );
+        assert_eq!(root("192.0.2.1:8080/kx7-4mp").unwrap(), "http://192.0.2.1:8080/");
+        assert_eq!(root("https://example.edu/k8s/%23join%3Da1").unwrap(), "https://example.edu/k8s/");
+        for link in [
+            "example.edu/#join=a1",
+            "ftp://a/#join=a1",
+            "http://a/#staff=a1",
+            "http://a/#join=",
+            "http://a/#join=a b",
+        ] {
+            assert_eq!(root(link), None, "{link}");
+        }
+    }
+}

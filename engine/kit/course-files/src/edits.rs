@@ -1,0 +1,87 @@
+//! Notices that an author has saved a file. Polling works with every editor and on every file system, including the shared
+//! folders of virtual machines.
+
+use std::fs::{self, Metadata};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+/// How often the files are looked at.
+pub const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Maximum number of files and folders that are looked at.
+const ENTRIES_MAX: usize = 20_000;
+
+/// Folders that tools write.
+const OUTPUT_FOLDERS: [&str; 3] = ["labkit-book", "node_modules", "target"];
+
+/// Changes whenever a file below a folder does. A folder without any solution may be a handout, in which a student saves
+/// own files, so there only the definitions and the pages count.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Stamp(u64);
+
+impl Stamp {
+    pub fn of(folder: &Path) -> Stamp {
+        let mut files = files_below(folder);
+        if !files.iter().any(|(path, _)| {
+            path.strip_prefix(folder).is_ok_and(|inside| inside.iter().any(|part| part == "solution"))
+        }) {
+            files.retain(|(path, _)| is_definition(path));
+        }
+        // This process may write its log there.
+        let own = ["/dev/stdout", "/dev/stderr"]
+            .map(|stream| fs::metadata(stream).ok().map(|own| (own.dev(), own.ino())));
+        files.retain(|(_, metadata)| !own.contains(&Some((metadata.dev(), metadata.ino()))));
+        files.sort_by(|(one, _), (other, _)| one.cmp(other));
+        let mut hasher = DefaultHasher::new();
+        for (path, metadata) in files {
+            (path, metadata.len(), metadata.mtime(), metadata.mtime_nsec()).hash(&mut hasher);
+        }
+        Stamp(hasher.finish())
+    }
+}
+
+fn is_definition(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    name == "lab.yaml" || name == "course.yaml" || (name.starts_with("README.") && name.ends_with(".md"))
+}
+
+fn files_below(folder: &Path) -> Vec<(PathBuf, Metadata)> {
+    let (mut files, mut folders, mut count) = (Vec::new(), vec![folder.to_owned()], 0);
+    while let Some(folder) = folders.pop() {
+        for entry in
+            fs::read_dir(folder).into_iter().flatten().flatten().take(ENTRIES_MAX.saturating_sub(count))
+        {
+            count += 1;
+            let (name, path) = (entry.file_name(), entry.path());
+            let name = name.to_string_lossy();
+            // Editors keep their own files beside the one that is open.
+            let is_leftover = name.starts_with(['.', '#']) || name.ends_with('~');
+            let Some(metadata) = entry.metadata().ok().filter(|_| !is_leftover) else { continue };
+            if !metadata.is_dir() {
+                files.push((path, metadata));
+            } else if !OUTPUT_FOLDERS.contains(&&*name) && !path.join(".labkit-book").exists() {
+                folders.push(path);
+            }
+        }
+    }
+    files
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_students_own_files_are_no_edit() {
+        let folder = tempfile::tempdir().unwrap();
+        let changes = |name: &str| {
+            let before = Stamp::of(folder.path());
+            labkit_storage::files::write_file(&folder.path().join(name), "text").unwrap();
+            Stamp::of(folder.path()) != before
+        };
+        assert!(changes("lab.yaml") && changes("README.ko.md") && !changes("setup/web.yaml"));
+        assert!(changes("solution/web.yaml") && changes("setup/db.yaml") && !changes(".lab.yaml.swp"));
+    }
+}

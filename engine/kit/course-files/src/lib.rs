@@ -1,0 +1,32 @@
+//! Finds courses, labs and submissions on the disk and in the binary.
+//!
+//! - [`FolderFiles`] and [`EmbeddedFiles`]: the files of a course. `locate`: finds its folder.
+//! - [`OpenCourse`] and [`Outline`]: a course with its numbered labs. `scores`: the student's points in them.
+//! - [`SelectedLab`] and `submission`: the lab and the submission that a command names.
+//! - [`handout`]: unpacks the course of a class. [`course_lock`]: the versions of the built-in labs that a course uses.
+//! - [`Stamp`]: notices that an author has saved a file.
+//!
+//! Invariant: [`FolderFiles`] reads only regular files of limited size, and none outside its folder.
+
+pub mod course_lock;
+mod edits;
+mod embedded;
+mod folder_files;
+pub mod handout;
+mod locate;
+mod outline;
+mod scores;
+mod selected_lab;
+mod submission;
+
+pub use edits::{POLL_INTERVAL, Stamp};
+pub use embedded::{EmbeddedFiles, built_in_course, course_files};
+pub use folder_files::FolderFiles;
+pub use locate::{course_above, course_folder, use_catalogues, with_folder};
+pub use outline::{
+    OpenCourse, Outline, Session, course_drills, course_key, course_lab_names, course_outline, open_course,
+    report_withheld,
+};
+pub use scores::scores_of_running;
+pub use selected_lab::{SelectedLab, as_path, find_labs, read_lab, require_checks, require_submissions};
+pub use submission::{is_authors, read_submission};

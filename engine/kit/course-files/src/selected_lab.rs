@@ -1,0 +1,166 @@
+//! Loads the lab that a command names by its name, its number or its path.
+
+use std::path::{Path, PathBuf};
+
+use labkit_course::{Files, LabFolder, load_lab, load_lab_by_name};
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_screen::Failure;
+use labkit_storage::files::cannot_read;
+use labkit_storage::{CourseKey, Owner};
+use labkit_text::text;
+
+use crate::folder_files::FolderFiles;
+use crate::locate::{course_above, key, load, locate_problems, use_catalogues};
+use crate::outline::{Outline, course_outline};
+
+/// A lab that was selected on the command line.
+#[derive(Debug)]
+pub struct SelectedLab {
+    pub folder: LabFolder,
+    /// Identifies the lab's course in the record of best scores.
+    pub course: CourseKey,
+    /// The lab's folder, if it was selected by its path.
+    pub path: Option<PathBuf>,
+}
+
+impl SelectedLab {
+    /// The lab's folder, unless it is a built-in lab, a drill or an exam.
+    pub fn authors_folder(&self) -> Option<PathBuf> {
+        let in_course = || Some(self.course.folder.as_ref()?.join(&self.folder.dir));
+        let is_own = self.folder.lab.mode().shows_results() && !self.folder.is_referred();
+        self.path.clone().or_else(in_course).filter(|folder| is_own && folder.join("lab.yaml").is_file())
+    }
+
+    /// Identifies the lab's saved work. A lab that was selected by its path belongs to the course that lists it.
+    /// Without one, it is a course of its own.
+    pub fn owner(&self) -> Owner {
+        let listed = |path: &Path| {
+            let folder = course_above(path)?.canonicalize().ok()?;
+            let (course, lab) = load_lab_by_name(&FolderFiles::new(&folder), self.folder.name()).ok()??;
+            (folder.join(lab.dir).canonicalize().ok()? == path).then(|| key(&course, Some(folder)))
+        };
+        let alone = || CourseKey::new(None, format!("(lab) {}", self.folder.lab.title.en), self.path.clone());
+        let course = self
+            .path
+            .as_deref()
+            .map_or_else(|| self.course.clone(), |path| listed(path).unwrap_or_else(alone));
+        Owner { course, mode: self.folder.lab.mode() }
+    }
+}
+
+/// Loads several labs of the course in the `named` folder. The outline of the course is loaded only if an argument is neither a path nor a name.
+pub fn find_labs(named: Option<&Path>, labs: &[String]) -> Result<Vec<SelectedLab>, Failure> {
+    let mut course = None;
+    let mut found = Vec::new();
+    for lab in labs {
+        if let Some(path) = as_path(lab) {
+            let (folder, path) = (read_lab(&path)?, path.canonicalize().ok());
+            found.push(SelectedLab { folder, course: CourseKey::of_labs_by_path(), path });
+            continue;
+        }
+        let by_name = |files: &dyn Files| load_lab_by_name(files, lab);
+        if course.is_none()
+            && let (Some((own, mut folder)), place) = load(named, by_name)?
+        {
+            locate_problems(named, &mut folder)?;
+            found.push(SelectedLab { folder, course: key(&own, place), path: None });
+            continue;
+        }
+        let course: &Outline = match &course {
+            Some(course) => course,
+            None => course.insert(course_outline(named)?),
+        };
+        let path = &course.lab(lab)?.path;
+        let (mut folder, _) = load(named, |files| load_lab(files, path))?;
+        locate_problems(named, &mut folder)?;
+        found.push(SelectedLab { folder, course: course.key(), path: None });
+    }
+    Ok(found)
+}
+
+/// An argument is a path if it contains a slash, names a folder with a lab.yaml, or is the path of a lab.yaml.
+pub fn as_path(word: &str) -> Option<PathBuf> {
+    let path = Path::new(word);
+    let is_lab_file = path.file_name().is_some_and(|name| name == "lab.yaml");
+    if is_lab_file {
+        let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
+        return Some(folder.unwrap_or(Path::new(".")).to_owned());
+    }
+    (word.contains('/') || word == "." || path.join("lab.yaml").is_file()).then(|| path.to_owned())
+}
+
+/// Loads a lab from its folder.
+pub fn read_lab(path: &Path) -> Result<LabFolder, Failure> {
+    let whole = path.canonicalize().map_err(|error| {
+        cannot_read(path, &error).next(text!(
+            "LAB is a name or number that identifies a lab in the course, or the path to a lab folder"
+        ))
+    })?;
+    let shown = path.display();
+    let (Some(root), Some(name)) = (whole.parent(), whole.file_name()) else {
+        let message = text!("{shown} is not a lab folder");
+        return Err(Failure::usage(message));
+    };
+    if !whole.join("lab.yaml").exists() {
+        let message = text!("there is no lab.yaml in {shown}");
+        return Err(Failure::usage(message).next(text!("a lab is a folder that contains lab.yaml")));
+    }
+    use_catalogues(Some(root));
+    let name = name.to_string_lossy();
+    let locate = |problem: &mut Diagnostic| {
+        let inside = problem.file.strip_prefix(&format!("{name}/")).unwrap_or(&problem.file);
+        problem.file = path.join(inside).display().to_string();
+    };
+    match load_lab(&FolderFiles::new(root), &name) {
+        Ok(mut lab) => {
+            lab.invalid.values_mut().flatten().for_each(locate);
+            Ok(lab)
+        }
+        Err(mut problems) => {
+            problems.iter_mut().for_each(locate);
+            Err(Failure::diagnostics(problems))
+        }
+    }
+}
+
+/// Fails if one of the labs' own submissions is invalid and needed. Their names are `start`, `solution`, `right/NAME`
+/// and `wrong/NAME`.
+pub fn require_submissions<'a>(
+    labs: impl IntoIterator<Item = &'a LabFolder>,
+    is_needed: impl Fn(&str) -> bool,
+) -> Result<(), Failure> {
+    let invalid = labs.into_iter().flat_map(|lab| &lab.invalid).filter(|(name, _)| is_needed(name.as_str()));
+    let problems: Vec<Diagnostic> = invalid.flat_map(|(_, problems)| problems.clone()).collect();
+    if problems.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::diagnostics(problems).next(text!(
+        "correct or delete these submissions; to replace a solution, work through the lab and run labkit record --force"
+    )))
+}
+
+/// Fails for an exam handout, in which every submission would earn 0 points.
+pub fn require_checks(lab: &LabFolder) -> Result<(), Failure> {
+    if lab.lab.mode().shows_results() {
+        return Ok(());
+    }
+    let name = lab.name();
+    let message = text!("this copy of {name} is an exam handout, which has no checks");
+    Err(Failure::usage(message).next(text!(
+        "to take the exam, run labkit shell {name}; to grade it, pass the original course with --course"
+    )))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn arguments_with_a_slash_are_paths() {
+        assert_eq!(as_path("kill-the-leader"), None);
+        assert_eq!(as_path("2.4"), None);
+        assert_eq!(as_path("./mine"), Some(PathBuf::from("./mine")));
+        assert_eq!(as_path("labs/mine/lab.yaml"), Some(PathBuf::from("labs/mine")));
+        assert_eq!(as_path("lab.yaml"), Some(PathBuf::from(".")));
+    }
+}

@@ -1,0 +1,77 @@
+//! Loads a student's submission from the path that a command names.
+
+use std::path::Path;
+
+use labkit_course::{LabFolder, Submission};
+use labkit_grader::{FoundHomework, SubmissionFiles, find_command, find_sources};
+use labkit_live::session::{load_submission, load_submission_in_lab};
+use labkit_screen::{Failure, Screen};
+use labkit_text::{Text, text};
+
+use crate::folder_files::FolderFiles;
+use crate::locate::with_folder;
+use crate::selected_lab::SelectedLab;
+
+/// Loads a student's submission from a folder, a ZIP file or a single file.
+pub fn read_submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<Submission, Failure> {
+    let shown = path.display();
+    let Ok(whole) = path.canonicalize() else {
+        let message = text!("there is no folder {shown}");
+        return Err(Failure::usage(message).next(submission_help()));
+    };
+    if let Some(Ok(controller)) = find_command(&whole, &[], &found.folder) {
+        let (file, command) = (controller.command.file, controller.command.run.join(" "));
+        let failure = Failure::usage(text!("{file} runs in real time, so it is not replayed"));
+        return Err(failure.next(format!("labkit trial --lab {} -- {command}", found.folder.name())));
+    }
+    if let Some(sources) = find_sources(&whole, &[], &found.folder) {
+        let (submission, notes) = sources.map_err(|problem| Failure::usage(text!("{shown}: {problem}")))?;
+        notes.iter().for_each(|note| screen.print_error(note));
+        return Ok(submission);
+    }
+    if let Some(found) = FoundHomework::find(&whole, &[], &found.folder) {
+        found.notes().into_iter().for_each(|note| screen.warn(note));
+        if found.homework.submission.steps.is_empty() {
+            return Err(Failure::usage(text!("{shown} has no manifest that can be applied")));
+        }
+        return Ok(found.homework.submission);
+    }
+    let is_archive = whole.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
+    let files = if whole.is_dir() || is_archive {
+        SubmissionFiles::find(&whole, found.folder.name())
+    } else {
+        SubmissionFiles::file(&whole)
+    };
+    let files =
+        files.map_err(|problem| Failure::usage(text!("{shown}: {problem}")).next(submission_help()))?;
+    for note in &files.notes {
+        screen.print_error(note);
+    }
+    let folder = if whole.is_dir() || is_archive { path } else { path.parent().unwrap_or(Path::new("")) };
+    let read = match lab_around(&whole) {
+        Some(lab_folder) => load_submission_in_lab(&files, &FolderFiles::new(lab_folder), &found.folder.lab),
+        None => labkit_grader::counted_submission(&files, &found.folder)
+            .unwrap_or_else(|| load_submission(&files, "", &found.folder.lab)),
+    };
+    read.map_err(|problems| Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
+}
+
+/// Whether the submission at `path` is one of the lab's own, whose templates are filled in.
+pub fn is_authors(path: &Path, submission: &Submission, lab: &LabFolder) -> bool {
+    let is_in_a_lab = path.canonicalize().is_ok_and(|whole| lab_around(&whole).is_some());
+    is_in_a_lab && lab.right.values().chain(lab.wrong.values()).any(|known| known == submission)
+}
+
+/// Returns `LAB` for the canonical path of `LAB/right/NAME`, `LAB/wrong/NAME` or a file in them. A student who imitates
+/// this layout can refer only to their own files.
+fn lab_around(submission: &Path) -> Option<&Path> {
+    let folder = if submission.is_dir() { submission } else { submission.parent()? };
+    let group = folder.parent().filter(|group| group.ends_with("right") || group.ends_with("wrong"))?;
+    group.parent().filter(|lab| lab.join("lab.yaml").is_file())
+}
+
+fn submission_help() -> Text {
+    text!(
+        "a submission is a folder with manifests or with a submission.yaml, which labkit submit --out DIR writes"
+    )
+}

@@ -1,0 +1,41 @@
+//! Waits for a signal that asks this process to end.
+
+use labkit_screen::Failure;
+use labkit_text::text;
+use tokio::signal::unix::{SignalKind, signal};
+
+/// Signals that end a lab or an etcd member.
+pub struct ShutdownSignals {
+    signals: Vec<(SignalKind, tokio::signal::unix::Signal)>,
+}
+
+impl ShutdownSignals {
+    pub fn listen(foreground: bool) -> Result<ShutdownSignals, Failure> {
+        let mut kinds = vec![SignalKind::terminate(), SignalKind::interrupt()];
+        if foreground {
+            kinds.push(SignalKind::hangup());
+        }
+        let listen = |kind| Ok((kind, signal(kind)?));
+        let signals = kinds.into_iter().map(listen).collect::<std::io::Result<_>>();
+        let signals =
+            signals.map_err(|error| Failure::failed(text!("cannot listen for signals: {error}")))?;
+        Ok(ShutdownSignals { signals })
+    }
+
+    /// Waits for any of the signals.
+    pub async fn wait(&mut self) {
+        self.first().await;
+    }
+
+    /// Waits for any of the signals and returns it.
+    pub async fn first(&mut self) -> SignalKind {
+        std::future::poll_fn(|context| {
+            let mut signals = self.signals.iter_mut();
+            match signals.find_map(|(kind, signal)| signal.poll_recv(context).is_ready().then_some(*kind)) {
+                Some(kind) => std::task::Poll::Ready(kind),
+                None => std::task::Poll::Pending,
+            }
+        })
+        .await
+    }
+}

@@ -1,0 +1,105 @@
+//! Writes and locks files, and describes the errors.
+
+use std::fs::{self, File, OpenOptions, Permissions};
+use std::io::{self, ErrorKind, Write};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::path::{Path, PathBuf};
+
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
+use labkit_work::Release;
+
+/// Writes a file under a temporary name and renames it, so that nobody reads a part of it. The umask applies to `mode`.
+pub fn write_atomically(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
+    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let mut file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(folder)?;
+    file.write_all(bytes)?;
+    file.persist(path)?;
+    Ok(())
+}
+
+/// Writes a file, and creates its folder if necessary.
+pub fn write_file(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), Failure> {
+    create_parent(path).and_then(|()| fs::write(path, bytes)).map_err(|error| cannot_write(path, &error))
+}
+
+pub fn create_parent(path: &Path) -> io::Result<()> {
+    path.parent().map_or(Ok(()), fs::create_dir_all)
+}
+
+/// Returns the path of this program.
+pub fn executable() -> Result<PathBuf, Failure> {
+    std::env::current_exe()
+        .map_err(|error| Failure::bug(text!("cannot locate the labkit executable: {error}")))
+}
+
+/// Fails if a file is from a newer release. A file that cannot be read passes, and its reader reports it.
+pub fn check_release(path: &Path) -> Result<(), Failure> {
+    let Ok(content) = fs::read(path) else { return Ok(()) };
+    Release::check_file(&content).map_err(|newer| Failure::newer_release(&path.to_string_lossy(), &newer))
+}
+
+pub fn cannot_read(path: &Path, error: &io::Error) -> Failure {
+    let (path, reason) = (path.display(), Text::of_io_error(error));
+    Failure::usage(text!("cannot read {path}: {reason}"))
+}
+
+pub fn cannot_write(path: &Path, error: &io::Error) -> Failure {
+    let (path, reason) = (path.display(), Text::of_io_error(error));
+    write_failure(text!("cannot write {path}: {reason}"), error)
+}
+
+pub fn cannot_create(path: &Path, error: &io::Error) -> Failure {
+    let (path, reason) = (path.display(), Text::of_io_error(error));
+    write_failure(text!("cannot create {path}: {reason}"), error)
+}
+
+fn write_failure(message: Text, error: &io::Error) -> Failure {
+    let failure = Failure::usage(message);
+    match error.kind() {
+        _ if is_disk_full(error) => failure.next(text!("free up space on that disk, then try again")),
+        ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem => {
+            failure.next(text!("use a writable folder"))
+        }
+        _ => failure,
+    }
+}
+
+/// Whether the disk or the user's quota on it is full.
+pub fn is_disk_full(error: &io::Error) -> bool {
+    matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded)
+}
+
+/// Waits for the lock of a file, and holds it until the result is dropped.
+pub fn lock(path: &Path) -> io::Result<File> {
+    let file = OpenOptions::new().write(true).create(true).truncate(false).mode(0o600).open(path)?;
+    file.lock().map(|()| file)
+}
+
+/// Restricts a file to its owner.
+pub fn make_private(path: &Path) -> io::Result<()> {
+    fs::set_permissions(path, fs::Permissions::from_mode(0o600))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn file_errors_are_translated_and_have_a_next_step() {
+        let path = Path::new("/x");
+        let full = cannot_write(path, &ErrorKind::StorageFull.into());
+        assert_eq!(full.message.en, "cannot write /x: no storage space");
+        assert_eq!(
+            full.message.for_language(labkit_text::Language::Ko),
+            "/x: 쓸 수 없습니다: 디스크가 가득 찼습니다"
+        );
+        assert!(full.next.unwrap().en.starts_with("free up space"));
+        let denied = io::Error::from(ErrorKind::PermissionDenied);
+        assert_eq!(
+            cannot_create(path, &denied).next.unwrap().for_language(labkit_text::Language::Ko),
+            "쓸 수 있는 폴더에서 실행하세요"
+        );
+        assert_eq!(cannot_read(path, &denied).next, None);
+    }
+}

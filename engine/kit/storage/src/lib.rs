@@ -1,0 +1,31 @@
+//! What labkit keeps on a student's computer.
+//!
+//! - [`State`]: the folders of running labs. [`running`] finds the lab that a command is for, unless it is [`suspended`].
+//! - [`SavedWork`]: the work of one [`Student`] in one lab. [`unfinished`]: labs that can continue.
+//! - [`progress`]: the student's best scores. [`last_run`]: the report of the last run.
+//! - [`CourseKey`] and [`Owner`]: recognize the course that all of these belong to.
+//! - [`files`]: writes and locks files. [`environment`]: variables. [`real_time`]: the machine's clock.
+//!
+//! Invariants: the files of a newer release are never changed. Only their owner has access to these folders. This crate
+//! loads no course and contacts no class server.
+
+mod course_key;
+pub mod environment;
+pub mod files;
+pub mod last_run;
+mod owner;
+pub mod progress;
+pub mod real_time;
+pub mod running;
+mod saved;
+mod state;
+pub mod suspended;
+pub mod unfinished;
+
+pub use course_key::CourseKey;
+pub use owner::Owner;
+pub use saved::copies::{Copies, StoreError};
+pub use saved::student::{Continues, Student};
+pub use saved::summary::Summary;
+pub use saved::{Loaded, SavedWork, attempts_name};
+pub use state::{LAB_VARIABLE, LabState, RunLock, State, with_socket_path};

@@ -1,0 +1,248 @@
+//! Records the student's ID and best scores for each course, in the user's data folder. Changing a title, adding a lab
+//! or adding points to a check never loses recorded points.
+//!
+//! `progress.json` is the file of the first release, with courses by title. It is never changed, because the first
+//! release may still be in use. Its scores are imported whenever a course is looked up.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use labkit_live::{BestScore, BestScores};
+use labkit_screen::{Failure, Screen};
+use labkit_work::Release;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use crate::course_key::{CourseKey, KnownCourse};
+use crate::files::{cannot_write, check_release, lock};
+use crate::real_time;
+use crate::state::State;
+
+/// Titles of the built-in course in the first release, by course id.
+const LEGACY_TITLES: &[(&str, &str)] = &[("how-kubernetes-works-inside", "How Kubernetes works inside")];
+
+/// The content of `points.json`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Record {
+    made_with: Option<Release>,
+    courses: Vec<Course>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+struct Course {
+    #[serde(flatten)]
+    known: KnownCourse,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    student: Option<String>,
+    labs: BestScores,
+}
+
+/// The content of `progress.json`, by English course title.
+type LegacyRecord = BTreeMap<String, BestScores>;
+
+/// Returns the best scores of a course.
+pub fn best_scores(state: &State, course: &CourseKey) -> Result<BestScores, Failure> {
+    let files = RecordFiles::of(state)?;
+    // If the record cannot be written, it may still be readable.
+    let scores = files.change(course, |_| {}).unwrap_or_else(|_| {
+        let mut record: Record = read(&files.points).unwrap_or_default();
+        record.course(course, &files.legacy()).labs.clone()
+    });
+    Ok(scores)
+}
+
+/// Records the points of a lab if they are the best so far. An error is only a warning: it does not affect the grade.
+pub fn record(screen: &Screen, course: &CourseKey, lab: &str, reached: BestScore) {
+    if let Err(failure) = try_record(course, lab, reached) {
+        screen.warn(failure.message);
+    }
+}
+
+pub fn try_record(course: &CourseKey, lab: &str, reached: BestScore) -> Result<(), Failure> {
+    let files = RecordFiles::of(&State::open()?)?;
+    let reached = BestScore { at: Some(real_time::date()), ..reached };
+    let changed = files.change(course, |course| raise_points(&mut course.labs, lab, reached));
+    changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
+}
+
+/// Returns the ID that the student has entered last in a course.
+pub fn remembered_student(course: &CourseKey) -> Option<String> {
+    let mut record: Record = read(&State::open().ok()?.points_file()).ok()?;
+    record.course(course, &LegacyRecord::new()).student.take()
+}
+
+/// Stores the student's ID for a course. An empty ID removes it.
+pub fn remember_student(course: &CourseKey, id: &str) -> Result<(), Failure> {
+    let files = RecordFiles::of(&State::open()?)?;
+    let changed = files.change(course, |course| course.student = (!id.is_empty()).then(|| id.to_owned()));
+    changed.map(drop).map_err(|error| cannot_write(&files.points, &error))
+}
+
+/// Raises the recorded points. They never decrease, even if the lab is worth less today. A drill that was given up
+/// stays so, unless it had been repaired before.
+fn raise_points(labs: &mut BestScores, lab: &str, reached: BestScore) {
+    let best = labs.entry(lab.to_owned()).or_insert(reached);
+    let gave_up = best.gave_up || (reached.gave_up && !best.is_full());
+    let at = if reached.points > best.points || gave_up != best.gave_up { reached.at } else { best.at };
+    *best =
+        BestScore { points: best.points.max(reached.points), points_max: reached.points_max, gave_up, at };
+}
+
+/// Paths of the two records.
+struct RecordFiles {
+    points: PathBuf,
+    legacy: PathBuf,
+}
+
+impl RecordFiles {
+    /// Fails if the record is from a newer release.
+    fn of(state: &State) -> Result<RecordFiles, Failure> {
+        let points = state.points_file();
+        check_release(&points)?;
+        Ok(RecordFiles { points, legacy: state.legacy_progress_file() })
+    }
+
+    fn legacy(&self) -> LegacyRecord {
+        read(&self.legacy).unwrap_or_default()
+    }
+
+    /// Changes the entry of a course under a lock, and returns its scores.
+    fn change(&self, key: &CourseKey, change: impl FnOnce(&mut Course)) -> io::Result<BestScores> {
+        let _lock = lock(&self.points.with_extension("lock"))?;
+        let before = match read(&self.points) {
+            Ok(record) => record,
+            Err(error) if error.kind() == io::ErrorKind::InvalidData => {
+                // Someone has edited the file by hand. It is renamed, so that nothing is lost.
+                fs::rename(&self.points, self.points.with_extension("json.unreadable"))?;
+                Record::default()
+            }
+            Err(error) => return Err(error),
+        };
+        let mut record = before.clone();
+        let course = record.course(key, &self.legacy());
+        change(course);
+        let labs = course.labs.clone();
+        // Looking up a course must not add an empty entry.
+        record.courses.retain(|course| !course.labs.is_empty() || course.student.is_some());
+        if record != before {
+            record.made_with = Some(Release::current());
+            let mut fresh = tempfile::NamedTempFile::new_in(self.points.parent().unwrap_or(Path::new(".")))?;
+            fresh.write_all(serde_json::to_string_pretty(&record)?.as_bytes())?;
+            fresh.as_file().sync_all()?;
+            fresh.persist(&self.points)?;
+        }
+        Ok(labs)
+    }
+}
+
+impl Record {
+    /// Returns the entry of a course, with the scores of the first release. Creates the entry if there is none.
+    fn course(&mut self, key: &CourseKey, legacy: &LegacyRecord) -> &mut Course {
+        let index =
+            key.position(self.courses.iter().map(|course| Some(&course.known))).unwrap_or_else(|| {
+                self.courses.push(Course::default());
+                self.courses.len() - 1
+            });
+        let course = &mut self.courses[index];
+        course.known.remember(key);
+        let id = course.known.id.as_deref();
+        let old = LEGACY_TITLES.iter().filter(|(of, _)| Some(*of) == id).map(|(_, title)| *title);
+        for title in old.chain(course.known.titles.iter().map(String::as_str)) {
+            for (lab, best) in legacy.get(title).into_iter().flatten() {
+                let now = course.labs.entry(lab.clone()).or_insert(*best);
+                now.points = now.points.max(best.points);
+            }
+        }
+        course
+    }
+}
+
+/// Reads a JSON file. A missing file counts as empty.
+fn read<T: DeserializeOwned + Default>(path: &Path) -> io::Result<T> {
+    match fs::read(path) {
+        Ok(bytes) => {
+            serde_json::from_slice(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
+        }
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(T::default()),
+        Err(error) => Err(error),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LAB: &str = "kill-the-leader";
+
+    fn files() -> (tempfile::TempDir, RecordFiles) {
+        let folder = tempfile::tempdir().unwrap();
+        let at = |name: &str| folder.path().join(name);
+        let files = RecordFiles { points: at("points.json"), legacy: at("progress.json") };
+        (folder, files)
+    }
+
+    fn key(id: Option<&str>, title: &str, folder: &str) -> CourseKey {
+        CourseKey { id: id.map(str::to_owned), title: title.to_owned(), folder: Some(folder.into()) }
+    }
+
+    #[track_caller]
+    fn check(files: &RecordFiles, key: &CourseKey, points: Option<u32>) {
+        let labs = files.change(key, |_| {}).unwrap();
+        assert_eq!(labs.get(LAB).map(|best| best.points), points, "{key:?}");
+    }
+
+    fn reach(files: &RecordFiles, key: &CourseKey, points: u32, points_max: u32) -> BestScore {
+        files
+            .change(key, |course| raise_points(&mut course.labs, LAB, BestScore::new(points, points_max)))
+            .unwrap()[LAB]
+    }
+
+    #[test]
+    fn recorded_points_never_decrease() {
+        let (_folder, files) = files();
+        let course = key(None, "A course", "/labs");
+        for (points, points_max, expected) in [(6, 15, 6), (4, 15, 6), (4, 16, 6), (16, 16, 16), (3, 10, 16)]
+        {
+            let best = BestScore::new(expected, points_max);
+            assert_eq!(reach(&files, &course, points, points_max), best);
+        }
+    }
+
+    #[test]
+    fn a_course_keeps_its_points_under_another_title_or_in_another_folder() {
+        let (_folder, files) = files();
+        reach(&files, &key(None, "Networks", "/a"), 5, 9);
+        check(&files, &key(None, "Networks, anew", "/a"), Some(5));
+        check(&files, &key(None, "Networks, anew", "/b"), Some(5));
+        check(&files, &key(None, "Storage", "/c"), None);
+        // Once a course has an id, its title and folder may change.
+        check(&files, &key(Some("networks"), "Networks, anew", "/b"), Some(5));
+        check(&files, &key(Some("networks"), "Everything else", "/d"), Some(5));
+        check(&files, &key(Some("storage"), "Networks", "/a"), None);
+    }
+
+    #[test]
+    fn progress_of_the_first_release_is_imported_and_not_changed() {
+        let (_folder, files) = files();
+        let legacy = include_bytes!("../testdata/progress-released.json");
+        fs::write(&files.legacy, legacy).unwrap();
+        let (id, title) = LEGACY_TITLES[0];
+        check(&files, &key(Some(id), "A better title", "/a"), Some(15));
+        let best = reach(&files, &key(Some(id), title, "/a"), 4, 16);
+        assert_eq!(best, BestScore::new(15, 16));
+        let mine = files.change(&key(None, "A course of mine", "/b"), |_| {}).unwrap();
+        assert_eq!(mine["my-lab"], BestScore::new(3, 7));
+        assert_eq!(fs::read(&files.legacy).unwrap(), legacy);
+    }
+
+    #[test]
+    fn a_broken_file_is_kept_aside() {
+        let (folder, files) = files();
+        fs::write(&files.points, "not json").unwrap();
+        assert_eq!(reach(&files, &key(None, "A course", "/a"), 3, 15).points, 3);
+        assert_eq!(fs::read(folder.path().join("points.json.unreadable")).unwrap(), b"not json");
+    }
+}

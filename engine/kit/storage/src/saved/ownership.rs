@@ -1,0 +1,121 @@
+//! Keeps the saved work of different courses apart, and that of an exam apart from practice.
+//!
+//! A folder has the lab's name for the first [`Owner`] and student who use this name, and `NAME@2`, `NAME@3` and so on for
+//! the others. `owner.json` names the owner.
+
+use labkit_course::{LabFolder, Mode};
+use labkit_screen::{Failure, Screen};
+use labkit_text::text;
+
+use super::student::{Continues, Student};
+use super::{SavedWork, copies, shared};
+use crate::course_key::KnownCourse;
+use crate::owner::Owner;
+use crate::state::State;
+
+const OWNER: &str = "owner";
+
+impl Owner {
+    /// Returns the folders that students have for this owner's lab, among [`SavedWork::all`].
+    pub fn folders(&self, all: &[SavedWork], lab: &str) -> Vec<SavedWork> {
+        let folders: Vec<_> = all.iter().filter(|saved| saved.lab == lab).collect();
+        let owners: Vec<_> = folders.iter().map(|saved| saved.owner()).collect();
+        let Some(index) = self.find(&owners) else { return Vec::new() };
+        let owned = folders
+            .into_iter()
+            .zip(&owners)
+            .filter(|(_, owner)| identity(owner.as_ref()) == identity(owners[index].as_ref()));
+        owned.map(|(saved, _)| saved.clone()).collect()
+    }
+
+    /// Returns the folder that `labkit shell` would continue, and writes nothing. It may still be shared by all courses.
+    pub fn saved_work(&self, all: &[SavedWork], lab: &str, student: &Student) -> Option<SavedWork> {
+        let mut folders = self.folders(all, lab);
+        if folders.is_empty() {
+            folders.extend(all.iter().filter(|saved| saved.name == lab && saved.owner().is_none()).cloned());
+        }
+        student.select(&folders, Continues::Any).cloned()
+    }
+
+    /// Returns the student's folder for a lab that is about to start. Creates, migrates and repairs it as necessary. The lab
+    /// can start even if the disk cannot be written, but not if its work is from a newer release.
+    pub fn open(
+        &self,
+        screen: &Screen,
+        state: &State,
+        lab: &LabFolder,
+        student: &Student,
+        continues: Continues,
+    ) -> Result<SavedWork, Failure> {
+        let _lock = state.lock_data();
+        let mut folders = self.folders(&SavedWork::all(state), lab.name());
+        if folders.is_empty() {
+            folders.push(first_free(state, lab.name(), |saved| saved.owner().is_none()));
+        }
+        take_shared_work(screen, state, &folders[0], lab)?;
+        let mut course = folders[0].owner().map(|owner| owner.course).unwrap_or_default();
+        course.remember(&self.course);
+        let owner = Owner { course, mode: self.mode };
+        folders.iter().for_each(|saved| saved.store_value(OWNER, &owner));
+        let saved = student.select(&folders, continues).cloned().unwrap_or_else(|| {
+            if let Some(advice) = student.advice(&folders, None).pop() {
+                screen.warn(advice);
+            }
+            first_free(state, lab.name(), |saved| !saved.folder.exists())
+        });
+        let loaded = saved.migrate()?;
+        saved.store_value(OWNER, &owner);
+        if let Student::Member(id) = student {
+            saved.claim(id);
+        }
+        if !loaded.warnings.is_empty() {
+            loaded.warnings.iter().for_each(|warning| screen.warn(warning));
+            saved.store(&loaded.work).unwrap_or_else(|failure| screen.warn(failure.message));
+        }
+        Ok(saved)
+    }
+}
+
+impl SavedWork {
+    fn owner(&self) -> Option<Owner<KnownCourse>> {
+        self.load_value(OWNER)
+    }
+}
+
+/// Equal for all folders of an owner, even if one of them has missed a new title of the course.
+fn identity(owner: Option<&Owner<KnownCourse>>) -> Option<(Mode, Option<&String>, Option<&String>)> {
+    owner.map(|owner| (owner.mode, owner.course.id.as_ref(), owner.course.titles.first()))
+}
+
+/// Returns the first of `LAB`, `LAB@2` and so on that is free.
+fn first_free(state: &State, lab: &str, is_free: impl Fn(&SavedWork) -> bool) -> SavedWork {
+    let names = std::iter::once(lab.to_owned()).chain((2..).map(|number: u32| format!("{lab}@{number}")));
+    names.map(|name| SavedWork::at(state, &name)).find(is_free).expect("the names do not end")
+}
+
+fn take_shared_work(
+    screen: &Screen,
+    state: &State,
+    saved: &SavedWork,
+    lab: &LabFolder,
+) -> Result<(), Failure> {
+    let name = lab.name();
+    let released = SavedWork::at(state, &format!("{name}{}", shared::SUFFIX));
+    let is_new = saved.owner().is_none();
+    let mut moved = Ok(());
+    if is_new && saved.name == name && !released.folder.exists() && copies::modified(saved).is_none() {
+        // The files of a newer release must not be moved.
+        saved.read()?;
+        moved = shared::rename_folders(saved, &released);
+    }
+    moved = moved.and_then(|()| shared::take_work(&released, saved, lab));
+    let left = [&released.folder, &released.snapshots].into_iter().filter(|folder| folder.exists());
+    let left = left.map(|folder| folder.display().to_string()).collect::<Vec<_>>().join(", ");
+    match moved {
+        _ if left.is_empty() => {}
+        Err(error) => screen.warn(text!("cannot move the saved work out of {left}: {error}")),
+        Ok(()) if is_new => screen.warn(text!("some saved work for {name} is from another course, an exam, or other files of the lab. It is kept in {left} until you start the lab that it belongs to")),
+        Ok(()) => {}
+    }
+    Ok(())
+}

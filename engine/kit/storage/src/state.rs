@@ -1,0 +1,431 @@
+//! The files of running labs, in `$XDG_STATE_HOME/labkit`, else `~/.local/state/labkit`, else a private folder in the
+//! temporary directory. The student's own data is in `$XDG_DATA_HOME/labkit`, else `~/.local/share/labkit`.
+//!
+//! Commands and scripts address a running lab by its name, so only one lab of each name runs at a time. Its folder
+//! names its course.
+//!
+//! A running lab locks its `pid` file. The kernel releases the lock when the process ends, so that the files of a
+//! crashed lab are recognized even if its process id is in use again.
+
+use std::fs::{self, File, OpenOptions, TryLockError};
+use std::io::{self, Read, Write};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
+
+use labkit_course::Mode;
+use labkit_screen::Failure;
+use labkit_text::text;
+use serde::{Deserialize, Serialize};
+
+use crate::files::{cannot_create, cannot_write, lock};
+use crate::owner::Owner;
+
+/// The variable that names the lab of a terminal.
+pub const LAB_VARIABLE: &str = "LABKIT_LAB";
+
+#[derive(Debug, Clone)]
+pub struct State {
+    root: PathBuf,
+}
+
+impl State {
+    /// Finds or creates the state folder. Only its owner has access.
+    pub fn open() -> Result<State, Failure> {
+        State::open_at(root()?)
+    }
+
+    /// Opens the state folder of a user without a home folder.
+    pub fn open_temporary() -> Result<State, Failure> {
+        State::open_at(temporary_root()?)
+    }
+
+    fn open_at(root: PathBuf) -> Result<State, Failure> {
+        let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&root);
+        made.map_err(|error| {
+            cannot_create(&root, &error).next(text!("choose a writable folder: export XDG_STATE_HOME=DIR"))
+        })?;
+        let owner = fs::metadata(&root).map(|metadata| metadata.uid());
+        if owner.map_or(true, |owner| owner != nix::unistd::geteuid().as_raw()) {
+            let root = root.display();
+            let message = text!("the state folder {root} belongs to another user");
+            return Err(Failure::usage(message)
+                .next(text!("choose a folder that you own: export XDG_STATE_HOME=DIR")));
+        }
+        Ok(State { root })
+    }
+
+    /// Returns the folder of a lab, which need not be running.
+    pub fn lab(&self, name: &str) -> LabState {
+        LabState { name: name.to_owned(), dir: self.root.join(name) }
+    }
+
+    /// Locks the first free name for a cluster of `labkit up`: `up`, `up-2`, and so on.
+    pub fn claim_for_up(&self) -> Result<RunLock, Failure> {
+        let mut number = 1;
+        loop {
+            let lab = self.lab(&if number == 1 { "up".to_owned() } else { format!("up-{number}") });
+            if !lab.is_running()
+                && let Some(lock) = lab.claim().map_err(|error| cannot_write(&lab.dir, &error))?
+            {
+                lock.occupy(Owner { course: Default::default(), mode: Mode::Free }, &lab.name)?;
+                return Ok(lock);
+            }
+            number += 1;
+        }
+    }
+
+    /// Whether the name is one that [`State::claim_for_up`] gives.
+    pub fn is_name_for_up(name: &str) -> bool {
+        name == "up" || name.strip_prefix("up-").is_some_and(|number| number.parse::<u32>().is_ok())
+    }
+
+    /// Returns the running labs, sorted by name. Deletes the files of crashed ones.
+    pub fn running(&self) -> Vec<LabState> {
+        let entries = fs::read_dir(&self.root).into_iter().flatten().flatten();
+        let mut names: Vec<String> =
+            entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+        names.sort();
+        let labs = names.into_iter().map(|name| self.lab(&name)).filter(|lab| lab.dir.is_dir());
+        labs.filter(|lab| lab.is_running() || !lab.remove_if_stale()).collect()
+    }
+
+    /// The folder for the links through which a shell finds labkit's clients. No lab can have this name.
+    pub fn programs(&self) -> PathBuf {
+        self.root.join(".programs")
+    }
+
+    pub(crate) fn last_run_file(&self) -> PathBuf {
+        self.root.join("last-run.json")
+    }
+
+    /// The history of the store in the last run.
+    pub fn last_trials_file(&self) -> PathBuf {
+        self.last_run_file().with_file_name("last-trials.json")
+    }
+
+    pub(crate) fn last_store_file(&self) -> PathBuf {
+        self.root.join("last-run-store.bin")
+    }
+
+    /// The file of the student's best scores. Creates its folder if necessary.
+    pub(crate) fn points_file(&self) -> PathBuf {
+        self.data().join("points.json")
+    }
+
+    /// The file of the classes that the student has joined, with their tokens.
+    pub fn classes_file(&self) -> PathBuf {
+        self.data().join("classes.json")
+    }
+
+    /// The file in which the first release stored the best scores.
+    pub(crate) fn legacy_progress_file(&self) -> PathBuf {
+        self.data().join("progress.json")
+    }
+
+    /// The folder of the practice exam that is in progress.
+    pub fn drill_exam(&self) -> PathBuf {
+        self.data().join("drill-exam")
+    }
+
+    /// The folder of the practice exam that has ended last.
+    pub fn ended_drill_exam(&self) -> PathBuf {
+        self.data().join("drill-exam-ended")
+    }
+
+    pub fn demonstrations(&self) -> PathBuf {
+        self.data().join("demonstrations")
+    }
+
+    pub(crate) fn journals(&self) -> PathBuf {
+        self.data().join("journals")
+    }
+
+    pub fn snapshots(&self) -> PathBuf {
+        self.data().join("snapshots")
+    }
+
+    /// Keeps other processes from assigning the folders of saved work.
+    pub(crate) fn lock_data(&self) -> io::Result<File> {
+        lock(&self.data().join("journals.lock"))
+    }
+
+    fn data(&self) -> PathBuf {
+        let home = || folder("HOME").filter(|home| home.is_dir()).map(|home| home.join(".local/share"));
+        let data = folder("XDG_DATA_HOME").or_else(home).map(|data| data.join("labkit"));
+        let made =
+            |folder: &PathBuf| fs::DirBuilder::new().recursive(true).mode(0o700).create(folder).is_ok();
+        data.filter(made).unwrap_or_else(|| self.root.clone())
+    }
+}
+
+/// Reads a folder from a variable. Relative paths are ignored, as the XDG specification requires.
+fn folder(name: &str) -> Option<PathBuf> {
+    let path = std::env::var_os(name).map(PathBuf::from);
+    path.filter(|path| path.is_absolute() && path.parent().is_some())
+}
+
+fn root() -> Result<PathBuf, Failure> {
+    if let Some(state) = folder("XDG_STATE_HOME") {
+        return Ok(state.join("labkit"));
+    }
+    if let Some(home) = folder("HOME").filter(|home| home.is_dir()) {
+        return Ok(home.join(".local/state/labkit"));
+    }
+    temporary_root()
+}
+
+fn temporary_root() -> Result<PathBuf, Failure> {
+    let temporary = std::env::temp_dir();
+    if temporary.is_dir() {
+        return Ok(temporary.join(format!("labkit-{}", nix::unistd::geteuid())));
+    }
+    Err(Failure::usage(text!("cannot find a home folder or a temporary folder for the lab's files"))
+        .next("export XDG_STATE_HOME=DIR"))
+}
+
+/// The files of one lab in the state folder.
+#[derive(Debug, Clone)]
+pub struct LabState {
+    pub name: String,
+    pub dir: PathBuf,
+}
+
+/// Says whose lab is running.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Occupant {
+    pub owner: Owner,
+    /// The name of the folder with its saved work.
+    pub(crate) work: String,
+}
+
+/// The lock that makes this process the only one that runs the lab.
+#[derive(Debug)]
+pub struct RunLock {
+    _lock: File,
+    lab: LabState,
+}
+
+impl RunLock {
+    pub fn lab(&self) -> &LabState {
+        &self.lab
+    }
+
+    /// Records the lab's [`Occupant`].
+    pub fn occupy(&self, owner: Owner, work: &str) -> Result<(), Failure> {
+        let text = serde_json::to_string(&Occupant { owner, work: work.to_owned() });
+        LabState::write_private(&self.lab.occupant_file(), &text.expect("its paths are in UTF-8"))
+    }
+}
+
+impl LabState {
+    pub fn in_folder(dir: PathBuf) -> Option<LabState> {
+        Some(LabState { name: dir.file_name()?.to_str()?.to_owned(), dir })
+    }
+
+    /// Returns `None` if the lab is not running, or if an earlier release runs it.
+    pub fn occupant(&self) -> Option<Occupant> {
+        serde_json::from_slice(&fs::read(self.occupant_file()).ok()?).ok()
+    }
+
+    pub fn mode(&self) -> Mode {
+        self.occupant().map_or(Mode::Practice, |occupant| occupant.owner.mode)
+    }
+
+    pub fn kubeconfig(&self) -> PathBuf {
+        self.dir.join("kubeconfig")
+    }
+
+    /// Folder of `ca.crt`, `client.crt` and `client.key` for etcdctl.
+    pub fn etcd(&self) -> PathBuf {
+        self.dir.join("etcd")
+    }
+
+    /// Shell script with `export` lines.
+    pub fn env(&self) -> PathBuf {
+        self.dir.join("env")
+    }
+
+    pub fn log(&self) -> PathBuf {
+        self.dir.join("daemon.log")
+    }
+
+    pub fn socket(&self) -> PathBuf {
+        self.dir.join(SOCKET)
+    }
+
+    fn occupant_file(&self) -> PathBuf {
+        self.dir.join("occupant.json")
+    }
+
+    fn pid_file(&self) -> PathBuf {
+        self.dir.join("pid")
+    }
+
+    pub fn is_running(&self) -> bool {
+        File::open(self.pid_file())
+            .is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
+    }
+
+    pub fn started_at(&self) -> Option<SystemTime> {
+        fs::metadata(self.pid_file()).and_then(|file| file.modified()).ok()
+    }
+
+    /// Deletes the files of a crashed lab, except its log. Returns `false` if the lab is running.
+    fn remove_if_stale(&self) -> bool {
+        let Ok(file) = File::open(self.pid_file()) else { return true };
+        if file.try_lock().is_err() {
+            return false;
+        }
+        self.remove_files();
+        true
+    }
+
+    /// Waits until the lab has ended. Returns `false` after the timeout.
+    pub fn wait_until_ended(&self, timeout: Duration) -> bool {
+        let step = Duration::from_millis(2);
+        let mut waited = Duration::ZERO;
+        while self.is_running() {
+            if waited >= timeout {
+                return false;
+            }
+            std::thread::sleep(step);
+            waited += step;
+        }
+        true
+    }
+
+    /// Locks the lab for this process. Returns `None` if another process runs it.
+    pub fn claim(&self) -> io::Result<Option<RunLock>> {
+        // Another process may hold the lock briefly in `is_running`, or delete the file in `remove_if_stale`.
+        for _ in 0..20 {
+            fs::DirBuilder::new().recursive(true).mode(0o700).create(&self.dir)?;
+            let mut options = OpenOptions::new();
+            let options = options.read(true).write(true).create(true).truncate(false).mode(0o600);
+            let mut file = options.open(self.pid_file())?;
+            match file.try_lock() {
+                Err(TryLockError::WouldBlock) => std::thread::sleep(Duration::from_millis(5)),
+                Err(TryLockError::Error(error)) => return Err(error),
+                Ok(()) => {
+                    if fs::metadata(self.pid_file())
+                        .is_ok_and(|now| file.metadata().is_ok_and(|m| m.ino() == now.ino()))
+                    {
+                        file.set_len(0)?;
+                        writeln!(file, "{}", std::process::id())?;
+                        let _ = fs::remove_file(self.socket());
+                        return Ok(Some(RunLock { _lock: file, lab: self.clone() }));
+                    }
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns the id of the process that runs this lab.
+    pub fn process_id(&self) -> Option<u32> {
+        let mut text = String::new();
+        File::open(self.pid_file()).ok()?.read_to_string(&mut text).ok()?;
+        text.trim().parse().ok()
+    }
+
+    /// Writes a file that only its owner can read.
+    pub fn write_private(path: &Path, text: &str) -> Result<(), Failure> {
+        write_private(path, text).map_err(|error| cannot_write(path, &error))
+    }
+
+    fn remove_files(&self) {
+        for path in [self.kubeconfig(), self.env(), self.socket(), self.occupant_file()] {
+            let _ = fs::remove_file(path);
+        }
+        let _ = fs::remove_dir_all(self.etcd());
+        let _ = fs::remove_file(self.pid_file());
+    }
+}
+
+impl Drop for RunLock {
+    /// Deletes the lab's files, and its log if that is empty.
+    fn drop(&mut self) {
+        self.lab.remove_files();
+        if fs::metadata(self.lab.log()).is_ok_and(|log| log.len() == 0) {
+            let _ = fs::remove_file(self.lab.log());
+        }
+        let _ = fs::remove_dir(&self.lab.dir);
+    }
+}
+
+const SOCKET: &str = "control.sock";
+
+/// Maximum length of a Unix socket's path that every system accepts.
+const SOCKET_PATH_MAX: usize = 100;
+
+/// Calls `act` with a path of the lab's socket that is short enough for a socket address. If the path is too long, the
+/// current directory changes during the call. This is only safe in a process with one thread.
+pub fn with_socket_path<T>(lab: &LabState, act: impl FnOnce(&Path) -> io::Result<T>) -> io::Result<T> {
+    let path = lab.socket();
+    if path.as_os_str().len() <= SOCKET_PATH_MAX {
+        return act(&path);
+    }
+    let before = std::env::current_dir();
+    std::env::set_current_dir(&lab.dir)?;
+    let done = act(Path::new(SOCKET));
+    if let Ok(before) = before {
+        std::env::set_current_dir(before)?;
+    }
+    done
+}
+
+fn write_private(path: &Path, text: &str) -> io::Result<()> {
+    if let Some(folder) = path.parent() {
+        fs::DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
+    }
+    let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path)?;
+    file.write_all(text.as_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::PermissionsExt;
+
+    use super::*;
+
+    fn state() -> (tempfile::TempDir, State) {
+        let folder = tempfile::tempdir().unwrap();
+        let state = State { root: folder.path().to_owned() };
+        (folder, state)
+    }
+
+    #[test]
+    fn a_lab_runs_only_once_and_deletes_its_files() {
+        let (_folder, state) = state();
+        let lab = state.lab("kill-the-leader");
+        let running = lab.claim().unwrap().unwrap();
+        assert!(lab.is_running() && lab.claim().unwrap().is_none());
+        assert_eq!(lab.process_id(), Some(std::process::id()));
+        LabState::write_private(&lab.kubeconfig(), "x").unwrap();
+        assert_eq!(fs::metadata(lab.kubeconfig()).unwrap().permissions().mode() & 0o777, 0o600);
+        drop(running);
+        assert!(!lab.dir.exists() && state.running().is_empty());
+    }
+
+    #[test]
+    fn files_of_a_crashed_lab_are_deleted() {
+        let (_folder, state) = state();
+        let lab = state.lab("node-dies");
+        LabState::write_private(&lab.pid_file(), "1").unwrap();
+        LabState::write_private(&lab.kubeconfig(), "x").unwrap();
+        LabState::write_private(&lab.log(), "panicked").unwrap();
+        assert!(!lab.is_running() && state.running().is_empty());
+        assert!(!lab.kubeconfig().exists() && lab.log().exists());
+    }
+
+    #[test]
+    fn a_socket_works_under_a_long_path() {
+        let (folder, _) = state();
+        let state = State { root: folder.path().join("x".repeat(120)) };
+        let lab = state.lab("kill-the-leader");
+        let _running = lab.claim().unwrap().unwrap();
+        let _listener = with_socket_path(&lab, |path| std::os::unix::net::UnixListener::bind(path)).unwrap();
+        assert!(lab.socket().exists());
+        with_socket_path(&lab, |path| std::os::unix::net::UnixStream::connect(path)).unwrap();
+    }
+}
