@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use clap::builder::{StringValueParser, TypedValueParser};
-use clap::{Arg, Command, CommandFactory};
+use clap::{Arg, Command};
 use labkit_commands::arguments::{LabSelector, OutputOptions};
 use labkit_commands::help::{self, EarlyOptions};
 use labkit_screen::{Exit, Failure, Screen};
@@ -11,7 +11,7 @@ use labkit_storage::State;
 use labkit_text::text;
 
 use crate::arguments::Global;
-use crate::commands::{Arguments, etcd};
+use crate::commands::{Arguments, clap_command, etcd};
 use crate::course;
 use crate::terminal::{self, language};
 
@@ -25,7 +25,7 @@ pub fn parse(arguments: Vec<OsString>) -> Result<(Arguments, Screen), Exit> {
         failure.exit
     })?;
     let global = Global { course: early.course, output: OutputOptions::default() };
-    let parsed = help::parse(&screen, &arguments, |screen| with_lab_names(command(screen), &global))?;
+    let parsed = help::parse(&screen, &arguments, |screen| with_lab_names(clap_command(screen), &global))?;
     Ok((parsed, screen))
 }
 
@@ -49,14 +49,6 @@ fn lab_name(global: &Global, word: String) -> String {
     course::find(global, &word).map_or(word, |found| found.folder.name().to_owned())
 }
 
-/// Builds the clap command with its help texts.
-pub fn command(screen: &Screen) -> Command {
-    let footer = text!(
-        "Run `labkit` without a command to see the course and your next step, or `labkit help COMMAND` for details."
-    );
-    help::command(screen, Arguments::command(), &footer)
-}
-
 /// Translates the flags and variables of `labkit etcd` into flags that clap knows.
 fn translate_etcd_flags(screen: &Screen, arguments: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
     let words = etcd::flags::translate(arguments, std::env::vars_os())?;
@@ -76,8 +68,8 @@ mod tests {
 
     #[test]
     fn every_command_has_a_description_and_an_example() {
-        command(&screen("en")).debug_assert();
-        let english = command(&screen("en"));
+        clap_command(&screen("en")).debug_assert();
+        let english = clap_command(&screen("en"));
         let listed = english.clone().render_help().to_string();
         for command in english.get_subcommands().filter(|command| !command.is_hide_set()) {
             let name = command.get_name();
@@ -106,7 +98,7 @@ mod tests {
         let screen = Screen::new(errors.clone(), labkit_text::Language::Ko);
         let words: Vec<OsString> =
             std::iter::once("labkit").chain(line.split(' ')).map(OsString::from).collect();
-        help::parse::<Arguments>(&screen, &words, command).unwrap_err();
+        help::parse::<Arguments>(&screen, &words, clap_command).unwrap_err();
         let report = errors.0.lock();
         assert_eq!(report.is_empty(), expected.is_empty(), "{report}");
         for part in expected {
@@ -136,7 +128,7 @@ mod tests {
 
     #[test]
     fn korean_translates_every_text() {
-        let (english, korean) = (command(&screen("en")), command(&screen("ko")));
+        let (english, korean) = (clap_command(&screen("en")), clap_command(&screen("ko")));
         untranslated(&english, &korean, "labkit");
     }
 

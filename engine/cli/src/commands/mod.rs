@@ -38,11 +38,12 @@ mod trial;
 mod up;
 mod watch;
 
-use clap::{Parser, Subcommand};
+use clap::{CommandFactory, Parser, Subcommand};
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::help::examples;
 use labkit_commands::{HostCommand, LabCommand};
 use labkit_screen::{Outcome, Screen};
+use labkit_text::text;
 
 use crate::arguments::Global;
 use crate::control::block_on;
@@ -313,6 +314,14 @@ pub enum Command {
     /// Run a command in the grader's sandbox, and connect it to its cluster.
     #[command(hide = true)]
     Relay(relay::RelayArguments),
+}
+
+/// Builds the clap command with its help texts.
+pub fn clap_command(screen: &Screen) -> clap::Command {
+    let footer = text!(
+        "Run `labkit` without a command to see the course and your next step, or `labkit help COMMAND` for details."
+    );
+    labkit_commands::help::command(screen, Arguments::command(), &footer)
 }
 
 /// Runs the command of the command line, or [`home`] if there is none.

@@ -233,7 +233,7 @@ fn graded(screen: &Screen, course: &OpenCourse, known: &mut Runs) -> Vec<Referen
 }
 
 fn program(screen: &Screen, language: Language) -> clap::Command {
-    crate::help::command(&Screen::new(screen.terminal.clone(), language))
+    super::clap_command(&Screen::new(screen.terminal.clone(), language))
 }
 
 fn by_lab(runs: &[ReferenceRun]) -> BTreeMap<String, ReferenceRun> {

@@ -8,7 +8,7 @@ use labkit_commands::arguments::LabSelector;
 use labkit_screen::{Exit, Outcome, Screen};
 
 use crate::arguments::Global;
-use crate::{course, help};
+use crate::course;
 
 #[derive(Debug, Args)]
 pub struct CompletionArguments {
@@ -34,7 +34,7 @@ pub fn script(screen: &Screen, global: &Global, shell: Shell) -> String {
         false => argument,
     };
     // The generator would also offer the hidden commands.
-    let all = help::command(screen);
+    let all = super::clap_command(screen);
     let visible = all.get_subcommands().filter(|command| !command.is_hide_set());
     let mut command = Command::new("labkit").version(env!("CARGO_PKG_VERSION")).disable_help_flag(true);
     command = command.disable_version_flag(true).args(all.get_arguments().cloned());
