@@ -136,6 +136,27 @@ test("a program and a drill continue from a backup of release f5be279c", THOROUG
   await student.sees(".drill-explanation", "Cause: ");
 });
 
+test("a link and a backup of release 02971a1e open their work", THOROUGH, async (context) => {
+  const samples = "engine/cli/tests/samples/0.2.0-02971a1e/browser";
+  const lab = `${site.url}en/${pageOf("session-9/share-a-pod")}`;
+  const student = await newStudent(context);
+  const link = new URL(await readFile(`${samples}/link.txt`, "utf8"), site.url);
+  await student.page.goto(lab + link.hash);
+  await student.sees(".lab-points", /\b5 \/ 17/);
+  await student.waitForPrompt();
+  await student.page.locator(".xterm").click();
+  await student.run("cat notes.txt");
+  await student.reads(/^my note/);
+
+  await seed(student, {});
+  await upload(student, `${samples}/kim-backup-2027-01-03.json`);
+  await student.sees(".work-status", "restored");
+  assert.equal(await student.page.getByLabel("Student ID").inputValue(), "kim");
+  assert.match((await storage(student)).local["labkit-progress:/course/:share-a-pod"], /^17 17 /);
+  await student.start(lab);
+  await student.sees(".lab-points", /\b0 \/ 17/);
+});
+
 test("My work refuses an export and a backup of a newer release, and changes nothing", THOROUGH, async (context) => {
   const student = await newStudent(context);
   await seed(student, {}, { [NAME]: SAVED });

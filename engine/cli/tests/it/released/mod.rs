@@ -5,3 +5,4 @@ mod upgrade;
 mod v0_1_0_2718534;
 mod v0_1_0_b510a86a;
 mod v0_1_0_f5be279c;
+mod v0_2_0_02971a1e;
