@@ -62,8 +62,9 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("book", &["course"]),
             ("replay", &["course"]),
             ("live", &["replay", "why", "screen"]),
+            ("practice", &["live"]),
             ("commands", &["live"]),
-            ("workbench", &["commands"]),
+            ("workbench", &["commands", "practice"]),
             ("lint", &["live"]),
             ("draft", &["lint"]),
             ("operator-trials", &["live"]),
@@ -188,7 +189,7 @@ fn the_crates_of_a_running_lab_do_no_io() {
         ("tokio::", "join select sync task time"),
     ];
     let forbidden = ["print!", "println!", "dbg!", "disallowed_methods"];
-    for folder in ["screen", "live", "commands", "workbench"].map(|name| folder("kit", name)) {
+    for folder in ["screen", "live", "practice", "commands", "workbench"].map(|name| folder("kit", name)) {
         for library in dependencies(&folder).iter().filter(|name| !name.starts_with("labkit-")) {
             assert!(libraries.split(' ').any(|allowed| allowed == library), "{folder:?} uses {library}");
         }

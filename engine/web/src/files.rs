@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_course::translations::install_catalogues;
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
-use labkit_live::practice::{self, Place};
+use labkit_practice::{Place, handout};
 use labkit_screen::Failure;
 use labkit_text::text;
 use serde::Deserialize;
@@ -28,7 +28,7 @@ pub(crate) fn load(name: &str, packed: Option<&str>, place: Option<Place>) -> Re
     // All drills share one file, which has every application.
     let folder = if folder == labkit_course::drills::FOLDER { name } else { &folder };
     let lab = install_catalogues(&files).and_then(|()| match place {
-        Some(place) => load_lab(&practice::handout(&files, folder, place)?, folder),
+        Some(place) => load_lab(&handout(&files, folder, place)?, folder),
         None => load_lab(&files, folder),
     });
     lab.map_err(Failure::diagnostics)

@@ -166,7 +166,7 @@ fn catalogues(
         }
         let Some(drills) = course::drills(&global)? else { continue };
         let selected = match &part.application {
-            Some(name) => vec![super::drill::application(&drills, name)?.clone()],
+            Some(name) => vec![labkit_practice::find_application(&drills, name)?.clone()],
             None => drills.catalogues,
         };
         catalogues.extend(selected.into_iter().map(|catalogue| (catalogue, part.cause.clone())));

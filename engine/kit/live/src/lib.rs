@@ -5,7 +5,6 @@
 //!   changed records and the points, and its [`Machine`] measures real time.
 //! - [`Restart`]: the saved work that a new world begins with. [`home`]: the student's files. [`programs`]: their programs.
 //! - [`readme`]: a lab's page as plain text. `finish`: the advice at the end of a lab.
-//! - [`practice`]: the handout and the result of a question in a practice exam.
 //!
 //! Invariant: this crate uses no files, sockets, threads, processes, environment variables or wall clock, so that it can run
 //! in a web page.
@@ -14,7 +13,6 @@ mod finish;
 pub mod home;
 mod host;
 mod lab;
-pub mod practice;
 pub mod programs;
 pub mod protocol;
 pub mod readme;

@@ -12,17 +12,18 @@ use labkit_commands::CommandHost;
 use labkit_commands::arguments::LabSelector;
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
 use labkit_course_files::course_files;
-use labkit_live::practice::{self, Place, QuestionResult};
 use labkit_live::protocol::requests;
+use labkit_practice::{Paper, Question, QuestionResult, for_review, handout};
 use labkit_screen::layout::{format_duration, millis};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_storage::files::{cannot_write, write_atomically, write_file};
+use labkit_storage::files::{cannot_read, cannot_write, create_parent, write_atomically, write_file};
 use labkit_storage::running::select_lab;
-use labkit_storage::{LabState, State, progress, real_time};
+use labkit_storage::{CourseKey, LabState, State, progress, real_time};
 use labkit_text::{Text, text};
 use labkit_work::{HomeFiles, Journal, JournalHeader};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
-use super::paper::{Paper, Question};
 use super::{DrillArguments, report};
 use crate::arguments::Global;
 use crate::commands::host::ThisComputer;
@@ -33,9 +34,15 @@ use crate::control::{ask, block_on};
 use crate::course;
 use crate::progress_bar::Progress;
 
-/// The exam that is in progress.
+const FILE: &str = "exam.json";
+
+/// The content of [`FILE`], and the folder that has it.
+#[derive(Serialize, Deserialize)]
 struct Exam {
+    course: CourseKey,
+    #[serde(flatten)]
     paper: Paper,
+    #[serde(skip)]
     folder: PathBuf,
 }
 
@@ -48,7 +55,7 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) 
         Ok(Some(exam)) if arguments.flag => exam.flag(screen),
         Ok(Some(exam)) if arguments.list => Ok(report::print_list(screen, &exam.paper)),
         Ok(Some(exam)) if !arguments.fresh => exam.proceed(screen, global),
-        Ok(None) if arguments.list => Ok(report::print(screen, &ended()?.0)),
+        Ok(None) if arguments.list => Ok(report::print(screen, &ended()?.paper)),
         Ok(None) if arguments.finish || arguments.flag => Err(no_exam()),
         Err(failure) if !arguments.fresh => Err(failure),
         earlier => {
@@ -79,7 +86,7 @@ pub fn next(screen: &Screen, global: &Global) -> Outcome {
     if let Some(index) = exam.paper.following() {
         return exam.open(screen, global, index);
     }
-    if exam.paper.is_time_up() {
+    if exam.is_time_up() {
         return exam.finish(screen, global);
     }
     if !screen.json && exam.paper.questions.iter().any(|question| question.is_flagged) {
@@ -104,7 +111,7 @@ pub fn goto(screen: &Screen, global: &Global, number: &str) -> Outcome {
 /// Describes the exam that is in progress, if there is one.
 pub fn reminder() -> Option<Text> {
     let paper = Exam::load().ok()??.paper;
-    if paper.is_time_up() {
+    if paper.is_time_up(real_time::date()) {
         return Some(text!(
             "The time of your practice exam is up. For your report, run labkit drill --exam."
         ));
@@ -119,10 +126,9 @@ pub fn reminder() -> Option<Text> {
 
 /// Opens a question of the last exam as an ordinary lab, with the student's work.
 fn review(screen: &Screen, global: &Global, number: &str) -> Outcome {
-    let (paper, folder) = ended()?;
+    let Exam { course, paper, folder } = ended()?;
     let question = &paper.questions[paper.index_of(number)?];
-    let global =
-        &Global { course: paper.course.folder.clone().or_else(|| global.course.clone()), ..global.clone() };
+    let global = &Global { course: course.folder.or_else(|| global.course.clone()), ..global.clone() };
     let (found, place) = (course::find(global, &question.lab)?, State::open()?.lab(&question.lab));
     if place.is_running() {
         start::require_same_lab(&place, &found)?;
@@ -135,10 +141,10 @@ fn review(screen: &Screen, global: &Global, number: &str) -> Outcome {
     shell::run(screen, global, &ShellArguments { lab: Some(arguments.lab), ..Default::default() })
 }
 
-fn ended() -> Result<(Paper, PathBuf), Failure> {
+fn ended() -> Result<Exam, Failure> {
     let folder = State::open()?.ended_drill_exam();
     let none = || Failure::usage(text!("you have not finished a practice exam")).next("labkit drill --exam");
-    Ok((Paper::load(&folder)?.ok_or_else(none)?, folder))
+    Exam::read(folder)?.ok_or_else(none)
 }
 
 fn snapshot_file(folder: &Path, question: &Question) -> PathBuf {
@@ -163,30 +169,42 @@ fn remove(folder: &Path) -> Result<(), Failure> {
 
 impl Exam {
     fn draw(global: &Global, level: usize) -> Result<Exam, Failure> {
-        let (all, course) = super::load(global)?;
-        let plan = all.exam.as_ref().ok_or_else(|| {
-            Failure::usage(text!("this course has no practice exam"))
-                .next(text!("its author can define one in drills/exam.yaml"))
-        })?;
+        let (drills, course) = super::load(global)?;
         let state = State::open()?;
         let scores = progress::best_scores(&state, &course)?;
-        let mut paper = Paper::draw(&all, plan, course, scores, level)?;
+        let mut paper = Paper::draw(&drills, &scores, level, real_time::date(), super::random_seed())?;
         // A course can take the built-in drills without the labs that teach them.
         let outline = course::outline(global)?;
         for question in &mut paper.questions {
             question.taught_in.take_if(|lab| outline.lab(lab).is_err());
         }
-        Ok(Exam { paper, folder: state.drill_exam() })
+        Ok(Exam { course, paper, folder: state.drill_exam() })
     }
 
+    /// Loads the exam that is in progress.
     fn load() -> Result<Option<Exam>, Failure> {
-        let folder = State::open()?.drill_exam();
-        let paper = Paper::load(&folder).map_err(|failure| failure.next(start_over()))?;
-        Ok(paper.map(|paper| Exam { paper, folder }))
+        Exam::read(State::open()?.drill_exam()).map_err(|failure| failure.next(start_over()))
+    }
+
+    fn read(folder: PathBuf) -> Result<Option<Exam>, Failure> {
+        let file = folder.join(FILE);
+        if !file.exists() {
+            return Ok(None);
+        }
+        let read = || -> std::io::Result<Exam> { Ok(serde_json::from_slice(&fs::read(&file)?)?) };
+        let exam = read().map_err(|error| cannot_read(&file, &error))?;
+        Ok(Some(Exam { folder, ..exam }))
     }
 
     fn save(&self) -> Result<(), Failure> {
-        self.paper.save(&self.folder)
+        let file = self.folder.join(FILE);
+        let written = create_parent(&file)
+            .and_then(|()| write_atomically(&file, json!(self).to_string().as_bytes(), 0o600));
+        written.map_err(|error| cannot_write(&file, &error))
+    }
+
+    fn is_time_up(&self) -> bool {
+        self.paper.is_time_up(real_time::date())
     }
 
     fn handout(&self, index: usize) -> PathBuf {
@@ -202,7 +220,7 @@ impl Exam {
 
     /// Leaves the current question, and opens a shell for another.
     fn open(mut self, screen: &Screen, global: &Global, index: usize) -> Outcome {
-        if self.paper.current() != Some(index) && !self.paper.is_time_up() {
+        if self.paper.current() != Some(index) && !self.is_time_up() {
             self.grade_current(screen, global)?;
             self.paper.opened = Some(index);
             self.save()?;
@@ -218,7 +236,7 @@ impl Exam {
 
     /// Opens a shell for the current question, or ends the exam if no question or no time is left.
     fn proceed(self, screen: &Screen, global: &Global) -> Outcome {
-        let Some(index) = self.paper.current().filter(|_| !self.paper.is_time_up()) else {
+        let Some(index) = self.paper.current().filter(|_| !self.is_time_up()) else {
             return self.finish(screen, global);
         };
         let path = self.handout(index);
@@ -236,7 +254,7 @@ impl Exam {
 
     fn finish(mut self, screen: &Screen, global: &Global) -> Outcome {
         self.grade_current(screen, global)?;
-        if self.paper.is_time_up() && !screen.json {
+        if self.is_time_up() && !screen.json {
             screen.print_prose(text!("The time is up. Only the work that you did in time counts."));
         }
         let ended = State::open()?.ended_drill_exam();
@@ -247,17 +265,15 @@ impl Exam {
 
     /// Loads a question with its checks.
     fn original(&self, index: usize) -> Result<LabFolder, Failure> {
-        let files = course_files(self.paper.course.folder.as_deref());
+        let files = course_files(self.course.folder.as_deref());
         load_lab(files.as_ref(), &self.paper.questions[index].folder())
             .map_err(|problems| Failure::diagnostics(problems).next(start_over()))
     }
 
     fn write_handout(&self, index: usize) -> Result<(), Failure> {
         let (source, folder) =
-            (course_files(self.paper.course.folder.as_deref()), self.paper.questions[index].folder());
-        let place =
-            Place { attempt: self.paper.attempt, number: index + 1, total: self.paper.questions.len() };
-        let MemoryFiles(files) = practice::handout(source.as_ref(), &folder, place)
+            (course_files(self.course.folder.as_deref()), self.paper.questions[index].folder());
+        let MemoryFiles(files) = handout(source.as_ref(), &folder, self.paper.place(index))
             .map_err(|problems| Failure::diagnostics(problems).next(start_over()))?;
         let mut files = Vec::from_iter(files);
         // This file comes last, because it shows that the question has begun.
@@ -281,7 +297,7 @@ impl Exam {
         let files = ask(screen, &place, requests::Submit {})?.files.into_iter();
         let snapshot = ask(screen, &place, requests::Snapshot { name: None })?;
         let journal = Journal { header: JournalHeader::default(), snapshot, files: HomeFiles::default() };
-        let snapshot = practice::for_review(journal, &lab);
+        let snapshot = for_review(journal, &lab);
         let file = snapshot_file(&self.folder, &self.paper.questions[index]);
         write_atomically(&file, snapshot.as_bytes(), 0o600).map_err(|error| cannot_write(&file, &error))?;
         let spinner = Progress::spinning(screen);
@@ -291,7 +307,7 @@ impl Exam {
         let score = self.paper.questions[index].record(result);
         drop(spinner);
         stop::end(screen, &place, true)?;
-        progress::record(screen, &self.paper.course, lab.name(), score);
+        progress::record(screen, &self.course, lab.name(), score);
         self.save()
     }
 }

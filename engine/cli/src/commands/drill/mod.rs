@@ -1,28 +1,32 @@
 //! `labkit drill`: draws an incident and opens a shell for it, or explains it.
 //!
-//! - [`history`]: the causes that the student has repaired, and the choice of the next drill.
-//! - [`exam`]: the practice exam. [`paper`]: its questions and their state. [`report`]: its result.
+//! - [`history`]: prints the causes that the student has repaired.
+//! - [`exam`]: stores the practice exam, and runs its labs. [`report`]: prints its result.
+//!
+//! The rules are in [`labkit_practice`].
 
 pub(super) mod exam;
 mod history;
-mod paper;
 mod report;
 
+use std::hash::{BuildHasher, RandomState};
+
 use clap::Args;
-use labkit_course::drills::{Catalogue, Drill, Drills, MAIN};
+use labkit_course::drills::{Drill, Drills};
 use labkit_course::load_lab;
 use labkit_live::BestScore;
 use labkit_live::protocol::requests;
+use labkit_practice::{DrillFilter, History, choose_drill, find_drill};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_sim::Seed;
 use labkit_storage::{CourseKey, State, progress};
-use labkit_text::{Text, text};
+use labkit_text::text;
 use serde_json::json;
 
 use super::shell::{self, ShellArguments};
 use crate::arguments::Global;
 use crate::control::ask;
 use crate::course;
-use history::History;
 
 #[derive(Debug, Args)]
 pub struct DrillArguments {
@@ -71,14 +75,19 @@ pub fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) -> Outc
         return exam::run(screen, global, arguments);
     }
     let (drills, course) = load(global)?;
-    let history = History::of(&drills, progress::best_scores(&State::open()?, &course)?);
+    let history = History::of(&drills, &progress::best_scores(&State::open()?, &course)?);
     if arguments.history {
-        history.print(screen);
+        history::print(screen, &history);
         return Ok(Exit::Passed);
     }
+    let filter = DrillFilter {
+        application: arguments.application.as_deref(),
+        topic: arguments.topic.as_deref(),
+        level: arguments.level.into(),
+    };
     let drill = match &arguments.number {
-        Some(word) => find(&drills, word)?,
-        None => draw(&drills, &history, arguments)?,
+        Some(word) => find_drill(&drills, word)?,
+        None => choose_drill(&drills, &history, filter, random_seed())?,
     };
     if arguments.explain {
         return explain(screen, &course, &history, &drill);
@@ -95,52 +104,8 @@ fn load(global: &Global) -> Result<(Drills, CourseKey), Failure> {
     Ok((drills, course::key_of(global)?))
 }
 
-pub(super) fn application<'a>(drills: &'a Drills, name: &str) -> Result<&'a Catalogue, Failure> {
-    drills.catalogue(name).ok_or_else(|| {
-        let describe = |own: &Catalogue| own.title.map(|title| format!("{} ({title})", own.application));
-        let known = Text::joined(&Vec::from_iter(drills.catalogues.iter().map(describe)), ", ");
-        Failure::usage(text!("the drills have no application {name}")).next(text!("choose one of: {known}"))
-    })
-}
-
-/// Finds a drill by a word such as `042`, `Ledger-42` or `drill-42`.
-fn find<'a>(drills: &'a Drills, word: &str) -> Result<Drill<'a>, Failure> {
-    let lowercase = word.to_lowercase();
-    let id = lowercase.strip_prefix("drill-").unwrap_or(&lowercase);
-    let (name, digits) = id.rsplit_once('-').unwrap_or((MAIN, id));
-    let number = digits.parse().map_err(|_| {
-        Failure::usage(text!("{word} is not the number of a drill"))
-            .next(text!("enter a number such as 42 or NAME-42, or draw one with --application NAME"))
-    })?;
-    Ok(application(drills, name)?.draw(number))
-}
-
-/// Chooses a drill with the topic, the application and the level.
-fn draw<'a>(
-    drills: &'a Drills,
-    history: &History<'a>,
-    arguments: &DrillArguments,
-) -> Result<Drill<'a>, Failure> {
-    let (topic, level) = (arguments.topic.as_deref().map(str::to_lowercase), usize::from(arguments.level));
-    if let Some(topic) = topic.as_deref().filter(|topic| !drills.topics().contains(topic)) {
-        let known = Vec::from_iter(drills.topics()).join(", ");
-        return Err(
-            Failure::usage(text!("no drill has the topic {topic}")).next(text!("choose one of: {known}"))
-        );
-    }
-    let catalogues = match &arguments.application {
-        Some(name) => std::slice::from_ref(application(drills, &name.to_lowercase())?),
-        None => &drills.catalogues[..],
-    };
-    let pool = catalogues.iter().flat_map(Catalogue::pool);
-    let of_topic: Vec<_> = pool.filter(|drill| topic.iter().all(|topic| drill.has_topic(topic))).collect();
-    history.choose(of_topic.iter().filter(|drill| drill.level == level)).cloned().ok_or_else(|| {
-        Failure::usage(text!("there is no such drill at level {level}")).next(if of_topic.is_empty() {
-            text!("this application has no cause from that topic; omit --application")
-        } else {
-            text!("choose a higher --level")
-        })
-    })
+fn random_seed() -> Seed {
+    Seed(RandomState::new().hash_one(std::process::id()))
 }
 
 fn explain(screen: &Screen, course: &CourseKey, history: &History<'_>, drill: &Drill<'_>) -> Outcome {

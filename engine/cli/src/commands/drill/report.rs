@@ -1,12 +1,11 @@
-//! The list of a practice exam's questions, and its result by domain.
+//! Prints the list of a practice exam's questions, and its result by domain.
 
 use std::collections::BTreeSet;
 
+use labkit_practice::{DomainScore, ExamScore, Paper, Question, mean_percent};
 use labkit_screen::{Exit, Screen, Style};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
-
-use super::paper::{Paper, Question};
 
 /// A question with its number.
 type Numbered<'a> = (usize, &'a Question);
@@ -14,14 +13,8 @@ type Numbered<'a> = (usize, &'a Question);
 /// Shows where the student has been. It reveals no domain and no score.
 pub(super) fn print_list(screen: &Screen, paper: &Paper) -> Exit {
     let current = paper.current().map(|index| index + 1);
-    let numbers = |is_listed: fn(&Question) -> bool| {
-        Vec::from_iter(
-            (1..).zip(&paper.questions).filter(|(_, own)| is_listed(own)).map(|(number, _)| number),
-        )
-    };
-    let (flagged, mut unopened): (Vec<usize>, Vec<usize>) =
-        (numbers(|own| own.is_flagged), numbers(|own| own.score.is_none()));
-    unopened.retain(|number| Some(*number) != current);
+    let flagged = paper.flagged();
+    let unopened = paper.unopened();
     let total = paper.questions.len();
     if screen.json {
         screen.print_json(
@@ -41,32 +34,30 @@ pub(super) fn print_list(screen: &Screen, paper: &Paper) -> Exit {
     Exit::Passed
 }
 
-/// Returns the mean score. Every question has the same weight, because the domains' weights decided how many were drawn.
-fn percent(questions: &[Numbered<'_>]) -> u32 {
-    let scores = questions.iter().filter_map(|(_, question)| question.score);
-    let sum: u32 = scores.map(|score| 100 * score.points / score.points_max.max(1)).sum();
-    sum / questions.len().max(1) as u32
-}
-
 pub(super) fn print(screen: &Screen, paper: &Paper) -> Exit {
-    let all = Vec::from_iter((1..).zip(&paper.questions));
-    let (score, needed) = (percent(&all), paper.pass_percent);
-    let exit = if score >= needed { Exit::Passed } else { Exit::Failed };
-    let of_domain = |index| Vec::from_iter(all.iter().copied().filter(|(_, own)| own.domain == index));
-    let domains = paper.domains.iter().enumerate().map(|(index, title)| (title, of_domain(index)));
-    let domains = domains.filter(|(_, questions)| !questions.is_empty());
+    let result = ExamScore::of(&paper.questions, paper.pass_percent);
+    let score = result.percent;
+    let needed = result.pass_percent;
+    let exit = if result.passed { Exit::Passed } else { Exit::Failed };
+    let domains = result.domains.iter().filter_map(|&DomainScore { domain, percent }| {
+        let questions = Vec::from_iter(paper.numbered().filter(|(_, question)| question.domain == domain));
+        Some((paper.domains.get(domain)?, percent, questions))
+    });
     if screen.json {
-        let domains = Vec::from_iter(domains.map(|(title, questions)| domain_as_json(title, &questions)));
+        let domains = Vec::from_iter(
+            domains.map(|(title, percent, questions)| domain_as_json(title, percent, &questions)),
+        );
         screen.print_json(
-            &json!({"percent": score, "passPercent": needed, "passed": score >= needed, "domains": domains}),
+            &json!({"percent": score, "passPercent": needed, "passed": result.passed, "domains": domains}),
         );
         return exit;
     }
-    all.iter()
+    paper
+        .numbered()
         .filter(|(_, own)| own.score.is_some_and(|score| !score.is_full()))
-        .for_each(|own| explain(screen, *own));
-    for (title, questions) in domains {
-        screen.print(format!("{}: {}%", screen.paint(Style::Bold, title), percent(&questions)));
+        .for_each(|own| explain(screen, own));
+    for (title, percent, questions) in domains {
+        screen.print(format!("{}: {percent}%", screen.paint(Style::Bold, title)));
         questions.into_iter().for_each(|question| screen.print_indented("  ", line(screen, question)));
     }
     let (style, verdict) = match exit {
@@ -81,7 +72,7 @@ pub(super) fn print(screen: &Screen, paper: &Paper) -> Exit {
     exit
 }
 
-fn domain_as_json(title: &Text, questions: &[Numbered<'_>]) -> Value {
+fn domain_as_json(title: &Text, percent: u32, questions: &[Numbered<'_>]) -> Value {
     let result = |(number, own): &Numbered<'_>| {
         json!({
             "number": number,
@@ -96,9 +87,10 @@ fn domain_as_json(title: &Text, questions: &[Numbered<'_>]) -> Value {
     let topics = BTreeSet::from_iter(questions.iter().map(|(_, own)| &own.topic)).into_iter().map(|topic| {
         let own = Vec::from_iter(questions.iter().copied().filter(|(_, own)| own.topic == *topic));
         let topic = topic.as_deref().unwrap_or("questions");
-        json!({"topic": topic, "percent": percent(&own), "drills": Vec::from_iter(own.iter().map(result))})
+        let percent = mean_percent(own.iter().map(|(_, question)| *question));
+        json!({"topic": topic, "percent": percent, "drills": Vec::from_iter(own.iter().map(result))})
     });
-    json!({"title": title, "percent": percent(questions), "topics": Vec::from_iter(topics)})
+    json!({"title": title, "percent": percent, "topics": Vec::from_iter(topics)})
 }
 
 fn explain(screen: &Screen, numbered @ (_, question): Numbered<'_>) {

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use labkit_course::PictureView;
-use labkit_live::practice::Place;
 use labkit_live::protocol::{ErrorReply, Reply};
+use labkit_practice::Place;
 use labkit_screen::Failure;
 use labkit_text::{Language, Text, text};
 use serde::{Deserialize, Serialize};

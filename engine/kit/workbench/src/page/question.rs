@@ -2,7 +2,7 @@
 
 use labkit_course::{LabFolder, MemoryFiles};
 use labkit_live::Snapshot;
-use labkit_live::practice::{QuestionResult, for_review};
+use labkit_practice::{QuestionResult, for_review};
 use labkit_screen::Failure;
 use labkit_text::{Language, text};
 use labkit_work::{Journal, Work, WorkError};

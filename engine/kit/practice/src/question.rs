@@ -1,8 +1,9 @@
-//! One question of a practice exam: its handout and its result. A terminal and a page draw the questions, and keep the
-//! results.
+//! One question of a practice exam: its handout and its result.
 
 use labkit_course::page::{Page, Reader};
 use labkit_course::{Files, LabFolder, MemoryFiles, drill_files, files_below, is_of_solutions, load_lab};
+use labkit_live::session::load_submission;
+use labkit_live::{Snapshot, grading_digest};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_replay::{GradeOptions, grade};
 use labkit_reports::exam_attempt::ExamAttempt;
@@ -13,10 +14,6 @@ use labkit_work::Journal;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-
-use crate::restart::grading_digest;
-use crate::session::load_submission;
-use crate::session::snapshot::Snapshot;
 
 /// The place of a question in a practice exam.
 #[derive(Debug, Clone, Copy, PartialEq, Deserialize, JsonSchema)]

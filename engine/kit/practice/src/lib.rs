@@ -1,0 +1,23 @@
+//! The rules of drills and of the practice exam, for a terminal and for a page.
+//!
+//! - `history`: the causes that a student has repaired. `choice`: selects a single drill.
+//! - `draw`: draws the questions of an exam. `paper`: their state, and the order in which they are opened.
+//! - `question`: the handout of one question, and its result. `score`: the result of the exam, by domain.
+//!
+//! Invariant: this crate stores nothing and prints nothing. The host supplies the date, the random seed and the
+//! student's earlier scores, and the same input gives the same exam.
+
+mod choice;
+mod draw;
+mod history;
+mod paper;
+mod question;
+mod score;
+#[cfg(test)]
+mod tests;
+
+pub use choice::{DrillFilter, choose_drill, find_application, find_drill};
+pub use history::{History, Strength, is_repaired};
+pub use paper::{Paper, Question};
+pub use question::{Miss, Place, QuestionResult, for_review, handout};
+pub use score::{DomainScore, ExamScore, mean_percent};
