@@ -1,6 +1,7 @@
 // Takes a practice exam in the page of the drills.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { launch, serveFolder } from "./browser.js";
 import { SITE } from "./site.js";
@@ -14,10 +15,27 @@ after(() => Promise.all([browser.close(), site.close()]));
 const storedPaper = (page) =>
   page.evaluate(() => Object.entries(localStorage).find(([key]) => key.endsWith("exam-paper")) ?? ["", ""]);
 
-test("a practice exam keeps the work in each question, explains a miss, and reopens its cluster", async () => {
+/** A short exam in progress, the same one after its end, and the seen questions, as release 02971a1e stores them. */
+const RELEASED = JSON.parse(
+  await readFile("engine/cli/tests/samples/0.2.0-02971a1e/browser/practice-exam.json", "utf8"),
+);
+
+/** Opens the page of the drills with these records in its storage. @param {Record<string, unknown>} records */
+async function studentWith(records) {
   const page = await browser.newPage();
-  const student = new Student(page);
   await page.goto(`${site.url}en/drills.html`);
+  await page.evaluate((records) => {
+    for (const [name, value] of Object.entries(records)) {
+      localStorage.setItem(`labkit:/course/:practice-exam-${name}`, JSON.stringify(value));
+    }
+  }, records);
+  await page.reload();
+  return new Student(page);
+}
+
+test("a practice exam keeps the work in each question, explains a miss, and reopens its cluster", async () => {
+  const student = await studentWith({ seen: RELEASED.seen });
+  const { page } = student;
   await student.press("Start an exam");
   await student.sees("h1", "question 1 of 16");
   const [key, text] = await storedPaper(page);
@@ -25,6 +43,8 @@ test("a practice exam keeps the work in each question, explains a miss, and reop
   const paper = JSON.parse(text);
   assert.equal(new Set(paper.questions.map(({ lab }) => lab)).size, 16);
   assert.equal(new Set(paper.questions.map(({ domain }) => domain)).size, 5);
+  const hasUnseen = paper.questions.some(({ lab }) => lab === "q-shared-files");
+  assert.ok(hasUnseen, "the only question on storage that the reader has not seen is drawn");
 
   // The test knows how to answer only this question.
   paper.questions[1] = { lab: "q-app-settings", domain: 3 };
@@ -57,12 +77,13 @@ test("a practice exam keeps the work in each question, explains a miss, and reop
   assert.deepEqual(student.errors, []);
 });
 
-test("an exam whose time is up shows its report before a new one can replace it", async () => {
-  const page = await browser.newPage();
-  const student = new Student(page);
-  await page.goto(`${site.url}en/drills.html`);
-  await student.press("Start an exam");
-  await student.sees("h1", "question 1 of 16");
+test("an exam of release 02971a1e continues, and shows its report before a new one can replace it", async () => {
+  const attempt = { ...RELEASED.paper.attempt, started: new Date().toISOString().replace(/\.\d+/, "") };
+  const student = await studentWith({ paper: { ...RELEASED.paper, attempt } });
+  const { page } = student;
+  await page.getByText("Continue the exam").click();
+  await student.sees("h1", "question 1 of 3");
+  await student.sees(".practice-navigation .flagged", "1");
   const [key, text] = await storedPaper(page);
   const paper = JSON.parse(text);
   paper.attempt.started = "2020-01-01T00:00:00Z";
@@ -75,5 +96,19 @@ test("an exam whose time is up shows its report before a new one can replace it"
   await student.sees(".practice-verdict", "You did not pass: 0%");
   await page.getByText("Back to the drills").click();
   await student.sees(".practice-offer", /Show the last report.*Start an exam/s);
+  assert.deepEqual(student.errors, []);
+});
+
+test("the report of release 02971a1e gets its score, and then needs no engine", async () => {
+  const student = await studentWith({ paper: RELEASED.endedPaper });
+  const { page } = student;
+  await page.getByText("Show the last report").click();
+  await student.sees(".practice-verdict", "You did not pass: 33%");
+  let workers = 0;
+  page.on("worker", () => workers++);
+  await page.reload();
+  await student.sees("h2", "Troubleshooting: 100%");
+  await student.sees(".practice-result", "The CronJob is still suspended");
+  assert.equal(workers, 0);
   assert.deepEqual(student.errors, []);
 });

@@ -34,13 +34,15 @@ self.onmessage = ({ data: first }) => {
 /** @param {string} first The page's first message. */
 async function run(first) {
   const { type, lab, storageKey } = JSON.parse(first);
-  const loaded = await Promise.all([loading, loadFiles(lab ?? null)]).catch((error) => {
+  const entry = type === "drawExam" ? "drills" : (lab ?? null);
+  const loaded = await Promise.all([loading, loadFiles(entry)]).catch((error) => {
     end(error instanceof WebAssembly.CompileError ? "unsupported" : "download", error);
   });
   if (!loaded) return;
   const [module, { paths, files }] = loaded;
   if (type === "work") return answerOnce(module, "answer", [first]);
   if (type === "question") return answerOnce(module, "grade_question", [first, ...files]);
+  if (type === "drawExam" || type === "scoreExam") return answerOnce(module, "practice_exam", [first, ...files]);
   // Each path contains the hash of its file.
   const owner = JSON.stringify([(await edition).module?.path, paths, storageKey]);
   const storage = storageKey ? { store: browserStore, owner } : undefined;
@@ -66,7 +68,7 @@ async function runLab(lab, start) {
 }
 
 /**
- * Answers a message about saved work, which needs no running lab.
+ * Answers a message that needs no running lab.
  * @param {WebAssembly.Module} module @param {string} name The exported function. @param {string[]} input
  */
 async function answerOnce(module, name, input) {

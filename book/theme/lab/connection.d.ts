@@ -1,6 +1,16 @@
 // The page's side of the connection to a lab. The messages themselves are in protocol.d.ts.
 
-import type { FromGrader, FromPage, GradeQuestion, Reply, Requests, Results, ToPage, WorkQuestions } from "./protocol";
+import type {
+  ExamRequest,
+  FromGrader,
+  FromPage,
+  GradeQuestion,
+  Reply,
+  Requests,
+  Results,
+  ToPage,
+  WorkQuestions,
+} from "./protocol";
 
 export type Verb = keyof Requests;
 
@@ -34,7 +44,7 @@ export type Listener = {
   onProgress(bytes: { loaded: number; total: number }): void;
   onClose(halt: Halt): void;
 };
-export type Connection = { send(message: FromPage | WorkQuestions | GradeQuestion): void; close(): void };
+export type Connection = { send(message: FromPage | WorkQuestions | GradeQuestion | ExamRequest): void; close(): void };
 
 /** A program that runs labs: `labkit book serve`, or the engine in a worker. */
 export type Host = NativeHost | WorkerHost;

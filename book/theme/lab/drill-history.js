@@ -1,5 +1,5 @@
-// Derives the reader's history from the points of the drills in local storage. `labkit drill` applies the same rules in
-// `engine/cli/src/commands/drill/history.rs`.
+// Derives the reader's history from the points of the drills in local storage. The page shows it, and chooses a single
+// drill, before the engine is loaded. The engine has the same rules in `engine/kit/practice/src/history.rs`.
 
 import { isDone, progressOf } from "../book/progress.js";
 
@@ -8,18 +8,17 @@ import { isDone, progressOf } from "../book/progress.js";
  * @property {string} name
  * @property {string} title
  * @property {string[]} topics The topic of each cause.
- * @property {string[]} titles The title of each cause.
  * @property {number[][]} drills For each number from 1: the level, and then the indexes of the causes.
  *
- * @typedef {{topic: string, title: string, result: "repaired" | "failed" | "unseen", changed: number}} Cause Its latest result.
- * @typedef {{id: string, application: string, level: number, causes: Cause[], isTried: boolean}} Drill
+ * @typedef {{topic: string, result: "repaired" | "failed" | "unseen", changed: number}} Cause Its latest result.
+ * @typedef {{id: string, level: number, causes: Cause[], isTried: boolean}} Drill
  */
 
 /** @param {Application[]} applications @returns {{causes: Cause[], drills: Drill[]}} */
 export function readHistory(applications) {
-  const histories = applications.map(({ name, topics, titles, drills: rows }) => {
+  const histories = applications.map(({ name, topics, drills: rows }) => {
     /** @type {Cause[]} */
-    const all = topics.map((topic, index) => ({ topic, title: titles[index], result: "unseen", changed: 0 }));
+    const all = topics.map((topic) => ({ topic, result: "unseen", changed: 0 }));
     const drills = rows.map(([level, ...indexes], index) => {
       const id = name === "main" ? `${index + 1}` : `${name}-${index + 1}`;
       const [causes, progress] = [indexes.map((own) => all[own]), progressOf(`drill-${id}`)];
@@ -28,7 +27,7 @@ export function readHistory(applications) {
         cause.result = isDone(progress) && !progress.gaveUp ? "repaired" : "failed";
         cause.changed = progress.changed;
       }
-      return { id, application: name, level, causes, isTried: progress !== null };
+      return { id, level, causes, isTried: progress !== null };
     });
     return { causes: all, drills };
   });

@@ -29,7 +29,7 @@ export async function mount(place) {
     const text = t("There is no drill {typed}. Enter a number such as {example}.", { typed, example });
     place.append(element("p", { class: "notice failed", role: "alert" }, text));
   }
-  place.append(plan && !id ? await offerExam(plan, applications) : "", strength(applications, !id));
+  place.append(plan && !id ? await offerExam(plan) : "", strength(applications, !id));
   if (!id) return;
   const note = element("p", {}, t("In your own terminal: "), element("code", {}, `labkit drill ${id}`));
   const start = element("div", { class: "lab-start", "data-lab": `drill-${id}` }, note);

@@ -1,13 +1,15 @@
 // The practice exam on the page of the drills. `?exam=3` is its third question, and `?exam=report` its result. Each
 // question is a page load, and continues from its own saved work.
 
-import { t } from "../book/messages.js";
+import { language, t } from "../book/messages.js";
 import { element, isCopy, loadStyle } from "../book/page.js";
-import { askToChoose, button } from "./controls.js";
+import { askToChoose, button, messageOf } from "./controls.js";
 import { findWorkerHost } from "./host.js";
 import { mount as mountLab, startQuestion } from "./main.js";
-import { beginExam, changePaper, isTimeUp, readPaper } from "./practice-paper.js";
+import { askOnce } from "./practice-engine.js";
+import { beginExam, changePaper, earlierResults, isTimeUp, readPaper } from "./practice-paper.js";
 
+/** @import { Host } from "./connection" */
 /** @import { Paper, Plan } from "./practice-paper.js" */
 
 const loadStyles = () =>
@@ -17,15 +19,16 @@ const loadStyles = () =>
 const linkTo = (label, view, classes = "") =>
   element("a", { class: `button ${classes}`, href: `?exam=${view}` }, label);
 
-/** Creates the buttons that start or continue an exam. @param {Plan} plan @param {import("./drill-history.js").Application[]} applications */
-export async function offerExam(plan, applications) {
+/** Creates the buttons that start or continue an exam. @param {Plan} plan */
+export async function offerExam(plan) {
   const paper = readPaper();
   const summary = t("Practice exam: {count} questions in {minutes} minutes", {
     count: plan.count,
     minutes: plan.minutes,
   });
   const row = element("p", { class: "practice-offer" }, element("span", {}, summary));
-  if (!(await findWorkerHost())) {
+  const host = await findWorkerHost();
+  if (!host) {
     row.append(element("code", {}, "labkit drill --exam"));
     return row;
   }
@@ -34,13 +37,45 @@ export async function offerExam(plan, applications) {
     row.append(linkTo(isTimeUp(paper) ? t("Show the report") : t("Continue the exam"), 1, "primary"));
     return row;
   }
+  const status = element("span", { class: "muted", role: "status" });
+  const failure = element("p", { class: "notice failed", role: "alert" });
   const begin = async () => {
-    if (await beginExam(plan, applications).catch(() => false)) return location.assign("?exam=1");
-    const text = t("A practice exam needs the browser's storage. Allow this site to store data, and try again.");
-    row.after(element("p", { class: "notice failed", role: "alert" }, text));
+    if (start.ariaBusy) return;
+    start.ariaBusy = "true";
+    failure.remove();
+    try {
+      await drawExam(host, status);
+      location.assign("?exam=1");
+    } catch (error) {
+      failure.textContent = messageOf(error);
+      row.after(failure);
+    }
+    status.textContent = "";
+    start.ariaBusy = null;
   };
-  row.append(paper ? linkTo(t("Show the last report"), "report") : "", button(t("Start an exam"), begin));
+  const start = button(t("Start an exam"), begin);
+  row.append(paper ? linkTo(t("Show the last report"), "report") : "", start, status);
   return row;
+}
+
+/** Stores a new exam. Its time starts after the download of the engine. @param {Host} host @param {HTMLElement} status */
+async function drawExam(host, status) {
+  const seen = await usingStorage(earlierResults);
+  const paper = await askOnce(host, { type: "drawExam", language, seen }, ({ loaded, total }) => {
+    const megabytes = `${(loaded / 1e6).toFixed(1)} / ${(total / 1e6).toFixed(1)} MB`;
+    status.textContent = loaded < total ? `${t("Downloading the cluster")}: ${megabytes}` : "";
+  });
+  await usingStorage(() => beginExam(paper));
+}
+
+/** Replaces an error of the storage with advice. @template T @param {() => T} use @returns {Promise<Awaited<T>>} */
+async function usingStorage(use) {
+  try {
+    return await use();
+  } catch (cause) {
+    const text = t("A practice exam needs the browser's storage. Allow this site to store data, and try again.");
+    throw new Error(text, { cause });
+  }
 }
 
 /** Replaces the page's text if its address names a part of an exam. @param {Plan} plan @param {URLSearchParams} query */
@@ -64,7 +99,6 @@ export async function showExam(plan, query) {
   if (paper.hasEnded || isTimeUp(paper)) {
     const { showReport } = await import("./practice-report.js");
     await showReport(main, plan, paper, host);
-    changePaper((stored) => Object.assign(stored, { hasEnded: true }));
     return true;
   }
   const asked = Number(query.get("exam"));

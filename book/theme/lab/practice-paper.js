@@ -1,33 +1,30 @@
-// The questions of one practice exam, and their place in the storage. `labkit drill --exam` draws by the same rules in
-// `engine/cli/src/commands/drill/paper.rs`.
+// Stores the questions of one practice exam, and the reader's earlier results. The rules of the exam are in
+// `engine/kit/practice`.
 
 import { store, stored } from "../book/page.js";
-import { choose, readHistory } from "./drill-history.js";
+import { isDone, labsWithProgress, progressOf } from "../book/progress.js";
+import { isDrill } from "../engine/edition.js";
 import { deleteWork, keyOf } from "./storage.js";
 
-/** @import { Application, Drill } from "./drill-history.js" */
+/** @import { DrawnQuestion, ExamAttempt, ExamRequest, ExamScore, FromPage, QuestionResult } from "./protocol" */
 /**
- * @typedef {{ title: string, weight: number, topics: string[], questions: string[] }} Domain
- *
  * @typedef {object} Plan
  * @property {number} count
  * @property {number} minutes
  * @property {number} passPercent
- * @property {Domain[]} domains
+ * @property {string[]} domains Their titles.
  * @property {Record<string, { title: string, page: string } | undefined>} taughtIn By question or topic.
  * @property {Record<string, string | undefined>} texts The HTML of each question that is not a drill.
  *
- * @typedef {object} Question
- * @property {string} lab
- * @property {number} domain An index of the plan's domains.
- * @property {{ id: string, application: string, topic: string, title: string }} [drill]
- * @property {boolean} [isOpened]
- * @property {boolean} [isFlagged]
- * @property {import("./protocol").QuestionResult} [result]
+ * @typedef {object} Paper
+ * @property {ExamAttempt} attempt
+ * @property {Question[]} questions
+ * @property {boolean} [hasEnded]
+ * @property {ExamScore} [score] With it, the report needs no engine. Release 0.2.0 did not store it.
  *
- * @typedef {NonNullable<Extract<import("./protocol").FromPage, { type: "start" }>["practice"]>} Place
- * @typedef {{ attempt: Place["attempt"], questions: Question[], hasEnded?: boolean }} Paper
- * @typedef {Record<string, { isFull: boolean, at: number } | undefined>} Seen The last result of each question.
+ * @typedef {DrawnQuestion & { isOpened?: boolean, isFlagged?: boolean, result?: QuestionResult }} Question
+ * @typedef {NonNullable<Extract<FromPage, { type: "start" }>["practice"]>} Place
+ * @typedef {Extract<ExamRequest, { type: "drawExam" }>["seen"]} Seen The result of each question or drill.
  */
 
 /** The page "My work" and a class ignore the work whose name has a slash. @param {number} number */
@@ -56,65 +53,21 @@ const readSeen = () => JSON.parse(stored(SEEN) ?? "{}");
 export const noteSeen = (lab, isFull) =>
   store(SEEN, JSON.stringify({ ...readSeen(), [lab]: { isFull, at: Date.now() } }));
 
-/**
- * Replaces the last exam and its work. Returns false if the browser stores nothing.
- * @param {Plan} plan @param {Application[]} applications
- */
-export async function beginExam(plan, applications) {
-  const questions = draw(plan, applications);
+/** Returns the results of the questions and of the drills. Throws if storage is forbidden. @returns {Seen} */
+export function earlierResults() {
+  const results = readSeen();
+  for (const lab of labsWithProgress().filter(isDrill)) {
+    const progress = progressOf(lab);
+    if (progress) results[lab] = { isFull: isDone(progress), gaveUp: progress.gaveUp, at: progress.changed || 0 };
+  }
+  return results;
+}
+
+/** Replaces the last exam and its work. Throws if the browser stores nothing. @param {Paper} paper */
+export async function beginExam({ attempt, questions }) {
   for (const key of questions.map((_, index) => keyOf(workNameOfQuestion(index + 1)))) {
     await deleteWork(key);
     store(`${key}:drafts`, "[]");
   }
-  const started = new Date().toISOString().replace(/\.\d+/, "");
-  return store(PAPER, JSON.stringify({ attempt: { attempt: 1, started, minutes: plan.minutes }, questions }));
-}
-
-/** @param {Plan} plan @param {Application[]} applications @returns {Question[]} */
-function draw({ count, domains }, applications) {
-  const slots = domains.flatMap(({ weight }, index) => Array(weight).fill(index));
-  const offset = Math.floor(Math.random() * slots.length);
-  const { drills } = readHistory(applications);
-  /** @type {Question[]} */
-  const drawn = [];
-  /** @param {string} lab */
-  const isNew = (lab) => drawn.every((own) => own.lab !== lab);
-  for (let place = 0; place < count; place++) {
-    const domain = slots[Math.floor((place * slots.length + offset) / count)];
-    const { topics, questions } = domains[domain];
-    const ways = [
-      () =>
-        drawDrill(
-          drills.filter(({ id }) => isNew(`drill-${id}`)),
-          topics,
-        ),
-      () => drawOther(questions.filter(isNew)),
-    ];
-    const question = ways[place % 2]() ?? ways[1 - (place % 2)]();
-    if (question) drawn.push({ ...question, domain });
-  }
-  // In the order of the domains, the position of a drill would reveal its topic.
-  const shuffled = drawn.map((question) => ({ question, rank: Math.random() }));
-  return shuffled.sort((one, other) => one.rank - other.rank).map(({ question }) => question);
-}
-
-/** @param {Drill[]} drills @param {string[]} topics @returns {Omit<Question, "domain"> | undefined} */
-function drawDrill(drills, topics) {
-  const candidates = drills.filter(({ level, causes }) => level === 1 && topics.includes(causes[0].topic));
-  if (candidates.length === 0) return undefined;
-  const { id, application, causes } = choose(candidates);
-  // The next draw then avoids this cause.
-  Object.assign(causes[0], { result: "repaired", changed: Date.now() });
-  return { lab: `drill-${id}`, drill: { id, application, topic: causes[0].topic, title: causes[0].title } };
-}
-
-/** Prefers new questions, then missed ones, then the oldest. @param {string[]} labs @returns {{ lab: string } | undefined} */
-function drawOther(labs) {
-  const seen = readSeen();
-  const ranked = labs.map((lab) => {
-    const { isFull = false, at = 0 } = seen[lab] ?? {};
-    return { lab, ranks: [Number(isFull), at, Math.random()] };
-  });
-  ranked.sort((one, other) => one.ranks.map((rank, index) => rank - other.ranks[index]).find(Boolean) ?? 0);
-  return ranked[0] && { lab: ranked[0].lab };
+  if (!store(PAPER, JSON.stringify({ attempt, questions }))) throw new Error("the paper was not stored");
 }

@@ -6,44 +6,72 @@ import { recordProgress } from "../book/progress.js";
 import { verdictMark } from "./check-list.js";
 import { button, messageOf, prose, proseWithLines } from "./controls.js";
 import { linkToExport } from "./link.js";
+import { askOnce } from "./practice-engine.js";
 import { changePaper, noteSeen, workNameOfQuestion } from "./practice-paper.js";
 import { keyOf, readWork, textOf } from "./storage.js";
 
 /** @import { Host } from "./connection" */
 /** @import { Paper, Plan, Question } from "./practice-paper.js" */
-/** @import { GradedQuestion, ToPage } from "./protocol" */
+/** @import { ExamScore, GradedQuestion } from "./protocol" */
 
 /** @param {Element} main @param {Plan} plan @param {Paper} paper @param {Host} host */
-export async function showReport(main, plan, { questions }, host) {
+export async function showReport(main, plan, paper, host) {
+  const { questions } = paper;
   const heading = element("h1", {}, t("Practice exam"));
   const bar = element("progress", { max: String(questions.length), "aria-label": t("Progress") });
   main.replaceChildren(heading, element("p", { class: "notice", role: "status" }, t("Grading…"), " ", bar));
+  /** @type {HTMLElement[]} */
   const problems = [];
-  for (const [index, question] of questions.entries()) {
+  for (const index of questions.keys()) {
     bar.value = index;
     try {
-      await record(host, question, index + 1);
+      await record(host, paper, index + 1);
     } catch (error) {
       const values = { number: index + 1, reason: messageOf(error) };
       const text = t("Question {number} could not be graded. To try again, reload the page. {reason}", values);
       problems.push(element("p", { class: "notice failed", role: "alert" }, text));
     }
   }
-  const domains = plan.domains.flatMap(({ title }, index) => {
-    const own = questions.filter(({ domain }) => domain === index);
-    const rows = own.map((question) => row(host, plan, question, questions.indexOf(question) + 1));
-    return own.length > 0 ? [element("h2", {}, `${title}: ${percentOf(own)}%`), ...rows] : [];
+  changePaper((stored) => Object.assign(stored, { hasEnded: true }));
+  const rows = questions.map((question, index) => row(host, plan, question, index + 1));
+  const summary = element("div", {});
+  const headings = plan.domains.map((title) => element("h2", {}, title));
+  const domains = headings.flatMap((title, domain) => {
+    const own = rows.filter((_, index) => questions[index].domain === domain);
+    return own.length > 0 ? [title, ...own] : [];
   });
   const back = element("a", { class: "button", href: location.pathname }, t("Back to the drills"));
-  main.replaceChildren(heading, verdict(plan, questions), ...problems, ...domains, element("p", {}, back));
+  // The results of the questions are shown even if the engine cannot be loaded for the score.
+  summary.append(element("p", { class: "notice", role: "status" }, t("Grading…")));
+  main.replaceChildren(heading, summary, ...problems, ...domains, element("p", {}, back));
+  try {
+    const score = paper.score ?? (await storeScore(host, plan, questions));
+    summary.replaceChildren(verdict(score));
+    for (const { domain, percent } of score.domains) headings[domain]?.append(`: ${percent}%`);
+  } catch (error) {
+    summary.replaceChildren(element("p", { class: "notice failed", role: "alert" }, messageOf(error)));
+  }
 }
 
-/** Grades a question once. @param {Host} host @param {Question} question @param {number} number */
-async function record(host, question, number) {
+/** @param {Host} host @param {Plan} plan @param {Question[]} questions */
+async function storeScore(host, { passPercent }, questions) {
+  const { score } = await askOnce(host, { type: "scoreExam", passPercent, questions });
+  changePaper((paper) => Object.assign(paper, { score }));
+  return score;
+}
+
+/** Grades a question once. Its result makes an earlier score obsolete. @param {Host} host @param {Paper} paper @param {number} number */
+async function record(host, paper, number) {
+  const question = paper.questions[number - 1];
   const result = question.isOpened && !question.result && (await grade(host, question.lab, number))?.result;
   if (!result) return;
-  question.result = result;
-  changePaper((paper) => Object.assign(paper.questions[number - 1], { result }));
+  /** @param {Paper} changed */
+  const addResult = (changed) => {
+    changed.questions[number - 1].result = result;
+    changed.score = undefined;
+  };
+  addResult(paper);
+  changePaper(addResult);
   if (question.drill) recordProgress(question.lab, result.points, result.pointsMax);
   else noteSeen(question.lab, result.points === result.pointsMax);
 }
@@ -54,35 +82,15 @@ async function record(host, question, number) {
  */
 async function grade(host, lab, number) {
   const work = textOf(await readWork(keyOf(workNameOfQuestion(number))));
-  if (!work) return undefined;
-  return new Promise((resolve, reject) => {
-    const connection = host.connect({
-      onProgress() {},
-      onMessage(/** @type {ToPage | GradedQuestion} */ message) {
-        connection.close();
-        if (message.type === "question") resolve(message);
-        else reject(new Error(message.type === "stopped" ? message.error?.message : message.type));
-      },
-      onClose: ({ message }) => reject(new Error(message)),
-    });
-    connection.send({ type: "question", lab, language, work });
-  });
+  return work ? askOnce(host, { type: "question", lab, language, work }) : undefined;
 }
 
-/** Every question has the same weight, because the domains' weights decided how many were drawn. @param {Question[]} questions */
-function percentOf(questions) {
-  const scores = questions.map(({ result }) => (result ? Math.floor((100 * result.points) / result.pointsMax) : 0));
-  return Math.floor(scores.reduce((sum, score) => sum + score, 0) / questions.length);
-}
-
-/** @param {Plan} plan @param {Question[]} questions */
-function verdict({ passPercent: needed }, questions) {
-  const score = percentOf(questions);
-  const text =
-    score >= needed
-      ? t("You passed with {score}%. The pass mark is {needed}%.", { score, needed })
-      : t("You did not pass: {score}%. The pass mark is {needed}%.", { score, needed });
-  return element("p", { class: "practice-verdict" }, verdictMark(score >= needed ? "passed" : "failed"), text);
+/** @param {ExamScore} result */
+function verdict({ percent: score, passPercent: needed, passed }) {
+  const text = passed
+    ? t("You passed with {score}%. The pass mark is {needed}%.", { score, needed })
+    : t("You did not pass: {score}%. The pass mark is {needed}%.", { score, needed });
+  return element("p", { class: "practice-verdict" }, verdictMark(passed ? "passed" : "failed"), text);
 }
 
 /** @param {Host} host @param {Plan} plan @param {Question} question @param {number} number */

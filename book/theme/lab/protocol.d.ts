@@ -285,6 +285,22 @@ export type WorkQuestions = {
 /** A page sends this instead of `start`. */
 export type GradeQuestion = { type: "question"; lab: string; language: string; work: string };
 
+/** A page sends this instead of `start`. */
+export type ExamRequest = {
+  type: "drawExam";
+  language: string;
+  seen: Record<string, {
+    isFull: boolean;
+    gaveUp?: boolean;
+    /** Milliseconds since 1970. */
+    at: number;
+  }>;
+} | {
+  type: "scoreExam";
+  passPercent: number;
+  questions: Array<{ domain: number; result?: { points: number; pointsMax: number } | null }>;
+};
+
 /** The result of a job, which the lab gets as `{"graded": ...}`. */
 export type Graded = { id: number; outcome: { report: string } | { error: string } };
 
@@ -918,3 +934,46 @@ export type QuestionResult = {
 
 /** A check that has failed. */
 export type Miss = { title: Text; found: Text };
+
+export type ExamReply = { type: "drawExam"; attempt: ExamAttempt; questions: Array<DrawnQuestion> } | { type: "scoreExam"; score: ExamScore };
+
+/** An attempt at an exam. */
+export type ExamAttempt = {
+  /** The number of the attempt on the student's computer, from 1. */
+  attempt: number;
+  /** The start of the attempt, according to the student's computer. */
+  started: string;
+  /** The time limit, in minutes. */
+  minutes: number;
+};
+
+/** A question as a page stores it. */
+export type DrawnQuestion = {
+  lab: string;
+  /** An index of the exam's domains. */
+  domain: number;
+  drill?: DrawnDrill | null;
+};
+
+export type DrawnDrill = {
+  id: string;
+  application: string;
+  topic: string;
+  /** The titles of its causes. */
+  title: string;
+};
+
+/** The result of a practice exam. */
+export type ExamScore = {
+  percent: number;
+  passPercent: number;
+  passed: boolean;
+  /** Only the domains that have questions. */
+  domains: Array<DomainScore>;
+};
+
+export type DomainScore = {
+  /** An index of the exam's domains. */
+  domain: number;
+  percent: number;
+};

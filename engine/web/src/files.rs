@@ -1,10 +1,11 @@
-//! Loads a lab from the file that `labkit book build` writes for it.
+//! Loads a lab, or the drills, from the file that `labkit book build` writes.
 
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use labkit_course::drills::Drills;
 use labkit_course::translations::install_catalogues;
-use labkit_course::{LabFolder, MemoryFiles, load_lab};
+use labkit_course::{LabFolder, MemoryFiles, load_drills, load_lab};
 use labkit_practice::{Place, handout};
 use labkit_screen::Failure;
 use labkit_text::text;
@@ -32,6 +33,14 @@ pub(crate) fn load(name: &str, packed: Option<&str>, place: Option<Place>) -> Re
         None => load_lab(&files, folder),
     });
     lab.map_err(Failure::diagnostics)
+}
+
+/// Loads the drills and their exam. `packed` is `None` if the book has no file for them.
+pub(crate) fn drills(packed: Option<&str>) -> Result<Drills, Failure> {
+    let absent = || Failure::usage(text!("this course has no drills"));
+    let (_, files) = unpack(packed.ok_or_else(absent)?);
+    let drills = install_catalogues(&files).and_then(|()| load_drills(&files));
+    drills.map_err(Failure::diagnostics)?.ok_or_else(absent)
 }
 
 /// Returns the folder of a packed lab, and its files.

@@ -5,7 +5,7 @@
 //!
 //! - `browser`: clocks and randomness for the lab, which is a [`WorkerLab`].
 //! - `output`: the messages to the page and to its watchdog.
-//! - `files`: loads a lab from the file that `labkit book build` writes.
+//! - `files`: loads a lab, or the drills, from the file that `labkit book build` writes.
 //!
 //! Invariants: an instance runs one lab, or grades one submission. The crate is empty for other targets, so all logic
 //! belongs in `labkit_workbench::page`, where native tests reach it.
@@ -22,7 +22,7 @@ use std::sync::Arc;
 use labkit_live::session::WorkPosition;
 use labkit_stamp::{BUILD, MODULE_STAMP};
 use labkit_text::Language;
-use labkit_workbench::page::{self, GradingJob, Start, WorkerLab};
+use labkit_workbench::page::{self, GradingJob, Platform, Start, WorkerLab};
 
 use crate::browser::Browser;
 
@@ -111,6 +111,17 @@ pub extern "C" fn grade_question() {
     let input = input();
     let load = |name: &str| files::load(name, input.get(1).map(String::as_str), None);
     println!("{}", page::grade_question(&input[0], load));
+}
+
+/// Draws or scores a practice exam. The input is the page's message and, for a draw, the files of the drills.
+#[unsafe(no_mangle)]
+pub extern "C" fn practice_exam() {
+    labkit_work::Release::set_build(BUILD);
+    let input = input();
+    let browser = Browser::new();
+    let now = browser.calendar()();
+    let load = || files::drills(input.get(1).map(String::as_str));
+    println!("{}", page::answer_practice_exam(&input[0], load, now, browser.random()));
 }
 
 fn input() -> Vec<String> {

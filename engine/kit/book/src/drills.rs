@@ -54,20 +54,12 @@ fn application(catalogue: &Catalogue, language: Language) -> Value {
         "name": catalogue.application,
         "title": catalogue.title.in_language(language),
         "topics": Vec::from_iter(catalogue.causes.values().map(|cause| &cause.topic)),
-        "titles": Vec::from_iter(catalogue.causes.values().map(|cause| cause.title.in_language(language))),
         "drills": Vec::from_iter(catalogue.pool().map(row)),
     })
 }
 
 fn plan(exam: &DrillExam, course: &LoadedCourse, files: &dyn Files, language: Language) -> Value {
-    let domains = exam.domains.iter().map(|domain| {
-        json!({
-            "title": domain.title.in_language(language),
-            "weight": domain.weight,
-            "topics": domain.topics,
-            "questions": domain.questions,
-        })
-    });
+    let domains = exam.domains.iter().map(|domain| domain.title.in_language(language));
     // A course can take the built-in drills without the labs that teach them.
     let numbers = course.numbers();
     let taught_in = exam.taught_in.iter().filter_map(|(subject, name)| {

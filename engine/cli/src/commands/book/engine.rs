@@ -49,6 +49,10 @@ pub(super) fn with_labs(
         };
         let mut files = with_locales(drills::FOLDER);
         files.retain(|path, _| !path.starts_with(drills::QUESTIONS));
+        // Each question is packed separately. To load the exam, the engine only needs to see that it exists.
+        for name in all.exam.iter().flat_map(DrillExam::questions) {
+            files.insert(format!("{}/lab.yaml", drills::question_folder(name)), Vec::new());
+        }
         labs.insert(drills::FOLDER.to_owned(), encode(Path::new(drills::FOLDER), &files));
         for name in all.exam.iter().flat_map(DrillExam::questions) {
             let folder = drills::question_folder(name);

@@ -4,7 +4,7 @@
 //! - `terminal`: a shell on the workstation. `editor`: the page's editor, for `vi` and `kubectl edit`.
 //! - `playground`: the lab without tasks, and its shapes.
 //! - `stateless`: merges and exports work for a page without a running lab. `question`: grades such work for a
-//!   practice exam.
+//!   practice exam. `practice_exam`: draws such an exam, and scores it.
 //! - `typescript`: a test that generates the types of the page's scripts.
 //! - `standalone`: runs a lab on a host without storage, so that the page stores the work (`storage`).
 //! - `worker`: runs such a lab in a web worker, with checkpoints.
@@ -16,6 +16,7 @@ mod connection;
 mod editor;
 mod messages;
 pub mod playground;
+mod practice_exam;
 mod question;
 mod standalone;
 mod stateless;
@@ -30,6 +31,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 pub use connection::serve;
 pub use messages::{Start, ended, restarting, stopped};
 pub use playground::{Shape, playground};
+pub use practice_exam::answer_practice_exam;
 pub use question::grade_question;
 pub use standalone::Standalone;
 pub use stateless::{answer, is_question};

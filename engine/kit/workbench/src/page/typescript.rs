@@ -4,6 +4,7 @@ use labkit_live::protocol::requests;
 use schemars::generate::SchemaSettings;
 
 use super::messages::{FromPage, ToPage};
+use super::practice_exam::{ExamReply, ExamRequest};
 use super::question::{GradeQuestion, GradedQuestion};
 use super::stateless::{WorkAnswers, WorkQuestions};
 use super::worker::ToWorker;
@@ -23,12 +24,14 @@ fn declarations() -> String {
     types.push(("FromPage".to_owned(), to_lab.subschema_for::<FromPage>().into()));
     types.push(("WorkQuestions".to_owned(), to_lab.subschema_for::<WorkQuestions>().into()));
     types.push(("GradeQuestion".to_owned(), to_lab.subschema_for::<GradeQuestion>().into()));
+    types.push(("ExamRequest".to_owned(), to_lab.subschema_for::<ExamRequest>().into()));
     types.push(("Graded".to_owned(), to_lab.subschema_for::<Graded>().into()));
     to_page.subschema_for::<ToPage>();
     to_page.subschema_for::<ToWorker>();
     to_page.subschema_for::<FromGrader>();
     to_page.subschema_for::<WorkAnswers>();
     to_page.subschema_for::<GradedQuestion>();
+    to_page.subschema_for::<ExamReply>();
     types.extend(to_page.take_definitions(false));
     format!("{HEAD}\n{}", labkit_test_host::typescript::declare(&types))
 }

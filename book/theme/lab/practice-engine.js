@@ -1,0 +1,29 @@
+// Asks the engine to draw a practice exam, to grade a question, and to score the exam. Counterparts: `practice_exam.rs` and
+// `question.rs` in `engine/kit/workbench/src/page`.
+
+import { t } from "../book/messages.js";
+
+/** @import { Host, Listener } from "./connection" */
+/** @import { ExamReply, ExamRequest, GradedQuestion, GradeQuestion, ToPage } from "./protocol" */
+
+/**
+ * Starts an engine for one request, and resolves to the reply of the same type.
+ * @template {ExamRequest | GradeQuestion} Request
+ * @param {Host} host @param {Request} request @param {Listener["onProgress"]} [onProgress]
+ * @returns {Promise<Extract<ExamReply | GradedQuestion, { type: Request["type"] }>>}
+ */
+export function askOnce(host, request, onProgress = () => {}) {
+  return new Promise((resolve, reject) => {
+    const connection = host.connect({
+      onProgress,
+      onMessage(/** @type {ToPage | ExamReply | GradedQuestion} */ message) {
+        connection.close();
+        if (message.type === request.type) return resolve(/** @type {Parameters<typeof resolve>[0]} */ (message));
+        const reason = message.type === "stopped" ? message.error?.message : undefined;
+        reject(new Error(reason ?? t("This book has been updated. Reload the page.")));
+      },
+      onClose: ({ message }) => reject(new Error(message)),
+    });
+    connection.send(request);
+  });
+}
