@@ -28,5 +28,5 @@ pub use outline::{
     report_withheld,
 };
 pub use scores::scores_of_running;
-pub use selected_lab::{SelectedLab, as_path, find_labs, read_lab, require_checks, require_submissions};
+pub use selected_lab::{SelectedLab, as_path, find_labs, read_lab, require_submissions};
 pub use submission::{is_authors, read_submission};

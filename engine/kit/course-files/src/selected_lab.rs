@@ -139,18 +139,6 @@ pub fn require_submissions<'a>(
     )))
 }
 
-/// Fails for an exam handout, in which every submission would earn 0 points.
-pub fn require_checks(lab: &LabFolder) -> Result<(), Failure> {
-    if lab.lab.mode().shows_results() {
-        return Ok(());
-    }
-    let name = lab.name();
-    let message = text!("this copy of {name} is an exam handout, which has no checks");
-    Err(Failure::usage(message).next(text!(
-        "to take the exam, run labkit shell {name}; to grade it, pass the original course with --course"
-    )))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

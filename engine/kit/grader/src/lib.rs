@@ -1,20 +1,21 @@
 //! Grades a class. Submissions are not trusted, so each is read and replayed in a process with limited rights and
 //! resources.
 //!
-//! - [`SubmissionFiles`]: finds a submission in a folder or an archive. [`Download`]: lists those of a class.
-//!   [`CourseDownloads`]: sorts many downloads by lab. [`find_sources`] and [`FoundHomework`]: find programs
+//! - [`run`]: one run of `labkit grade`, which puts the other modules together.
+//! - [`SubmissionFiles`]: finds a submission in a folder or an archive. `Download`: lists those of a class.
+//!   `CourseDownloads`: sorts many downloads by lab. [`find_sources`] and [`FoundHomework`]: find programs
 //!   and manifests without a `submission.yaml`.
 //!   [`class_folder`] and [`class_work`]: the students of a class server, and the work that it has received.
-//! - [`Roster`]: reads the list of students. [`Class`]: finds the student of each submission.
+//! - [`Roster`]: reads the list of students. `Class`: finds the student of each submission.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
 //! - [`Rules`]: the grading policy, with its deadlines resolved. `penalty`: the cost of late work. `terms`: a student's
 //!   deadline and penalty, and the instructor's decision.
 //! - `history`: chooses the version that counts, if work has several. [`Acceptance`]: the instructor's decision about one.
-//! - [`Grading`]: grades them and collects the results. [`Results`]: stores the reports, and finds those of an earlier run.
+//! - [`Grading`]: grades them and collects the results. `Results`: stores the reports, and finds those of an earlier run.
 //!   `kept`: the copy of a submission for later runs. `commit_time` and `time`: when it was submitted.
 //!   `result_paths`: the names of the files. `stored`: reads and replaces them. `printable`: escapes names for output.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
-//! - [`Pool`]: runs the worker processes. [`Sandbox`]: runs the scripts and programs of submissions.
+//! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; `grade_result`: its result; [`Limits`]: its resource limits.
 //!
 //! Invariants: a submission that crashes its process affects no other submission. The grade is what a fresh process
@@ -46,6 +47,7 @@ mod result_paths;
 mod results;
 mod roster;
 mod rules;
+pub mod run;
 mod sandbox;
 mod stored;
 mod submission_files;
@@ -55,27 +57,22 @@ mod variants;
 pub mod worker;
 
 pub use acceptance::Acceptance;
-pub use class::{Class, StudentSubmission};
 pub use commands::serve_command;
-pub use course_downloads::CourseDownloads;
-pub use download::{ClassError, Download};
+pub use download::ClassError;
 pub use gradebook::{
-    Answer, AnswerSheet, Change, Concern, Context, Feedback, Grade, Gradebook, GradedLab, LabVersion,
-    LoweredGrade, Mark, Marking, Marks, Overview, Remedy, RepeatCommand, Review, Row, Status,
-    StoredGradebook, Ungraded, WrittenFiles, WrittenMark,
+    Answer, AnswerSheet, Change, Concern, Feedback, Grade, Gradebook, GradedLab, LoweredGrade, Marking,
+    Overview, Remedy, Review, Row, Status, Ungraded, WrittenFiles, WrittenMark,
 };
-pub use grading::{Event, Grading, Outdated};
+pub use grading::{Event, Grading};
 pub use history::counted_submission;
 pub use limits::Limits;
-pub use pool::{Isolation, Pool, StartError};
+pub use pool::{Pool, StartError};
 pub use printable::readable;
-pub use results::{Merge, Results, ResultsOptions, stamped_files};
-pub use roster::table::TABLE_BYTES_MAX;
 pub use roster::{Enrollment, Roster, Student};
 pub use rules::{KnownLab, Rules};
-pub use sandbox::{Sandbox, SandboxError};
+pub use sandbox::SandboxError;
 pub use submission_files::SubmissionFiles;
 pub use submission_files::commands::find_command;
 pub use submission_files::manifests::{FoundHomework, manifests_in_archive};
-pub use submission_files::sources::{find_sources, student_programs};
+pub use submission_files::sources::find_sources;
 pub use variants::Assignment;

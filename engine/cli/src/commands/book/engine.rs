@@ -9,11 +9,10 @@ use labkit_course::drills::{self, DrillExam};
 use labkit_course::translations::LOCALES;
 use labkit_course::{Files, files_below, is_of_solutions, load_drills};
 use labkit_course_files::OpenCourse;
+use labkit_handout::{Handout, Packed, pack};
 use labkit_screen::Screen;
 use labkit_text::{Text, text};
 use serde_json::json;
-
-use crate::commands::pack::{Handout, pack_lab};
 
 /// Explains how to get a module.
 pub(super) fn missing_module() -> Text {
@@ -33,7 +32,7 @@ pub(super) fn with_labs(
     let mut labs = BTreeMap::new();
     for (_, lab) in course.labs() {
         let name = lab.name();
-        let Ok(files) = pack_lab(source, course, lab, handout) else {
+        let Ok(Packed { files, .. }) = pack(source, &course.loaded, &[lab], handout) else {
             screen.warn(text!("{name} will not run in a browser, because it cannot be packed; for the reason, run labkit pack --student {name}"));
             continue;
         };

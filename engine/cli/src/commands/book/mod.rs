@@ -21,6 +21,7 @@ use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
 use labkit_commands::help::examples;
 use labkit_course::{LabEntry, LabFolder, LoadedCourse};
 use labkit_course_files::{OpenCourse, report_withheld, require_submissions};
+use labkit_handout::Handout;
 use labkit_lint::lint_languages;
 use labkit_replay::{GradeOptions, grade_with_excerpt};
 use labkit_reports::report::Report;
@@ -30,7 +31,6 @@ use labkit_text::{Language, text};
 use serde_json::json;
 
 use crate::arguments::Global;
-use crate::commands::pack::Handout;
 use crate::commands::run::exit;
 use crate::progress_bar::Progress;
 use crate::{course, parallel};

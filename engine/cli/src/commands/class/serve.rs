@@ -8,6 +8,7 @@ use labkit_class::{Folder, Listener, Room};
 use labkit_course_files::OpenCourse;
 use labkit_grader::KnownLab;
 use labkit_grader::class_folder::{SETTINGS, enrolled};
+use labkit_grader::run::{read_policy, read_rosters};
 use labkit_screen::{Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_create, cannot_read, cannot_write, check_release};
 use labkit_text::{Text, text};
@@ -16,7 +17,6 @@ use serde_json::json;
 use super::host::ClassHost;
 use crate::arguments::Global;
 use crate::commands::book::module;
-use crate::commands::grade::inputs::{read_policy, read_rosters};
 use crate::course;
 
 #[derive(Debug, Args)]
@@ -147,7 +147,8 @@ fn check_policy(arguments: &ServeArguments, course: &OpenCourse, folder: &Folder
     let labs = Vec::from_iter(course.labs().map(|(number, lab)| KnownLab::new(number, lab)));
     let mut roster = read_rosters(&arguments.roster).unwrap_or_default();
     enrolled(folder.path(), &mut roster).map_err(|error| cannot_read(folder.path(), &error))?;
-    read_policy(&path, &labs, &roster).map(drop)
+    read_policy(&path, &labs, &roster)?;
+    Ok(())
 }
 
 /// Makes the files on the command line the class's roster and policy.

@@ -1,13 +1,18 @@
 //! The command line of `labkit grade`.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use labkit_course_files::as_path;
+use labkit_grader::Limits;
+use labkit_grader::run::{MEMORY_MIB, RunOptions, SHARD_VARIABLE, TIME_LIMIT_SECONDS};
 use labkit_reports::report::Visibility;
+use labkit_screen::Failure;
+use labkit_text::{Language, text};
 
-/// The defaults of `--time-limit` and `--memory`.
-pub const TIME_LIMIT_SECONDS: u64 = 20;
-pub const MEMORY_MIB: u64 = 512;
+use crate::arguments::Global;
+use crate::parallel;
 
 #[derive(Debug, Args)]
 pub struct GradeArguments {
@@ -111,14 +116,51 @@ pub struct GradeArguments {
 }
 
 impl GradeArguments {
-    /// The folder or file with the submissions.
-    pub fn submissions(&self) -> &Path {
-        self.all.as_deref().or(self.dir.as_deref()).expect("clap requires one of them")
+    pub fn options(&self, global: &Global, language: Language) -> RunOptions {
+        RunOptions {
+            lab: self.lab.clone(),
+            is_lab_outside_course: self.lab.as_deref().and_then(as_path).is_some(),
+            course: global.course.clone(),
+            submissions: self.all.as_ref().or(self.dir.as_ref()).expect("clap requires one of them").clone(),
+            student: self.student.clone(),
+            submitters: self.submitters.clone(),
+            rosters: self.roster.clone(),
+            policy: self.policy.clone(),
+            as_of: self.as_of.clone(),
+            accept: self.accept.clone(),
+            withdraw: self.withdraw.clone(),
+            out: self.out.clone(),
+            resume: self.resume,
+            replace_zeros: self.replace_zeros,
+            full_reports: self.full_reports,
+            gradescope: (self.format == Some(GradeFormat::Gradescope)).then(|| self.visibility()),
+            language,
+            for_wall: self.for_wall,
+            shards: self.shards,
+            shard_index: std::env::var(SHARD_VARIABLE).ok().and_then(|index| index.parse().ok()),
+            jobs: self.jobs.and_then(|jobs| usize::try_from(jobs).ok()).unwrap_or_else(parallel::cores),
+            limits: Limits { cpu_seconds: self.time_limit, memory_mib: self.memory },
+            answer_timeout: self.answer_timeout.map(Duration::from_secs),
+            renewed_after: self.renewed_after,
+            replay_only: self.replay_only,
+            allow_scripts: self.allow_scripts,
+            unsandboxed_programs: self.unsandboxed_programs,
+            tools: self.tools.clone(),
+        }
     }
 
-    /// Whether the run is for one submission, so that the rest of the roster is not listed.
-    pub fn is_for_one(&self) -> bool {
-        self.student.is_some() || self.submitters.is_some()
+    /// Refuses combinations of arguments that clap cannot express.
+    pub fn check(&self, options: &RunOptions) -> Result<(), Failure> {
+        let is_for_lab = |format| !matches!(format, GradeFormat::Text | GradeFormat::Json | GradeFormat::Csv);
+        if self.all.is_some() && self.format.is_some_and(is_for_lab) {
+            return Err(Failure::usage(text!("--all supports only the formats text, json and csv")));
+        }
+        options.check_folders()?;
+        if self.out.is_none() && self.on.is_none() && (self.all.is_some() || self.policy.is_some()) {
+            let message = text!("--all and --policy require a folder for the gradebook");
+            return Err(Failure::usage(message).next(text!("add --out grades/")));
+        }
+        Ok(())
     }
 
     /// The output format. `json` is the global flag.

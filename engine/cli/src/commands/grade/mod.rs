@@ -1,44 +1,40 @@
 //! `labkit grade`: grades a class or a whole course in worker processes.
 
-mod accept;
 mod arguments;
-mod class;
 mod copies;
-mod failures;
 mod gradebook;
-pub(super) mod inputs;
-mod kubernetes;
-mod lab;
-mod sandboxes;
+mod host;
 mod summary;
-mod upgrade;
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use labkit_course::LabFolder;
+use labkit_grader::Limits;
+use labkit_grader::run::{
+    CourseRun, GradingJob, Inputs, JobOptions, Run, RunOptions, lock_gradebook, why_nothing_is_graded,
+};
 use labkit_grader::worker::Worker;
-use labkit_grader::{ClassError, Download, Limits, StoredGradebook};
-use labkit_reports::report::{GradedSubmission, Outcome as GradeOutcome, gradescope_without_replay};
+use labkit_reports::report::gradescope_without_replay;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::files::check_release;
 use labkit_text::{Text, text};
 
 use crate::arguments::Global;
 use crate::course;
 use arguments::{GradeFormat, GradeOn};
-use failures::{check_arguments, not_finished, not_written, why_nothing_is_graded};
-use gradebook::CourseRun;
-use inputs::Inputs;
-use lab::{LabRun, Run};
+use host::GradeHost;
 
 pub use arguments::{GradeArguments, WorkerArguments};
 
 pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outcome {
-    let graded = catch_unwind(AssertUnwindSafe(|| grade(screen, global, arguments)));
+    let options = arguments.options(global, screen.language);
+    let graded = catch_unwind(AssertUnwindSafe(|| grade(screen, global, arguments, &options)));
     // Gradescope shows students only the results file, not stderr.
     let report_to_student = |why: Text| {
         if arguments.format == Some(GradeFormat::Gradescope) {
-            let points = has_no_submission(arguments).then_some(0);
+            let points = options.has_no_submission().then_some(0);
             let results =
                 gradescope_without_replay(arguments.student.as_deref(), points, &screen.localize(why));
             screen.print_json(&results);
@@ -59,82 +55,85 @@ pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outc
     }
 }
 
-/// Whether the upload has no work. Of the errors that end a run, only this one is the student's.
-fn has_no_submission(arguments: &GradeArguments) -> bool {
-    let Some(lab) = &arguments.lab else { return false };
-    let download = Download::open(arguments.submissions(), lab, arguments.student.as_deref());
-    matches!(download, Err(ClassError::NoSubmissions))
-}
-
 /// Grades the labs and prints the results. The outer error means that there was nothing to print.
-fn grade(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Result<Outcome, Failure> {
+fn grade(
+    screen: &Screen,
+    global: &Global,
+    arguments: &GradeArguments,
+    options: &RunOptions,
+) -> Result<Outcome, Failure> {
     // Installed first, so that an interrupted run always prints its results.
     let interrupted = install_interrupt_flag()?;
-    check_arguments(arguments)?;
+    arguments.check(options)?;
     let lab =
         arguments.lab.as_ref().map(|lab| course::find(global, lab)).transpose()?.map(|found| found.folder);
     if let Some(GradeOn::Kubernetes) = arguments.on {
-        return Ok(kubernetes::write(screen, global, arguments, lab.as_ref()));
+        return Ok(print_job(screen, global, arguments, options, lab.as_ref()));
     }
-    upgrade::check_folders(arguments)?;
-    let _lock = class::lock_gradebook(arguments)?;
-    let inputs = Inputs::read(screen, global, arguments, lab)?;
-    for (lab, _) in inputs.classes.iter().filter(|(lab, _)| lab.invalid.contains_key("solution")) {
-        let name = lab.name();
-        screen.warn(text!(
-            "the solution of {name} is invalid, so copies of it are not detected; run labkit lint {name}"
-        ));
+    options.stamped_files().iter().try_for_each(|file| check_release(file))?;
+    if arguments.for_wall {
+        end_with_parent();
     }
-    accept::store(arguments, &inputs)?;
-    let run = Run { screen, global, arguments, inputs: &inputs, interrupted: &interrupted };
-    let mut marks = inputs.context.previous.as_ref().map(StoredGradebook::marks).unwrap_or_default();
-    let labs = inputs.classes.iter().map(|(lab, class)| run.grade(lab, &class.submissions, &mut marks));
-    let mut labs = labs.collect::<Result<Vec<LabRun>, Failure>>()?;
-    for lab in &inputs.other_labs {
-        labs.push(run.grade(lab, &[], &mut marks)?);
-    }
-    let finished = check_finished(arguments, &labs);
-    if inputs.context.previous.is_some() && interrupted.load(Ordering::Relaxed) {
+    let _lock = lock_gradebook(options)?;
+    let host = GradeHost { screen, global, arguments, interrupted: &interrupted };
+    let inputs = Inputs::read(&host, options, lab)?;
+    let run = Run { host: &host, options, inputs: &inputs };
+    let mut graded = run.grade_labs()?;
+    let finished = graded.check_finished(options).map_err(Failure::from);
+    if inputs.has_previous_gradebook() && interrupted.load(Ordering::Relaxed) {
         screen.print_error(text!("The gradebook was not changed."));
         return Ok(finished
             .and(Err(Failure::failed(text!("interrupted"))
                 .next(text!("rerun the command with --resume to continue")))));
     }
     if arguments.shards.is_some() {
-        labs.iter().for_each(|lab| {
-            summary::print(screen, arguments, &lab.class, lab.merged.folder.as_deref(), false)
-        });
+        for lab in &graded.labs {
+            summary::print(screen, arguments, &lab.class, lab.merged.folder.as_deref(), false);
+        }
         // A pod has succeeded if each submission has a report. The final run retries the pending ones.
-        let mut failures =
-            labs.iter().flat_map(|lab| &lab.class.submissions).filter_map(GradedSubmission::failure);
-        let has_bug = failures.any(|failure| failure.outcome == GradeOutcome::EngineBug);
-        return Ok(finished.and(Ok(if has_bug { Exit::Bug } else { Exit::Passed })));
+        return Ok(finished.and(Ok(if graded.has_bug() { Exit::Bug } else { Exit::Passed })));
     }
-    let course = CourseRun::finish(&run, labs, &marks)?;
+    let course = CourseRun::finish(&run, graded)?;
     // The server takes any output for a sign that the gradebook was written.
     if !arguments.for_wall || course.written.is_ok() {
-        course.print(&run);
+        gradebook::print(screen, arguments, &inputs, &course);
     }
     let exit = course.exit();
-    Ok(course.written.and(course.report).and(course.lowered).and(finished).and(Ok(exit)))
+    let written = course.written.and(course.report).and(course.lowered).map_err(Failure::from);
+    Ok(written.and(finished).and(Ok(exit)))
 }
 
-/// Fails if a submission was not reached, or a report was not written.
-fn check_finished(arguments: &GradeArguments, labs: &[LabRun]) -> Result<(), Failure> {
-    if let Some((folder, error)) =
-        labs.iter().find_map(|lab| lab.merged.folder.as_ref().zip(lab.unwritten.as_ref()))
-    {
-        return Err(not_written(folder, error));
+/// Each file is replaced atomically, so the run can end at any moment. Other systems let it finish.
+fn end_with_parent() {
+    #[cfg(target_os = "linux")]
+    let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL);
+}
+
+/// Prints the Job for a lab, or for the whole course.
+fn print_job(
+    screen: &Screen,
+    global: &Global,
+    arguments: &GradeArguments,
+    options: &RunOptions,
+    lab: Option<&LabFolder>,
+) -> Outcome {
+    let course = course::folder(global)?;
+    let pods = JobOptions {
+        image: arguments.image.as_deref().expect("clap requires --image"),
+        claim: &arguments.claim,
+        run_as: &arguments.run_as,
+        jobs: arguments.jobs,
+        course: course.as_deref(),
+    };
+    let job = GradingJob::new(options, &pods, lab.map(LabFolder::name))?;
+    if screen.json {
+        screen.print_json(&job.manifest);
+        return Ok(Exit::Passed);
     }
-    let graded = labs
-        .iter()
-        .flat_map(|lab| &lab.class.submissions)
-        .filter(|graded| graded.outcome != GradeOutcome::Absent);
-    let left: usize = labs.iter().map(|lab| lab.class.not_reached.len()).sum();
-    if left > 0 {
-        return Err(not_finished(arguments, left, left + graded.count()));
-    }
-    Ok(())
+    let yaml = serde_yaml::to_string(&job.manifest).expect("a Job is plain data");
+    let comment = screen.localize(job.instructions);
+    screen.print(comment.lines().map(|line| format!("# {line}\n")).chain([yaml]).collect::<String>());
+    Ok(Exit::Passed)
 }
 
 /// `labkit grade-worker`: grades the submissions that the pool sends.

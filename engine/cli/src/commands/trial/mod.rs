@@ -9,8 +9,9 @@ use std::time::Duration;
 
 use labkit_commands::trial::{self, CommandArguments, TrialArguments};
 use labkit_course::{LabFolder, manifest_files};
-use labkit_course_files::{FolderFiles, require_checks};
+use labkit_course_files::FolderFiles;
 use labkit_daemon::open_files;
+use labkit_handout::require_checks;
 use labkit_notation::manifests::Manifests;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_operator_trials::{

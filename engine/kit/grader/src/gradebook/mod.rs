@@ -42,7 +42,7 @@ use serde::{Deserialize, Serialize};
 use crate::penalty::rounded;
 use crate::roster::Student;
 
-pub use changes::{Change, Mark, Marks};
+pub use changes::{Change, Marks};
 pub use class_terms::ClassTerms;
 pub use feedback::Feedback;
 pub use files::{StoredGradebook, WrittenFiles};

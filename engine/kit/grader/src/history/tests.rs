@@ -8,9 +8,11 @@ use labkit_work::{Cause, HomeFiles, Journal, JournalHeader, Work};
 use serde_json::json;
 
 use super::*;
+use crate::class::Class;
 use crate::download::{Download, Upload};
 use crate::grade_result::{GradeResult, Replay};
-use crate::{Class, Roster, Rules};
+use crate::roster::Roster;
+use crate::rules::Rules;
 
 /// The cause of a version, its claim, and the points of its replay. Without points, the replay exceeds a limit.
 type Saved = (Cause, u32, Option<u32>);

@@ -38,7 +38,6 @@ use crate::variants::Claim;
 use earlier::origin;
 use lab_folder::ResultsFolder;
 
-pub use earlier::Merge;
 pub use upgrade::stamped_files;
 
 /// The folder with the packed picture of each run, beside `reports/`. No lab can have this name.

@@ -7,28 +7,28 @@ use std::path::Path;
 
 use labkit_course::page::{Link, Page, Reader, within};
 use labkit_course::{Files, LabFolder, is_of_solutions, parse_lab};
-use labkit_screen::Failure;
-use labkit_storage::files::cannot_read;
 use serde_json::Value;
+
+use crate::error::{HandoutError, read};
 
 /// Endings of the files that editors and `patch` leave behind.
 const BACKUP_ENDINGS: [&str; 6] = ["~", "#", ".bak", ".old", ".orig", ".swp"];
 
 /// The files of one lab in a handout. Paths are relative to the course's folder.
 #[derive(Debug, Default)]
-pub struct Contents {
+pub(crate) struct Contents {
     pub files: BTreeMap<String, Vec<u8>>,
     /// Files and folders that are left out, apart from the solutions.
     pub left_out: Vec<String>,
 }
 
 /// Collects the files that a lab needs in addition to `own`, which are its `lab.yaml` and its pages by file name.
-pub fn collect(
+pub(crate) fn collect(
     source: &dyn Files,
     lab: &LabFolder,
     own: BTreeMap<String, String>,
     reader: Reader,
-) -> Result<Contents, Failure> {
+) -> Result<Contents, HandoutError> {
     let folder = lab.dir.to_string_lossy();
     let path_of = |name: &str| format!("{folder}/{name}");
     let mut unused = Vec::new();
@@ -55,7 +55,7 @@ pub fn collect(
         };
         for name in unused.extract_if(.., is_needed).collect::<Vec<_>>() {
             let path = path_of(&name);
-            let mut bytes = source.read(&path).map_err(|error| cannot_read(Path::new(&path), &error))?;
+            let mut bytes = read(source, &path)?;
             if let Some(page) = str::from_utf8(&bytes).ok().filter(|_| name.ends_with(".md")) {
                 bytes = Page::parse(page).markdown_for(reader).into_bytes();
             }
@@ -71,7 +71,7 @@ pub fn collect(
 
 /// Resolves the links of a lab's pages that lead to files outside the handout. A file outside the labs, such as a shared
 /// picture, is added. Any other link loses its target, because a lab with a broken link does not load.
-pub fn resolve_links(
+pub(crate) fn resolve_links(
     source: &dyn Files,
     lab: &LabFolder,
     labs: &[&Path],

@@ -5,100 +5,99 @@ use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use labkit_course::{LabFolder, MemoryFiles, PolicyFile};
-use labkit_course_files::require_checks;
-use labkit_grader::class_folder::is_class_folder;
-use labkit_grader::{
-    AnswerSheet, Class, Context, CourseDownloads, Download, KnownLab, Roster, Rules, StoredGradebook,
-    TABLE_BYTES_MAX, readable,
-};
-use labkit_screen::{Failure, Screen};
-use labkit_storage::files::cannot_read;
+use labkit_course::{LabFolder, LoadedCourse, MemoryFiles, PolicyFile};
+use labkit_handout::require_checks;
+use labkit_storage::real_time;
 use labkit_text::{Text, text};
 
-use super::accept::repeat_command;
-use super::arguments::GradeArguments;
-use super::class;
-use super::failures::{missing_input, no_class, no_downloads};
-use crate::arguments::Global;
-use crate::course;
+use super::error::RunError;
+use super::host::Host;
+use super::of_class;
+use super::options::RunOptions;
+use crate::class::Class;
+use crate::class_folder::{GOOD_POLICY, is_class_folder};
+use crate::course_downloads::CourseDownloads;
+use crate::download::Download;
+use crate::gradebook::{AnswerSheet, Context, StoredGradebook};
+use crate::printable::readable;
+use crate::roster::Roster;
+use crate::roster::table::TABLE_BYTES_MAX;
+use crate::rules::{KnownLab, Rules};
 
 pub struct Inputs {
-    pub classes: Vec<(LabFolder, Class)>,
+    pub(super) classes: Vec<(LabFolder, Class)>,
     /// Labs without new submissions whose grades may change: the lab was edited, the grader has failed, or there are new
     /// times, terms or overrides.
-    pub other_labs: Vec<LabFolder>,
+    pub(super) other_labs: Vec<LabFolder>,
     /// The labs in the order of the course. Empty if there is no gradebook.
-    pub known_labs: Vec<KnownLab>,
+    pub(super) known_labs: Vec<KnownLab>,
     /// Empty if there is no gradebook.
-    pub course_title: Text,
-    pub roster: Roster,
+    pub(super) course_title: Text,
+    pub(super) roster: Roster,
     pub rules: Rules,
     /// The folder of `--out`, if it has or gets a gradebook.
-    pub gradebook_folder: Option<PathBuf>,
-    pub context: Context,
+    pub(super) gradebook_folder: Option<PathBuf>,
+    pub(super) context: Context,
     /// Problems to report after the results.
-    pub warnings: Vec<Text>,
+    pub(super) warnings: Vec<Text>,
 }
 
 impl Inputs {
     /// `lab` is the lab on the command line. `None` means `--all`.
-    pub fn read(
-        screen: &Screen,
-        global: &Global,
-        arguments: &GradeArguments,
-        lab: Option<LabFolder>,
-    ) -> Result<Inputs, Failure> {
+    pub fn read(host: &dyn Host, options: &RunOptions, lab: Option<LabFolder>) -> Result<Inputs, RunError> {
         let mut inputs = Inputs::without_submissions(
-            arguments,
+            options,
             lab.as_ref().is_some_and(|lab| lab.lab.instructor_points() > 0),
         )?;
-        let course = inputs.gradebook_folder.is_some().then(|| course::open(global)).transpose()?;
-        let known = |(number, lab)| KnownLab::new(number, lab);
-        inputs.known_labs = course.iter().flat_map(|course| course.labs()).map(known).collect();
-        inputs.course_title =
-            course.as_ref().map(|course| course.loaded.course.title.clone()).unwrap_or_default();
-        let path = arguments.submissions();
+        let course =
+            inputs.gradebook_folder.is_some().then(|| host.course()).transpose().map_err(RunError::Host)?;
+        let numbered = course.as_ref().map(numbered_labs).unwrap_or_default();
+        inputs.known_labs = numbered.iter().map(|(number, lab)| KnownLab::new(number, lab)).collect();
+        inputs.course_title = course.as_ref().map(|course| course.course.title.clone()).unwrap_or_default();
+        let path = &options.submissions;
         let downloads = match lab {
             Some(lab) => {
-                let download = match &arguments.submitters {
+                let download = match &options.submitters {
                     Some(metadata) => Download::of_autograder(path, &read(metadata)?),
-                    None => Download::of_lab(path, &lab, arguments.student.as_deref()),
+                    None => Download::of_lab(path, &lab, options.student.as_deref()),
                 };
-                let download = download.map_err(|error| no_class(path, error))?;
+                let download = download.map_err(|error| RunError::Download(path.clone(), error))?;
                 inputs.skip(&download.ignored);
                 inputs.know(KnownLab::new("", &lab));
                 vec![(lab, vec![download])]
             }
-            None => inputs
-                .course_downloads(path, course.iter().flat_map(|course| course.labs()).map(|(_, lab)| lab))?,
+            None => inputs.course_downloads(path, numbered.iter().map(|(_, lab)| *lab))?,
         };
-        let mut policy = arguments.policy.clone();
+        let mut policy = options.policy.clone();
         if inputs.context.class.is_some() {
-            policy = class::policy(arguments, &mut inputs.warnings);
-            class::share_marks(path, &mut inputs.context, &mut inputs.warnings)?;
+            policy = of_class::policy(options, &mut inputs.warnings);
+            of_class::share_marks(host, path, &mut inputs.context, &mut inputs.warnings)?;
         }
         inputs.continue_gradebook(policy.is_some())?;
         if let Some(path) = &policy {
             inputs.rules = read_policy(path, &inputs.known_labs, &inputs.roster)?;
         }
-        inputs.context.repeat_command = repeat_command(global, arguments);
-        inputs.context.now = Some(match &arguments.as_of {
-            Some(text) => inputs.rules.time(text).ok_or_else(|| {
-                Failure::usage(text!("`{text}` is not a valid time; write it as `2026-10-05 23:59`"))
-            })?,
-            None => labkit_storage::real_time::date(),
+        inputs.context.repeat_command = options.repeat_command();
+        inputs.context.now = Some(match &options.as_of {
+            Some(text) => inputs.rules.time(text).ok_or_else(|| RunError::InvalidTime(text.clone()))?,
+            None => real_time::date(),
         });
         for (lab, downloads) in downloads {
-            require_checks(&lab)?;
-            let mut class = Class::new(lab.name(), downloads, &inputs.roster, &inputs.rules, screen.language);
+            require_checks(&lab).map_err(RunError::Handout)?;
+            let mut class =
+                Class::new(lab.name(), downloads, &inputs.roster, &inputs.rules, options.language);
             inputs.warnings.append(&mut class.warnings);
             inputs.classes.push((lab, class));
         }
-        let others = course.iter().flat_map(|course| course.labs()).map(|(_, lab)| lab);
+        let others = numbered.iter().map(|(_, lab)| *lab);
         inputs.other_labs =
-            others.filter(|lab| arguments.shards.is_none() && inputs.may_change(lab)).cloned().collect();
+            others.filter(|lab| options.shards.is_none() && inputs.may_change(lab)).cloned().collect();
         Ok(inputs)
+    }
+
+    /// Whether the output folder has the gradebook of an earlier run.
+    pub fn has_previous_gradebook(&self) -> bool {
+        self.context.previous.is_some()
     }
 
     fn may_change(&self, lab: &LabFolder) -> bool {
@@ -116,28 +115,23 @@ impl Inputs {
         is_affected && lab.lab.exam.is_none() && self.classes.iter().all(|(own, _)| own.name() != lab.name())
     }
 
-    fn without_submissions(arguments: &GradeArguments, has_written_answers: bool) -> Result<Inputs, Failure> {
-        let roster = read_rosters(&arguments.roster)?;
-        let previous = match &arguments.out {
+    fn without_submissions(options: &RunOptions, has_written_answers: bool) -> Result<Inputs, RunError> {
+        let roster = read_rosters(&options.rosters)?;
+        let previous = match &options.out {
             Some(out) => StoredGradebook::read(out)
-                .map_err(|error| cannot_read(&StoredGradebook::path(out), &error))?,
+                .map_err(|error| RunError::Read(StoredGradebook::path(out), error))?,
             None => None,
         };
-        let sheet = match arguments
-            .out
-            .as_ref()
-            .map(|out| out.join(AnswerSheet::FILE))
-            .filter(|path| path.exists())
-        {
-            Some(path) => {
-                AnswerSheet::read(&path.display().to_string(), &read(&path)?).map_err(Failure::diagnostics)?
-            }
-            None => AnswerSheet::default(),
-        };
+        let sheet =
+            match options.out.as_ref().map(|out| out.join(AnswerSheet::FILE)).filter(|path| path.exists()) {
+                Some(path) => AnswerSheet::read(&path.display().to_string(), &read(&path)?)
+                    .map_err(RunError::Invalid)?,
+                None => AnswerSheet::default(),
+            };
         let is_wanted = has_written_answers
-            || arguments.all.is_some()
-            || !arguments.roster.is_empty()
-            || arguments.policy.is_some();
+            || options.lab.is_none()
+            || !options.rosters.is_empty()
+            || options.policy.is_some();
         Ok(Inputs {
             classes: Vec::new(),
             other_labs: Vec::new(),
@@ -145,11 +139,11 @@ impl Inputs {
             course_title: Text::default(),
             roster,
             rules: Rules::default(),
-            gradebook_folder: arguments.out.clone().filter(|_| is_wanted || previous.is_some()),
+            gradebook_folder: options.out.clone().filter(|_| is_wanted || previous.is_some()),
             context: Context {
                 previous,
                 sheet,
-                may_replace_zeros: arguments.replace_zeros,
+                may_replace_zeros: options.replace_zeros,
                 ..Context::default()
             },
             warnings: Vec::new(),
@@ -161,18 +155,18 @@ impl Inputs {
         &mut self,
         path: &Path,
         labs: impl Iterator<Item = &'a LabFolder>,
-    ) -> Result<Vec<(LabFolder, Vec<Download>)>, Failure> {
+    ) -> Result<Vec<(LabFolder, Vec<Download>)>, RunError> {
         let found = if is_class_folder(path) {
             CourseDownloads::of_class(path, &self.known_labs, &mut self.roster)
         } else {
             CourseDownloads::open(path, &self.known_labs, &self.roster)
         };
-        let mut found = found.map_err(|error| cannot_read(path, &error))?;
+        let mut found = found.map_err(|error| RunError::Read(path.to_owned(), error))?;
         // A run without new submissions still takes in a worksheet, written answers, or a changed lab or policy.
         if found.by_lab.is_empty() && self.context.previous.is_none() {
-            return Err(no_downloads(path));
+            return Err(RunError::NoDownloads(path.to_owned()));
         }
-        found.read_receipts(&mut self.roster).map_err(Failure::diagnostics)?;
+        found.read_receipts(&mut self.roster).map_err(RunError::Invalid)?;
         self.skip(&found.ignored);
         self.warnings.append(&mut found.warnings);
         self.context.class = found.class.take();
@@ -181,15 +175,15 @@ impl Inputs {
 
     /// Takes over the labs and students of the previous gradebook. Its roster and policy must not be forgotten, because
     /// that would change grades.
-    fn continue_gradebook(&mut self, has_policy: bool) -> Result<(), Failure> {
+    fn continue_gradebook(&mut self, has_policy: bool) -> Result<(), RunError> {
         let (Some(previous), Some(out)) = (&self.context.previous, &self.gradebook_folder) else {
             return Ok(());
         };
         if previous.listed_students().next().is_some() && self.roster.students().is_empty() {
-            return Err(missing_input(out, "--roster"));
+            return Err(RunError::MissingInput { out: out.clone(), flag: "--roster" });
         }
         if previous.has_policy && !has_policy {
-            return Err(missing_input(out, "--policy"));
+            return Err(RunError::MissingInput { out: out.clone(), flag: "--policy" });
         }
         self.warnings
             .extend(previous.listed_students().filter_map(|student| self.roster.reassignment(student)));
@@ -218,29 +212,36 @@ impl Inputs {
     }
 }
 
-pub fn read_rosters(paths: &[PathBuf]) -> Result<Roster, Failure> {
+/// Returns every lab with its number, in the course's order.
+fn numbered_labs(loaded: &LoadedCourse) -> Vec<(String, &LabFolder)> {
+    let numbers = loaded.numbers();
+    let paths = loaded.course.entries().map(|entry| &entry.lab);
+    paths.filter_map(|path| Some((numbers[path].clone(), loaded.labs.get(path)?))).collect()
+}
+
+pub fn read_rosters(paths: &[PathBuf]) -> Result<Roster, RunError> {
     let mut roster = Roster::default();
     for path in paths {
-        roster.add(&path.display().to_string(), &read(path)?).map_err(Failure::diagnostics)?;
+        roster.add(&path.display().to_string(), &read(path)?).map_err(RunError::Invalid)?;
     }
     Ok(roster)
 }
 
-pub fn read_policy(path: &Path, labs: &[KnownLab], roster: &Roster) -> Result<Rules, Failure> {
+pub fn read_policy(path: &Path, labs: &[KnownLab], roster: &Roster) -> Result<Rules, RunError> {
     let name = path.display().to_string();
     let file = PolicyFile::load(&MemoryFiles([(name.clone(), read(path)?)].into()), &name);
-    let file = file.map_err(Failure::diagnostics)?;
-    if path.ends_with(labkit_grader::class_folder::GOOD_POLICY) {
+    let file = file.map_err(RunError::Invalid)?;
+    if path.ends_with(GOOD_POLICY) {
         return Ok(Rules::resolve_leniently(&file, labs, roster).0);
     }
-    Rules::resolve(&file, labs, roster).map_err(Failure::diagnostics)
+    Rules::resolve(&file, labs, roster).map_err(RunError::Invalid)
 }
 
-fn read(path: &Path) -> Result<Vec<u8>, Failure> {
+fn read(path: &Path) -> Result<Vec<u8>, RunError> {
     let mut bytes = Vec::new();
     let read = File::open(path).and_then(|file| file.take(TABLE_BYTES_MAX + 1).read_to_end(&mut bytes));
-    if read.map_err(|error| cannot_read(path, &error))? as u64 > TABLE_BYTES_MAX {
-        return Err(Failure::usage(text!("cannot read {path}: larger than 32 MiB", path = path.display())));
+    if read.map_err(|error| RunError::Read(path.to_owned(), error))? as u64 > TABLE_BYTES_MAX {
+        return Err(RunError::TableTooLarge(path.to_owned()));
     }
     Ok(bytes)
 }

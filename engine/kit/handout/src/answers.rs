@@ -13,7 +13,7 @@ use serde_json::Value;
 
 /// Returns a lab.yaml with obfuscated answers, or `None` if it has no constant answers. Comments are removed, because
 /// they may contain the answers.
-pub fn obfuscate(text: &str) -> Option<String> {
+pub(crate) fn obfuscate(text: &str) -> Option<String> {
     let mut lab = parse_lab(text)?;
     let mut found = false;
     let tasks = lab.get_mut("tasks").and_then(Value::as_array_mut).into_iter().flatten();

@@ -1,4 +1,4 @@
-//! `labkit grade --on kubernetes`: prints an Indexed Job that grades a class in several pods. Each pod runs `labkit
+//! `labkit grade --on kubernetes`: describes an Indexed Job that grades a class in several pods. Each pod runs `labkit
 //! grade` for one shard and writes the reports to a shared volume. `--resume` then creates the summary from the reports
 //! without grading again.
 //!
@@ -6,15 +6,12 @@
 
 use std::path::Path;
 
-use labkit_course::LabFolder;
 use labkit_notation::shell_words::shell_quoted;
-use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_screen::{Exit, Failure};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
-use super::arguments::GradeArguments;
-use crate::arguments::Global;
-use crate::course;
+use super::options::RunOptions;
 
 /// Default number of pods.
 const SHARDS: u64 = 4;
@@ -37,55 +34,90 @@ struct Input<'a> {
     name: String,
 }
 
-/// Prints the Job for a lab, or for the whole course.
-pub fn write(
-    screen: &Screen,
-    global: &Global,
-    arguments: &GradeArguments,
-    lab: Option<&LabFolder>,
-) -> Outcome {
-    check_names(arguments)?;
-    let (course, lab) = (course::folder(global)?, lab.map(LabFolder::name));
-    let inputs = inputs(arguments, course.as_deref());
-    let job = job(arguments, lab, &inputs, user(&arguments.run_as)?);
-    if screen.json {
-        screen.print_json(&job);
-        return Ok(Exit::Passed);
-    }
-    let yaml = serde_yaml::to_string(&job).expect("a Job is plain data");
-    let comment = screen.localize(comment(arguments, lab, &inputs));
-    screen.print(comment.lines().map(|line| format!("# {line}\n")).chain([yaml]).collect::<String>());
-    Ok(Exit::Passed)
+/// The options of a Job besides those of the run.
+#[derive(Debug)]
+pub struct JobOptions<'a> {
+    pub image: &'a str,
+    /// The name of the PersistentVolumeClaim.
+    pub claim: &'a str,
+    /// `UID` or `UID:GID`.
+    pub run_as: &'a str,
+    /// Number of submissions that a pod grades in parallel. The default is one.
+    pub jobs: Option<u64>,
+    /// The folder of the course. `None` for the built-in one.
+    pub course: Option<&'a Path>,
 }
 
-/// Refuses values with which the Job could be created, but its pods could never start or find the lab.
-fn check_names(arguments: &GradeArguments) -> Result<(), Failure> {
-    if let Some(path) = arguments.lab.as_ref().filter(|lab| lab.contains('/') || *lab == ".") {
-        let message = text!("pods cannot access {path}; specify a lab from the course instead");
-        return Err(Failure::usage(message)
-            .next(text!("for your own course, copy its labs/ to the volume and pass --course")));
+#[derive(Debug)]
+pub struct GradingJob {
+    pub manifest: Value,
+    /// How to prepare the volume, run the Job and collect the grades.
+    pub instructions: Text,
+}
+
+/// A value with which the Job could be created, but its pods could never start or find the lab.
+#[derive(Debug)]
+pub enum JobError {
+    LabByPath(String),
+    Image(String),
+    Claim(String),
+    User(String),
+}
+
+impl From<JobError> for Failure {
+    fn from(error: JobError) -> Failure {
+        match error {
+            JobError::LabByPath(path) => {
+                Failure::usage(text!("pods cannot access {path}; specify a lab from the course instead"))
+                    .next(text!("for your own course, copy its labs/ to the volume and pass --course"))
+            }
+            JobError::Image(image) => Failure::usage(text!(
+                "--image {image:?} is not an image reference such as registry.example/labkit:1"
+            )),
+            JobError::Claim(claim) => Failure::usage(text!(
+                "--claim {claim:?} is not a valid name; use lowercase letters, digits, `-` and `.`"
+            )),
+            JobError::User(text) => Failure::usage(text!(
+                "--run-as {text:?} is not a user other than root, such as 1000 or 1000:1000"
+            )),
+        }
     }
-    let (image, claim) = (arguments.image.as_deref().unwrap_or_default(), &arguments.claim);
-    if !is_image(image) {
-        return Err(Failure::usage(text!(
-            "--image {image:?} is not an image reference such as registry.example/labkit:1"
-        )));
+}
+
+impl GradingJob {
+    /// Describes the Job for the lab with this name, or for the whole course.
+    pub fn new(
+        options: &RunOptions,
+        pods: &JobOptions<'_>,
+        lab: Option<&str>,
+    ) -> Result<GradingJob, JobError> {
+        check_names(options, pods)?;
+        let user = parse_user(pods.run_as).ok_or_else(|| JobError::User(pods.run_as.to_owned()))?;
+        let inputs = inputs(options, pods.course);
+        Ok(GradingJob {
+            manifest: job(options, pods, lab, &inputs, user),
+            instructions: comment(options, pods.claim, lab, &inputs),
+        })
     }
-    if claim.len() > 253 || !claim.split('.').all(|label| is_name(label, "-")) {
-        return Err(Failure::usage(text!(
-            "--claim {claim:?} is not a valid name; use lowercase letters, digits, `-` and `.`"
-        )));
+}
+
+fn check_names(options: &RunOptions, pods: &JobOptions<'_>) -> Result<(), JobError> {
+    if let Some(path) = options.lab.as_ref().filter(|lab| lab.contains('/') || *lab == ".") {
+        return Err(JobError::LabByPath(path.clone()));
+    }
+    if !is_image(pods.image) {
+        return Err(JobError::Image(pods.image.to_owned()));
+    }
+    if pods.claim.len() > 253 || !pods.claim.split('.').all(|label| is_name(label, "-")) {
+        return Err(JobError::Claim(pods.claim.to_owned()));
     }
     Ok(())
 }
 
-/// Parses `UID` or `UID:GID`.
-fn user(text: &str) -> Result<(u32, u32), Failure> {
+/// Parses `UID` or `UID:GID`. Returns `None` for root.
+fn parse_user(text: &str) -> Option<(u32, u32)> {
     let (user, group) = text.split_once(':').unwrap_or((text, text));
-    let ids = user.parse().ok().filter(|user| *user > 0).zip(group.parse().ok());
-    ids.ok_or_else(|| {
-        Failure::usage(text!("--run-as {text:?} is not a user other than root, such as 1000 or 1000:1000"))
-    })
+    user.parse().ok().filter(|user| *user > 0).zip(group.parse().ok())
 }
 
 /// Whether a text consists of lowercase letters and digits, with `separators` only between them.
@@ -105,19 +137,19 @@ fn is_image(image: &str) -> bool {
         && folders.split('/').all(|folder| is_name(&folder.to_lowercase(), "._-:"))
 }
 
-fn inputs<'a>(arguments: &'a GradeArguments, course: Option<&'a Path>) -> Vec<Input<'a>> {
+fn inputs<'a>(options: &'a RunOptions, course: Option<&'a Path>) -> Vec<Input<'a>> {
     let input =
         |flag: &'static str, local: &'a Path, name: &str| Input { flag, local, name: name.to_owned() };
-    let submissions = arguments.submissions();
+    let submissions = &options.submissions;
     let is_archive = submissions.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("zip"));
-    let flag = if arguments.all.is_some() { "--all" } else { "" };
+    let flag = if options.lab.is_none() { "--all" } else { "" };
     let mut inputs =
         vec![input(flag, submissions, if is_archive { "submissions.zip" } else { "submissions" })];
-    let rosters = arguments.roster.iter().zip(1..);
+    let rosters = options.rosters.iter().zip(1..);
     inputs.extend(
         rosters.map(|(path, number): (_, u32)| input("--roster", path, &format!("roster-{number}.csv"))),
     );
-    inputs.extend(arguments.policy.as_deref().map(|path| input("--policy", path, "grading.yaml")));
+    inputs.extend(options.policy.as_deref().map(|path| input("--policy", path, "grading.yaml")));
     inputs.extend(course.map(|path| input("--course", path, "labs")));
     inputs
 }
@@ -125,16 +157,16 @@ fn inputs<'a>(arguments: &'a GradeArguments, course: Option<&'a Path>) -> Vec<In
 /// Returns the arguments that the pods and the final run share. With other options, `--resume` would grade the class
 /// again.
 fn shared_words(
-    arguments: &GradeArguments,
+    options: &RunOptions,
     lab: Option<&str>,
     inputs: &[Input<'_>],
     path: fn(&Input<'_>) -> String,
 ) -> Vec<String> {
     let inputs = inputs.iter().flat_map(|input| [input.flag.to_owned(), path(input)]);
     let flags = [
-        (arguments.replay_only, "--replay-only"),
-        (arguments.full_reports, "--full-reports"),
-        (arguments.unsandboxed_programs, "--unsandboxed-programs"),
+        (options.replay_only, "--replay-only"),
+        (options.full_reports, "--full-reports"),
+        (options.unsandboxed_programs, "--unsandboxed-programs"),
     ];
     let flags = flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, flag)| flag.to_owned());
     let words = ["grade"].into_iter().chain(lab).map(str::to_owned).chain(inputs).chain(flags);
@@ -142,13 +174,13 @@ fn shared_words(
 }
 
 /// Returns the instructions that precede the Job.
-fn comment(arguments: &GradeArguments, lab: Option<&str>, inputs: &[Input<'_>]) -> Text {
-    let (claim, job) = (&arguments.claim, job_name(lab.unwrap_or(ALL), shards(arguments)));
+fn comment(options: &RunOptions, claim: &str, lab: Option<&str>, inputs: &[Input<'_>]) -> Text {
+    let job = job_name(lab.unwrap_or(ALL), options.shards.unwrap_or(SHARDS));
     let copies: String =
         inputs.iter().map(|input| format!("     {} -> {}\n", input.local.display(), input.name)).collect();
-    let out = shell_quoted(&arguments.out.as_deref().unwrap_or(Path::new("grades")).to_string_lossy());
+    let out = shell_quoted(&options.out.as_deref().unwrap_or(Path::new("grades")).to_string_lossy());
     let words =
-        shared_words(arguments, lab, inputs, |input| shell_quoted(&input.local.to_string_lossy())).join(" ");
+        shared_words(options, lab, inputs, |input| shell_quoted(&input.local.to_string_lossy())).join(" ");
     // `--for=condition=complete` would wait in vain for a Job that has failed.
     let wait = format!("kubectl wait --for=jsonpath='{{.status.conditions[0].type}}' --timeout=1h job/{job}");
     text!(
@@ -157,10 +189,6 @@ fn comment(arguments: &GradeArguments, lab: Option<&str>, inputs: &[Input<'_>]) 
          3. Create the Job and wait for its end. If it has failed, the logs say why:\n     kubectl apply -f FILE && {wait}\n     kubectl get job/{job} && kubectl logs job/{job}\n\
          4. Copy the content of grades/ from the volume to {out}, then run:\n     labkit {words} --out {out} --resume"
     )
-}
-
-fn shards(arguments: &GradeArguments) -> u64 {
-    arguments.shards.unwrap_or(SHARDS)
 }
 
 /// Returns the name of the Job. A name that is too long is shortened and gets a hash, so that labs with a common prefix
@@ -176,30 +204,31 @@ fn job_name(lab: &str, shards: u64) -> String {
 }
 
 fn job(
-    arguments: &GradeArguments,
+    options: &RunOptions,
+    pods: &JobOptions<'_>,
     lab: Option<&str>,
     inputs: &[Input<'_>],
     (user, group): (u32, u32),
 ) -> Value {
-    let shards = shards(arguments);
-    let jobs = arguments.jobs.unwrap_or(1);
+    let shards = options.shards.unwrap_or(SHARDS);
+    let jobs = pods.jobs.unwrap_or(1);
     let number = |number: u64| number.to_string();
-    let mut words = shared_words(arguments, lab, inputs, |input| format!("/class/{}", input.name));
+    let mut words = shared_words(options, lab, inputs, |input| format!("/class/{}", input.name));
     let lab = lab.unwrap_or(ALL);
     let mut flag = |name: &str, value: String| words.extend([name.to_owned(), value]);
     flag("--out", "/class/grades".to_owned());
     flag("--shards", number(shards));
     flag("--jobs", number(jobs));
-    flag("--memory", number(arguments.memory));
-    flag("--time-limit", number(arguments.time_limit));
+    flag("--memory", number(options.limits.memory_mib));
+    flag("--time-limit", number(options.limits.cpu_seconds));
     // A restarted pod continues with the remaining submissions.
     words.push("--resume".to_owned());
-    let memory = format!("{}Mi", POD_MEMORY_MIB + jobs * arguments.memory);
+    let memory = format!("{}Mi", POD_MEMORY_MIB + jobs * options.limits.memory_mib);
     let name = job_name(lab, shards);
     let labels = json!({"app.kubernetes.io/name": "labkit", "app.kubernetes.io/component": "grade", "labkit.dev/lab": lab});
     let container = json!({
         "name": "grade",
-        "image": arguments.image,
+        "image": pods.image,
         "args": words,
         "env": [{"name": "HOME", "value": "/tmp"}],
         "resources": {
@@ -240,7 +269,7 @@ fn job(
                     },
                     "containers": [container],
                     "volumes": [
-                        {"name": "class", "persistentVolumeClaim": {"claimName": arguments.claim}},
+                        {"name": "class", "persistentVolumeClaim": {"claimName": pods.claim}},
                         {"name": "tmp", "emptyDir": {}},
                     ],
                 },

@@ -3,45 +3,38 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
-use labkit_grader::class_folder::{GOOD_POLICY, GRADEBOOK, MARKS, POLICY, is_class_folder, lock, shown_path};
-use labkit_grader::{AnswerSheet, Context};
-use labkit_screen::Failure;
-use labkit_storage::files::{cannot_read, cannot_write};
 use labkit_text::{Text, text};
 
-use super::arguments::GradeArguments;
+use super::error::RunError;
+use super::host::Host;
+use super::options::RunOptions;
+use crate::class_folder::{GOOD_POLICY, GRADEBOOK, MARKS, POLICY, is_class_folder, lock, shown_path};
+use crate::gradebook::{AnswerSheet, Context};
 
 /// Waits for the server's own run if this one writes the same gradebook.
-pub fn lock_gradebook(arguments: &GradeArguments) -> Result<Option<File>, Failure> {
-    if arguments.for_wall {
-        end_with_parent();
-    }
-    let Some(out) = arguments.out.as_ref().and_then(|out| std::path::absolute(out).ok()) else {
+pub fn lock_gradebook(options: &RunOptions) -> Result<Option<File>, RunError> {
+    let Some(out) = options.out.as_ref().and_then(|out| std::path::absolute(out).ok()) else {
         return Ok(None);
     };
     let class = out.parent().filter(|class| out.ends_with(GRADEBOOK) && is_class_folder(class));
-    class.map(|class| lock(class, "gradebook").map_err(|error| cannot_write(class, &error))).transpose()
-}
-
-/// Each file is replaced atomically, so the run can end at any moment. Other systems let it finish.
-fn end_with_parent() {
-    #[cfg(target_os = "linux")]
-    let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL);
+    class
+        .map(|class| lock(class, "gradebook").map_err(|error| RunError::Write(class.to_owned(), error)))
+        .transpose()
 }
 
 /// Returns the policy to grade with. Warns unless that is the one that the wall shows.
-pub fn policy(arguments: &GradeArguments, warnings: &mut Vec<Text>) -> Option<PathBuf> {
-    let class = arguments.submissions();
+pub(super) fn policy(options: &RunOptions, warnings: &mut Vec<Text>) -> Option<PathBuf> {
+    let class = &options.submissions;
     let (own, good) = (class.join(POLICY), Some(class.join(GOOD_POLICY)).filter(|good| good.is_file()));
     let shown = shown_path(&own);
-    if let Some(given) = &arguments.policy {
+    if let Some(given) = &options.policy {
         if fs::read(&own).is_ok_and(|own| fs::read(given).is_ok_and(|given| given != own)) {
             let given = given.display();
             warnings.push(text!("these grades follow {given}, but the class's own policy is {shown}, so they can differ from those on the wall"));
         }
         return Some(given.clone());
     }
-    if arguments.for_wall {
+    if options.for_wall {
         return good;
     }
     if !own.is_file() && good.is_some() {
@@ -52,25 +45,30 @@ pub fn policy(arguments: &GradeArguments, warnings: &mut Vec<Text>) -> Option<Pa
 }
 
 /// Replaces the sheet of `--out` by the marks of the class, which get its new entries first.
-pub fn share_marks(class: &Path, context: &mut Context, warnings: &mut Vec<Text>) -> Result<(), Failure> {
+pub(super) fn share_marks(
+    host: &dyn Host,
+    class: &Path,
+    context: &mut Context,
+    warnings: &mut Vec<Text>,
+) -> Result<(), RunError> {
     let take_over = |marks: &mut AnswerSheet| marks.take_over(&context.sheet, context.previous.as_ref());
     let mut marks = AnswerSheet::of_class(class).or_else(|error| {
         let damaged = class.join(format!("{MARKS}.damaged"));
         fs::read(class.join(MARKS))
             .and_then(|_| fs::rename(class.join(MARKS), &damaged))
-            .map_err(|_| cannot_read(class, &error))?;
+            .map_err(|_| RunError::Read(class.to_owned(), error))?;
         let damaged = damaged.display();
         warnings.push(text!(
             "{damaged} is damaged, so the marks of the last gradebook apply; check the latest ones"
         ));
-        Ok::<_, Failure>(AnswerSheet::default())
+        Ok::<_, RunError>(AnswerSheet::default())
     })?;
     let has_new = take_over(&mut marks) > 0;
     // A folder of an earlier release stays as it is until it is served again.
     let keeps_marks = context.class.as_ref().is_some_and(|terms| terms.keeps_marks);
     if has_new && keeps_marks {
         let stored = AnswerSheet::change_in_class(class, take_over).and_then(|count| {
-            record(
+            host.record_change(
                 class,
                 None,
                 text!("entered {count} mark in a spreadsheet" | "entered {count} marks in a spreadsheet"),
@@ -84,22 +82,5 @@ pub fn share_marks(class: &Path, context: &mut Context, warnings: &mut Vec<Text>
         }
     }
     context.sheet = marks;
-    Ok(())
-}
-
-/// Adds to the changes of a class, which also makes a running server grade again. `work` is a student's key and a lab.
-#[cfg(feature = "book")]
-pub fn record(class: &Path, work: Option<(&str, &str)>, what: Text) -> std::io::Result<()> {
-    use labkit_class::{Author, Change, Folder};
-    let mut change = Change::new(&Author::Command, what);
-    if let Some((key, lab)) = work {
-        change = change.of_student(key).in_lab(lab);
-    }
-    Folder::existing(class).map_or(Ok(()), |folder| folder.record(change))
-}
-
-/// This build has no class server.
-#[cfg(not(feature = "book"))]
-pub fn record(_: &Path, _: Option<(&str, &str)>, _: Text) -> std::io::Result<()> {
     Ok(())
 }

@@ -1,0 +1,102 @@
+//! Gives a run of the grader its course, its workers and a screen.
+
+use std::ffi::OsString;
+use std::io;
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+
+use labkit_course::LoadedCourse;
+use labkit_course_files::{as_path, course_above, course_files};
+use labkit_grader::run::{Host, LabSource, WorkerCommand};
+use labkit_grader::{Event, Grading, Pool, StartError};
+use labkit_screen::layout::truncate;
+use labkit_screen::{Failure, Screen};
+use labkit_storage::files::executable;
+use labkit_text::{Text, text};
+
+use super::arguments::GradeArguments;
+use crate::arguments::Global;
+use crate::course;
+use crate::progress_bar::Progress;
+
+pub struct GradeHost<'a> {
+    pub screen: &'a Screen,
+    pub global: &'a Global,
+    pub arguments: &'a GradeArguments,
+    pub interrupted: &'a AtomicBool,
+}
+
+impl Host for GradeHost<'_> {
+    fn course(&self) -> Result<LoadedCourse, Failure> {
+        Ok(course::open(self.global)?.loaded)
+    }
+
+    fn lab_source(&self, lab: &str) -> Result<LabSource, Failure> {
+        let course_folder = course::folder(self.global)?;
+        let lab_folder = as_path(lab).and_then(|path| path.canonicalize().ok());
+        let files = course_files(lab_folder.as_deref().map_or(course_folder.as_deref(), Path::parent));
+        let around = lab_folder.as_deref().and_then(course_above);
+        let course_files = course_files(around.as_deref().or(course_folder.as_deref()));
+        Ok(LabSource { course_folder, lab_folder, files, course_files })
+    }
+
+    /// The workers run this program as `labkit grade-worker`.
+    fn worker_command(&self, lab: &str) -> Result<WorkerCommand, Failure> {
+        let memory = format!("--memory={}", self.arguments.memory);
+        let seconds = format!("--time-limit={}", self.arguments.time_limit);
+        let words = ["--lang", self.screen.language.code(), "grade-worker", &memory, &seconds];
+        let course_flag = self.global.course.iter().flat_map(|course| ["--course".into(), course.into()]);
+        Ok(WorkerCommand {
+            program: executable()?,
+            arguments: words.into_iter().map(OsString::from).collect(),
+            lab: [OsString::from(lab)].into_iter().chain(course_flag).collect(),
+        })
+    }
+
+    fn grade(
+        &self,
+        prefix: &str,
+        grading: &mut Grading<'_>,
+        pool: &Pool,
+    ) -> Result<Option<io::Error>, StartError> {
+        let screen = &self.screen.with_json(self.screen.json || self.arguments.format.is_some());
+        let (total, done) = (grading.pending().count(), AtomicUsize::new(0));
+        let progress = Progress::without_count(screen, total as u64);
+        grading.run(pool, self.interrupted, &|event| match event {
+            Event::Graded(graded) => {
+                let (count, student) = (done.fetch_add(1, Ordering::Relaxed) + 1, truncate(&graded.student, 40));
+                let points = graded.points_or_dash();
+                progress.set_message(format!("{prefix}[{count}/{total}] {student} {points}/{}", graded.points_max));
+                progress.step();
+            }
+            Event::LimitsRefused(limits) => {
+                let limits = limits.join("; ");
+                screen.warn(text!("some resource limits cannot be set on this system, so grading continues without them: {limits}"));
+            }
+        })
+    }
+
+    #[cfg(feature = "book")]
+    fn record_change(&self, class: &Path, work: Option<(&str, &str)>, what: Text) -> io::Result<()> {
+        use labkit_class::{Author, Change, Folder};
+        let mut change = Change::new(&Author::Command, what);
+        if let Some((key, lab)) = work {
+            change = change.of_student(key).in_lab(lab);
+        }
+        Folder::existing(class).map_or(Ok(()), |folder| folder.record(change))
+    }
+
+    /// This build has no class server.
+    #[cfg(not(feature = "book"))]
+    fn record_change(&self, _: &Path, _: Option<(&str, &str)>, _: Text) -> io::Result<()> {
+        Ok(())
+    }
+
+    fn note(&self, note: Text) {
+        self.screen.print_error(note);
+    }
+
+    fn warn(&self, warning: Text) {
+        self.screen.warn(warning);
+    }
+}

@@ -1,0 +1,109 @@
+//! `labkit pack`: writes a copy of the course for students, for practice or for an exam.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use labkit_course::{LabEntry, LabFolder};
+use labkit_course_files::{EmbeddedFiles, OpenCourse, course_files, report_withheld, require_submissions};
+use labkit_handout::{Handout, Packed, only_exam, pack};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_storage::files::write_file;
+use labkit_text::{Text, text};
+use serde_json::json;
+
+use crate::arguments::Global;
+use crate::course;
+
+#[derive(Debug, Args)]
+pub struct PackArguments {
+    /// Labs to include, by name or number (such as 2.4) [default: all that are released, except for exams].
+    #[arg(value_name = "LAB")]
+    pub labs: Vec<String>,
+    /// Write a copy for practice, in which students can check their work.
+    #[arg(long, required_unless_present = "exam")]
+    pub student: bool,
+    /// Write a copy for an exam: without checks or hints, and with a time limit.
+    #[arg(long)]
+    pub exam: bool,
+    /// Time limit for each lab of the exam [default: the lab's expected working time].
+    #[arg(long, value_name = "N", requires = "exam", value_parser = clap::value_parser!(u32).range(1..=240))]
+    pub minutes: Option<u32>,
+    /// Output folder, which must not already exist.
+    #[arg(long, value_name = "DIR", default_value = "labkit-student")]
+    pub out: PathBuf,
+}
+
+pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outcome {
+    let whole = course::open(global)?;
+    let wanted = if arguments.exam && arguments.labs.is_empty() {
+        Vec::from_iter(only_exam(&whole.loaded.course)?)
+    } else {
+        arguments.labs.clone()
+    };
+    let (open_course, withheld) =
+        if wanted.is_empty() { whole.for_students()? } else { (whole.with_drills(&wanted)?, Vec::new()) };
+    let chosen = chosen(&open_course, &wanted)?;
+    require_submissions(chosen.iter().copied(), |name| name == "start")?;
+    let out = &arguments.out;
+    if out.symlink_metadata().is_ok() {
+        let shown = out.display();
+        let message = text!("{shown} already exists");
+        let next = text!("choose another folder with --out");
+        return Err(Failure::usage(message).next(next));
+    }
+    let source = course_files(course::folder(global)?.as_deref());
+    let handout =
+        if arguments.exam { Handout::Exam { minutes: arguments.minutes } } else { Handout::Practice };
+    let Packed { files, left_out } = pack(source.as_ref(), &open_course.loaded, &chosen, handout)?;
+    for (path, bytes) in &files.0 {
+        write_file(&out.join("labs").join(path), bytes)?;
+    }
+    let schemas = super::schema::write_all(&out.join("schemas"))?;
+    for warning in handout.warnings(&open_course.loaded.course, &chosen, &EmbeddedFiles::course()) {
+        screen.warn(warning);
+    }
+    if screen.json {
+        let (names, count): (Vec<&str>, _) =
+            (chosen.iter().map(|lab| lab.name()).collect(), files.0.len() + schemas.len());
+        let withheld = Vec::from_iter(withheld.iter().map(LabEntry::name));
+        screen.print_json(
+            &json!({"out": out, "labs": names, "files": count, "leftOut": left_out, "withheld": withheld}),
+        );
+        return Ok(Exit::Passed);
+    }
+    screen.print_prose(summary(arguments, &chosen));
+    report_withheld(screen, &withheld);
+    if !left_out.is_empty() {
+        screen.print_prose(text!(
+            "These files were left out. To include one, mention it in the lab's README or move it to start/."
+        ));
+        screen.print_lines(left_out.iter().map(|path| format!("  {path}")).collect());
+    }
+    Ok(Exit::Passed)
+}
+
+fn summary(arguments: &PackArguments, chosen: &[&LabFolder]) -> Text {
+    let (out, count, first) =
+        (arguments.out.display(), chosen.len(), chosen.first().map_or("", |lab| lab.name()));
+    let labs = text!("{count} lab" | "{count} labs");
+    if !arguments.exam {
+        return text!(
+            "Wrote {out}: {labs}, without solutions. Students should run cd {out}, then labkit shell {first}."
+        );
+    }
+    let minutes: u32 = chosen.iter().map(|lab| arguments.minutes.unwrap_or(lab.lab.minutes)).sum();
+    text!(
+        "Wrote {out}: a {minutes}-minute exam with {labs}, without checks or hints. Each page ends with its last task. Students should run cd {out}, then labkit shell {first} --student ID."
+    )
+}
+
+/// Returns the named labs in the order of the course, or all if none is named.
+fn chosen<'a>(open_course: &'a OpenCourse, wanted: &[String]) -> Result<Vec<&'a LabFolder>, Failure> {
+    for word in wanted {
+        open_course.lab(word)?;
+    }
+    let is_chosen = |number: &str, lab: &LabFolder| {
+        wanted.is_empty() || wanted.iter().any(|word| word == number || word == lab.name())
+    };
+    Ok(open_course.labs().filter(|(number, lab)| is_chosen(number, lab)).map(|(_, lab)| lab).collect())
+}

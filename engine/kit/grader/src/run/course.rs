@@ -1,0 +1,147 @@
+//! Combines the labs of a run with those of earlier runs into a gradebook, and writes it.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use labkit_reports::report::{ClassReport, Outcome};
+use labkit_screen::Exit;
+use labkit_text::{Text, text};
+use labkit_work::Release;
+
+use super::error::RunError;
+use super::inputs::Inputs;
+use super::lab::{LabRun, LabRuns, Run};
+use crate::gradebook::{Change, Grade, Gradebook, GradedLab, Status, WrittenFiles};
+
+/// The results of a whole run.
+pub struct CourseRun {
+    pub gradebook: Gradebook,
+    pub changes: Vec<Change>,
+    /// Each lab of this run, with its folder and whether its summary was written.
+    pub classes: Vec<(ClassReport, Option<PathBuf>, bool)>,
+    /// `None` if there is no gradebook.
+    pub written: Result<Option<WrittenFiles>, RunError>,
+    /// The HTML report. `None` without `--out`.
+    pub report: Result<Option<PathBuf>, RunError>,
+    /// The list of the grades that an upgrade has lowered. `None` if there are none.
+    pub lowered: Result<Option<PathBuf>, RunError>,
+}
+
+impl CourseRun {
+    /// Builds the gradebook, compares it with the previous one, and writes it if the run has a folder for it.
+    pub fn finish(run: &Run<'_>, LabRuns { labs, marks }: LabRuns) -> Result<CourseRun, RunError> {
+        let inputs = run.inputs;
+        let (untouched, labs): (Vec<LabRun>, Vec<LabRun>) =
+            labs.into_iter().partition(|lab| lab.is_untouched);
+        let own = labs.iter().filter(|lab| !lab.is_update);
+        let classes: Vec<_> =
+            own.map(|lab| (lab.class.clone(), lab.merged.folder.clone(), lab.has_summary)).collect();
+        let mut labs: Vec<GradedLab> = labs.into_iter().map(|lab| lab.merged).collect();
+        if labs.is_empty() && !untouched.is_empty() && inputs.context.previous.is_none() {
+            return Err(RunError::NoDownloads(run.options.submissions.clone()));
+        }
+        if let Some(out) = &inputs.gradebook_folder {
+            let graded: Vec<&str> = labs.iter().map(|lab| lab.class.lab.as_str()).collect();
+            for mut lab in
+                GradedLab::read_all(out, &graded).map_err(|error| RunError::Read(out.to_owned(), error))?
+            {
+                let version =
+                    inputs.context.previous.as_ref().and_then(|previous| previous.version_of(&lab.class.lab));
+                lab.version = version.cloned().unwrap_or_default();
+                labs.push(lab);
+            }
+        }
+        let position = |name: &str| inputs.known_labs.iter().position(|known| known.name == name);
+        labs.sort_by_cached_key(|lab| {
+            (position(&lab.class.lab).unwrap_or(usize::MAX), lab.class.lab.clone())
+        });
+        let gradebook = Gradebook::build(labs, &inputs.roster, &inputs.rules, &inputs.context);
+        let changes = marks.changes(&gradebook);
+        let written = inputs.gradebook_folder.as_ref().map(|out| {
+            let written = gradebook.write(out, &inputs.roster, &inputs.rules, &changes, run.options.language);
+            let written = written.map_err(|error| RunError::NotWritten(out.to_owned(), error))?;
+            if run.options.for_wall {
+                gradebook
+                    .write_overview(out, &inputs.warnings)
+                    .map_err(|error| RunError::NotWritten(out.to_owned(), error))?;
+            }
+            Ok(written)
+        });
+        let own_folder = classes.first().and_then(|(_, folder, _)| folder.as_ref());
+        let folder = inputs.gradebook_folder.as_ref().or(own_folder);
+        let lowered = match folder {
+            Some(folder) => gradebook
+                .write_lowered(folder)
+                .map_err(|error| RunError::NotWritten(folder.to_owned(), error)),
+            None => Ok(None),
+        };
+        let report = folder.map(|folder| {
+            let written = gradebook.write_report(folder, &inputs.course_title, run.options.language);
+            written.map_err(|error| RunError::NotWritten(folder.to_owned(), error))
+        });
+        Ok(CourseRun {
+            gradebook,
+            changes,
+            written: written.transpose(),
+            report: report.transpose(),
+            lowered,
+            classes,
+        })
+    }
+
+    /// Returns `Passed` unless the grader has failed on a submission.
+    pub fn exit(&self) -> Exit {
+        let ungraded = self.gradebook.ungraded();
+        if ungraded.iter().any(|group| group.outcome == Outcome::EngineBug) {
+            return Exit::Bug;
+        }
+        if ungraded.is_empty() { Exit::Passed } else { Exit::Failed }
+    }
+
+    /// Returns the problems to report after the results.
+    pub fn warnings(&self, inputs: &Inputs) -> Vec<Text> {
+        let mut warnings = self.kept_grades_warnings();
+        warnings.extend_from_slice(&inputs.warnings);
+        warnings.extend_from_slice(&self.gradebook.warnings);
+        warnings.extend(self.variants_warning(!inputs.roster.students().is_empty()));
+        warnings.extend(self.written.iter().flatten().filter_map(|files| files.warning.clone()));
+        warnings
+    }
+
+    /// Counts the grades that this release could not replay, by lab and release.
+    fn kept_grades_warnings(&self) -> Vec<Text> {
+        let mut counts: BTreeMap<(&str, &Release), usize> = BTreeMap::new();
+        for lab in &self.gradebook.labs {
+            for graded in lab.class.submissions.iter().filter(|graded| graded.is_from_other_release()) {
+                *counts.entry((&lab.class.lab, &graded.made_with)).or_default() += 1;
+            }
+        }
+        let mut warnings = Vec::new();
+        for ((lab, release), count) in counts {
+            warnings.push(text!(
+            "{lab}: some grades ({count}) are still from labkit {release}; to replay them, grade the original submissions again"
+        ));
+        }
+        warnings
+    }
+
+    /// Explains how to restore the points that students lose because they worked under another id.
+    fn variants_warning(&self, has_roster: bool) -> Option<Text> {
+        let is_affected = |(lab, grade): &(&GradedLab, &Grade)| {
+            let graded = grade.submission.filter(|_| grade.status == Status::Graded);
+            graded.is_some_and(|index| lab.class.submissions[index].points_as_played.is_some())
+        };
+        let Gradebook { labs, rows, .. } = &self.gradebook;
+        let count = rows.iter().flat_map(|row| labs.iter().zip(&row.grades)).filter(is_affected).count();
+        let advice = if has_roster {
+            text!(
+                "the roster does not give these ids to these students; to award the points anyway, add overrides to the policy"
+            )
+        } else {
+            text!("to map the names in the download to ids, pass --roster FILE with the columns id and name")
+        };
+        (count > 0).then(|| {
+            text!("some submissions ({count}) lose points because they were made with the variants of another id; {advice}")
+        })
+    }
+}

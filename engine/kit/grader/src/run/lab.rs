@@ -1,0 +1,284 @@
+//! Grades the class of each lab, and writes its reports and its summary.
+
+use std::collections::BTreeSet;
+use std::io;
+
+use labkit_course::LabFolder;
+use labkit_reports::report::{ClassReport, GradedSubmission, Outcome};
+use labkit_text::{Language, Text, text};
+
+use super::error::RunError;
+use super::host::Host;
+use super::inputs::Inputs;
+use super::options::RunOptions;
+use super::{accept, workers};
+use crate::class::StudentSubmission;
+use crate::gradebook::{GradedLab, LabVersion, Marks, StoredGradebook};
+use crate::grading::{Grading, Outdated};
+use crate::results::{Results, ResultsOptions};
+
+/// One invocation of `labkit grade`.
+pub struct Run<'a> {
+    pub host: &'a dyn Host,
+    pub options: &'a RunOptions,
+    pub inputs: &'a Inputs,
+}
+
+/// The results of one lab.
+pub struct LabRun {
+    /// The submissions of this run, and the students who have submitted nothing.
+    pub class: ClassReport,
+    /// The same, with the grades of earlier runs.
+    pub merged: GradedLab,
+    pub(super) has_summary: bool,
+    /// Whether the run has no submissions for the lab, and only brings its earlier grades up to date.
+    pub(super) is_update: bool,
+    /// Whether nobody has worked on the lab, although the uploads contain its handout.
+    pub(super) is_untouched: bool,
+    /// The first error of writing a file.
+    pub(super) unwritten: Option<io::Error>,
+}
+
+/// The results of all labs of a run.
+pub struct LabRuns {
+    pub labs: Vec<LabRun>,
+    /// The grades before this run.
+    pub(super) marks: Marks,
+}
+
+impl LabRuns {
+    /// Fails if a submission was not reached, or a report was not written. The error of writing is returned only once.
+    pub fn check_finished(&mut self, options: &RunOptions) -> Result<(), RunError> {
+        for lab in &mut self.labs {
+            if let Some((folder, error)) = lab.merged.folder.as_ref().zip(lab.unwritten.take()) {
+                return Err(RunError::NotWritten(folder.clone(), error));
+            }
+        }
+        let left: usize = self.labs.iter().map(|lab| lab.class.not_reached.len()).sum();
+        if left == 0 {
+            return Ok(());
+        }
+        let graded = self.submissions().filter(|graded| graded.outcome != Outcome::Absent);
+        Err(RunError::Interrupted { left, all: left + graded.count(), can_resume: options.out.is_some() })
+    }
+
+    /// Whether a bug in labkit has kept a submission from being graded.
+    pub fn has_bug(&self) -> bool {
+        let mut failures = self.submissions().filter_map(GradedSubmission::failure);
+        failures.any(|failure| failure.outcome == Outcome::EngineBug)
+    }
+
+    fn submissions(&self) -> impl Iterator<Item = &GradedSubmission> {
+        self.labs.iter().flat_map(|lab| &lab.class.submissions)
+    }
+}
+
+impl Run<'_> {
+    /// Stores the instructor's decisions, and grades the labs that have submissions or outdated grades.
+    pub fn grade_labs(&self) -> Result<LabRuns, RunError> {
+        let Run { host, options, inputs } = *self;
+        for (lab, _) in inputs.classes.iter().filter(|(lab, _)| lab.invalid.contains_key("solution")) {
+            let name = lab.name();
+            host.warn(text!(
+                "the solution of {name} is invalid, so copies of it are not detected; run labkit lint {name}"
+            ));
+        }
+        accept::store(host, options, inputs)?;
+        let mut marks = inputs.context.previous.as_ref().map(StoredGradebook::marks).unwrap_or_default();
+        let mut labs = Vec::new();
+        for (lab, class) in &inputs.classes {
+            labs.push(self.grade(lab, &class.submissions, &mut marks)?);
+        }
+        for lab in &inputs.other_labs {
+            labs.push(self.grade(lab, &[], &mut marks)?);
+        }
+        Ok(LabRuns { labs, marks })
+    }
+
+    /// Grades a lab. The grades in its previous summary are added to `marks`.
+    fn grade(
+        &self,
+        lab: &LabFolder,
+        submissions: &[StudentSubmission],
+        marks: &mut Marks,
+    ) -> Result<LabRun, RunError> {
+        let Run { host, options, .. } = *self;
+        let mut submissions = submissions.to_vec();
+        if let Some(shards) = options.shards {
+            let (own, mut number) = (options.own_shard(shards)?, 0..);
+            submissions.retain(|_| number.next().is_some_and(|number: u64| number % shards == own));
+        }
+        let is_update = self.inputs.classes.iter().all(|(own, _)| own.name() != lab.name());
+        let mut results = self.open(lab, &mut submissions)?;
+        let mut grading = Grading::new(lab, &submissions, results.as_ref());
+        if options.resume
+            && let Some(note) = describe_outdated(&grading.resume(), options.language)
+        {
+            host.note(note);
+        }
+        let unwritten = self.grade_pending(lab, is_update, &mut grading)?;
+        let class = grading.into_report();
+        let mut merged =
+            GradedLab::new(class.clone(), results.as_ref().map(|results| results.folder().to_owned()));
+        let is_outside_course = !is_update && options.is_lab_outside_course;
+        merged.version = LabVersion { lab_digest: Some(format!("{:016x}", lab.digest())), is_outside_course };
+        let mut run = LabRun { class, merged, has_summary: false, is_update, is_untouched: false, unwritten };
+        // A shard writes no summary. The summary is written once all shards are done.
+        if options.shards.is_some() {
+            return Ok(run);
+        }
+        match &mut results {
+            Some(results) if self.is_untouched(&run.class, results) => {
+                results.remove_if_empty();
+                run.is_untouched = true;
+            }
+            Some(results) => {
+                results.earlier_summary().iter().for_each(|summary| marks.add_summary(summary));
+                run.unwritten = run.unwritten.or(self.grade_outdated(lab, is_update, &run.class, results)?);
+                match self.summarize(results, &submissions, &mut run.merged.class, marks) {
+                    Ok(()) => run.has_summary = true,
+                    Err(error) => run.unwritten = Some(error),
+                }
+            }
+            None => self.add_absent(&mut run.merged.class),
+        }
+        if !options.is_for_one() {
+            let own: BTreeSet<String> =
+                run.class.submissions.iter().map(|graded| graded.student.clone()).collect();
+            let is_shown = |graded: &&GradedSubmission| {
+                graded.outcome == Outcome::Absent || own.contains(&graded.student)
+            };
+            run.class.submissions = run.merged.class.submissions.iter().filter(is_shown).cloned().collect();
+        }
+        Ok(run)
+    }
+
+    fn is_untouched(&self, class: &ClassReport, results: &Results) -> bool {
+        let has_work =
+            class.submissions.iter().any(GradedSubmission::has_work) || !class.not_reached.is_empty();
+        let is_wanted = self.options.lab.is_some() || self.inputs.rules.sets_points_in(&class.lab);
+        !has_work && !is_wanted && results.earlier_summary().is_none()
+    }
+
+    /// Grades the kept submissions of earlier runs again if their grades may change. Returns the first error of writing.
+    fn grade_outdated(
+        &self,
+        lab: &LabFolder,
+        is_update: bool,
+        class: &ClassReport,
+        results: &mut Results,
+    ) -> Result<Option<io::Error>, RunError> {
+        let Inputs { roster, rules, .. } = self.inputs;
+        let outdated = match results.outdated(class, roster, rules) {
+            Ok(outdated) => outdated,
+            Err(error) => return Ok(Some(error)),
+        };
+        if let (name, count @ 1..) = (lab.name(), outdated.len()) {
+            self.host.note(text!(
+                "{name}: some grades are pending or outdated, so earlier submissions are graded again: {count}"
+            ));
+        }
+        self.grade_pending(lab, is_update, &mut Grading::new(lab, &outdated, Some(results)))
+    }
+
+    /// Grades the pending submissions. Returns the first error of writing a report.
+    fn grade_pending(
+        &self,
+        lab: &LabFolder,
+        is_update: bool,
+        grading: &mut Grading<'_>,
+    ) -> Result<Option<io::Error>, RunError> {
+        let Run { host, options, .. } = *self;
+        if grading.pending().next().is_none() {
+            return Ok(None);
+        }
+        let named = options.lab.as_deref().filter(|_| !is_update);
+        let prefix = if named.is_none() { format!("{} ", lab.name()) } else { String::new() };
+        let pool = workers::pool(host, options, named.unwrap_or(lab.name()), lab)?;
+        host.grade(&prefix, grading, &pool).map_err(RunError::NoWorker)
+    }
+
+    /// Merges the grades with those of earlier runs, and writes the summary.
+    fn summarize(
+        &self,
+        results: &Results,
+        submissions: &[StudentSubmission],
+        class: &mut ClassReport,
+        marks: &mut Marks,
+    ) -> io::Result<()> {
+        let merge = results.merge(class, submissions, &self.inputs.roster)?;
+        self.add_absent(class);
+        marks.rename(class, &merge.renamed);
+        let (lab, kept) = (&class.lab, merge.kept);
+        if kept > 0 && !submissions.is_empty() {
+            self.host.note(text!("{lab}: grades kept from earlier runs: {kept}"));
+        }
+        results.summarize(class)
+    }
+
+    /// Adds a row for each student on the roster who has submitted nothing.
+    fn add_absent(&self, class: &mut ClassReport) {
+        let present = class.submissions.iter().map(|graded| &graded.student).chain(&class.not_reached);
+        let present: BTreeSet<&String> = present.collect();
+        let absent = self.inputs.roster.students().iter().filter(|student| !present.contains(&student.id));
+        let absent: Vec<_> = absent
+            .map(|student| GradedSubmission::absent(&student.id, class.points_max, Vec::new()))
+            .collect();
+        class.submissions.extend(absent);
+        class.submissions.sort_by(|a, b| a.student.cmp(&b.student));
+    }
+
+    /// Opens the lab's output folder.
+    fn open(
+        &self,
+        lab: &LabFolder,
+        submissions: &mut [StudentSubmission],
+    ) -> Result<Option<Results>, RunError> {
+        let Run { host, options, inputs } = *self;
+        let Some(out) = &options.out else { return Ok(None) };
+        let results_options = ResultsOptions {
+            language: options.language,
+            gradescope: options.gradescope,
+            scripts: options.allow_scripts,
+            replay_only: options.replay_only,
+            full_reports: options.full_reports,
+            is_of_course: options.lab.is_none()
+                || inputs.context.previous.is_some()
+                || !inputs.other_labs.is_empty(),
+            is_shared: options.shards.is_some(),
+        };
+        let results = Results::open(out, lab, submissions, &inputs.rules, results_options)
+            .map_err(|error| RunError::Write(out.to_owned(), error))?;
+        results
+            .forget_reassigned_ids(&inputs.roster)
+            .map_err(|error| RunError::Write(out.to_owned(), error))?;
+        if let Some(other) = results.other_lab() {
+            let (out, own, lab) = (out.display(), results.folder().display(), lab.name());
+            host.note(text!("{out} contains the reports for {other}; the reports for {lab} are in {own}"));
+        }
+        Ok(Some(results))
+    }
+}
+
+/// Says how many earlier grades are not reused, and why. Returns `None` if all are.
+fn describe_outdated(outdated: &Outdated, language: Language) -> Option<Text> {
+    let Outdated {
+        submission_changed: again,
+        inputs_changed: otherwise,
+        not_graded: without,
+        other_release,
+        terms_changed,
+    } = *outdated;
+    let reasons = [
+        (again, text!("{again} resubmitted")),
+        (other_release, text!("{other_release} graded with another release or build of labkit")),
+        (otherwise, text!("{otherwise} graded with other options or another version of the lab")),
+        (terms_changed, text!("{terms_changed} in which another version of the work may count")),
+        (without, text!("{without} not graded yet")),
+    ];
+    let all: usize = reasons.iter().map(|(count, _)| count).sum();
+    let reasons =
+        reasons.into_iter().filter(|(count, _)| *count > 0).map(|(_, reason)| reason.in_language(language));
+    let reasons = reasons.collect::<Vec<_>>().join(", ");
+    (all > 0).then(|| text!("regrading {all}: {reasons}"))
+}
