@@ -1,16 +1,15 @@
 //! `labkit record`: saves the work in a running lab as its solution, or as a right or a wrong one. In a demonstration,
 //! `draft` writes the whole lab.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::submit;
-use labkit_course::{Lab, MemoryFiles, Submission, manifest_files};
+use labkit_course::{MemoryFiles, manifest_files};
 use labkit_course_files::{FolderFiles, read_lab};
+use labkit_lint::own_submission::{Role, extract_sources, warnings};
 use labkit_lint::{Recorded, record};
-use labkit_live::protocol::replies::ExportedSubmission;
 use labkit_live::protocol::requests;
 use labkit_live::session::load_submission;
 use labkit_notation::document::to_compact_yaml;
@@ -73,11 +72,12 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     }
     let folder = arguments.dir.clone().map_or_else(|| find_folder(global, &running.name), Ok)?;
     let lab = read_lab(&folder)?;
-    if !lab.lab.mode().shows_results() {
-        let message = text!("an exam has no checks to record a solution for");
-        return Err(Failure::usage(message).next(text!("to submit your work, run labkit submit")));
-    }
-    let target = target(arguments, lab.is_students_copy)?;
+    let role = match (&arguments.right, &arguments.wrong) {
+        (Some(name), _) => Role::Right(name),
+        (_, Some(name)) => Role::Wrong(name),
+        (None, None) => Role::Solution,
+    };
+    let target = role.folder(&lab)?;
     let path = folder.join(&target).join(submit::FILE);
     // The recording would take the place of a solution that consists of manifests.
     let has_manifests = !manifest_files(&FolderFiles::new(&folder), "", &target.to_string_lossy()).is_empty();
@@ -100,7 +100,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     if !screen.json {
         warnings.iter().for_each(|warning| screen.print_prose(screen.paint(Style::Yellow, warning)));
     }
-    check_points(&recorded, arguments.wrong.is_some())?;
+    role.check_points(&recorded.report)?;
     let mut submission = recorded.submission.clone();
     for (file, source) in extract_sources(&mut submission, &lab.lab) {
         write_submission(&path.with_file_name(file), &source)?;
@@ -108,26 +108,6 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     write_submission(&path, &to_compact_yaml(&submission))?;
     print(screen, &path, &recorded, &warnings);
     Ok(Exit::Passed)
-}
-
-/// Replaces the sources of programs with file names, and returns the files. The last version of a program is NAME.js,
-/// and a different one of an earlier task is NAME.TASK.js.
-fn extract_sources(submission: &mut Submission, lab: &Lab) -> BTreeMap<String, String> {
-    let mut files: BTreeMap<String, String> = BTreeMap::new();
-    for step in submission.steps.iter_mut().rev() {
-        let Some(program) = &mut step.program else { continue };
-        let Some(source) = program.source.take() else { continue };
-        let name = program.name.as_ref().or(lab.cluster.programs.keys().next());
-        let name = name.map_or("program", String::as_str);
-        let mut file = format!("{name}.js");
-        if files.get(&file).is_some_and(|later| *later != source) {
-            let prefix = if step.after_task { "after-" } else { "" };
-            file = format!("{name}.{prefix}{}.js", step.task.as_deref().unwrap_or("earlier"));
-        }
-        files.insert(file.clone(), source);
-        program.file = Some(file);
-    }
-    files
 }
 
 /// Finds the folder of a lab: the current one, one in it, or that in the course.
@@ -150,51 +130,6 @@ fn find_folder(global: &Global, name: &str) -> Result<PathBuf, Failure> {
         None => Err(Failure::usage(text!("cannot find the folder of {name}"))
             .next(text!("run this command in your course, or name the lab's folder with --dir"))),
     }
-}
-
-/// Returns the submission's folder within that of the lab.
-fn target(arguments: &RecordArguments, lacks_solution: bool) -> Result<PathBuf, Failure> {
-    let (kind, name) = match (&arguments.right, &arguments.wrong) {
-        (Some(name), _) => ("right", name),
-        (_, Some(name)) => ("wrong", name),
-        (None, None) => return Ok(PathBuf::from("solution")),
-    };
-    if !name.starts_with(char::is_alphanumeric)
-        || !name.chars().all(|letter| letter.is_alphanumeric() || "-_".contains(letter))
-    {
-        let message = text!("`{name}` is not a valid name");
-        return Err(Failure::usage(message).next(text!("use letters, digits and dashes")));
-    }
-    if lacks_solution {
-        let message = text!("this lab has no solution yet");
-        return Err(Failure::usage(message).next(text!("record it first: labkit record")));
-    }
-    Ok(Path::new(kind).join(name))
-}
-
-/// Refuses a correct solution that fails a check, and a wrong one that fails none.
-fn check_points(Recorded { report, .. }: &Recorded, is_wrong: bool) -> Result<(), Failure> {
-    let (points, most, failed) = (report.points, report.points_max, report.failed().join(", "));
-    match (report.bugs.first(), is_wrong, failed.is_empty()) {
-        (Some(bug), ..) => Err(Failure::bug(bug.clone())),
-        (None, false, false) => Err(Failure::failed(text!("your work earns only {points} of {most} points, because it fails {failed}"))
-        .next(text!("run labkit check to see why, or save it as a wrong solution with --wrong NAME"))),
-        (None, true, true) => Err(Failure::failed(text!("your work passes every check")).next(text!("if it is wrong, make a check stricter and record again; if it is correct, save it with --right NAME"))),
-        (None, ..) => Ok(()),
-    }
-}
-
-fn warnings(submitted: &ExportedSubmission, recorded: &Recorded) -> Vec<Text> {
-    // Fast-forwards need no mention: the times of the steps include them.
-    let left_out: Vec<&str> =
-        submitted.left_out.keys().map(String::as_str).filter(|verb| *verb != "fastForward").collect();
-    let left_out = Some(left_out.join(", "))
-        .filter(|verbs| !verbs.is_empty())
-        .map(|verbs| text!("Not recorded: {verbs}. Check `submission` in lab.yaml."));
-    let variants = recorded.differs_on_seed.map(|seed| {
-        text!("With the variants of seed {seed}, the recording gets a different score. Edit the recording and replace the values of variants with their variables.")
-    });
-    left_out.into_iter().chain(variants).collect()
 }
 
 fn print(screen: &Screen, path: &Path, Recorded { submission, report, .. }: &Recorded, warnings: &[Text]) {

@@ -1,21 +1,29 @@
 //! Writes a lab from a demonstration of it.
 //!
+//! - `plan`: where the tasks of a demonstration begin and end. `assignment`: the title and the files of a task's text.
 //! - `work`: the author's commands and files, as steps. `typed` has the commands of kubectl as they were typed.
 //! - `cluster`: the smallest cluster that the lab needs. `names`: converts between titles and ids.
 //! - `bench`: runs the lab while it is being written.
 //! - `goals`: the checks of a task. `may_change`: its rule.
 //! - `page`: the instructions.
+//! - `edits`: merges a new draft with the author's edits.
+//! - [`template`]: a lab or a course that starts from an example instead. `folder_name`: the names that they can have.
 //!
 //! Invariant: each check was seen to pass with the solution. Outcomes come first, and a check of a field is only added
 //! where they would let one of lint's mutants through. A student can learn each demanded value from the page or from the
 //! cluster. This crate opens no files.
 
+mod assignment;
 mod bench;
 mod cluster;
+mod edits;
+mod folder_name;
 mod goals;
 mod may_change;
 mod names;
 mod page;
+mod plan;
+pub mod template;
 #[cfg(test)]
 mod tests;
 mod typed;
@@ -28,9 +36,12 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Language, Text, text};
 use serde_json::Value;
 
+pub use assignment::{linked_files, title_of_assignment};
 use bench::Bench;
-pub use cluster::for_demonstration;
+pub use edits::Update;
+pub use folder_name::{is_name, suggested_name};
 pub use names::title_of_name;
+pub use plan::Plan;
 pub use typed::Typed;
 pub use work::Work;
 

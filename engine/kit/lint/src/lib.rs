@@ -1,5 +1,6 @@
 //! Tests a lab with its own submissions, with `mutants` of its solution, and with `probes`. `silent_checks` finds what
-//! none of them has put to the test. `record` turns a live lab into one of the lab's own submissions.
+//! none of them has put to the test. `record` turns a live lab into one of the lab's own submissions, and
+//! [`own_submission`] has the rules for saving it.
 //!
 //! `effect` is what a task's solution achieves, and `demands` is what its text asks for. A draft of a lab is made from the
 //! same two, so that lint has nothing to find in it.
@@ -16,6 +17,7 @@ mod lint;
 mod lint_drills;
 mod lint_languages;
 mod mutants;
+pub mod own_submission;
 mod probes;
 mod record;
 mod seeds;

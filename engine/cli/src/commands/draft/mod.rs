@@ -6,10 +6,11 @@ mod output;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_course::page::{Link, Page, within, without_markup};
-use labkit_course::{Files, is_of_solutions, manifest_files};
+use labkit_course::manifest_files;
 use labkit_course_files::FolderFiles;
-use labkit_draft::{DemonstratedTask, Demonstration, DraftError, LabFiles, Work, draft};
+use labkit_draft::{
+    DemonstratedTask, Demonstration, DraftError, LabFiles, Work, draft, linked_files, title_of_assignment,
+};
 use labkit_live::protocol::requests;
 use labkit_notation::document::decode;
 use labkit_notation::manifests::Manifests;
@@ -55,8 +56,7 @@ pub fn of_solution(
     arguments: &DraftArguments,
 ) -> Outcome {
     let instructions = arguments.instructions.as_deref().map(read_text).transpose()?;
-    let heading = instructions.as_deref().and_then(|page| Page::parse(page).title());
-    let heading = heading.map(|heading| without_markup(heading, |_| String::new()));
+    let heading = instructions.as_deref().and_then(title_of_assignment);
     let setup = arguments.setup.as_deref().map(|setup| manifests(screen, setup, Some(solution)));
     let task = DemonstratedTask {
         title: heading.unwrap_or_else(|| labkit_draft::title_of_name(name)),
@@ -116,24 +116,9 @@ fn write(
     output::write(screen, &drafted?, folder, earlier)
 }
 
-/// The files in and below the folder of an assignment that it links to. Lint names the links that lead nowhere.
 fn attachments(assignment: &Path) -> Result<LabFiles, Failure> {
-    let text = read_text(assignment)?;
     let folder = FolderFiles::new(assignment.parent().unwrap_or(assignment));
-    let read = |link: &Link| {
-        let name = within("", &link.file()?)?;
-        // In these places, a file would replace one of the draft, or become a part of the setup or of a solution.
-        let top = name.split('/').next()?;
-        if ["lab.yaml", "setup", "start"].contains(&top)
-            || top.starts_with("README")
-            || is_of_solutions(&name)
-        {
-            return None;
-        }
-        let content = folder.read(&name).ok()?;
-        Some((name, content))
-    };
-    Ok(Page::parse(&text).links.iter().filter_map(read).collect())
+    Ok(linked_files(&read_text(assignment)?, &folder))
 }
 
 fn read_text(path: &Path) -> Result<String, Failure> {

@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, MemoryFiles, files_below, renamed_copy};
 use labkit_course_files::{FolderFiles, as_path, built_in_course, course_above, read_lab};
+use labkit_draft::template::update_schema_line;
 use labkit_screen::Failure;
 use labkit_storage::files::write_file;
 use labkit_text::text;
 
-use super::template::schema_line;
 use crate::arguments::Global;
 use crate::course;
 
@@ -23,13 +23,7 @@ pub fn write(
     let mut written = Vec::new();
     for (path, mut bytes) in copy(global, lab, &in_course.to_string_lossy())?.0 {
         let target = folder.join(&path);
-        let kind = target.file_stem().unwrap_or_default().to_string_lossy();
-        if ["lab", "submission"].contains(&&*kind)
-            && bytes.starts_with(b"# yaml-language-server:")
-            && let Some(end) = bytes.iter().position(|byte| *byte == b'\n')
-        {
-            bytes.splice(..end, schema_line(&kind, &target, schemas).into_bytes());
-        }
+        update_schema_line(&mut bytes, &target, schemas);
         write_file(&target, bytes)?;
         written.push(target);
     }

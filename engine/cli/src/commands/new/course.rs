@@ -4,12 +4,13 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use include_dir::{Dir, include_dir};
+use labkit_draft::template::TemplateValues;
 use labkit_screen::{Exit, Outcome, Screen};
 use labkit_storage::files::cannot_read;
 use labkit_text::{Language, text};
 use serde_json::json;
 
-use super::template::{TemplateValues, write};
+use super::template::write;
 use super::{LAB, new_folder, steps};
 use crate::commands::schema;
 

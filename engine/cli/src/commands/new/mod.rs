@@ -15,6 +15,8 @@ use labkit_cluster::programs::TYPES;
 use labkit_commands::help::examples;
 use labkit_course::{add_lab_to_course, load_course};
 use labkit_course_files::{course_above, course_files};
+use labkit_draft::template::{TemplateValues, schema_line};
+use labkit_draft::{is_name, suggested_name};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_read, write_atomically, write_file};
 use labkit_text::{Language, Text, text};
@@ -24,16 +26,13 @@ use super::draft::{self, DraftArguments};
 use super::schema::nearest;
 use crate::arguments::Global;
 use crate::demonstration::Stage;
-use template::{TemplateValues, write};
+use template::write;
 
 pub use course::course;
 pub use translation::translation;
 
 static LAB: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-lab");
 static PROGRAM_LAB: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-program-lab");
-
-/// Maximum length of a lab's or a course's name. The name is used in Kubernetes labels, which have this limit.
-const NAME_MAX: usize = 63;
 
 #[derive(Debug, Subcommand)]
 pub enum NewCommand {
@@ -145,13 +144,13 @@ pub fn schema(kind: &str, target: &Path) -> Option<String> {
     let whole = std::path::absolute(target).ok()?;
     let mut folders = whole.parent()?.ancestors().map(|folder| folder.join("schemas"));
     let schemas = folders.find(|schemas| schemas.join(format!("{kind}.schema.json")).is_file())?;
-    Some(template::schema_line(kind, target, &schemas))
+    Some(schema_line(kind, target, &schemas))
 }
 
 /// Returns the path of a new folder. Fails if the name is invalid or the folder exists.
 fn new_folder(what: &str, name: &str, dir: Option<&Path>) -> Result<PathBuf, Failure> {
     if !is_name(name) {
-        let suggested = suggestion(name, what);
+        let suggested = suggested_name(name, what);
         let message = match what {
             "lab" => text!("`{name}` is not a valid lab name"),
             _ => text!("`{name}` is not a valid course name"),
@@ -167,20 +166,6 @@ fn new_folder(what: &str, name: &str, dir: Option<&Path>) -> Result<PathBuf, Fai
         return Err(Failure::usage(message).next(next));
     }
     Ok(folder)
-}
-
-fn is_name(name: &str) -> bool {
-    let inner = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-    let ends_well = !name.starts_with('-') && !name.ends_with('-');
-    !name.is_empty() && name.len() <= NAME_MAX && ends_well && name.chars().all(inner)
-}
-
-/// Suggests a valid name.
-fn suggestion(name: &str, what: &str) -> String {
-    let words = name.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-    let name = words.map(str::to_ascii_lowercase).collect::<Vec<_>>().join("-");
-    let name = name.get(..NAME_MAX).unwrap_or(&name).trim_end_matches('-');
-    if name.is_empty() { format!("my-{what}") } else { name.to_owned() }
 }
 
 /// Returns the languages of the course, or the built-in ones if there is no readable course.
@@ -248,21 +233,5 @@ fn describe_place(in_course: Option<(PathBuf, &Path)>, session: Option<&str>) ->
         None => text!(
             "{file} was not changed: it is invalid, cannot be written, or already has a lab of this name. If necessary, add `{path}` to the `labs:` of a session."
         ),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_valid_lab_names_are_accepted() {
-        assert!(is_name("lease-expires") && is_name("a1"));
-        for bad in ["", "-a", "a-", "Lease", "a_b", "../x", "가"] {
-            assert!(!is_name(bad), "{bad}");
-        }
-        assert_eq!(suggestion("Lease Expires!", "lab"), "lease-expires");
-        assert_eq!(suggestion("../x", "lab"), "x");
-        assert_eq!(suggestion("가", "lab"), "my-lab");
     }
 }
