@@ -7,8 +7,10 @@ use labkit_course::drills::{self, Catalogue};
 use labkit_course::{Files, LabFolder, Page, load_pages};
 use labkit_course_files::{as_path, course_files, course_lock, read_lab, require_submissions, with_folder};
 use labkit_lint::executor::{Executor, in_order, reporting};
-use labkit_lint::{LintOptions, LintResult, lint_drills, lint_languages, lint_with, misnamed_pages};
-use labkit_reports::report::Pasted;
+use labkit_lint::{
+    DrillSelection, LintOptions, LintResult, PastedShare, lint_drills, lint_languages, lint_numbers,
+    lint_with, misnamed_pages,
+};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Pace;
 use labkit_text::{Text, text};
@@ -17,11 +19,6 @@ use labkit_workbench::paste;
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
 use crate::{course, parallel};
-
-/// If pasting earns a larger share of the points, `lint` prints advice.
-const LAB_PASTED_PERCENT_MAX: u32 = 50;
-const COURSE_PASTED_PERCENT_MAX: u32 = 25;
-
 #[derive(Debug, Args)]
 pub struct LintArguments {
     /// Labs to test, by name, number (such as 2.4), or path to a lab or course folder [default: the whole course].
@@ -87,7 +84,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
         screen.print_json(&results);
     } else {
         results.iter().for_each(|result| print(screen, result));
-        print_pasted_total(screen, &results);
+        if let Some((count, share)) = PastedShare::of_course(&results) {
+            screen.print_prose(text!("{count} labs: {share}", share = pasted_share(screen, share)));
+        }
     }
     let named = arguments.labs.iter().find(|path| is_course(path)).cloned();
     if named.is_some() || arguments.labs.is_empty() || arguments.accept {
@@ -141,13 +140,6 @@ fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<LabFolder, Fa
     Ok(lab)
 }
 
-/// The part of a course's drills to test. `None` stands for all.
-#[derive(Default)]
-struct DrillSelection {
-    application: Option<String>,
-    cause: Option<String>,
-}
-
 /// Loads the drills that the arguments name, each with the only cause to test, if one is named.
 fn catalogues(
     global: &Global,
@@ -174,22 +166,9 @@ fn catalogues(
     Ok(catalogues)
 }
 
-/// If a path leads into the drills of a course, returns the folder of the course, and the part that the path names.
 fn in_catalogue(path: &Path) -> Option<(PathBuf, DrillSelection)> {
     let path = path.canonicalize().ok()?;
-    let has_drills = |folder: &Path| ["causes", "applications"].iter().any(|name| folder.join(name).is_dir());
-    let folder =
-        path.ancestors().take(5).find(|folder| folder.ends_with(drills::FOLDER) && has_drills(folder))?;
-    let parts: Vec<&str> = path.strip_prefix(folder).ok()?.iter().filter_map(|part| part.to_str()).collect();
-    let (application, inside) = match parts.as_slice() {
-        ["questions", ..] => return None,
-        inside @ ([] | ["applications"]) => (None, inside),
-        ["applications", name, inside @ ..] => (Some(*name), inside),
-        inside => (Some(drills::MAIN), inside),
-    };
-    let cause = path.file_stem().filter(|_| matches!(inside, ["causes", _]));
-    let cause = cause.map(|cause| cause.to_string_lossy().into_owned());
-    Some((folder.parent()?.to_owned(), DrillSelection { application: application.map(str::to_owned), cause }))
+    DrillSelection::of_path(&path, Path::is_dir).map(|(course, part)| (course.to_owned(), part))
 }
 
 /// Loads all labs of a course, and checks the pages beside them.
@@ -200,13 +179,7 @@ fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure
         pages(&folder, files.as_ref())?;
         lint_languages(files.as_ref(), &course.loaded).into_iter().for_each(|warning| screen.warn(warning));
     }
-    for (entry, (number, lab)) in course.loaded.course.entries().zip(course.labs()) {
-        let stated = entry.number.as_ref().or(lab.lab.metadata.number.as_ref());
-        if let Some(stated) = stated.filter(|stated| *stated != number) {
-            let name = lab.name();
-            screen.warn(text!("{name} is shown as {number}, because another lab has the number {stated}; remove or change its `number`"));
-        }
-    }
+    lint_numbers(&course.loaded).into_iter().for_each(|warning| screen.warn(warning));
     Ok(course.labs().map(|(_, lab)| lab.clone()).chain(questions(global)?).collect())
 }
 
@@ -246,7 +219,7 @@ fn print(screen: &Screen, result: &LintResult) {
             if is_clean { screen.paint(Style::Green, "✓") } else { screen.paint(Style::Yellow, "!") };
         screen.print_prose(format!("{mark} {lab}: {counts}"));
         if let Some(pasted) = result.pasted {
-            screen.print_indented("    ", pasted_share(screen, pasted, LAB_PASTED_PERCENT_MAX));
+            screen.print_indented("    ", pasted_share(screen, PastedShare::of_lab(pasted)));
         }
         if result.mutant_seeds > 0 {
             print_mutants(screen, result);
@@ -330,27 +303,10 @@ fn print_silent_checks(screen: &Screen, result: &LintResult) {
     screen.print_indented("      ", screen.paint(Style::Dim, &advice));
 }
 
-fn print_pasted_total(screen: &Screen, results: &[LintResult]) {
-    let all: Vec<Pasted> = results.iter().filter_map(|result| result.pasted).collect();
-    let (count, sum) = (all.len(), |of: fn(&Pasted) -> u32| all.iter().map(of).sum());
-    if count > 1 {
-        let total = Pasted { points: sum(|lab| lab.points), points_max: sum(|lab| lab.points_max) };
-        let share = pasted_share(screen, total, COURSE_PASTED_PERCENT_MAX);
-        screen.print_prose(text!("{count} labs: {share}"));
+fn pasted_share(screen: &Screen, share: PastedShare) -> String {
+    if share.is_too_large {
+        screen.paint(Style::Yellow, share.description)
+    } else {
+        screen.localize(share.description)
     }
-}
-
-fn pasted_share(screen: &Screen, Pasted { points, points_max }: Pasted, percent_max: u32) -> String {
-    let percent = (100 * points).div_ceil(points_max.max(1));
-    let share = screen
-        .localize(text!("pasting the open commands earns {points} of {points_max} points ({percent}%)"));
-    if percent <= percent_max {
-        return share;
-    }
-    screen.paint(
-        Style::Yellow,
-        text!(
-            "{share}. To stay within {percent_max}%, put {{{{fold}}}} before the commands that solve a task."
-        ),
-    )
 }

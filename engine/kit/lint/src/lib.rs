@@ -2,6 +2,9 @@
 //! none of them has put to the test. `record` turns a live lab into one of the lab's own submissions, and
 //! [`own_submission`] has the rules for saving it.
 //!
+//! `lint_drills` tests the drills, or the part in a `drill_selection`. `lint_languages` and `lint_numbers` test a course's
+//! translations and numbers. `pasted_share` judges how many points the open commands of the pages give away.
+//!
 //! `effect` is what a task's solution achieves, and `demands` is what its text asks for. A draft of a lab is made from the
 //! same two, so that lint has nothing to find in it.
 //!
@@ -10,14 +13,17 @@
 
 mod actions;
 pub mod demands;
+mod drill_selection;
 pub mod effect;
 pub mod executor;
 mod failures;
 mod lint;
 mod lint_drills;
 mod lint_languages;
+mod lint_numbers;
 mod mutants;
 pub mod own_submission;
+mod pasted_share;
 mod probes;
 mod record;
 mod seeds;
@@ -27,14 +33,17 @@ mod subject;
 mod tests;
 
 pub use actions::manifests;
+pub use drill_selection::DrillSelection;
 pub use effect::is_essential;
 pub use lint::{LintOptions, LintResult, lint_with};
 pub use lint_drills::{lint_drill, lint_drills};
 pub use lint_languages::{lint_languages, misnamed_pages};
+pub use lint_numbers::lint_numbers;
 pub use mutants::Survivor;
 pub use mutants::excess::{Switch, switches};
 pub use mutants::literals::{Substitution, substitutions};
 pub use mutants::values::{Mistake, mistakes};
+pub use pasted_share::PastedShare;
 pub use record::{Recorded, only_looks, readable, record};
 pub use silent_checks::SilentCheck;
 pub use subject::Finding;

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use labkit_grader::run::summarize;
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome as GradeOutcome, Verdict};
 use labkit_screen::layout::{columns, pad, truncate};
 use labkit_screen::{Screen, Style};
@@ -60,7 +61,7 @@ fn print_text(screen: &Screen, class: &ClassReport) {
     screen.print("");
     screen.print_table("  ", &header, rows.collect(), 4);
     screen.print("");
-    screen.print_prose(summary(screen, class));
+    screen.print_prose(summarize(class, screen.language));
 }
 
 fn print_files(screen: &Screen, folder: &Path, has_summary: bool) {
@@ -92,36 +93,4 @@ fn note(screen: &Screen, graded: &GradedSubmission) -> (Style, String) {
     let failed = graded.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
     let failed: Vec<String> = failed.map(|(task, check)| format!("{task}/{}", check.id)).collect();
     if failed.is_empty() { (Style::Green, "✓".to_owned()) } else { (Style::Yellow, failed.join(", ")) }
-}
-
-/// Summarizes the class: the mean, and the number of submissions by outcome.
-fn summary(screen: &Screen, class: &ClassReport) -> Text {
-    let outcomes = [
-        GradeOutcome::Graded,
-        GradeOutcome::Refused,
-        GradeOutcome::OverLimit,
-        GradeOutcome::NoSandbox,
-        GradeOutcome::Unreadable,
-        GradeOutcome::EngineBug,
-        GradeOutcome::NewerRelease,
-        GradeOutcome::Absent,
-    ];
-    let counts = outcomes.map(|outcome| {
-        let count = class.submissions.iter().filter(|graded| graded.outcome == outcome).count();
-        let word = outcome.word(screen.language);
-        (count > 0).then(|| screen.localize(text!("{count} {word}")))
-    });
-    let counts = counts.into_iter().flatten().collect::<Vec<_>>().join(", ");
-    let most = class.points_max;
-    let mut text = match class.mean() {
-        Some(mean) => text!("Mean {mean:.1} of {most} points; {counts}"),
-        None => text!("No grades yet; {counts}"),
-    };
-    let self_reported = class.submissions.iter().filter(|graded| graded.self_reported > 0).count();
-    if self_reported > 0 {
-        text = text!(
-            "{text}. For {self_reported} of the submissions, the score depends partly on self-reported observations; use --replay-only to ignore those observations"
-        );
-    }
-    text
 }

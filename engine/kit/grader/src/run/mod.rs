@@ -3,7 +3,7 @@
 //! - [`options`]: what to grade, and how. [`host`]: what the run needs from the program around it. [`error`]: why it ends early.
 //! - [`inputs`]: reads the labs, the downloads, the roster and the policy. [`of_class`]: the policy and the marks of a class.
 //! - [`accept`]: stores the instructor's decisions.
-//! - [`lab`]: grades each lab. [`workers`]: its pool and its sandboxes.
+//! - [`lab`]: grades each lab. [`workers`]: its pool and its sandboxes. [`summary`]: its results in a sentence.
 //! - [`course`]: combines the labs with those of earlier runs.
 //! - [`kubernetes`]: a Job that does the same in several pods.
 
@@ -16,6 +16,7 @@ mod kubernetes;
 mod lab;
 mod of_class;
 mod options;
+mod summary;
 mod workers;
 
 pub use course::CourseRun;
@@ -26,3 +27,4 @@ pub use kubernetes::{GradingJob, JobError, JobOptions};
 pub use lab::{LabRun, LabRuns, Run};
 pub use of_class::lock_gradebook;
 pub use options::{MEMORY_MIB, RunOptions, TIME_LIMIT_SECONDS};
+pub use summary::summarize;
