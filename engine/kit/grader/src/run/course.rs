@@ -119,8 +119,8 @@ impl CourseRun {
         let mut warnings = Vec::new();
         for ((lab, release), count) in counts {
             warnings.push(text!(
-            "{lab}: some grades ({count}) are still from labkit {release}; to replay them, grade the original submissions again"
-        ));
+                "{lab}: some grades ({count}) are still from labkit {release}; to replay them, grade the original submissions again"
+            ));
         }
         warnings
     }
