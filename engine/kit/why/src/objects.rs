@@ -10,9 +10,9 @@ use labkit_api::ObjectKey;
 use labkit_api::json::{Json, controller_of};
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::Cluster;
+use labkit_cluster::client::Decode;
 use labkit_kinds::stored::{REGISTRY, StoredKind};
 use labkit_text::Text;
-use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::answer::{Link, Origin};
@@ -117,8 +117,8 @@ impl Deref for Object {
 
 impl Object {
     /// Returns the object as the components see it.
-    pub fn typed<T: DeserializeOwned>(&self) -> Option<T> {
-        T::deserialize(&self.value).ok()
+    pub fn typed<T: Decode>(&self) -> Option<T> {
+        T::from_value(&self.value).ok()
     }
 
     pub fn uid(&self) -> &str {

@@ -8,9 +8,9 @@ use std::time::Duration;
 use k8s_openapi::api::apps::v1::DaemonSet;
 use k8s_openapi::api::core::v1::Node;
 use labkit_api::json::{Json, controller_of};
+use labkit_cluster::client::Decode;
 use labkit_cluster::controllers::exclusion;
 use labkit_text::{Text, text};
-use serde::Deserialize;
 use serde_json::Value;
 
 use crate::Inquiry;
@@ -138,7 +138,7 @@ impl Act<'_> {
         }
         let set = self.daemon_set.as_ref()?;
         let suits =
-            |stored: &Value| Node::deserialize(stored).is_ok_and(|node| exclusion(set, &node).is_none());
+            |stored: &Value| Node::from_value(stored).is_ok_and(|node| exclusion(set, &node).is_none());
         let suited = suits(node.earlier_object());
         let suits = node.after.is_some() && suits(node.object());
         if self.change.is_creation() {
