@@ -1,5 +1,5 @@
 //! The notations of lab files: YAML with source positions, CEL, templates, durations, command lines, and references to
-//! objects and users. A `diagnostic` reports a mistake in any of them.
+//! objects and users. `schema` validates a document, and a `diagnostic` reports a mistake in any of them.
 
 pub mod cel;
 pub mod diagnostic;
@@ -11,6 +11,7 @@ pub mod manifests;
 pub mod object_name;
 pub mod objects;
 pub mod one_line;
+pub mod schema;
 pub mod shell_words;
 mod suspension;
 pub mod template;

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::{Document, Part, SchemaValidator, add_quote_help, with_plain_spaces};
+use labkit_notation::document::{Document, Part, add_quote_help, with_plain_spaces};
+use labkit_notation::schema::SchemaValidator;
 use labkit_notation::template::{self, Pass};
 use serde::de::DeserializeOwned;
 use serde_json::Value;

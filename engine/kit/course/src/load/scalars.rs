@@ -4,8 +4,9 @@
 
 use labkit_api::GroupVersionKind;
 use labkit_notation::document::{
-    Document, built_in_kind, keep_as_written, read_fields_as_kubectl, read_manifest_as_kubectl,
+    Document, keep_as_written, kind_of_manifest, read_fields_as_kubectl, read_manifest_as_kubectl,
 };
+use labkit_notation::objects::ObjectRef;
 use labkit_notation::template::{escaped, expressions};
 use serde_json::{Value, json};
 
@@ -165,6 +166,12 @@ fn read_choices(lab: &mut Value, spellings: &Value, field: &str) {
             keep_as_written(choices, &spellings["choice"]);
         }
     }
+}
+
+/// Returns the built-in kind of a name such as `deployment/web`, or of the fields `kind` and `apiVersion`.
+fn built_in_kind(names: &Value) -> Option<&'static GroupVersionKind> {
+    let Some(name) = names.as_str() else { return kind_of_manifest(names) };
+    kind_of_manifest(&json!({"kind": ObjectRef::parse(name).ok()?.kind}))
 }
 
 #[cfg(test)]

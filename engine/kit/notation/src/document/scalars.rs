@@ -111,7 +111,7 @@ pub fn read_manifest_as_kubectl(manifest: &mut Value, spellings: &Value) {
     } else if manifest["kind"] == "List" && manifest["items"].is_array() {
         read_manifest_as_kubectl(&mut manifest["items"], &spellings["items"]);
     } else {
-        read_fields_as_kubectl(built_in_kind(manifest), manifest, spellings);
+        read_fields_as_kubectl(kind_of_manifest(manifest), manifest, spellings);
     }
 }
 
@@ -136,12 +136,8 @@ pub fn read_fields_as_kubectl(kind: Option<&GroupVersionKind>, fields: &mut Valu
 }
 
 /// Returns the built-in kind that the fields `kind` and `apiVersion` name. `apiVersion` is optional.
-pub fn built_in_kind(names: &Value) -> Option<&'static GroupVersionKind> {
+pub fn kind_of_manifest(names: &Value) -> Option<&'static GroupVersionKind> {
     let mut kinds = labkit_kinds::stored::resources().iter().map(|resource| &resource.gvk);
-    if let Some(name) = names.as_str() {
-        let named = crate::objects::ObjectRef::parse(name).ok()?;
-        return kinds.find(|gvk| gvk.kind == named.kind);
-    }
     let version = names["apiVersion"].as_str();
     kinds.find(|gvk| names["kind"] == gvk.kind && version.is_none_or(|version| version == gvk.api_version()))
 }

@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use jsonschema::{Keyword, ValidationError, Validator};
 use serde_json::Value;
 
-use super::schema::options;
+use super::options;
 
 /// Replaces `$ref`, which `jsonschema` would follow while it compiles.
 const LAZY_REF: &str = "x-lazy-ref";

@@ -1,5 +1,7 @@
 //! Validates a document against its JSON schema and explains every violation at its position.
 
+mod lazy;
+
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
@@ -8,11 +10,10 @@ use jsonschema::{Draft, Keyword, ValidationError, ValidationOptions, Validator};
 use labkit_text::{Text, text};
 use serde_json::{Map, Value};
 
-use super::lazy_schema::LazySchema;
-use super::suggest::{did_you_mean, list_of};
-use super::tree::{Document, PROBLEMS_MAX, Part};
 use crate::diagnostic::Diagnostic;
+use crate::document::{Document, PROBLEMS_MAX, Part, did_you_mean, list_of};
 use crate::template::escaped;
+use lazy::LazySchema;
 
 /// Custom schema keyword: exactly one of these fields must be set.
 const ONE_OF_FIELDS: &str = "x-one-of-fields";
@@ -41,7 +42,7 @@ const FORMATS: &[(&str, Check)] = &[
     ("command", |text| crate::shell_words::split(text).map(drop)),
 ];
 
-pub(super) fn options() -> ValidationOptions<'static> {
+fn options() -> ValidationOptions<'static> {
     // The schemas use no newer keywords, as a test checks. This draft has a much smaller meta-schema to compile.
     let mut options = jsonschema::options().with_draft(Draft::Draft7).should_validate_formats(true);
     for (name, check) in FORMATS {
