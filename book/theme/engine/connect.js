@@ -1,4 +1,4 @@
-// Connects a page to a lab that runs in a worker. The messages are those of `engine/kit/live/src/page`.
+// Connects a page to a lab that runs in a worker. The messages are those of `engine/kit/workbench/src/page`.
 
 import { t } from "../book/messages.js";
 import { store, stored } from "../book/page.js";

@@ -1,5 +1,5 @@
 // Runs a lab in an instance of the module, and replaces the instance by a checkpoint where that saves a replay. The
-// other half is `engine/kit/live/src/page/worker`, which decides when a checkpoint is taken and whether one fits.
+// other half is `engine/kit/workbench/src/page/worker`, which decides when a checkpoint is taken and whether one fits.
 
 import { capture, checksum, restore } from "./memory-image.js";
 import { BYTES_MAX, RecentCheckpoints } from "./recent-checkpoints.js";

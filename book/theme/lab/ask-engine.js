@@ -1,4 +1,4 @@
-// Asks the engine about work that no lab is running. Counterpart: `engine/kit/live/src/page/stateless.rs`.
+// Asks the engine about work that no lab is running. Counterpart: `engine/kit/workbench/src/page/stateless.rs`.
 
 import { language, t } from "../book/messages.js";
 import { findHost } from "./host.js";

@@ -1,4 +1,4 @@
-// The shapes of the playground. Each keeps its own work. The other half is engine/kit/live/src/page/playground.rs.
+// The shapes of the playground. Each keeps its own work. The other half is engine/kit/workbench/src/page/playground.rs.
 
 import { store, stored } from "../book/page.js";
 import { hasWork, keyOf, readHead } from "./storage.js";

@@ -2,7 +2,7 @@
 //!
 //! `labs/` is an instructor's course with drills and declared images. `grades/` was graded from `in/`, with the roster
 //! and the policy. `handout/` and `exam/` were packed from the course, and `plays/` were submitted from running labs.
-//! `engine/kit/live/tests/it/released.rs` opens the files in `browser/`.
+//! `engine/kit/workbench/tests/it/released.rs` opens the files in `browser/`.
 
 use serde_json::json;
 
