@@ -1,20 +1,19 @@
 //! `labkit` without a command: shows the course, the student's progress, and the next command.
 
-use labkit_class_client::student_of;
-use labkit_course::{LabOutline, Mode};
+use labkit_course::LabOutline;
 use labkit_course_files::{Outline, Session};
 use labkit_live::protocol::requests;
-use labkit_live::{BestScore, BestScores};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::layout::{columns, pad, truncate};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::environment::variable;
-use labkit_storage::unfinished::{describe_end, ended};
-use labkit_storage::{LAB_VARIABLE, Owner, SavedWork, State, Summary, progress};
-use labkit_text::{Text, text};
+use labkit_storage::unfinished::describe_end;
+use labkit_storage::{LAB_VARIABLE, State};
+use labkit_text::text;
 use serde_json::json;
 
 use super::drill;
+use super::student_progress::{StudentProgress, open_lab};
 use crate::arguments::Global;
 use crate::control::ask;
 use crate::course;
@@ -24,68 +23,6 @@ const WIDE_MIN: usize = 60;
 
 /// The advice below the labs, and the shell's next prompt.
 const FOOTER_LINES: usize = 3;
-
-/// The student's progress and labs on this machine.
-struct StudentProgress {
-    best: BestScores,
-    /// Whether each running lab belongs to this course, and its name.
-    running: Vec<(bool, String)>,
-    /// Labs that ended without `labkit stop`.
-    unfinished: Vec<(String, Summary)>,
-    /// Describes the practice exam that is in progress.
-    practice_exam: Option<Text>,
-}
-
-impl StudentProgress {
-    fn of(course: &Outline) -> Result<StudentProgress, Failure> {
-        let state = State::open()?;
-        let owner = |name: &str| {
-            let mode = course.labs().find(|(_, lab)| lab.name() == name).map(|(_, lab)| lab.lab.mode());
-            Owner { course: course.key(), mode: mode.unwrap_or(Mode::Practice) }
-        };
-        let running = state.running().into_iter().filter(|lab| lab.mode().has_tasks());
-        let running =
-            running.map(|lab| (lab.occupant().is_none_or(|own| own.owner.is(&owner(&lab.name))), lab.name));
-        let all = SavedWork::all(&state);
-        let student = student_of(&course.key(), None);
-        let own_work = |name: &str| owner(name).saved_work(&all, name, &student);
-        // A lab of another course can be continued from here only by its path.
-        let can_continue = |saved: &SavedWork, latest: &Summary| {
-            latest.lab_argument != saved.lab || own_work(&saved.lab).is_some_and(|own| own.name == saved.name)
-        };
-        let mut unfinished = ended(&state);
-        unfinished.retain(|(saved, latest)| latest.is_unfinished() && can_continue(saved, latest));
-
-        let mut best = progress::best_scores(&state, &course.key())?;
-        for (_, lab) in course.labs().filter(|(_, lab)| lab.lab.mode().shows_results()) {
-            let saved = own_work(lab.name());
-            // The record of best scores does not tell students apart.
-            if owner(lab.name()).folders(&all, lab.name()).len() > usize::from(saved.is_some()) {
-                best.remove(lab.name());
-            }
-            let reached =
-                saved.and_then(|saved| saved.read().ok()).map_or(0, |loaded| loaded.work.points_reached());
-            if reached > best.get(lab.name()).map_or(0, |score| score.points) {
-                best.insert(lab.name().to_owned(), BestScore::new(reached, lab.lab.points_max()));
-            }
-        }
-        Ok(StudentProgress {
-            best,
-            practice_exam: drill::exam::reminder(),
-            running: running.collect(),
-            unfinished: unfinished.into_iter().map(|(saved, latest)| (saved.lab, latest)).collect(),
-        })
-    }
-
-    /// Returns the best points, limited to what the lab is worth today.
-    fn points(&self, lab: &LabOutline) -> Option<u32> {
-        self.best.get(lab.name()).map(|best| best.points.min(lab.lab.points_max()))
-    }
-
-    fn is_running(&self, lab: &LabOutline) -> bool {
-        self.running.iter().any(|(is_own, name)| *is_own && name == lab.name())
-    }
-}
 
 pub fn run(screen: &Screen, global: &Global) -> Outcome {
     let course = course::outline(global)?;
@@ -111,8 +48,8 @@ pub fn run(screen: &Screen, global: &Global) -> Outcome {
     } else {
         page(screen, &course, &student, Some(open_session(&course, &student)))
     });
-    if let Some(reminder) = &student.practice_exam {
-        screen.print_prose(screen.paint(Style::Yellow, reminder));
+    if let Some(reminder) = drill::exam::reminder() {
+        screen.print_prose(screen.paint(Style::Yellow, &reminder));
     } else if student.best.is_empty() && student.running.is_empty() {
         screen.print_prose(text!("New here? Run labkit tour for a 60-second introduction."));
     }
@@ -213,7 +150,7 @@ fn next(screen: &Screen, course: &Outline, student: &StudentProgress) -> String 
             format!("labkit {command} --lab {name}")
         };
     }
-    if student.practice_exam.is_some() && !screen.json {
+    if drill::exam::reminder().is_some() && !screen.json {
         return "labkit drill --exam".to_owned();
     }
     let start = if screen.json { "start" } else { "shell" };
@@ -221,30 +158,6 @@ fn next(screen: &Screen, course: &Outline, student: &StudentProgress) -> String 
         Some(lab) => format!("labkit {start} {}", shell_quoted(&lab)),
         None => if cfg!(feature = "book") { "labkit book serve" } else { "labkit lint" }.to_owned(),
     }
-}
-
-/// Returns the lab that was interrupted last, else the first one without full marks. The search begins at the lab of this
-/// terminal, or else at the first one with a score: a student who began with session 1 does not need session 0.
-fn open_lab(course: &Outline, student: &StudentProgress) -> Option<String> {
-    if let Some((_, found)) = student.unfinished.first() {
-        return Some(found.lab_argument.clone());
-    }
-    let (own, labs) = (variable(LAB_VARIABLE), || course.labs().map(|(_, lab)| lab));
-    let is_start = |lab: &LabOutline| {
-        own.as_deref().map_or_else(|| student.points(lab).is_some(), |own| own == lab.name())
-    };
-    let mut labs = labs().skip_while(|lab| !is_start(lab)).chain(labs());
-    let open = labs.find(|lab| student.points(lab).is_none_or(|points| points < lab.lab.points_max()));
-    open.map(|lab| lab.name().to_owned())
-}
-
-/// Returns the lab that the student should start next.
-pub fn next_lab(global: &Global) -> Result<String, Failure> {
-    let course = course::outline(global)?;
-    open_lab(&course, &StudentProgress::of(&course)?).ok_or_else(|| {
-        Failure::usage(text!("you have completed every lab of this course"))
-            .next(text!("to repeat one, run labkit shell LAB --fresh"))
-    })
 }
 
 fn sum(course: &Outline, student: &StudentProgress) -> (u32, u32) {

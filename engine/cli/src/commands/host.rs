@@ -19,7 +19,7 @@ use labkit_storage::{SavedWork, State};
 use labkit_text::Text;
 
 use super::history;
-use super::new::schema;
+use super::schema::schema;
 use crate::arguments::Global;
 use crate::control::Connection;
 

@@ -7,6 +7,7 @@ mod certs;
 #[cfg(feature = "book")]
 mod class;
 mod completion;
+mod course_file;
 mod draft;
 mod drill;
 pub mod etcd;
@@ -29,8 +30,10 @@ mod resume;
 mod run;
 mod schema;
 mod shell;
+mod shell_link;
 mod start;
 mod stop;
+mod student_progress;
 mod submit;
 mod timeline;
 mod tour;

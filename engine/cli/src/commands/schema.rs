@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_course_files::course_above;
+use labkit_draft::template::schema_line;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::write_file;
 use labkit_text::text;
@@ -99,6 +100,15 @@ fn of_course(course: &Path) -> PathBuf {
 
 fn has_schemas(folder: &Path) -> bool {
     folder.join("lab.schema.json").is_file()
+}
+
+/// Returns the line that names the schema of a file for editors, if there is a schemas/ folder at or above the file's
+/// folder.
+pub fn schema(kind: &str, target: &Path) -> Option<String> {
+    let whole = std::path::absolute(target).ok()?;
+    let mut folders = whole.parent()?.ancestors().map(|folder| folder.join("schemas"));
+    let schemas = folders.find(|schemas| schemas.join(format!("{kind}.schema.json")).is_file())?;
+    Some(schema_line(kind, target, &schemas))
 }
 
 #[cfg(test)]

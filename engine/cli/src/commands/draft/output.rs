@@ -9,7 +9,8 @@ use labkit_storage::files::{cannot_write, write_file};
 use labkit_text::{Text, text};
 use serde_json::json;
 
-use crate::commands::new::{add_to_its_course, schema};
+use crate::commands::course_file::add_to_its_course;
+use crate::commands::schema::schema;
 
 /// Returns the new `earlier`.
 pub(super) fn write(

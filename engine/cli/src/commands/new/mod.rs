@@ -5,23 +5,22 @@ mod course;
 mod template;
 mod translation;
 
-use std::fs;
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use include_dir::{Dir, include_dir};
 use labkit_cluster::programs::TYPES;
 use labkit_commands::help::examples;
-use labkit_course::{add_lab_to_course, load_course};
+use labkit_course::load_course;
 use labkit_course_files::{course_above, course_files};
-use labkit_draft::template::{TemplateValues, schema_line};
+use labkit_draft::template::TemplateValues;
 use labkit_draft::{is_name, suggested_name};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_storage::files::{cannot_read, write_atomically, write_file};
+use labkit_storage::files::{cannot_read, write_file};
 use labkit_text::{Language, Text, text};
 use serde_json::json;
 
+use super::course_file::add_to_course;
 use super::draft::{self, DraftArguments};
 use super::schema::nearest;
 use crate::arguments::Global;
@@ -138,15 +137,6 @@ pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Out
     Ok(Exit::Passed)
 }
 
-/// Returns the line that names the schema of a file for editors, if there is a schemas/ folder at or above the file's
-/// folder.
-pub fn schema(kind: &str, target: &Path) -> Option<String> {
-    let whole = std::path::absolute(target).ok()?;
-    let mut folders = whole.parent()?.ancestors().map(|folder| folder.join("schemas"));
-    let schemas = folders.find(|schemas| schemas.join(format!("{kind}.schema.json")).is_file())?;
-    Some(schema_line(kind, target, &schemas))
-}
-
 /// Returns the path of a new folder. Fails if the name is invalid or the folder exists.
 fn new_folder(what: &str, name: &str, dir: Option<&Path>) -> Result<PathBuf, Failure> {
     if !is_name(name) {
@@ -199,25 +189,6 @@ fn steps(screen: &Screen, steps: &[(String, Text)]) {
         screen.print(format!("  {}", screen.paint(Style::Cyan, command)));
         screen.print_indented("      ", why);
     }
-}
-
-/// Like [`add_to_course`], for the course that a folder is in.
-pub(super) fn add_to_its_course(folder: &Path) -> Option<String> {
-    let lab = folder.canonicalize().ok()?;
-    let course = course_above(&lab)?;
-    add_to_course(&course.join("course.yaml"), lab.strip_prefix(&course).ok()?)
-}
-
-/// Adds a lab to the `course.yaml` above it, and returns the id of its session.
-fn add_to_course(file: &Path, lab: &Path) -> Option<String> {
-    // The file may be a link, which must stay one.
-    let file = file.canonicalize().ok()?;
-    let (text, session) = add_lab_to_course(&fs::read_to_string(&file).ok()?, lab.to_str()?)?;
-    let permissions = fs::metadata(&file).ok()?.permissions();
-    if permissions.readonly() {
-        return None;
-    }
-    write_atomically(&file, text.as_bytes(), permissions.mode()).ok().map(|()| session)
 }
 
 /// Reports the lab's place in its course, or explains how to add it to one.

@@ -14,8 +14,8 @@ use labkit_storage::environment::{LAB_LANGUAGE_VARIABLE, language_of_system};
 use labkit_storage::files::{cannot_create, executable};
 use labkit_storage::{LabState, State};
 
-use super::link::LINK_VARIABLE;
 use crate::arguments::Global;
+use crate::commands::shell_link::LINK_VARIABLE;
 use crate::demonstration::Stage;
 
 /// Variables that some labs do not set. Values from an earlier lab must not remain.

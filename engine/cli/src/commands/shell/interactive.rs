@@ -20,9 +20,9 @@ use nix::unistd::Pid;
 use tokio::signal::unix::SignalKind;
 
 use super::environment::{Environment, OPTIONAL_VARIABLES};
-use super::link;
 use crate::arguments::Global;
 use crate::commands::completion;
+use crate::commands::shell_link;
 use crate::control::block_on;
 
 /// The program in `SHELL`.
@@ -64,7 +64,7 @@ impl UserShell {
             .tempdir();
         let folder = folder.map_err(|error| cannot_create(&std::env::temp_dir(), &error))?;
         let link = folder.path().join("lab");
-        link::point(&link, place, global.output.lang)?;
+        shell_link::point(&link, place, global.output.lang)?;
         let mut command = environment.command(&self.program);
         if let Some(kind) = self.kind {
             let values = [
@@ -77,7 +77,7 @@ impl UserShell {
             add_start_up_file(&mut command, kind, folder.path(), &values, &completion)?;
         }
         let code = block_on(self.wait_for(command))?;
-        Ok((code, link::target(&link).unwrap_or_else(|| place.clone())))
+        Ok((code, shell_link::target(&link).unwrap_or_else(|| place.clone())))
     }
 
     /// This process outlives the shell in order to delete its files, so it passes on the signals that end it.

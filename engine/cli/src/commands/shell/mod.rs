@@ -6,7 +6,6 @@
 
 mod environment;
 mod interactive;
-pub(super) mod link;
 
 use std::ffi::OsString;
 use std::io::ErrorKind;
@@ -24,8 +23,8 @@ use labkit_storage::running::{select_cluster, terminals_cluster};
 use labkit_storage::{LAB_VARIABLE, LabState, State};
 use labkit_text::text;
 
-use super::home;
 use super::start::{self, Pace, StartArguments, Started};
+use super::{shell_link, student_progress};
 use crate::arguments::Global;
 use crate::control::ask;
 use crate::course;
@@ -71,7 +70,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outc
         started.iter().for_each(|started| started.print_briefly(screen));
         return run_command(screen, arguments, &environment, &shell);
     }
-    let has_switched = link::switch_to(&place, global.output.lang)?;
+    let has_switched = shell_link::switch_to(&place, global.output.lang)?;
     match &started {
         Some(started) => started.print(screen),
         None if screen.json => screen.print_json(&status),
@@ -111,7 +110,7 @@ fn find_or_start(
         None if !arguments.is_interactive() => return join(select_cluster(&LabSelector { name: None })?),
         None => match default_running(&state) {
             Some(place) => return join(place),
-            None => home::next_lab(global)?,
+            None => student_progress::next_lab(global)?,
         },
     };
     if let Some(place) = state.running().into_iter().find(|place| place.name == wanted) {
@@ -145,7 +144,7 @@ fn find_or_start(
 /// for following another terminal to the next lab.
 fn default_running(state: &State) -> Option<LabState> {
     let own = terminals_cluster().or_else(|| Some(state.lab(&variable(LAB_VARIABLE)?)));
-    let own = own.filter(|own| own.is_running() && !link::is_in_shell());
+    let own = own.filter(|own| own.is_running() && !shell_link::is_in_shell());
     own.or_else(|| state.running().into_iter().max_by_key(LabState::started_at))
 }
 

@@ -24,7 +24,7 @@ use labkit_storage::{Continues, LabState, RunLock, SavedWork, State};
 use labkit_text::{Text, text};
 
 use crate::arguments::Global;
-use crate::commands::shell::link;
+use crate::commands::shell_link;
 use crate::course;
 use crate::progress_bar::Progress;
 use plan::StartPlan;
@@ -91,7 +91,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         return outcome;
     }
     let ready = background(screen, global, arguments, &found.folder, &place, &start)?;
-    let (exam, has_switched) = (ready.exam, link::switch_to(&place, global.output.lang)?);
+    let (exam, has_switched) = (ready.exam, shell_link::switch_to(&place, global.output.lang)?);
     Started::new(&found.folder, ready, start).print_with_components(screen);
     match (screen.json, has_switched) {
         (true, _) => {}

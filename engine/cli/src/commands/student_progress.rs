@@ -1,0 +1,97 @@
+//! The student's points and labs in a course, and the lab that comes next.
+
+use labkit_class_client::student_of;
+use labkit_course::{LabOutline, Mode};
+use labkit_course_files::Outline;
+use labkit_live::{BestScore, BestScores};
+use labkit_screen::Failure;
+use labkit_storage::environment::variable;
+use labkit_storage::unfinished::ended;
+use labkit_storage::{LAB_VARIABLE, Owner, SavedWork, State, Summary, progress};
+use labkit_text::text;
+
+use crate::arguments::Global;
+use crate::course;
+
+/// The student's progress and labs on this machine.
+pub(super) struct StudentProgress {
+    pub best: BestScores,
+    /// Whether each running lab belongs to this course, and its name.
+    pub running: Vec<(bool, String)>,
+    /// Labs that ended without `labkit stop`.
+    pub unfinished: Vec<(String, Summary)>,
+}
+
+impl StudentProgress {
+    pub fn of(course: &Outline) -> Result<StudentProgress, Failure> {
+        let state = State::open()?;
+        let owner = |name: &str| {
+            let mode = course.labs().find(|(_, lab)| lab.name() == name).map(|(_, lab)| lab.lab.mode());
+            Owner { course: course.key(), mode: mode.unwrap_or(Mode::Practice) }
+        };
+        let running = state.running().into_iter().filter(|lab| lab.mode().has_tasks());
+        let running =
+            running.map(|lab| (lab.occupant().is_none_or(|own| own.owner.is(&owner(&lab.name))), lab.name));
+        let all = SavedWork::all(&state);
+        let student = student_of(&course.key(), None);
+        let own_work = |name: &str| owner(name).saved_work(&all, name, &student);
+        // A lab of another course can be continued from here only by its path.
+        let can_continue = |saved: &SavedWork, latest: &Summary| {
+            latest.lab_argument != saved.lab || own_work(&saved.lab).is_some_and(|own| own.name == saved.name)
+        };
+        let mut unfinished = ended(&state);
+        unfinished.retain(|(saved, latest)| latest.is_unfinished() && can_continue(saved, latest));
+
+        let mut best = progress::best_scores(&state, &course.key())?;
+        for (_, lab) in course.labs().filter(|(_, lab)| lab.lab.mode().shows_results()) {
+            let saved = own_work(lab.name());
+            // The record of best scores does not tell students apart.
+            if owner(lab.name()).folders(&all, lab.name()).len() > usize::from(saved.is_some()) {
+                best.remove(lab.name());
+            }
+            let reached =
+                saved.and_then(|saved| saved.read().ok()).map_or(0, |loaded| loaded.work.points_reached());
+            if reached > best.get(lab.name()).map_or(0, |score| score.points) {
+                best.insert(lab.name().to_owned(), BestScore::new(reached, lab.lab.points_max()));
+            }
+        }
+        Ok(StudentProgress {
+            best,
+            running: running.collect(),
+            unfinished: unfinished.into_iter().map(|(saved, latest)| (saved.lab, latest)).collect(),
+        })
+    }
+
+    /// Returns the best points, limited to what the lab is worth today.
+    pub fn points(&self, lab: &LabOutline) -> Option<u32> {
+        self.best.get(lab.name()).map(|best| best.points.min(lab.lab.points_max()))
+    }
+
+    pub fn is_running(&self, lab: &LabOutline) -> bool {
+        self.running.iter().any(|(is_own, name)| *is_own && name == lab.name())
+    }
+}
+
+/// Returns the lab that was interrupted last, else the first one without full marks. The search begins at the lab of this
+/// terminal, or else at the first one with a score: a student who began with session 1 does not need session 0.
+pub(super) fn open_lab(course: &Outline, student: &StudentProgress) -> Option<String> {
+    if let Some((_, found)) = student.unfinished.first() {
+        return Some(found.lab_argument.clone());
+    }
+    let (own, labs) = (variable(LAB_VARIABLE), || course.labs().map(|(_, lab)| lab));
+    let is_start = |lab: &LabOutline| {
+        own.as_deref().map_or_else(|| student.points(lab).is_some(), |own| own == lab.name())
+    };
+    let mut labs = labs().skip_while(|lab| !is_start(lab)).chain(labs());
+    let open = labs.find(|lab| student.points(lab).is_none_or(|points| points < lab.lab.points_max()));
+    open.map(|lab| lab.name().to_owned())
+}
+
+/// Returns the lab that the student should start next.
+pub(super) fn next_lab(global: &Global) -> Result<String, Failure> {
+    let course = course::outline(global)?;
+    open_lab(&course, &StudentProgress::of(&course)?).ok_or_else(|| {
+        Failure::usage(text!("you have completed every lab of this course"))
+            .next(text!("to repeat one, run labkit shell LAB --fresh"))
+    })
+}
