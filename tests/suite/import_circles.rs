@@ -110,20 +110,26 @@ impl Visit<'_> for Imports<'_> {
     }
 }
 
-/// Returns each file of a crate with a file that it imports.
-fn imports(source: &Path) -> Vec<(Module, Module)> {
-    let mut all = BTreeMap::new();
-    modules(source, &Vec::new(), &mut all);
+/// Returns the paths of the items that a library's root exports, by name.
+fn exports(source: &Path) -> BTreeMap<String, Module> {
+    let root = syn::parse_file(&std::fs::read_to_string(source.join("lib.rs")).unwrap()).unwrap();
     let mut exports = BTreeMap::new();
-    for item in &all[&Vec::new()].items {
+    for item in &root.items {
         if let Item::Use(item) = item {
             let exported = paths(&item.tree, &["crate".to_owned()]);
             exports.extend(exported.into_iter().map(|path| (path.last().unwrap().clone(), path)));
         }
     }
+    exports
+}
+
+/// Returns each file of a crate with a file that it imports, directly or through one of `exports`.
+fn imports(source: &Path, exports: &BTreeMap<String, Module>) -> Vec<(Module, Module)> {
+    let mut all = BTreeMap::new();
+    modules(source, &Vec::new(), &mut all);
     let mut arrows = Vec::new();
     for (module, file) in &all {
-        let mut imports = Imports { module, all: &all, exports: &exports, found: Vec::new() };
+        let mut imports = Imports { module, all: &all, exports, found: Vec::new() };
         file.items.iter().for_each(|item| imports.visit_item(item));
         arrows.extend(imports.found.into_iter().map(|other| (module.clone(), other.clone())));
     }
@@ -140,7 +146,7 @@ fn circles<'a>(arrows: impl Iterator<Item = (&'a [String], &'a [String])>) -> Ve
 #[test]
 fn circles_of_imports_stay_small() {
     for folder in crates() {
-        let arrows = imports(&folder.join("src"));
+        let arrows = imports(&folder.join("src"), &BTreeMap::new());
         for circle in circles(arrows.iter().map(|(from, to)| (&from[..], &to[..]))) {
             assert!(circle.len() <= FILES_MAX, "{}: {circle:?}", folder.display());
         }
@@ -157,7 +163,7 @@ fn between_siblings<'a>(from: &'a [String], to: &'a [String]) -> Option<(&'a [St
 fn no_circle_of_imports_passes_through_a_folder_of_the_kit() {
     let mut found = BTreeSet::new();
     for source in entries("engine/kit").iter().map(|folder| folder.join("src")) {
-        let arrows = imports(&source);
+        let arrows = imports(&source, &exports(&source));
         for circle in circles(arrows.iter().filter_map(|(from, to)| between_siblings(from, to))) {
             if circle.iter().any(|entry| source.join(entry).is_dir()) {
                 found.insert((source.clone(), circle));
