@@ -103,7 +103,7 @@ pub async fn run(lab: &Arc<LiveLab>, script: &str, keys: Option<&'static str>) -
         command: vec![script.to_owned()],
         tty: keys.is_some(),
     };
-    let mut session = labkit_workbench::open_session(&lab, request, Arc::new(FixedEditor)).unwrap();
+    let mut session = labkit_workbench::open_session(lab, request, Arc::new(FixedEditor)).unwrap();
     session.input.send(keys.map_or(Input::StdinEnd, |keys| Input::Stdin(keys.into()))).await.unwrap();
     let mut printed = Vec::new();
     while let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = session.output.recv().await {
