@@ -12,7 +12,7 @@ use crate::home::{HomeFiles, HomeView, KUBECONFIG};
 use crate::journal::{Journal, JournalHeader, RawSnapshot};
 use crate::limits::FILE_BYTES_MAX;
 use crate::record::{Changes, Record};
-use crate::release::{NewerRelease, Release};
+use crate::release::Release;
 use crate::state::{Json, State};
 use crate::work::{Work, parse_lines};
 
@@ -196,9 +196,6 @@ impl Work {
         let moment = if version.at_ms < last.at_ms { &entry.moment } else { last };
         let mut state = self.state(id)?;
         self.check_lab(&state.require::<String>("lab")?)?;
-        if state.has("edition") {
-            NewerRelease::check_edition(state.require("edition")?).map_err(WorkError::Newer)?;
-        }
         state.insert("atMs", Json::of(&version.at_ms))?;
         if let Some(passed) = &moment.passed {
             state.insert("passed", passed.clone())?;

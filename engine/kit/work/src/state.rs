@@ -10,6 +10,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use labkit_edition::Edition;
 use serde::de::{self, DeserializeOwned, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::value::{RawValue, to_raw_value};
@@ -43,6 +44,19 @@ enum Edit {
     Splice { keep: usize, add: Json },
     Update { set: Json, remove: Json },
     Remove,
+}
+
+/// Returns the edition that a difference gives its snapshot, if it sets one.
+pub(crate) fn edition_set_by(difference: &Json) -> Option<Edition> {
+    #[derive(Deserialize)]
+    struct Edits {
+        edition: Edit,
+    }
+
+    match serde_json::from_str::<Edits>(difference.text()).ok()?.edition {
+        Edit::Replace(edition) => edition.parse().ok(),
+        _ => None,
+    }
 }
 
 impl Json {

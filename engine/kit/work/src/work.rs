@@ -6,8 +6,8 @@ use crate::entry::{Entry, EntryId, Moment, Receipt, Version};
 use crate::error::WorkError;
 use crate::home::KUBECONFIG;
 use crate::record::{About, Changes, Computer, Key, Record, StoredEntry};
-use crate::release::Release;
-use crate::state::State;
+use crate::release::{NewerRelease, Release};
+use crate::state::{State, edition_set_by};
 
 /// Everything that a student has done in one lab. It contains the parent of each of its entries.
 #[derive(Debug, Clone, PartialEq)]
@@ -74,6 +74,11 @@ impl Work {
             if let Record::About(About { made_with, lab }) = record {
                 made_with.check().map_err(WorkError::Newer)?;
                 self.check_lab(lab)?;
+            }
+            if let Record::Entry(entry) = record
+                && let Some(edition) = edition_set_by(&entry.content.difference)
+            {
+                NewerRelease::check_edition(edition).map_err(WorkError::Newer)?;
             }
         }
         records.sort_by_cached_key(Record::storage_key);

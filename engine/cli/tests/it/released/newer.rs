@@ -2,6 +2,7 @@
 
 use labkit_sim::Edition;
 use labkit_stamp::BUILD;
+use labkit_work::{HomeFiles, Journal, JournalHeader, Origin, Placement, Work};
 use serde_json::json;
 
 use crate::class::{folder_contents, row};
@@ -141,9 +142,21 @@ fn work_of_an_unknown_edition_is_refused_by_its_number_and_left_unchanged() {
     home.run(&["stop"]).exits_with(0);
 
     let files = ["work.jsonl", "work-copy.jsonl"].map(|name| format!("{DATA}/journals/keys/{name}"));
-    files.iter().for_each(|file| raise(file, r#""edition":{"replace":"#));
+    // The id of an entry is its digest, so the history is made from the snapshot instead of being edited.
+    let journal = Journal {
+        header: JournalHeader::default(),
+        snapshot: serde_json::from_str(&home.read(&snapshot)).unwrap(),
+        files: HomeFiles::default(),
+    };
+    let mut history = Work::new("keys");
+    history
+        .import(&journal, Origin { computer: "other", placement: Placement::Latest, receipt: None })
+        .unwrap();
+    for file in &files {
+        home.write(file, history.lines().to_text());
+    }
     let before = files.each_ref().map(|file| home.read(file));
-    for command in [&["start", "keys"][..], &["start", "keys", "--continue"]] {
+    for command in [&["start", "keys"][..], &["start", "keys", "--continue"], &["start", "keys", "--fresh"]] {
         home.run(command).exits_with(2).err_has(&[&edition]);
         assert_eq!(files.each_ref().map(|file| home.read(file)), before);
     }
