@@ -43,7 +43,8 @@ pub struct Snapshot {
     pub(super) date: Option<Timestamp>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) boot_ms: Option<u64>,
-    #[serde(default)]
+    /// Work of the first edition is written without it, and so keeps its released bytes.
+    #[serde(default, skip_serializing_if = "is_first")]
     pub(super) edition: Edition,
     /// Outcomes that depended on timing, such as the winners of elections.
     #[serde(default)]
@@ -99,6 +100,10 @@ pub struct Snapshot {
 pub(super) struct RecordedEnd {
     pub at_ms: u64,
     pub done: bool,
+}
+
+fn is_first(edition: &Edition) -> bool {
+    *edition == Edition::FIRST
 }
 
 // With `remote = "Self"`, serde derives inherent functions, which these implementations wrap.
