@@ -15,7 +15,7 @@ use crate::stepped::Stepped;
 use crate::world::World;
 
 /// How far the second world advances at a time. It is the same in every pace, so that the result is the same, too.
-const SLICE: Duration = Duration::from_millis(100);
+const SLICE: Duration = Duration::from_millis(500);
 
 /// Work that has not begun.
 struct Job {
@@ -39,13 +39,21 @@ pub(crate) struct Aside {
 
 impl World {
     /// Runs `body` in a new world with this seed, and with the secret of this world. Returns `None` if it panics.
+    /// Dropping the future ends the work.
     pub async fn aside<T: Send + 'static>(
         &self,
         seed: u64,
         body: impl FnOnce(World) -> BoxFuture<'static, T> + Send + 'static,
     ) -> Option<T> {
-        let (sender, output) = oneshot::channel();
-        let body = Box::new(|world| body(world).map(|output| drop(sender.send(output))).boxed());
+        let (mut sender, output) = oneshot::channel();
+        let work = move |world: World| async move {
+            tokio::select! {
+                biased;
+                () = sender.closed() => {}
+                output = body(world) => drop(sender.send(output)),
+            }
+        };
+        let body = Box::new(|world| work(world).boxed());
         let job = Job { seed, secret: self.secret().0, body };
         if self.clock().pace() == Pace::Wall {
             // A fast-forward waits for a blocking task.
@@ -130,6 +138,27 @@ mod tests {
         let steps = std::iter::repeat_with(|| stepped.step(Duration::ZERO)).take_while(|more| *more).count();
         assert!(steps > 1000, "{steps}");
         assert_eq!(result.try_recv(), Ok((Some(3600), 0)));
+    }
+
+    #[test]
+    fn a_second_world_stands_still_while_a_third_one_works() {
+        let nested = |second: World| {
+            async move {
+                tokio::time::sleep(Duration::from_millis(30)).await;
+                (sleep_aside(second.clone()).await.0, second.clock().elapsed().as_millis())
+            }
+            .boxed()
+        };
+        let result = crate::run(Pace::Virtual, 1, async |world| world.aside(2, nested).await);
+        assert_eq!(result, Some((Some(3600), 30)));
+    }
+
+    #[test]
+    fn work_ends_when_nobody_waits_for_it() {
+        let (sender, dropped) = mpsc::channel::<()>();
+        let endless = |_| std::future::pending().map(|()| drop(sender)).boxed();
+        crate::run(Pace::Wall, 1, async |world| world.aside(2, endless).now_or_never());
+        assert_eq!(dropped.try_recv(), Err(mpsc::TryRecvError::Disconnected));
     }
 
     #[test]

@@ -47,10 +47,15 @@ impl Stepped {
         asides.retain_mut(Aside::advance);
         self.runtime.block_on(self.world.wait_until_idle(0));
         asides.extend(self.world.jobs().begin());
-        // A fast-forward waits for the second world, as it does in wall pace.
-        if asides.is_empty() || !clock.is_skipping() {
+        // Time that nobody waits for in reality stands still while a second world works.
+        let waits_for_asides = clock.is_skipping() || clock.pace() == Pace::Virtual;
+        if asides.is_empty() || !waits_for_asides {
             self.runtime.block_on(async {
-                clock.step(by).await;
+                tokio::select! {
+                    biased;
+                    () = self.world.jobs().added(), if waits_for_asides => {}
+                    () = clock.step(by) => {}
+                }
                 self.world.wait_until_idle(0).await;
             });
         }
