@@ -346,10 +346,7 @@ fn a_copy_of_an_earlier_attempt_is_found() {
 fn a_team_earns_the_best_work_of_its_members() {
     let home = class();
     home.write("roster.csv", "id,name,team\n1001,1001,red\n1002,1002,red\n1003,1003,red\n");
-    home.write(
-        "fall/grading.yaml",
-        home.read("fall/grading.yaml").replace("keys: {", "keys: {teams: true, "),
-    );
+    use_teams(&home);
     Student::new("keys").put("b", 1, ON_TIME).send(&home, "1001");
     Student::new("keys").put("a", 9, ON_TIME).send(&home, "1002");
     Student::new("keys").put("c", 0, LATE).send(&home, "1003");
@@ -391,4 +388,25 @@ fn damage_leaves_a_first_grade_open_until_the_records_are_back() {
     run(&home, GRADE_CLASS).exits_with(1);
     student.send(&home, "1001");
     check(&home, GRADE_CLASS, "10");
+}
+
+#[test]
+fn the_latest_deadline_of_the_class_the_student_and_the_team_applies() {
+    let home = class();
+    let early = "{student: 1001, lab: keys, due: 2020-02-01}";
+    write_policy(&home, 50, early);
+    Student::new("keys").put("a", 9, ON_TIME).put("b", 10, LATE).send(&home, "1001");
+    check(&home, GRADE_CLASS, "9");
+    enroll(&home, "1002", 0);
+    home.write("fall/roster.csv", "id,name,team\n1001,1001,red\n1002,1002,red\n");
+    write_policy(&home, 50, &format!("{early}, {{student: 1002, lab: keys, due: 2020-03-02}}"));
+    use_teams(&home);
+    check(&home, GRADE_CLASS, "10");
+}
+
+fn use_teams(home: &Home) {
+    home.write(
+        "fall/grading.yaml",
+        home.read("fall/grading.yaml").replace("keys: {", "keys: {teams: true, "),
+    );
 }

@@ -1,9 +1,14 @@
-//! Computes the days after a deadline, and the penalty for them.
+//! Computes a student's deadline, the days after it, and the penalty for them.
 
 use jiff::Timestamp;
 use labkit_course::policy::LatePenalty;
 
 const MINUTES_PER_DAY: u64 = 24 * 60;
+
+/// Returns the latest of the deadlines and extensions that apply to a student, so that none of them shortens the time.
+pub fn deadline(times: impl IntoIterator<Item = Option<Timestamp>>) -> Option<Timestamp> {
+    times.into_iter().flatten().max()
+}
 
 /// Returns the days after a deadline, rounded up. A deadline of 23:59 includes that minute.
 pub fn days_late(due: Timestamp, submitted: Timestamp, late: LatePenalty) -> u32 {

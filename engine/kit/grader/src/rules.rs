@@ -10,6 +10,7 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::did_you_mean;
 use labkit_text::{Text, text};
 
+use crate::penalty::deadline;
 use crate::roster::{Roster, id_key};
 use crate::submission_files::sources::program_files;
 use crate::time::WrittenTime;
@@ -79,9 +80,19 @@ pub(crate) struct Exception {
     pub reason: Option<String>,
 }
 
+/// The times that overrides give to a student or a team.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Times {
+    pub extension: Option<Timestamp>,
+    pub submitted: Option<Timestamp>,
+}
+
 impl Exception {
-    pub fn has_times(&self) -> bool {
-        self.due.is_some() || self.submitted.is_some()
+    pub fn times(&self) -> Times {
+        Times {
+            extension: self.due.as_ref().map(Zoned::timestamp),
+            submitted: self.submitted.as_ref().map(Zoned::timestamp),
+        }
     }
 }
 
@@ -116,8 +127,11 @@ impl Rules {
 
     /// Returns a student's deadline in a lab.
     pub fn due(&self, lab: &str, student: &str) -> Option<Timestamp> {
-        let extension = self.exception(lab, student).and_then(|exception| exception.due.as_ref());
-        extension.or(self.of(lab).due.as_ref()).map(Zoned::timestamp)
+        deadline([self.of(lab).due.as_ref().map(Zoned::timestamp), self.times(lab, student).extension])
+    }
+
+    pub(crate) fn times(&self, lab: &str, student: &str) -> Times {
+        self.exception(lab, student).map(Exception::times).unwrap_or_default()
     }
 
     /// Returns all deadlines and extensions. Grades can change when one passes.

@@ -6,7 +6,7 @@ use labkit_course::policy::LatePenalty;
 use labkit_work::{Candidate, EntryId};
 use serde::{Deserialize, Serialize};
 
-use crate::penalty::{days_late, penalty_percent};
+use crate::penalty::{days_late, deadline, penalty_percent};
 
 /// Late work keeps at most this share, so that equal work that was on time is preferred even if there is no penalty.
 const LATE_SHARE_MAX: f64 = 1.0 - 1e-9;
@@ -73,7 +73,7 @@ impl Terms {
     }
 
     fn days_late(&self, candidate: &Candidate) -> u32 {
-        let due = self.extension.or(self.due);
+        let due = deadline([self.due, self.extension]);
         due.zip(self.time(candidate)).map_or(0, |(due, time)| days_late(due, time, self.late))
     }
 

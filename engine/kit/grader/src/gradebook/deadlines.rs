@@ -1,5 +1,5 @@
-//! Decides how late a submission is. A student's deadline is that of an override, else the later of the policy's and the
-//! platform's. The extension of one member applies to the whole team.
+//! Decides how late a submission is. A student's deadline is the latest of the policy's, the platform's and that of an
+//! override. The extension of one member applies to the whole team.
 
 use std::collections::BTreeMap;
 
@@ -10,28 +10,45 @@ use labkit_text::{Text, text};
 
 use super::Grade;
 use crate::class::StudentSubmission;
-use crate::penalty::{days_late, penalty_percent};
+use crate::penalty::{days_late, deadline, penalty_percent};
 use crate::roster::Receipt;
-use crate::rules::{Exception, LabRules, Rules};
+use crate::rules::{Exception, LabRules, Rules, Times};
 use crate::time::WrittenTime;
+
+/// The times of the overrides in one lab, by team.
+struct TeamTimes(BTreeMap<String, Times>);
+
+impl TeamTimes {
+    /// Takes the team and the times of each member.
+    fn new<'a>(members: impl Iterator<Item = (&'a str, Times)>) -> TeamTimes {
+        let mut teams = TeamTimes(BTreeMap::new());
+        for (team, times) in members {
+            teams.0.insert(team.to_owned(), teams.complete(times, Some(team)));
+        }
+        teams
+    }
+
+    /// Adds the times of a student's partners.
+    fn complete(&self, times: Times, team: Option<&str>) -> Times {
+        let Some(shared) = team.and_then(|team| self.0.get(team)) else { return times };
+        Times {
+            extension: deadline([times.extension, shared.extension]),
+            submitted: times.submitted.or(shared.submitted),
+        }
+    }
+}
 
 impl Rules {
     /// Copies the policy's times and penalty into the terms of the work from the folder of a class.
     pub(crate) fn set_times(&self, lab: &str, submissions: &mut [StudentSubmission]) {
-        let of_student = |submitted: &StudentSubmission| {
-            self.exception(lab, &submitted.student).filter(|exception| exception.has_times())
-        };
-        let of_teams: BTreeMap<String, &Exception> = submissions
+        let members = submissions
             .iter()
-            .filter_map(|submitted| Some((submitted.team()?.to_owned(), of_student(submitted)?)))
-            .collect();
+            .filter_map(|submitted| Some((submitted.team()?, self.times(lab, &submitted.student))));
+        let of_teams = TeamTimes::new(members);
         for submitted in submissions.iter_mut().filter(|submitted| submitted.is_of_class()) {
-            if let Some(exception) =
-                of_student(submitted).or_else(|| of_teams.get(submitted.team()?).copied())
-            {
-                submitted.terms.extension = exception.due.as_ref().map(Zoned::timestamp);
-                submitted.terms.submitted = exception.submitted.as_ref().map(Zoned::timestamp);
-            }
+            let times = of_teams.complete(self.times(lab, &submitted.student), submitted.team());
+            submitted.terms.extension = times.extension;
+            submitted.terms.submitted = times.submitted;
             submitted.terms.due = self.of(lab).due.as_ref().map(Zoned::timestamp);
             submitted.terms.late = self.of(lab).late.unwrap_or(self.late);
         }
@@ -60,7 +77,7 @@ pub(super) struct Deadlines<'a> {
     zone: TimeZone,
     /// Whether the platform's deadlines apply. An extension alone does not tell when the other students were due.
     uses_platform: bool,
-    of_teams: BTreeMap<&'a str, &'a Exception>,
+    of_teams: TeamTimes,
     /// The deadlines that the platform has given to the members of each team.
     due_of_teams: BTreeMap<&'a str, Vec<&'a String>>,
     /// Number of submissions that have a deadline but no time, and of those that have the time of a commit.
@@ -75,9 +92,8 @@ impl<'a> Deadlines<'a> {
     pub fn new(name: &'a str, submissions: &'a [GradedSubmission], rules: &'a Rules) -> Deadlines<'a> {
         let own = rules.of(name);
         let of_teams = submissions.iter().filter_map(|graded| {
-            let exception = rules.exception(name, &graded.student)?;
             let team = graded.source.as_ref()?.group.as_deref()?;
-            exception.has_times().then_some((team, exception))
+            Some((team, rules.times(name, &graded.student)))
         });
         let mut of_moodle = submissions
             .iter()
@@ -96,7 +112,7 @@ impl<'a> Deadlines<'a> {
             own,
             zone: zone.cloned().unwrap_or(TimeZone::UTC),
             uses_platform: own.due.is_some() || of_moodle.all(|source| source.due.is_some()),
-            of_teams: of_teams.collect(),
+            of_teams: TeamTimes::new(of_teams),
             due_of_teams,
             without_time: 0,
             with_commit_time: 0,
@@ -113,8 +129,8 @@ impl<'a> Deadlines<'a> {
         now: Option<Timestamp>,
     ) -> bool {
         let of_platform = receipt.and_then(|receipt| self.parse(receipt.due.as_ref()?));
-        let due = exception.due.clone().or(self.own.due.clone().max(of_platform));
-        due.zip(now).is_none_or(|(due, now)| due.timestamp() < now)
+        let due = self.due(exception.times(), of_platform);
+        due.zip(now).is_none_or(|(due, now)| due < now)
     }
 
     /// Sets the days after the deadline, and the penalty in percent.
@@ -126,9 +142,7 @@ impl<'a> Deadlines<'a> {
         if source.is_of_class() && (is_accepted || graded.outcome.is_pending()) {
             return;
         }
-        let of_team = source.group.as_deref().and_then(|team| self.of_teams.get(team).copied());
-        let times =
-            of_team.filter(|_| exception.due.is_none() && exception.submitted.is_none()).unwrap_or(exception);
+        let times = self.of_teams.complete(exception.times(), source.group.as_deref());
         let of_platform =
             source.due.as_ref().filter(|_| self.uses_platform).and_then(|due| self.read(due, graded));
         let of_partners = source
@@ -138,16 +152,16 @@ impl<'a> Deadlines<'a> {
             .filter(|_| self.uses_platform);
         let of_platform =
             of_partners.into_iter().flatten().map(|due| self.parse(due)).fold(of_platform, Ord::max);
-        let due = times.due.clone().or(self.own.due.clone().max(of_platform));
+        let due = self.due(times, of_platform);
         // The choice of a version from a class has already applied the override.
         let is_chosen =
             source.is_of_class() && graded.choice.as_ref().is_some_and(|choice| choice.version.is_some());
-        let overridden = if is_chosen && source.submitted.is_some() { None } else { times.submitted.clone() };
+        let overridden = if is_chosen && source.submitted.is_some() { None } else { times.submitted };
         let submitted =
-            due.as_ref().and_then(|_| overridden.or_else(|| self.read(source.submitted.as_ref()?, graded)));
-        let days = if let (Some(due), Some(submitted)) = (&due, submitted) {
+            due.and_then(|_| overridden.or_else(|| self.read(source.submitted.as_ref()?, graded)));
+        let days = if let (Some(due), Some(submitted)) = (due, submitted) {
             self.with_commit_time += usize::from(source.is_commit_time && times.submitted.is_none());
-            days_late(due.timestamp(), submitted.timestamp(), late)
+            days_late(due, submitted, late)
         } else {
             self.without_time += usize::from(due.is_some() && source.platform != Some(Platform::Canvas));
             if source.late
@@ -159,17 +173,21 @@ impl<'a> Deadlines<'a> {
                 grade.is_penalty_estimated = true;
             }
             // Canvas reports only that a submission is late, and knows nothing of an extension in the policy.
-            u32::from(source.late && times.due.is_none())
+            u32::from(source.late && times.extension.is_none())
         };
         grade.days_late = days;
         grade.penalty_percent = penalty_percent(days, late);
     }
 
-    fn parse(&self, written: &str) -> Option<Zoned> {
-        WrittenTime::parse(written)?.in_zone(Some(&self.zone))
+    fn due(&self, times: Times, of_platform: Option<Timestamp>) -> Option<Timestamp> {
+        deadline([self.own.due.as_ref().map(Zoned::timestamp), of_platform, times.extension])
     }
 
-    fn read(&mut self, written: &str, graded: &GradedSubmission) -> Option<Zoned> {
+    fn parse(&self, written: &str) -> Option<Timestamp> {
+        Some(WrittenTime::parse(written)?.in_zone(Some(&self.zone))?.timestamp())
+    }
+
+    fn read(&mut self, written: &str, graded: &GradedSubmission) -> Option<Timestamp> {
         let (time, lab, student) = (self.parse(written), self.lab, &graded.student);
         if time.is_none() {
             self.warnings.push(text!("{lab}: cannot read the submission time of {student}: {written:?}"));
