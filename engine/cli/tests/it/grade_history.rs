@@ -410,3 +410,15 @@ fn use_teams(home: &Home) {
         home.read("fall/grading.yaml").replace("keys: {", "keys: {teams: true, "),
     );
 }
+
+#[test]
+fn a_student_who_has_left_a_team_earns_only_her_own_work() {
+    let home = class();
+    use_teams(&home);
+    enroll(&home, "1001", 0);
+    Student::new("keys").put("a", 9, ON_TIME).send(&home, "1002");
+    home.write("fall/roster.csv", "id,name,team\n1001,1001,red\n1002,1002,red\n");
+    check(&home, GRADE_CLASS, "9");
+    home.write("fall/roster.csv", "id,name,team\n1001,1001,\n1002,1002,red\n");
+    check(&home, GRADE_CLASS, "");
+}

@@ -36,6 +36,7 @@ pub(crate) fn describe_change(before: &Member, after: &Member) -> Option<Text> {
         (text!("name"), &old.name, &new.name),
         (text!("email"), &old.email, &new.email),
         (text!("section"), &old.section, &new.section),
+        (text!("team"), &old.team, &new.team),
         (text!("extra minutes"), &before.extra_minutes.to_string(), &after.extra_minutes.to_string()),
     ];
     let shown = |value: &str| if value.is_empty() { "–".to_owned() } else { value.to_owned() };

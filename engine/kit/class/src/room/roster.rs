@@ -1,6 +1,6 @@
 //! Keeps the members of the class in step with its roster.
 
-use labkit_grader::Student;
+use labkit_grader::Roster;
 use labkit_grader::class_folder::{describe_problems, follow_roster, read_roster};
 use labkit_text::text;
 
@@ -18,9 +18,7 @@ impl Room {
     pub(crate) fn reload_roster(&self) {
         let followed = match read_roster(self.folder.path()) {
             Ok(roster) if roster.students().is_empty() => Ok(()),
-            Ok(roster) => {
-                self.follow(roster.students(), &Author::File).map(drop).map_err(|refusal| refusal.message)
-            }
+            Ok(roster) => self.follow(&roster, &Author::File).map(drop).map_err(|refusal| refusal.message),
             Err(problems) => Err(describe_problems(&problems)),
         };
         let problem =
@@ -28,7 +26,7 @@ impl Room {
         self.set_problem(Subject::Roster, followed.err().map(problem));
     }
 
-    pub(crate) fn follow(&self, rows: &[Student], by: &Author) -> Result<RosterEffect, Refusal> {
+    pub(crate) fn follow(&self, roster: &Roster, by: &Author) -> Result<RosterEffect, Refusal> {
         if self.settings().workshop_token.is_some() {
             self.change_settings(|settings| {
                 settings.workshop_token = None;
@@ -38,7 +36,7 @@ impl Room {
         }
         let _lock = self.folder.lock_members()?;
         let before = self.folder.members()?;
-        let mut after = follow_roster(before.all.clone(), rows).members;
+        let mut after = follow_roster(before.all.clone(), roster).members;
         let effect = effect(&before.all, &after);
         for (index, member) in after.iter_mut().enumerate() {
             let earlier = before.all.get(index);

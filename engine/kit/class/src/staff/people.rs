@@ -255,11 +255,11 @@ impl Staff<'_> {
         }
         if is_preview {
             let before = folder.members()?.all;
-            return Ok(effect(&before, &follow_roster(before.clone(), roster.students()).members));
+            return Ok(effect(&before, &follow_roster(before.clone(), &roster).members));
         }
         Folder::write_source(&roster_file(folder.path(), index), bytes)?;
         self.room.record(self.change(text!("replaced the roster")));
-        self.room.follow(roster.students(), &self.author)
+        self.room.follow(&roster, &self.author)
     }
 }
 

@@ -44,7 +44,7 @@ pub fn enrolled(class: &Path, roster: &mut Roster) -> io::Result<(Vec<Member>, V
     let (members, of_rows) = if roster.students().is_empty() {
         (all, Vec::new())
     } else {
-        let enrolled = follow_roster(all, roster.students());
+        let enrolled = follow_roster(all, roster);
         (enrolled.members, enrolled.of_rows)
     };
     let distinct = Vec::from_iter(members.iter().filter(|member| member.merged_into.is_none()).cloned());

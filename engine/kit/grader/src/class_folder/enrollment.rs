@@ -2,6 +2,7 @@
 //! writes.
 //!
 //! A field changes when the roster changes it. So a correction on the wall lasts while the roster repeats its mistake.
+//! An empty cell empties its field, and a missing column keeps it.
 //!
 //! Invariants: following the same roster twice changes nothing. No two distinct members have the same ID.
 
@@ -9,7 +10,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Member;
-use crate::roster::{Enrollment, Student, id_key, is_same_name};
+use crate::roster::{Column, Enrollment, Roster, Student, id_key, is_same_name};
 
 /// The members after a roster.
 #[derive(Debug)]
@@ -29,7 +30,8 @@ pub enum Field {
     Section,
 }
 
-pub fn follow_roster(mut members: Vec<Member>, rows: &[Student]) -> Enrolled {
+pub fn follow_roster(mut members: Vec<Member>, roster: &Roster) -> Enrolled {
+    let rows = roster.students();
     let matches = match_rows(&members, rows);
     let matched = BTreeSet::from_iter(matches.iter().flatten().copied());
     for (index, member) in members.iter_mut().enumerate() {
@@ -37,9 +39,9 @@ pub fn follow_roster(mut members: Vec<Member>, rows: &[Student]) -> Enrolled {
             member.student.enrollment = Enrollment::ListedEarlier;
         }
     }
-    for (row, index) in rows.iter().zip(&matches) {
+    for (number, index) in matches.iter().enumerate() {
         if let Some(index) = index {
-            members[*index].follow(row);
+            members[*index].follow(&rows[number], |column| roster.has_cell(number, column));
         }
     }
     let mut work_ids = BTreeSet::from_iter(members.iter().map(|member| id_key(member.work_id())));
@@ -105,25 +107,22 @@ impl Member {
         other.merged_into = Some(self.key().to_owned());
     }
 
-    fn follow(&mut self, row: &Student) {
-        let before = self.row.take().unwrap_or_else(|| description(&self.student));
+    fn follow(&mut self, row: &Student, has_cell: impl Fn(Column) -> bool) {
+        let mut row = description(row);
+        let mut before = self.row.take().unwrap_or_else(|| description(&self.student));
         let mut student = Student { enrollment: Enrollment::Listed, ..self.student.clone() };
-        let fields = [
-            (&mut student.number, &before.number, &row.number),
-            (&mut student.login, &before.login, &row.login),
-            (&mut student.email, &before.email, &row.email),
-            (&mut student.github, &before.github, &row.github),
-            (&mut student.canvas_id, &before.canvas_id, &row.canvas_id),
-            (&mut student.name, &before.name, &row.name),
-            (&mut student.section, &before.section, &row.section),
-            (&mut student.team, &before.team, &row.team),
-        ];
-        // Another export of the same students may have fewer columns.
-        for (own, _, now) in fields.into_iter().filter(|(_, before, now)| before != now && !now.is_empty()) {
-            own.clone_from(now);
+        let changes = before.cells().into_iter().zip(row.cells());
+        for ((column, field), ((_, before), (_, now))) in student.cells().into_iter().zip(changes) {
+            let may_be_corrected =
+                matches!(column, Column::Number | Column::Name | Column::Email | Column::Section);
+            if !has_cell(column) {
+                now.clone_from(before);
+            } else if before != now || !may_be_corrected {
+                field.clone_from(now);
+            }
         }
         let student = student.with_id();
-        self.row = Some(description(row)).filter(|row| *row != description(&student));
+        self.row = Some(row).filter(|row| *row != description(&student));
         self.describe_as(student);
     }
 
@@ -233,14 +232,12 @@ fn likeness(
 mod tests {
     use super::*;
 
-    /// A row is `number,name,email`.
-    fn rows(lines: &[&str]) -> Vec<Student> {
-        let row = |line: &&str| {
-            let mut cells = line.split(',').map(str::to_owned);
-            let mut next = || cells.next().unwrap_or_default();
-            Student { number: next(), name: next(), email: next(), ..Student::default() }.with_id()
-        };
-        lines.iter().map(row).collect()
+    /// A row is `id,name,email`, unless the first line is a header.
+    fn rows(lines: &[&str]) -> Roster {
+        let header = if lines[0].contains("name") { "" } else { "id,name,email\n" };
+        let mut roster = Roster::default();
+        roster.add("roster.csv", format!("{header}{}", lines.join("\n")).as_bytes()).unwrap();
+        roster
     }
 
     /// Follows a roster, and describes each member as `ID name (work ID)`.
@@ -265,7 +262,7 @@ mod tests {
         check(class(&["1,Ara,a@x"]), &["7,Ara,a@x"], &["7 Ara [1]"]);
         check(class(&["1,Arra"]), &["1,Ara"], &["1 Ara [1]"]);
         check(class(&["1,Ara,a@x"]), &["1,Ara,new@x"], &["1 Ara [1]"]);
-        check(class(&["1,Ara,a@x"]), &[",Ara,a@x"], &["1 Ara [1]"]);
+        check(class(&["1,Ara,a@x"]), &["name,email", "Ara,a@x"], &["1 Ara [1]"]);
     }
 
     #[test]
@@ -309,5 +306,15 @@ mod tests {
         let ara = Member::unlisted(named("Ara"), [].iter());
         let namesake = Member::unlisted(named("ara"), [&ara].into_iter());
         check(vec![ara, namesake], &["1,Ara"], &["1 Ara [Ara]", "ara (2) ara (2) [ara (2)]"]);
+    }
+
+    #[test]
+    fn an_empty_cell_empties_a_field_and_a_missing_column_keeps_it() {
+        let groups = |member: &Member| format!("{},{}", member.student.section, member.student.team);
+        let members = class(&["id,name,section,team", "1,Ara,A,red"]);
+        let members = check(members, &["1,Ara"], &["1 Ara [1]"]);
+        assert_eq!(groups(&members[0]), "A,red");
+        let members = check(members, &["id,name,section,team", "1,Ara,,"], &["1 Ara [1]"]);
+        assert_eq!(groups(&members[0]), ",");
     }
 }

@@ -68,6 +68,7 @@ impl Results {
 
     /// Returns the kept submissions that must be graded again, apart from those of the students in `class`: the lab, labkit
     /// or the terms have changed, or the grader has failed on them. One that was graded with other options is left as it is.
+    /// Removes the grades that students have only from a former team.
     pub fn outdated(
         &mut self,
         class: &ClassReport,
@@ -86,6 +87,10 @@ impl Results {
         let fresh = BTreeSet::from_iter(fresh.map(String::as_str));
         for stored in self.stored_reports(fresh.iter().copied())? {
             if fresh.contains(current_member_id(&stored, roster)) {
+                continue;
+            }
+            if is_of_former_team(&stored, roster) {
+                self.remove_reports(&stored.graded.student)?;
                 continue;
             }
             let Some((stored, copy)) = self.latest_copy(stored) else { continue };
@@ -235,6 +240,14 @@ impl Results {
 fn current_member_id<'a>(stored: &'a StoredReport, roster: &'a Roster) -> &'a str {
     let GradedSubmission { student, source, .. } = &stored.graded;
     if source.as_ref().is_some_and(Source::is_of_class) { roster.current_id(student) } else { student }
+}
+
+/// Whether a report is for the work of a team in this class, which one of its members has left since.
+fn is_of_former_team(stored: &StoredReport, roster: &Roster) -> bool {
+    let source = stored.graded.source.as_ref().filter(|source| source.is_of_class());
+    let Some(team) = source.and_then(|source| source.group.as_ref()) else { return false };
+    let ids = stored.aliases.iter().flatten().filter(|id| roster.member_keys.contains_key(*id));
+    ids.filter_map(|id| roster.by_id(id)).any(|index| roster.students()[index].team != *team)
 }
 
 /// Describes the copy of a submission. Returns `None` for a report of the first releases, which lacks the student's ids.

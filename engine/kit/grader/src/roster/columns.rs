@@ -9,7 +9,7 @@ use regex::Regex;
 use unicode_normalization::UnicodeNormalization;
 
 use super::assignment::canvas_title;
-use super::student::{Enrollment, Student};
+use super::student::{Column, Enrollment, Student};
 use super::table::Record;
 use crate::printable::readable;
 
@@ -143,6 +143,21 @@ impl Columns {
         let ids = [self.number, self.login, self.email, self.github, self.canvas_id];
         let others = [self.name, self.first_name, self.last_name, self.section, self.team, self.role];
         ids.into_iter().chain(others).flatten()
+    }
+
+    /// The fields that the table has a column for.
+    pub fn present(&self) -> Vec<Column> {
+        let columns = [
+            (Column::Name, self.name.or(self.first_name).or(self.last_name)),
+            (Column::Number, self.number),
+            (Column::Login, self.login),
+            (Column::Email, self.email),
+            (Column::Github, self.github),
+            (Column::CanvasId, self.canvas_id),
+            (Column::Section, self.section),
+            (Column::Team, self.team),
+        ];
+        columns.into_iter().filter_map(|(column, index)| index.and(Some(column))).collect()
     }
 
     /// Whether the table identifies students by more than their names.

@@ -8,7 +8,7 @@ use labkit_text::{Text, text};
 use super::Receipt;
 use super::assignment::Assignment;
 use super::columns::Columns;
-use super::student::{Student, id_key};
+use super::student::{Column, Student, id_key};
 use super::table::{ROWS_MAX, Record, SEPARATORS, Table, parse_number};
 use super::worksheet::{Worksheet, participant};
 
@@ -18,6 +18,7 @@ pub(super) const PROBLEMS_MAX: usize = 20;
 /// The content of a roster file.
 pub(super) struct RosterFile<'a> {
     pub table: Table<'a>,
+    pub columns: Vec<Column>,
     pub entries: Vec<RosterEntry>,
     pub worksheet: Option<Worksheet>,
     pub assignments: Vec<Assignment>,
@@ -61,7 +62,14 @@ impl<'a> RosterFile<'a> {
         let graded = (0..header.cells.len()).filter(|_| is_of_brightspace || columns.canvas_id.is_some());
         let assignments =
             graded.filter_map(|column| Assignment::of_column(header, column, about, &students)).collect();
-        Ok(RosterFile { table, entries, worksheet, assignments, is_of_brightspace })
+        Ok(RosterFile {
+            table,
+            columns: columns.present(),
+            entries,
+            worksheet,
+            assignments,
+            is_of_brightspace,
+        })
     }
 }
 

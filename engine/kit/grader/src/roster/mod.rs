@@ -25,8 +25,8 @@ use file::{PROBLEMS_MAX, RosterEntry, RosterFile};
 use student::name_keys;
 
 pub(crate) use assignment::Assignment;
+pub(crate) use student::{Column, contains_name, id_key, is_same_alias, is_same_name, team_key};
 pub use student::{Enrollment, Student};
-pub(crate) use student::{contains_name, id_key, is_same_alias, is_same_name, team_key};
 pub(crate) use worksheet::Worksheet;
 
 #[derive(Debug, Default)]
@@ -34,6 +34,8 @@ pub struct Roster {
     /// In a class: the key of the member who has each ID.
     pub(crate) member_keys: BTreeMap<String, String>,
     students: Vec<Student>,
+    /// The columns of the files that list each student.
+    columns: BTreeSet<(usize, Column)>,
     by_id: BTreeMap<String, usize>,
     by_canvas_id: BTreeMap<String, usize>,
     by_name: BTreeMap<String, BTreeSet<usize>>,
@@ -164,6 +166,11 @@ impl Roster {
         &self.students
     }
 
+    /// Whether a file has this cell for the student with this index, even if it is empty.
+    pub(crate) fn has_cell(&self, index: usize, column: Column) -> bool {
+        self.columns.contains(&(index, column))
+    }
+
     fn merge(&mut self, file: RosterFile<'_>, enrolls: bool) -> Result<(), Vec<Diagnostic>> {
         let (known_before, mut problems) = (self.students.len(), Vec::new());
         for RosterEntry { record, student, submission, receipt } in file.entries {
@@ -186,6 +193,9 @@ impl Roster {
                 }
                 _ => (enrolls && !student.id.is_empty()).then(|| self.insert(student)),
             };
+            if let Some(index) = index {
+                self.columns.extend(file.columns.iter().map(|column| (index, *column)));
+            }
             self.receipts.extend(submission.map(|key| (key, Receipt { student: index, ..receipt })));
         }
         self.worksheets.extend(file.worksheet);

@@ -49,7 +49,33 @@ pub enum Enrollment {
     Unlisted,
 }
 
+/// A field of a student that a roster can have a column for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Column {
+    Name,
+    Number,
+    Login,
+    Email,
+    Github,
+    CanvasId,
+    Section,
+    Team,
+}
+
 impl Student {
+    pub(crate) fn cells(&mut self) -> [(Column, &mut String); 8] {
+        [
+            (Column::Name, &mut self.name),
+            (Column::Number, &mut self.number),
+            (Column::Login, &mut self.login),
+            (Column::Email, &mut self.email),
+            (Column::Github, &mut self.github),
+            (Column::CanvasId, &mut self.canvas_id),
+            (Column::Section, &mut self.section),
+            (Column::Team, &mut self.team),
+        ]
+    }
+
     /// Sets `id` from the other fields.
     pub fn with_id(self) -> Student {
         let id = self.identifiers().chain([&self.canvas_id, &self.name]).find(|id| !id.is_empty());
@@ -110,18 +136,12 @@ impl Student {
     }
 
     /// Fills the empty fields from another description of the same person.
-    pub(super) fn complete(&mut self, other: Student) {
-        let fields = [
-            (&mut self.name, other.name),
-            (&mut self.number, other.number),
-            (&mut self.login, other.login),
-            (&mut self.email, other.email),
-            (&mut self.github, other.github),
-            (&mut self.canvas_id, other.canvas_id),
-            (&mut self.section, other.section),
-            (&mut self.team, other.team),
-        ];
-        fields.into_iter().filter(|(own, _)| own.is_empty()).for_each(|(own, value)| *own = value);
+    pub(super) fn complete(&mut self, mut other: Student) {
+        for ((_, cell), (_, value)) in self.cells().into_iter().zip(other.cells()) {
+            if cell.is_empty() {
+                cell.clone_from(value);
+            }
+        }
     }
 }
 
