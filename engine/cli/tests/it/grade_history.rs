@@ -257,7 +257,7 @@ fn written_answers_and_their_marks_survive_the_choice() {
     let sheet = "out/written-answers.csv";
     home.write(sheet, home.read(sheet).replace("quorum,,", "quorum,4,"));
     student.answer("majority", 9, LATE).send(&home, "1001");
-    let marked = check(&home, GRADE_CLASS, "13").out_has(&["has another written"]);
+    let marked = check(&home, GRADE_CLASS, "13").out_has(&["has another written", "\"majority\"", "12:10"]);
     let accepted = check(&home, &listed(&marked, "--accept"), "");
     assert!(home.read(sheet).contains("majority") && !home.read(sheet).contains("quorum"));
     check(&home, &listed(&accepted, "--withdraw"), "13");
@@ -280,6 +280,17 @@ fn late_work_does_not_make_a_written_answer_late() {
         .send(&home, "1001");
     mark_quorum(&home);
     check(&home, GRADE_CLASS, "9");
+}
+
+#[test]
+fn a_late_written_answer_has_its_own_penalty() {
+    let home = class();
+    write_policy(&home, 25, "");
+    let mut student = Student::new("essay");
+    student.put("a", 9, ON_TIME).answer("draft", 9, LATE).answer("quorum", 9, LATE);
+    student.answer("majority", 9, "2020-03-03T10:00:00Z").send(&home, "1001");
+    mark_quorum(&home);
+    check(&home, GRADE_CLASS, "12");
 }
 
 #[test]

@@ -83,5 +83,8 @@ fn the_folder_of_a_class_gives_the_same_gradebook() {
         let without_notes = |row: &str| Vec::from_iter(row.split(',').take(8)).join(",");
         Vec::from_iter(home.read(file).lines().map(without_notes))
     };
-    assert_eq!(grades("grades/gradebook.csv"), grades("expected-gradebook.csv"));
+    // That release ignored a late written answer, which now waits for a mark.
+    let mut expected = grades("expected-gradebook.csv");
+    expected[6] = "1006,Student Six,six@example.edu,B,2,,,".to_owned();
+    assert_eq!(grades("grades/gradebook.csv"), expected);
 }

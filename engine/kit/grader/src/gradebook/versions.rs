@@ -3,7 +3,9 @@
 
 use jiff::Timestamp;
 use labkit_notation::shell_words::shell_quoted;
-use labkit_reports::report::{GradedSubmission, Outcome, Source, UnconfirmedClaim, UncountedReason};
+use labkit_reports::report::{
+    GradedSubmission, OtherAnswer, Outcome, Source, UnconfirmedClaim, UncountedReason,
+};
 use labkit_text::{Language, Text, text};
 
 use super::{Concern, Gradebook, Remedy, Review};
@@ -98,7 +100,15 @@ impl Gradebook {
                 text!("a version with {points}/{most} was replaced during the exam")
             }
             UncountedReason::WrittenAnswer => {
-                text!("a version that is late or from another attempt has another written answer")
+                let mut parts =
+                    vec![text!("a version that is late or from another attempt has another written answer")];
+                if let Some(OtherAnswer { excerpt, received }) =
+                    graded.choice.as_ref().and_then(|choice| choice.other_answer.as_ref())
+                {
+                    let time = received.map(|time| format!(" ({})", local(time))).unwrap_or_default();
+                    parts.push(Text::plain(format!("\"{excerpt}\"{time}")));
+                }
+                Text::joined(&parts, ": ")
             }
         };
         if graded.outcome == Outcome::Absent {

@@ -154,9 +154,12 @@ fn describe(
         if let GradeResult::Report(replay) = &mut assessment.result {
             assessment.written = Written::choose(history, terms, &candidate);
             replay.work.fingerprint.attempt_seeds.clone_from(&history.seeds);
-            let reason = UncountedReason::WrittenAnswer;
-            let other = assessment.written.other.map(|version| UncountedWork { version, reason });
-            choice.uncounted = choice.uncounted.or(other);
+            if choice.uncounted.is_none()
+                && let Some((version, answer)) = assessment.written.other.take()
+            {
+                choice.uncounted = Some(UncountedWork { version, reason: UncountedReason::WrittenAnswer });
+                choice.other_answer = Some(answer);
+            }
         }
     }
     Assessment { choice: Some(choice), ..assessment }
@@ -217,6 +220,7 @@ impl Assessment {
             }
             let choice = self.choice.get_or_insert_default();
             choice.version = None;
+            choice.other_answer = None;
             let with_points = choice.uncounted.filter(|uncounted| uncounted.reason.points().is_some());
             choice.uncounted = with_points.or(self.penalized);
             choice.uncounted.take_if(|uncounted| uncounted.reason.points() <= Some(points));

@@ -1,15 +1,19 @@
 //! Finds the written answers that count. They earn no points in a replay, so the version that counts may lack them.
 //!
 //! For each question, that is the answer in an accepted version, or else the last one in the attempt that counts, or else
-//! the last one in any other. An answer with a higher penalty than the version that counts is never taken, and one that
-//! arrived earlier keeps its lower penalty.
+//! the last one in any other. Each answer has the penalty for its own time. One with a higher penalty than the version that
+//! counts is taken only if there is no earlier one, so that late work cannot lower a grade.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_reports::report::OtherAnswer;
 use labkit_work::{Candidate, EntryId};
 
 use super::{History, WrittenAnswers};
+use crate::printable::readable;
 use crate::terms::Terms;
+
+const EXCERPT_LENGTH_MAX: usize = 200;
 
 #[derive(Debug, Default)]
 pub(super) struct Written {
@@ -19,13 +23,16 @@ pub(super) struct Written {
     /// The questions and the texts of the answers that could have counted.
     rejected: BTreeSet<(String, String)>,
     /// The latest end of an attempt that has another answer.
-    pub other: Option<EntryId>,
+    pub other: Option<(EntryId, OtherAnswer)>,
+    /// The penalty of the version that counts.
+    counted_penalty: f64,
 }
 
 impl Written {
     pub fn choose(history: &History, terms: &Terms, counted: &Candidate) -> Written {
         let is_exam = terms.is_exam(&history.candidates);
-        let penalty_max = terms.penalty_percent(counted, is_exam);
+        let penalty_of = |candidate: &Candidate| terms.penalty_percent(candidate, is_exam);
+        let counted_penalty = penalty_of(counted);
         let mut versions = Vec::new();
         for candidate in history.candidates.iter().filter(|candidate| candidate.is_exam == counted.is_exam) {
             let answers = history.written.at(candidate.version.entry).filter(|answers| !answers.is_empty());
@@ -34,19 +41,25 @@ impl Written {
         let mut by_preference = versions.clone();
         by_preference
             .sort_by_key(|(candidate, _)| (terms.accepts(candidate), candidate.attempt == counted.attempt));
-        let mut written = Written::default();
+        let lateness = |candidate: &Candidate| penalty_of(candidate).max(counted_penalty);
+        by_preference.sort_by(|(one, _), (other, _)| lateness(other).total_cmp(&lateness(one)));
+        let mut written = Written { counted_penalty, ..Written::default() };
         for (candidate, answers) in by_preference.into_iter().rev() {
-            let penalty = terms.penalty_percent(candidate, is_exam);
-            if penalty <= penalty_max {
+            let penalty = penalty_of(candidate);
+            if penalty < 100.0 || penalty <= counted_penalty {
                 written.add(answers, penalty);
             }
         }
         let mut attempts = BTreeSet::new();
-        let mut ends = versions.into_iter().rev().filter(|(candidate, _)| attempts.insert(candidate.attempt));
-        let other = ends.find(|(_, answers)| {
-            answers.iter().any(|(question, answer)| written.answers.get(question) != Some(answer))
+        let mut ends = versions.iter().rev().filter(|(candidate, _)| attempts.insert(candidate.attempt));
+        let other = ends.find_map(|(end, answers)| {
+            let (question, answer) =
+                answers.iter().find(|(question, answer)| written.answers.get(*question) != Some(answer))?;
+            let with_answer = versions.iter().filter(|(_, answers)| answers.get(question) == Some(answer));
+            let received = with_answer.filter_map(|(candidate, _)| terms.time(candidate)).min();
+            Some((end.version.entry, OtherAnswer { excerpt: excerpt(&answer.text), received }))
         });
-        Written { other: other.map(|(candidate, _)| candidate.version.entry), ..written }
+        Written { other, ..written }
     }
 
     /// Takes the answers to the questions that have none yet.
@@ -55,23 +68,30 @@ impl Written {
             if self.answers.entry(question.clone()).or_insert_with(|| answer.clone()) == answer {
                 let lowest = self.penalties.entry(question.clone()).or_insert(penalty);
                 *lowest = penalty.min(*lowest);
-            } else {
+            } else if penalty <= self.counted_penalty {
                 self.rejected.insert((question.clone(), answer.text.clone()));
             }
         }
     }
 
     /// Adds the answers of a separately submitted file. If the file counts, they replace those in the class, unless the
-    /// student has changed them there in time.
+    /// student has changed them there in time. They also replace those that arrived later than both the file and the work.
     pub fn add_file(&mut self, answers: &WrittenAnswers, penalty: f64, file_counts: bool) {
         for (question, answer) in answers {
             let is_outdated = self.rejected.contains(&(question.clone(), answer.text.clone()))
                 && self.penalties[question] <= penalty;
-            if file_counts && !is_outdated && self.answers.get(question) != Some(answer) {
+            let is_earlier = self.penalties.get(question) > Some(&penalty.max(self.counted_penalty));
+            if (file_counts || is_earlier) && !is_outdated && self.answers.get(question) != Some(answer) {
                 self.answers.remove(question);
                 self.penalties.remove(question);
             }
         }
         self.add(answers, penalty);
     }
+}
+
+fn excerpt(answer: &str) -> String {
+    let line = Vec::from_iter(answer.split_whitespace()).join(" ");
+    let ellipsis = line.chars().nth(EXCERPT_LENGTH_MAX).map(|_| '…');
+    readable(String::from_iter(line.chars().take(EXCERPT_LENGTH_MAX).chain(ellipsis)).as_ref())
 }

@@ -19,9 +19,20 @@ pub struct WorkChoice {
     pub uncounted: Option<UncountedWork>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unconfirmed: Option<UnconfirmedClaim>,
+    /// The answer for which `uncounted` is listed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub other_answer: Option<OtherAnswer>,
     /// For work in a class: the late penalty of each written answer in percent, which depends on when that answer arrived.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub written_penalties: BTreeMap<String, f64>,
+}
+
+/// A written answer that does not count.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct OtherAnswer {
+    /// Its beginning, on one line.
+    pub excerpt: String,
+    pub received: Option<Timestamp>,
 }
 
 /// A version that the instructor may want to accept.

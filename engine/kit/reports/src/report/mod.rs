@@ -18,7 +18,7 @@ mod words;
 mod work;
 
 pub use bounds::shortened;
-pub use choice::{UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice};
+pub use choice::{OtherAnswer, UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice};
 pub use class::{CheckStatistics, ClassReport, EarlierPoints, FailedReplay, GradedSubmission, Outcome};
 pub use divergence::{Divergence, StepOutcome};
 pub use gradescope::{Visibility, gradescope_without_replay};
