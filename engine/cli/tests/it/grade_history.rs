@@ -35,10 +35,13 @@ impl Student {
     }
 
     fn put(&mut self, key: &str, claimed: u32, time: &str) -> &mut Student {
+        self.etcdctl(&format!("put {key} 1"), claimed, time)
+    }
+
+    fn etcdctl(&mut self, command: &str, claimed: u32, time: &str) -> &mut Student {
         let steps = self.snapshot["steps"].as_array_mut().unwrap();
-        steps
-            .push(json!({"atMs": 100 * steps.len(), "task": 0, "step": {"etcdctl": format!("put {key} 1")}}));
-        self.save(Cause::Command(key.to_owned()), claimed, time)
+        steps.push(json!({"atMs": 100 * steps.len(), "task": 0, "step": {"etcdctl": command}}));
+        self.save(Cause::Command(command.to_owned()), claimed, time)
     }
 
     fn answer(&mut self, text: &str, claimed: u32, time: &str) -> &mut Student {
@@ -342,6 +345,32 @@ fn a_replay_that_differs_from_the_live_run_is_listed() {
     student.put("b", 10, ON_TIME).send(&home, "1001");
     check(&home, GRADE_CLASS, "1").out_has(&["showed 10/10, but the replay earns 1/10", "--lease"]);
     assert!(grade_row(&home).ends_with("the replay differs from the live run"));
+}
+
+#[test]
+fn a_replay_of_an_exam_that_differs_is_listed_whatever_it_earns() {
+    let home = class();
+    let mut student = Student::new("quiz");
+    let step = json!({"etcdctl": "put a 1 --lease 1234"});
+    student.snapshot["steps"] = json!([{"atMs": 0, "task": 0, "step": step, "outcome": "accepted"}]);
+    student.put("b", 0, ON_TIME).send(&home, "1001");
+    let listed = ["To review", "--lease"];
+    check(&home, GRADE_CLASS, "1").out_has(&listed);
+    check(&home, GRADE_CLASS, "1").out_has(&listed);
+    student.put("a", 0, ON_TIME).send(&home, "1001");
+    check(&home, GRADE_CLASS, "10").out_has(&listed);
+    home.write("uploads/1001/quiz.labkit.json", student.export());
+    run(&home, "grade quiz uploads").out_has(&listed);
+}
+
+/// The work has another grading digest than the lab, and claims nothing.
+#[test]
+fn right_work_that_a_faulty_lab_refused_counts_or_is_listed() {
+    let home = class();
+    let mut student = Student::new("keys");
+    student.put("c", 0, ON_TIME).put("a", 0, ON_TIME).etcdctl("del a", 0, ON_TIME);
+    student.put("b", 0, ON_TIME).send(&home, "1001");
+    check(&home, GRADE_CLASS, "9").out_has(&["the lab has changed, and other versions"]);
 }
 
 #[test]

@@ -220,7 +220,7 @@ fn read_version(
     language: Language,
 ) -> Result<Submission, Answer> {
     let Some(version) = request.version else {
-        let history = saved.history(&lab.lab, language).map_err(|error| failed(&error, language))?;
+        let history = saved.history(lab, language).map_err(|error| failed(&error, language))?;
         return Err(Answer::History(Box::new(history)));
     };
     let files = saved.files_of(version).map_err(|error| failed(&error, language))?;

@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use labkit_course::parse_lab;
+use labkit_course::{Lab, LabFolder, parse_lab};
 use labkit_notation::cel::Cel;
 use labkit_notation::document::to_yaml;
 use labkit_sim::seed::fnv1a;
@@ -15,6 +15,21 @@ use serde_json::Value;
 /// they may contain the answers.
 pub(crate) fn obfuscate(text: &str) -> Option<String> {
     let mut lab = parse_lab(text)?;
+    let found = obfuscate_answers(&mut lab);
+    let schema = text.lines().next().filter(|line| line.starts_with("# yaml-language-server:"));
+    let schema = schema.map(|line| format!("{line}\n")).unwrap_or_default();
+    found.then(|| format!("{schema}{}", to_yaml(&lab)))
+}
+
+/// Returns the lab as students load it from a handout for practice.
+pub fn practice_lab(lab: &LabFolder) -> Option<Lab> {
+    lab.edited_lab(|document| {
+        obfuscate_answers(document);
+    })
+}
+
+/// Returns whether the lab has constant answers.
+fn obfuscate_answers(lab: &mut Value) -> bool {
     let mut found = false;
     let tasks = lab.get_mut("tasks").and_then(Value::as_array_mut).into_iter().flatten();
     let checks = tasks.filter_map(|task| task.get_mut("checks")?.as_array_mut()).flatten();
@@ -33,9 +48,7 @@ pub(crate) fn obfuscate(text: &str) -> Option<String> {
             }
         }
     }
-    let schema = text.lines().next().filter(|line| line.starts_with("# yaml-language-server:"));
-    let schema = schema.map(|line| format!("{line}\n")).unwrap_or_default();
-    found.then(|| format!("{schema}{}", to_yaml(&lab)))
+    found
 }
 
 /// Obfuscates a constant expression. Returns `None` for one that depends on the run or on a variant.
@@ -150,5 +163,27 @@ mod tests {
         let packed = parse_lab(&obfuscate(text).unwrap()).unwrap();
         assert_eq!(packed["variants"]["v"]["choice"][0], "1.20");
         assert_eq!(packed["setup"][0]["create"]["manifest"]["spec"], serde_json::json!([256, false, "no"]));
+    }
+
+    /// Otherwise, the grader would take all work for that of an earlier version of the lab.
+    #[test]
+    fn the_practice_lab_is_the_one_that_students_load() {
+        let load = |text: &str| {
+            let files = [("web/lab.yaml", text), ("web/README.md", "# Web\n\n{{task ask}}\n")];
+            let files = files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec()));
+            labkit_course::load_lab(&labkit_course::MemoryFiles(files.into()), "web").unwrap()
+        };
+        let text = r#"apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: web}
+title: Web
+minutes: 5
+objectives: [Count.]
+cluster: {etcd: {members: 1}}
+variants: {size: {integer: [1, 9]}}
+tasks: [{id: ask, title: "Size ${size}", checks: [{id: sum, title: Sum, points: 1, answer: {equals: "1 + 2"}}]}]"#;
+        let handed_out = load(&obfuscate(text).unwrap()).lab;
+        assert_ne!(load(text).lab, handed_out);
+        assert_eq!(practice_lab(&load(text)), Some(handed_out));
     }
 }

@@ -14,6 +14,7 @@ mod error;
 mod exam;
 mod pack;
 
+pub use answers::practice_lab;
 pub use error::HandoutError;
 pub use exam::{only_exam, require_checks};
 pub use pack::{Handout, Packed, copy_of_lab, pack};

@@ -2,6 +2,8 @@
 //!
 //! That is the version with the most points after penalties. In an exam, where the student sees no points, it is the last
 //! one that arrived in time, so that branching buys no extra guesses. An attempt that was only opened replaces nothing.
+//!
+//! Claims order the replays. After a lab was corrected they say nothing, so the work is replayed up to each command.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -16,6 +18,9 @@ use crate::work::Work;
 /// get twice as many. Most work needs one replay.
 const REPLAYS_MAX: usize = 8;
 
+/// Maximum number of further replays for work that was done before the lab changed.
+const OUTDATED_REPLAYS_MAX: usize = 64;
+
 /// A version that could count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Candidate {
@@ -24,6 +29,10 @@ pub struct Candidate {
     pub claimed: u32,
     /// Whether the version may earn more than it claims: it is from an exam, or from a journal without a history.
     pub is_estimate: bool,
+    /// Whether its claim is from another version of the lab.
+    pub is_outdated: bool,
+    /// The entry of the student's last command or move.
+    action: EntryId,
     pub receipt: Option<Receipt>,
     pub is_exam: bool,
     /// The index of its attempt.
@@ -70,6 +79,8 @@ pub struct Decision {
     pub better: Option<Confirmed>,
     /// A version that would count if its replay had confirmed its claim.
     pub unconfirmed: Option<Confirmed>,
+    /// The number of outdated versions that might count, but exceed the limit of replays.
+    pub unjudged: usize,
 }
 
 /// A version with the result of its replay.
@@ -127,14 +138,24 @@ impl Work {
         let mut candidates = Vec::new();
         for (attempt, entries) in self.attempts().into_iter().enumerate() {
             let mut is_untouched = true;
+            let mut actions = BTreeMap::new();
             for (id, entry) in entries {
                 is_untouched &= entry.is_blank();
+                let action = match (&entry.cause, entry.parent) {
+                    (Cause::Progress | Cause::Snapshot(_), Some(parent)) => {
+                        actions.get(&parent).copied().unwrap_or(id)
+                    }
+                    _ => id,
+                };
+                actions.insert(id, action);
                 let is_estimate = entry.is_exam || entry.cause == Cause::Import;
                 let last = self.last_moment(id).filter(|last| last.at_ms > entry.moment.at_ms);
                 candidates.extend(std::iter::once(&entry.moment).chain(last).map(|moment| Candidate {
                     version: Version { entry: id, at_ms: moment.at_ms },
                     claimed: moment.points,
                     is_estimate,
+                    is_outdated: false,
+                    action,
                     receipt: self.receipt(id),
                     is_exam: entry.is_exam,
                     attempt,
@@ -146,6 +167,16 @@ impl Work {
             }
         }
         candidates.sort_by_key(|candidate| (candidate.recency, candidate.version));
+        candidates
+    }
+
+    /// Returns the candidates, and marks those as outdated whose lab had none of these grading digests.
+    pub fn candidates_for(&self, grading_digests: &[u64]) -> Vec<Candidate> {
+        let mut candidates = self.candidates();
+        for candidate in &mut candidates {
+            let entry = self.entry(candidate.version.entry).expect("a candidate is an entry");
+            candidate.is_outdated = !entry.is_exam && !grading_digests.contains(&entry.grading_digest);
+        }
         candidates
     }
 
@@ -194,7 +225,7 @@ impl Search<'_> {
                 self.confirm(&claim)?;
             }
         }
-        Ok(Decision { counted, better: self.better_than(counted), unconfirmed: None })
+        Ok(Decision { counted, better: self.better_than(counted), unconfirmed: None, unjudged: 0 })
     }
 
     fn most_points(&mut self) -> Result<Decision, Choice> {
@@ -219,6 +250,17 @@ impl Search<'_> {
                 unknown.push(at_best);
             }
         }
+        let mut unjudged = 0;
+        for (index, at_best) in self.outdated().into_iter().enumerate() {
+            if !self.would_win(&at_best) {
+                break;
+            }
+            if index >= OUTDATED_REPLAYS_MAX {
+                unjudged += 1;
+            } else if self.confirm(&at_best)?.is_none() {
+                unknown.push(at_best);
+            }
+        }
         let counted = self.winner();
         // An estimate says too little about its points, and a failure must never end in a zero.
         let is_zero = counted.is_some_and(|counted| counted.points == 0);
@@ -230,7 +272,12 @@ impl Search<'_> {
             .confirmed
             .iter()
             .find(|confirmed| self.would_win(&self.policy.score_claim(&confirmed.candidate)));
-        Ok(Decision { counted, better: self.better_than(counted), unconfirmed: unconfirmed.copied() })
+        Ok(Decision {
+            counted,
+            better: self.better_than(counted),
+            unconfirmed: unconfirmed.copied(),
+            unjudged,
+        })
     }
 
     /// Returns `None` if the replay has failed.
@@ -280,6 +327,24 @@ impl Search<'_> {
         });
         claims.truncate(2 * REPLAYS_MAX);
         claims
+    }
+
+    /// Returns the last version of each action that has an outdated claim and no replay yet, with all points. Those with the
+    /// lowest penalty come first, and among them the latest.
+    fn outdated(&self) -> Vec<Scored> {
+        let mut ends = BTreeMap::new();
+        for claim in
+            self.claims.iter().filter(|claim| claim.candidate.is_outdated && !claim.candidate.is_untouched)
+        {
+            let at_best = Scored { points: self.policy.points_max, ..*claim };
+            ends.insert((claim.candidate.action, claim.share.to_bits()), at_best);
+        }
+        let mut ends = Vec::from_iter(ends.into_values());
+        ends.retain(|end| self.confirmed.iter().all(|confirmed| confirmed.candidate != end.candidate));
+        ends.sort_by(|one, other| {
+            other.compare_values(one).then(other.candidate.recency.cmp(&one.candidate.recency))
+        });
+        ends
     }
 
     /// Returns the versions that may earn more than they claim, or that the instructor may want to accept: the latest, the

@@ -231,6 +231,15 @@ impl LabFolder {
         LabFolder { lab, readme, solution, ..self.clone() }
     }
 
+    /// Returns what [`LabFolder::lab`] would be after an edit of `lab.yaml`, or `None` if that makes it invalid.
+    pub fn edited_lab(&self, edit: impl FnOnce(&mut Value)) -> Option<Lab> {
+        let mut document = self.document.clone();
+        edit(&mut document);
+        let low = variants::samples(&self.lab.variants).remove(0);
+        let lab: Lab = serde_json::from_value(with_variants(&document, &low)).ok()?;
+        Some(lab.completed(&document, &low))
+    }
+
     /// The lab for a page that all students read. In its texts, the variant `port` appears as `PORT`.
     pub fn with_placeholders(&self) -> LabFolder {
         let placeholder = |name: &String| (name.clone(), Value::from(name.to_uppercase()));

@@ -42,7 +42,10 @@ impl Gradebook {
                 affects_grade: graded.points < graded.points_max,
                 ..concern(reason)
             });
-            [uncounted, accepted, differing].into_iter().flatten().map(move |concern| (graded, concern))
+            let corrected = after_correction(graded).into_iter().map(concern);
+            let concerns =
+                Vec::from_iter([uncounted, accepted, differing].into_iter().flatten().chain(corrected));
+            concerns.into_iter().map(move |concern| (graded, concern))
         })
     }
 
@@ -116,6 +119,23 @@ impl Gradebook {
         }
         text!("{points}/{most} counts, but {uncounted}", points = graded.points)
     }
+}
+
+/// Describes the points that a student may still lack after the lab was corrected.
+fn after_correction(graded: &GradedSubmission) -> Vec<Text> {
+    let mut reasons = Vec::new();
+    if let Some(choice) = &graded.choice
+        && graded.points < graded.points_max
+    {
+        if let Some(count) = choice.unjudged {
+            reasons.push(text!("the lab has changed, and some earlier versions of this work ({count}) exceed the limit of replays; one of them may earn more"));
+        }
+        if !choice.passed_elsewhere.is_empty() {
+            let checks = Vec::from_iter(choice.passed_elsewhere.iter().cloned()).join(", ");
+            reasons.push(text!("the lab has changed, and other versions of this work now earn more for these checks: {checks}; to award the points, add an override"));
+        }
+    }
+    reasons
 }
 
 /// Describes how a replay differs from the live run.

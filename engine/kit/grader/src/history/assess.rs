@@ -1,9 +1,10 @@
 //! Replays the versions that [`choose`] asks for, and describes its decision. The caller runs the replays.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_reports::report::{
-    Divergence, FailedReplay, Outcome, Source, UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice,
+    Divergence, FailedReplay, Outcome, Report, Source, UnconfirmedClaim, UncountedReason, UncountedWork,
+    WorkChoice,
 };
 use labkit_text::{Text, text};
 use labkit_work::{Candidate, Choice, Confirmed, Decision, Policy, Replay, Version, choose};
@@ -116,6 +117,7 @@ fn describe(
         version: decision.counted.map(|counted| counted.candidate.version.entry),
         accepted: terms.accepted,
         uncounted: decision.better.map(|better| uncounted(&better, history, terms)),
+        unjudged: Some(decision.unjudged).filter(|count| *count > 0),
         ..WorkChoice::default()
     };
     if let Some(Confirmed { candidate, points, .. }) = decision.unconfirmed {
@@ -152,6 +154,8 @@ fn describe(
             }
         }
         if let GradeResult::Report(replay) = &mut assessment.result {
+            choice.passed_elsewhere =
+                passed_elsewhere(&replay.report, &replayed, |other| terms.share(other, false) >= share);
             assessment.written = Written::choose(history, terms, &candidate);
             replay.work.fingerprint.attempt_seeds.clone_from(&history.seeds);
             if choice.uncounted.is_none()
@@ -163,6 +167,29 @@ fn describe(
         }
     }
     Assessment { choice: Some(choice), ..assessment }
+}
+
+/// Returns the checks that earn more in a version that has gained by a correction of the lab. A student who gives up on a
+/// faulty check and does the next tasks has no single version with all that was right.
+fn passed_elsewhere(
+    counted: &Report,
+    others: &Replayed,
+    is_in_time: impl Fn(&Candidate) -> bool,
+) -> BTreeSet<String> {
+    let mut checks = BTreeSet::new();
+    for (candidate, result) in others.values() {
+        let has_gained =
+            candidate.is_outdated && !candidate.is_estimate && result.points() > candidate.claimed;
+        if has_gained
+            && is_in_time(candidate)
+            && let GradeResult::Report(other) = result
+        {
+            let pairs = other.report.checks().zip(counted.checks());
+            let better = pairs.filter(|((_, check), (_, counted))| check.points > counted.points);
+            checks.extend(better.map(|((task, check), _)| format!("{task}/{}", check.id)));
+        }
+    }
+    checks
 }
 
 fn uncounted(better: &Confirmed, history: &History, terms: &Terms) -> UncountedWork {

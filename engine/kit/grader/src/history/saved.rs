@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use labkit_course::{Lab, LabFolder, MemoryFiles, Submission};
+use labkit_course::{LabFolder, MemoryFiles, Submission};
+use labkit_handout::practice_lab;
+use labkit_live::grading_digest;
 use labkit_live::session::load_submission;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::decode;
@@ -12,7 +14,7 @@ use labkit_replay::{GradeOptions, grade, written_answers};
 use labkit_reports::report::Outcome;
 use labkit_text::{Language, Text, text};
 use labkit_work::{
-    Choice, FILE_BYTES_MAX, FieldValues, Policy, RawSnapshot, Replay, Version, Work, WorkError,
+    Candidate, Choice, FILE_BYTES_MAX, FieldValues, Policy, RawSnapshot, Replay, Version, Work, WorkError,
 };
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -122,13 +124,21 @@ impl SavedWork {
         Ok(Some(SavedWork { work: parsed.work, damage }))
     }
 
-    pub fn history(&self, lab: &Lab, language: Language) -> Result<History, Unreadable> {
+    /// Students work with the lab itself or with its handout, whose answers are spelled differently.
+    fn candidates(&self, folder: &LabFolder) -> Vec<Candidate> {
+        let mut digests = vec![grading_digest(&folder.lab)];
+        digests.extend(practice_lab(folder).as_ref().map(grading_digest));
+        self.work.candidates_for(&digests)
+    }
+
+    pub fn history(&self, folder: &LabFolder, language: Language) -> Result<History, Unreadable> {
+        let lab = &folder.lab;
         let mut written = FieldValues::default();
         if lab.instructor_points() > 0 {
             written = self.work.field("answers")?.map(|answers| written_answers(lab, &answers));
         }
         Ok(History {
-            candidates: self.work.candidates(),
+            candidates: self.candidates(folder),
             points_max: lab.points_max(),
             written,
             seeds: self.work.field::<u64>("chance")?.into_values().into_iter().collect(),
@@ -153,7 +163,7 @@ pub fn counted_submission(
     let (_, file) = files.read_export()?;
     let saved = SavedWork::of_export(&file, lab.name()).ok()??;
     let load = |version| Some(load_submission(&saved.files_of(version).ok()?, "", &lab.lab));
-    let candidates = saved.work.candidates();
+    let candidates = saved.candidates(lab);
     let policy = Policy::without_deadline(Terms::default().is_exam(&candidates), lab.lab.points_max());
     let mut replays = BTreeMap::new();
     loop {

@@ -1,6 +1,6 @@
 //! Which version counts, for work that has a history.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use labkit_work::EntryId;
@@ -22,6 +22,12 @@ pub struct WorkChoice {
     /// The answer for which `uncounted` is listed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub other_answer: Option<OtherAnswer>,
+    /// After a change of the lab: the number of versions that might earn more, but exceed the limit of replays.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unjudged: Option<usize>,
+    /// After a change of the lab: the checks, as `TASK/CHECK`, that earn more in a version that does not count.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub passed_elsewhere: BTreeSet<String>,
     /// For work in a class: the late penalty of each written answer in percent, which depends on when that answer arrived.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub written_penalties: BTreeMap<String, f64>,

@@ -2,7 +2,10 @@
 
 use labkit_work::{Decision, Policy, Receipt, Replay, Work};
 
-use crate::{LAB, Lab, Snapshot, grade, grade_with, half_after, minute, policy, received, snapshot_at};
+use crate::{
+    LAB, Lab, Snapshot, grade, grade_candidates, grade_with, half_after, minute, policy, received,
+    snapshot_at,
+};
 
 /// The deadline is at minute 10.
 fn server(mut lab: Lab, in_time: &str, late: &str) -> Work {
@@ -104,4 +107,30 @@ fn a_claim_that_the_replay_refutes_gives_way_to_another_attempt() {
 fn a_failed_replay_leaves_the_grade_open_unless_other_work_is_as_good() {
     assert_eq!(grade_with_bad_attempt("5 reset 2 4", Replay::Failed).0, None);
     assert_eq!(summary(&grade_with_bad_attempt("6 reset 2 4", Replay::Failed).0.unwrap()), (6.0, None));
+}
+
+/// Grades with a corrected lab, which gives all points for the sum 3. Returns the grade, the number of replays, and that of
+/// the versions that were left out.
+fn grade_corrected(lab: Lab, in_time: &str, late: &str) -> (f64, usize, usize) {
+    let share = half_after(10);
+    let policy = Policy { is_exam: lab.snapshot.exam.is_some(), ..policy(&share) };
+    let work = server(lab, in_time, late);
+    let replay = |snapshot: &Snapshot| Replay::Points(if snapshot.points() == 3 { 20 } else { 0 });
+    let (decision, replays) = grade_candidates(&work, &work.candidates_for(&[1]), &policy, replay);
+    let decision = decision.unwrap();
+    (decision.counted.unwrap().value(), replays, decision.unjudged)
+}
+
+#[test]
+fn after_a_correction_the_work_is_judged_after_each_command() {
+    let guesses = "1 read read wait ".repeat(40);
+    assert_eq!(grade_corrected(Lab::new(), &guesses, "").0, 20.0);
+    assert_eq!(grade_corrected(Lab::new(), "1", &guesses).0, 10.0);
+    assert_eq!(grade_corrected(Lab::new(), "1 1 1", ""), (20.0, 1, 0));
+    assert_eq!(grade_corrected(Lab::exam(), &guesses, "").0, 0.0);
+}
+
+#[test]
+fn the_search_after_a_correction_is_bounded_and_counts_what_it_leaves_out() {
+    assert_eq!(grade_corrected(Lab::new(), &"1 ".repeat(100), ""), (0.0, 72, 28));
 }

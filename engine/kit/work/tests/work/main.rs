@@ -160,10 +160,18 @@ fn grade_with(
     policy: &Policy<'_>,
     replay: impl Fn(&Snapshot) -> Replay,
 ) -> (Option<Decision>, usize) {
-    let candidates = work.candidates();
+    grade_candidates(work, &work.candidates(), policy, replay)
+}
+
+fn grade_candidates(
+    work: &Work,
+    candidates: &[Candidate],
+    policy: &Policy<'_>,
+    replay: impl Fn(&Snapshot) -> Replay,
+) -> (Option<Decision>, usize) {
     let mut replays = BTreeMap::new();
     loop {
-        match choose(&candidates, policy, &replays) {
+        match choose(candidates, policy, &replays) {
             Choice::Replay(Candidate { version, .. }) => {
                 assert_eq!(replays.insert(version, replay(&snapshot_at(work, version))), None);
             }
