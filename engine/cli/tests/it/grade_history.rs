@@ -462,3 +462,14 @@ fn a_student_who_has_left_a_team_earns_only_her_own_work() {
     home.write("fall/roster.csv", "id,name,team\n1001,1001,\n1002,1002,red\n");
     check(&home, GRADE_CLASS, "");
 }
+
+#[test]
+fn damaged_settings_give_way_to_their_copy_or_to_advice() {
+    let home = class();
+    Student::new("keys").put("a", 9, ON_TIME).send(&home, "1001");
+    let settings = home.read("fall/class.json");
+    home.write("fall/class.json", "");
+    run(&home, GRADE_CLASS).exits_with(2).err_has(&["restore class.json from a backup"]);
+    home.write("fall/.class.json", settings);
+    check(&home, GRADE_CLASS, "9").err_has(&["class.json is damaged"]);
+}

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use labkit_class::{Author, Folder};
 use labkit_commands::help::examples;
-use labkit_grader::class_folder::{Member, SETTINGS};
+use labkit_grader::class_folder::{Member, SETTINGS, check_settings};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::{cannot_read, cannot_write, check_release};
 use labkit_text::text;
@@ -85,6 +85,7 @@ impl StudentArguments {
     fn find(&self) -> Result<(Folder, Member), Failure> {
         let (dir, id) = (self.dir.display(), &self.student);
         check_release(&self.dir.join(SETTINGS))?;
+        check_settings(&self.dir)?;
         let folder = Folder::existing(&self.dir).ok_or_else(|| {
             Failure::usage(text!("{dir} is not the folder of a class")).next("labkit class serve DIR")
         })?;

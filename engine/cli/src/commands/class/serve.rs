@@ -7,7 +7,7 @@ use clap::Args;
 use labkit_class::{Folder, Listener, Room};
 use labkit_course_files::OpenCourse;
 use labkit_grader::KnownLab;
-use labkit_grader::class_folder::{SETTINGS, enrolled};
+use labkit_grader::class_folder::{SETTINGS, check_settings, enrolled};
 use labkit_grader::run::{read_policy, read_rosters};
 use labkit_screen::{Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_create, cannot_read, cannot_write, check_release};
@@ -51,6 +51,7 @@ pub struct ServeArguments {
 pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outcome {
     let (course, dir) = (course::open(global)?, &arguments.dir);
     check_release(&dir.join(SETTINGS))?;
+    check_settings(dir)?;
     let has_engine = module::find(arguments.engine.as_deref())?.is_some();
     // A server must come back after a crash, so a mistake in a file that the class already follows only shows on the wall.
     if Folder::existing(dir).is_none_or(|folder| !folder.follows_rosters(&arguments.roster)) {

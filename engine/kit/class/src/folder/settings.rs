@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-use labkit_grader::class_folder::{ExamSchedule, SETTINGS, read_json, write_synced};
+use labkit_grader::class_folder::{ExamSchedule, SETTINGS, SETTINGS_COPY, read_settings, write_synced};
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};
 
@@ -74,11 +74,15 @@ impl Settings {
 
 impl Folder {
     pub(crate) fn settings(&self) -> io::Result<Settings> {
-        Ok(read_json(&self.0.join(SETTINGS))?.unwrap_or_default())
+        let (settings, _) = read_settings(&self.0)?;
+        Ok(settings)
     }
 
     pub(crate) fn store_settings(&self, settings: &Settings) -> io::Result<()> {
-        write_synced(&self.0.join(SETTINGS), &serde_json::to_vec_pretty(settings)?)
+        let json = serde_json::to_vec_pretty(settings)?;
+        // The copy comes first, so that it never has a link that was revoked.
+        write_synced(&self.0.join(SETTINGS_COPY), &json)?;
+        write_synced(&self.0.join(SETTINGS), &json)
     }
 }
 
@@ -93,5 +97,15 @@ mod tests {
         assert_eq!((moved.former_url.as_deref(), &moved.id), (Some("a"), &first.id));
         assert_eq!(moved.served_at("a", true).former_url, None);
         assert_eq!(first.served_at("b", false).former_url, None, "nobody has a link yet");
+    }
+
+    #[test]
+    fn damaged_settings_are_read_from_their_copy() {
+        let class = tempfile::tempdir().unwrap();
+        let folder = Folder::create(class.path()).unwrap();
+        let settings = Settings::default().served_at("a", false);
+        folder.store_settings(&settings).unwrap();
+        std::fs::write(class.path().join(SETTINGS), "").unwrap();
+        assert_eq!(folder.settings().unwrap().staff_token, settings.staff_token);
     }
 }

@@ -14,7 +14,7 @@ use std::time::Instant;
 use jiff::{SignedDuration, Timestamp};
 use labkit_course::Lab;
 use labkit_grader::KnownLab;
-use labkit_grader::class_folder::{Member, Window};
+use labkit_grader::class_folder::{Member, Window, read_settings};
 use labkit_text::{Language, Text, text};
 use parking_lot::Mutex;
 
@@ -115,7 +115,7 @@ impl Room {
         language: Language,
     ) -> io::Result<Room> {
         folder.tidy()?;
-        let stored = folder.settings()?;
+        let (stored, recovery) = read_settings::<Settings>(folder.path())?;
         let mut settings = stored.clone().served_at(url, !folder.members()?.all.is_empty());
         complete_exams(&mut settings, &course);
         // A server must be able to start on a full disk, unless its links would be wrong.
@@ -140,6 +140,10 @@ impl Room {
             )),
             guesses: Mutex::new(Guesses::new(now)),
         };
+        if let Some(warning) = recovery {
+            room.host.warn(warning.clone());
+            room.record(Change::new(&Author::File, warning));
+        }
         room.reload_roster();
         room.reload_policy();
         let (_, damage) = room.sessions()?;

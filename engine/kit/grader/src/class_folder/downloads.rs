@@ -9,9 +9,7 @@ use labkit_reports::report::{Platform, Source};
 use labkit_text::{Text, text};
 use serde::Deserialize;
 
-use super::{
-    ExamSchedule, Member, Members, SETTINGS, describe_problems, follow_roster, read_json, read_roster,
-};
+use super::{ExamSchedule, Member, Members, describe_problems, follow_roster, read_roster, read_settings};
 use crate::class_work;
 use crate::course_downloads::CourseDownloads;
 use crate::download::{Download, Upload};
@@ -65,8 +63,9 @@ pub fn enrolled(class: &Path, roster: &mut Roster) -> io::Result<(Vec<Member>, V
 impl CourseDownloads {
     /// Lists the work in the folder of a class, and makes its members the students of the roster.
     pub fn of_class(path: &Path, labs: &[KnownLab], roster: &mut Roster) -> io::Result<CourseDownloads> {
-        let settings: Settings = read_json(&path.join(SETTINGS))?.unwrap_or_default();
-        let (members, warnings) = enrolled(path, roster)?;
+        let (settings, damage) = read_settings::<Settings>(path)?;
+        let (members, mut warnings) = enrolled(path, roster)?;
+        warnings.extend(damage);
         let mut course = CourseDownloads { warnings, ..CourseDownloads::default() };
         let mut terms = ClassTerms {
             keeps_marks: settings.id.is_some(),

@@ -14,12 +14,13 @@
 //! ```
 //!
 //! - `member`: a student's identity. `enrollment`: how the members follow the roster.
-//! - `exams`: who takes an exam when. `downloads`: the work, for grading.
+//! - `exams`: who takes an exam when. `downloads`: the work, for grading. `settings`: reads `class.json`.
 
 mod downloads;
 mod enrollment;
 mod exams;
 mod member;
+mod settings;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -35,9 +36,11 @@ pub use downloads::enrolled;
 pub use enrollment::{Enrolled, Field, follow_roster};
 pub use exams::{ExamSchedule, Sitting, Window};
 pub use member::{KEY_LENGTH, Member, Members};
+pub use settings::{check_settings, read_settings};
 
 /// The file that marks the folder of a class.
 pub const SETTINGS: &str = "class.json";
+pub const SETTINGS_COPY: &str = ".class.json";
 pub const POLICY: &str = "grading.yaml";
 /// A copy of the last policy that had no mistake.
 pub const GOOD_POLICY: &str = ".grading.yaml";

@@ -22,6 +22,7 @@ pub const SHARD_VARIABLE: &str = "JOB_COMPLETION_INDEX";
 pub enum RunError {
     /// The host cannot provide the course or a worker's command.
     Host(Failure),
+    DamagedClass(Failure),
     Read(PathBuf, io::Error),
     Write(PathBuf, io::Error),
     TableTooLarge(PathBuf),
@@ -66,7 +67,7 @@ pub enum RunError {
 impl From<RunError> for Failure {
     fn from(error: RunError) -> Failure {
         match error {
-            RunError::Host(failure) => failure,
+            RunError::Host(failure) | RunError::DamagedClass(failure) => failure,
             RunError::Read(path, error) => cannot_read(&path, &error),
             RunError::Write(path, error) => cannot_write(&path, &error),
             RunError::TableTooLarge(path) => {

@@ -15,7 +15,7 @@ use super::host::Host;
 use super::of_class;
 use super::options::RunOptions;
 use crate::class::Class;
-use crate::class_folder::{GOOD_POLICY, is_class_folder};
+use crate::class_folder::{GOOD_POLICY, check_settings, is_class_folder};
 use crate::course_downloads::CourseDownloads;
 use crate::download::Download;
 use crate::gradebook::{AnswerSheet, Context, StoredGradebook};
@@ -157,6 +157,7 @@ impl Inputs {
         labs: impl Iterator<Item = &'a LabFolder>,
     ) -> Result<Vec<(LabFolder, Vec<Download>)>, RunError> {
         let found = if is_class_folder(path) {
+            check_settings(path).map_err(RunError::DamagedClass)?;
             CourseDownloads::of_class(path, &self.known_labs, &mut self.roster)
         } else {
             CourseDownloads::open(path, &self.known_labs, &self.roster)
