@@ -1,11 +1,12 @@
 //! HTTP. A body is read only after its token is known to be valid.
 //!
 //! - `api`: the routes below `class/`, by who calls them. `exams`: guards the files of exams.
-//! - `entrance`: links that were typed or mangled. `replies`: the forms of responses.
+//! - `entrance`: links that were typed or mangled. `replies`: the forms of responses. `proxy`: the client's address.
 
 mod api;
 mod entrance;
 mod exams;
+mod proxy;
 mod replies;
 
 use std::net::SocketAddr;
@@ -93,7 +94,8 @@ async fn answer(
     chunks: impl Stream<Item = Result<impl Buf, warp::Error>>,
 ) -> Result<Response, Refusal> {
     let token = token(&request.headers).ok_or_else(Refusal::dead_link)?.to_owned();
-    let (shared_room, address) = (Arc::clone(&room), request.peer.map(|peer| peer.ip()));
+    let shared_room = Arc::clone(&room);
+    let address = request.peer.map(|peer| proxy::client_address(peer.ip(), &request.headers));
     let arrived = Timestamp::now();
     let caller = on_thread(move || shared_room.caller(&token, address)).await?;
     // The wait for the student's earlier requests must not make this one late.
