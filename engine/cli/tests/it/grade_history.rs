@@ -473,3 +473,16 @@ fn damaged_settings_give_way_to_their_copy_or_to_advice() {
     home.write("fall/.class.json", settings);
     check(&home, GRADE_CLASS, "9").err_has(&["class.json is damaged"]);
 }
+
+#[test]
+fn the_job_for_a_class_can_be_repeated_and_keeps_the_links_private() {
+    let home = class();
+    enroll(&home, "1001", 0);
+    let job = run(&home, "grade --all fall --on kubernetes --image labkit --run-as 1000").exits_with(0);
+    assert!(!job.out.contains("a+rX"), "{job:?}");
+    job.out_has(&[
+        "chown -R 1000 submissions",
+        "kubectl delete job/labkit-grade-all",
+        "ttlSecondsAfterFinished",
+    ]);
+}

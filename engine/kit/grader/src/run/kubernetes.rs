@@ -12,6 +12,7 @@ use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::options::RunOptions;
+use crate::class_folder::is_class_folder;
 
 /// Default number of pods.
 const SHARDS: u64 = 4;
@@ -24,6 +25,9 @@ const HOST_MAX: usize = 63;
 
 /// Memory that a pod needs in addition to that of the submissions, in MiB.
 const POD_MEMORY_MIB: u64 = 256;
+
+/// How long a finished Job and its logs stay.
+const FINISHED_TTL_SECONDS: u64 = 24 * 60 * 60;
 
 /// A file or folder that the pods need.
 struct Input<'a> {
@@ -96,7 +100,7 @@ impl GradingJob {
         let inputs = inputs(options, pods.course);
         Ok(GradingJob {
             manifest: job(options, pods, lab, &inputs, user),
-            instructions: comment(options, pods.claim, lab, &inputs),
+            instructions: comment(options, pods.claim, lab, &inputs, user.0),
         })
     }
 }
@@ -174,7 +178,8 @@ fn shared_words(
 }
 
 /// Returns the instructions that precede the Job.
-fn comment(options: &RunOptions, claim: &str, lab: Option<&str>, inputs: &[Input<'_>]) -> Text {
+fn comment(options: &RunOptions, claim: &str, lab: Option<&str>, inputs: &[Input<'_>], user: u32) -> Text {
+    let access = access(options, inputs, user);
     let job = job_name(lab.unwrap_or(ALL), options.shards.unwrap_or(SHARDS));
     let copies: String =
         inputs.iter().map(|input| format!("     {} -> {}\n", input.local.display(), input.name)).collect();
@@ -185,9 +190,22 @@ fn comment(options: &RunOptions, claim: &str, lab: Option<&str>, inputs: &[Input
     let wait = format!("kubectl wait --for=jsonpath='{{.status.conditions[0].type}}' --timeout=1h job/{job}");
     text!(
         "1. Copy these files to the volume of the PersistentVolumeClaim {claim}, which must be ReadWriteMany:\n{copies}\
-         2. Shared volumes ignore fsGroup, so give the pods access. In the volume, run:\n     mkdir -p grades && chmod -R a+rX . && chmod -R a+w grades\n\
-         3. Create the Job and wait for its end. If it has failed, the logs say why:\n     kubectl apply -f FILE && {wait}\n     kubectl get job/{job} && kubectl logs job/{job}\n\
+         2. {access}\n\
+         3. Replace any earlier Job, and wait for its end. If it has failed, the logs say why:\n     kubectl delete job/{job} --ignore-not-found --cascade=foreground\n     kubectl apply -f FILE && {wait}\n     kubectl get job/{job} && kubectl logs job/{job}\n\
          4. Copy the content of grades/ from the volume to {out}, then run:\n     labkit {words} --out {out} --resume"
+    )
+}
+
+/// Returns the step that opens the volume to the pods.
+fn access(options: &RunOptions, inputs: &[Input<'_>], user: u32) -> Text {
+    if !is_class_folder(&options.submissions) {
+        return text!(
+            "Shared volumes ignore fsGroup, so give the pods access. In the volume, run:\n     mkdir -p grades && chmod -R a+rX . && chmod -R a+w grades"
+        );
+    }
+    let names = Vec::from_iter(inputs.iter().map(|input| input.name.as_str())).join(" ");
+    text!(
+        "The folder of a class contains everybody's links. Copy it with cp -RLp, and give only the pods' user access. In the volume, run this as root, or as the user of --run-as:\n     mkdir -p grades && chmod -R go= {names} grades && chown -R {user} {names} grades"
     )
 }
 
@@ -252,6 +270,7 @@ fn job(
             "parallelism": shards,
             "backoffLimitPerIndex": 2,
             "maxFailedIndexes": shards,
+            "ttlSecondsAfterFinished": FINISHED_TTL_SECONDS,
             // A missing file or an invalid roster is the same in every pod and every try.
             "podFailurePolicy": {"rules": [{"action": "FailJob", "onExitCodes": {"operator": "In", "values": [Exit::Usage as u8]}}]},
             "template": {
