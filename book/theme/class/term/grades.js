@@ -104,6 +104,10 @@ function showFiles(staff, files) {
   const text = t(
     "Import every file that is named after your platform. With its export of the grades as the roster, labkit fills in your existing assignments, and leaves the grades that you entered by hand.",
   );
+  const absent = t(
+    "A student without work has no grade in these files, although the total here counts a zero after the deadline. Enter those zeros in your platform.",
+  );
+  const notes = [text, absent].map((note) => element("p", {}, note));
   const list = element("ul", { class: "class-list" }, ...rows);
-  openDialog(t("Files for Canvas and Moodle"), element("p", {}, text), list).classList.add("class-wide");
+  openDialog(t("Files for Canvas and Moodle"), ...notes, list).classList.add("class-wide");
 }

@@ -73,9 +73,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, first: &str, words: &[String
     }
     let mut checks = checked.iter().flat_map(|checked| &checked.tasks).flat_map(|task| &task.checks);
     if checks.any(|check| check.instructor_points.is_some() && check.question.as_deref() == Some(id)) {
-        screen.print_prose(text!(
-            "Recorded. Your instructor grades this answer. To replace it, answer again before you submit."
-        ));
+        screen
+            .print_prose(text!("Recorded. Your instructor grades this answer. To replace it, answer again."));
         return Ok(Exit::Passed);
     }
     let question = checked.iter().flat_map(|checked| &checked.questions).find(|asked| asked.id == id);
