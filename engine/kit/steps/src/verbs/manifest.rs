@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use labkit_api::{Object, Resource};
+use labkit_api::json::drop_nulls;
+use labkit_api::protobuf::prune_unknown;
+use labkit_api::{GroupVersionKind, Object, Resource};
 use labkit_cluster::client::Client;
 use labkit_notation::document::parse_manifest;
 use labkit_notation::manifests::Origin;
@@ -10,7 +12,7 @@ use labkit_notation::objects::{discover, is_built_in, namespace, resource};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// Kubernetes objects, given inline or in a file in the same folder.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -74,7 +76,7 @@ impl Manifest {
     }
 
     fn item(&self, value: Value) -> Result<Item, Text> {
-        let object = Object::from_value(value).map_err(|error| text!("not a Kubernetes object: {error}"))?;
+        let object = parse_object(value)?;
         if object.kind.is_empty() || object.api_version.is_empty() {
             return Err(text!("an object needs apiVersion and kind"));
         }
@@ -95,6 +97,20 @@ impl Manifest {
             None => format!("kubectl {verb} -f -"),
         }
     }
+}
+
+/// Reads the metadata as the API server does: a null is a missing field, and an error names its field.
+fn parse_object(mut value: Value) -> Result<Object, Text> {
+    if let Some(metadata) = value.get_mut("metadata") {
+        drop_nulls(metadata);
+    }
+    let mut with_metadata = json!({"metadata": value["metadata"]});
+    Object::from_value(value).map_err(|error| {
+        // All kinds have the same metadata.
+        let decoded = prune_unknown(&GroupVersionKind::new("", "v1", "ConfigMap"), &mut with_metadata);
+        let error = decoded.err().map_or_else(|| error.to_string(), String::from);
+        text!("not a Kubernetes object: {error}")
+    })
 }
 
 /// Splits the value of a manifest into objects. It may be an object, a list of objects, a `List` or a string with YAML.
@@ -120,5 +136,13 @@ mod tests {
     fn syntax_errors_are_reported_with_their_line() {
         let within = documents(&Value::from("kind: Pod\nmetadata:\n\tname: web\n")).unwrap_err();
         assert!(within.en.starts_with("line 3 of the manifest: a tab"), "{}", within.en);
+    }
+
+    #[test]
+    fn an_empty_annotation_is_accepted_and_a_wrong_type_names_its_field() {
+        let annotated = |value: Value| parse_object(json!({"metadata": {"annotations": {"note": value}}}));
+        assert!(annotated(Value::Null).is_ok());
+        let error = annotated(json!(1)).unwrap_err().en;
+        assert!(error.contains("metadata.annotations"), "{error}");
     }
 }
