@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use super::inputs::{self, WrittenTrial};
 use crate::lab::{ApiVersion, Lab};
+use crate::variants::{template_values, uses_variant};
 
 impl Lab {
     /// Leaves the lab in the shape of its file, so that the loader can point at its mistakes.
@@ -43,7 +44,11 @@ impl Lab {
             definitions.extend(inputs::definitions(task.setup.iter().filter(|_| has_programs)));
             let written = &document["tasks"][index];
             let secrets_of = |part: &Value| {
-                Secrets::of(part, &[&document["title"], &written["title"], &part["title"]], variants)
+                let titles = [&document["title"], &written["title"], &part["title"]];
+                // A title that shows a variant in one form discloses the others.
+                let mut hidden = variants.clone();
+                hidden.retain(|name, _| !titles.iter().any(|title| uses_variant(title, name)));
+                Secrets::of(part, &titles, &template_values(&hidden))
             };
             for (index, check) in task.checks.iter_mut().enumerate() {
                 check.secrets = secrets_of(&written["checks"][index]);

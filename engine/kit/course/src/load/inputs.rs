@@ -9,7 +9,7 @@ use labkit_steps::{Apply, Manifest, Step, documents};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
-use crate::variants::{Variant, draw_inputs};
+use crate::variants::{Variant, draw_inputs, template_values, uses_variant};
 
 const DEFINITION: &str = "CustomResourceDefinition";
 
@@ -52,11 +52,10 @@ pub(super) struct WrittenTrial {
 impl WrittenTrial {
     /// Returns the trial with the first inputs, or `None` if it uses none.
     pub fn into_trial(mut self) -> Option<TrialCheck> {
-        let text = self.check.to_string();
         let steps = ["setup", "steps"].into_iter().filter_map(|list| self.check["trial"][list].as_array());
         let steps = Vec::from_iter(steps.flatten());
         let is_condition = |name: &String| steps.iter().any(|step| step["only"].get(name).is_some());
-        self.inputs.retain(|name, _| text.contains(&format!("${{{name}}}")) || is_condition(name));
+        self.inputs.retain(|name, _| uses_variant(&self.check, name) || is_condition(name));
         if self.inputs.is_empty() {
             return None;
         }
@@ -67,8 +66,8 @@ impl WrittenTrial {
 
     fn draw(&self, seed: u64) -> TrialCheck {
         let (mut written, inputs) = (self.check.clone(), draw_inputs(&self.inputs, seed));
-        substitute(&mut written, &inputs, Pass::First);
-        substitute(&mut written, &self.variants, Pass::Only);
+        substitute(&mut written, &template_values(&inputs), Pass::First);
+        substitute(&mut written, &template_values(&self.variants), Pass::Only);
         let mut check: Check = serde_json::from_value(written).expect("the loader has validated every input");
         check.pass_on_object(None);
         check.complete(Settling::None);

@@ -242,8 +242,10 @@ impl LabFolder {
 
     /// The lab for a page that all students read. In its texts, the variant `port` appears as `PORT`.
     pub fn with_placeholders(&self) -> LabFolder {
-        let placeholder = |name: &String| (name.clone(), Value::from(name.to_uppercase()));
-        let names: BTreeMap<String, Value> = self.lab.variants.keys().map(placeholder).collect();
+        let placeholder = |name: &String| {
+            variants::template_names(name).map(|template| (template, Value::from(name.to_uppercase())))
+        };
+        let names: BTreeMap<String, Value> = self.lab.variants.keys().flat_map(placeholder).collect();
         let fill_in = |owner: &mut Value| {
             for field in ["title", "objectives", "hints"] {
                 owner
@@ -506,16 +508,17 @@ fn with_variants(document: &Value, values: &BTreeMap<String, Value>) -> Value {
     let mut value = document.clone();
     if let Some(tasks) = value.get_mut("tasks").filter(|_| document["inputs"].is_object()) {
         let inputs = variants::draw_inputs(&variants::parse_field(document, "inputs"), 0);
-        template::substitute(tasks, &inputs, Pass::First);
+        template::substitute(tasks, &variants::template_values(&inputs), Pass::First);
     }
+    let templates = variants::template_values(values);
     for (name, field) in value.as_object_mut().into_iter().flatten() {
         match (name.as_str(), field) {
             // The expressions in a setup step are evaluated when the step runs.
-            ("setup", steps) => template::substitute(steps, values, Pass::First),
+            ("setup", steps) => template::substitute(steps, &templates, Pass::First),
             ("tasks", Value::Array(tasks)) => {
                 tasks.iter_mut().for_each(|task| *task = with_variants(task, values))
             }
-            (_, field) => template::substitute(field, values, Pass::Only),
+            (_, field) => template::substitute(field, &templates, Pass::Only),
         }
     }
     value

@@ -14,6 +14,7 @@ use serde_json::Value;
 use super::scalars;
 use crate::schema;
 use crate::source::Files;
+use crate::variants::template_values;
 
 /// Type of a file. It selects the schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -105,7 +106,7 @@ pub(super) fn deserialize<T: DeserializeOwned>(
     variants: &BTreeMap<String, Value>,
 ) -> Result<T, Vec<Diagnostic>> {
     let mut drawn = value.clone();
-    template::substitute(&mut drawn, variants, Pass::First);
+    template::substitute(&mut drawn, &template_values(variants), Pass::First);
     let problems = schema.map_or_else(Vec::new, |kind| match kind {
         FileKind::Cause => CAUSE.check(document, &drawn),
         FileKind::Course => COURSE.check(document, &drawn),

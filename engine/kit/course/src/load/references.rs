@@ -22,6 +22,7 @@ use crate::drills::Cause;
 use crate::kubeadm;
 use crate::lab::{ApiVersion, Lab, SubmissionRules};
 use crate::submission::Submission;
+use crate::variants::is_template_of;
 
 pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
     let (mut problems, mut seen) = (Vec::new(), BTreeSet::new());
@@ -252,8 +253,10 @@ fn validate_variants(validator: &mut Validator<'_>, lab: &Lab) {
 fn validate_templates(validator: &mut Validator<'_>, value: &Value, lab: &Lab) {
     let mut found = Vec::new();
     labkit_notation::template::expressions(value, "", &mut found);
-    for (pointer, name) in found.iter().filter(|(_, name)| lab.inputs.contains_key(name)) {
-        validate_use_of_input(validator, pointer, name, lab);
+    for (pointer, expression) in &found {
+        if let Some(name) = lab.inputs.keys().find(|name| is_template_of(expression, name)) {
+            validate_use_of_input(validator, pointer, name, lab);
+        }
     }
     // A check validates the expressions in its sentences.
     found.retain(|(pointer, _)| match Vec::from_iter(pointer.split('/'))[..] {
@@ -270,7 +273,8 @@ fn validate_templates(validator: &mut Validator<'_>, value: &Value, lab: &Lab) {
                 | [_, "tasks", _, "checks", _, "when", ..]
                 | [_, "tasks", _, "checks", _, "all" | "any", _, "when", ..]
         );
-        if validator.names.variants.contains(&expression) || (expression == "n" && in_setup) {
+        let is_variant = validator.names.variants.iter().any(|name| is_template_of(&expression, name));
+        if is_variant || (expression == "n" && in_setup) {
             continue;
         }
         let problem = if in_setup {

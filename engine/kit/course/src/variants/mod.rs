@@ -1,7 +1,7 @@
 //! Values that differ from student to student. Students cannot copy from each other, and every submission can still be
 //! graded again with the same values.
 //!
-//! - `secrets`: keeps the values out of the results of checks. `templates`: variants in the course's own submissions.
+//! - `secrets`: keeps the values out of the results of checks. `templates`: the forms in which files use a variant.
 
 mod templates;
 
@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use unicode_normalization::UnicodeNormalization;
 
+pub(crate) use templates::{is_template_of, uses_variant};
 pub use templates::{template_names, template_values};
 
 /// A pseudorandom value, derived from the names of the lab and the student.
