@@ -263,6 +263,8 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
     check_trial("faults: [crash]", remembers_later, twice);
     check_trial("faults: [lostReply]", remembers_later, "its response was lost. Result: there are 2 Secrets");
     check_trial("faults: [conflict]", remembers_later, "just before write 2 (update ConfigMap a)");
+    let hopes = "if (!map.data) { await create({ name: 'a' }).catch(() => {}); await mark(); }";
+    check_trial("faults: [lostRequest]", hopes, "Write 1 (create Secret a) was lost before it reached");
     let trusts_the_cache = "if (!exists) await create({ generateName: 'a-' }); if (!map.data) await mark();";
     check_trial(
         "faults: [staleCache]",
@@ -282,7 +284,8 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
     );
     check_trial("quiet: true", "for (;;);", "Result: near line 6: The program has exceeded the limit");
     check_trial("quiet: true", "}}", "keys.js could not be loaded: line 7: SyntaxError");
-    let all = "quiet: true, faults: [crash, lostReply, serverError, pause, staleCache, downtime]";
+    let all =
+        "quiet: true, faults: [crash, lostReply, lostRequest, serverError, pause, staleCache, downtime]";
     check_trial(all, "if (!exists) await create({ name: 'a' });", "everything went as expected");
 }
 

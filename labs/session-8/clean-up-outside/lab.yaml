@@ -129,7 +129,7 @@ tasks:
               delete: {kind: Database, name: orders}
             - {only: *outage, fastForward: 2s}
             - {only: *outage, heal: busy}
-          faults: [downtime, serverError, tooManyRequests]
+          faults: [downtime, serverError, tooManyRequests, lostRequest]
           checks:
             - &created
               title: {en: The Database gets an instance, ko: Database에 인스턴스가 생긴다}

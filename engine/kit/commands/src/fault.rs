@@ -185,6 +185,8 @@ pub enum ApiEffect {
     Crash,
     #[value(alias = "lostReply")]
     LostReply,
+    #[value(alias = "lostRequest")]
+    LostRequest,
     Conflict,
     #[value(alias = "serverError")]
     ServerError,

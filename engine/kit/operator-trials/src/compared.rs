@@ -92,6 +92,7 @@ fn task() -> Task {
             &[ProgramFault::StaleCache],
         ),
         check("downtime", text!("It catches up after missing each step"), &[ProgramFault::Downtime]),
+        check("lost-request", text!("It survives the loss of each write"), &[ProgramFault::LostRequest]),
     ];
     Task { id: "faults".to_owned(), checks, ..Task::default() }
 }

@@ -23,6 +23,8 @@ pub enum ProgramFault {
     Crash,
     /// A write is stored, but its response is lost.
     LostReply,
+    /// The connection breaks before the write reaches the API server.
+    LostRequest,
     /// Somebody else changes an object just before the program updates it.
     Conflict,
     /// A write is refused with 500.
@@ -119,6 +121,7 @@ impl Baseline {
             }
             ProgramFault::Crash => WriteEffect::Crash,
             ProgramFault::LostReply => WriteEffect::LostReply,
+            ProgramFault::LostRequest => WriteEffect::LostRequest,
             ProgramFault::Conflict => WriteEffect::Conflict,
             ProgramFault::ServerError => WriteEffect::ServerError,
             ProgramFault::TooManyRequests => WriteEffect::TooManyRequests,

@@ -59,6 +59,8 @@ pub enum Disturbance {
     Before(BoxFuture<'static, ()>),
     /// The request gets this response, and has no effect.
     Refuse(Box<Status>),
+    /// The connection breaks before the server gets the request.
+    LoseRequest,
     /// The server handles the request. Then this runs, and the connection breaks.
     LoseReply(BoxFuture<'static, ()>),
 }
@@ -300,6 +302,10 @@ impl Drop for Connection {
     }
 }
 
+fn connection_reset(server: &Component) -> Error {
+    Error::Unreachable(format!("read {}: connection reset by peer", server.name()))
+}
+
 impl Link {
     /// Sends a request and waits for the response. For a stream, the timeout applies only until the response starts.
     pub fn send(self: &Arc<Self>, request: Request) -> BoxFuture<'_, Result<Response, Error>> {
@@ -315,6 +321,7 @@ impl Link {
             None => {}
             Some(Disturbance::Before(wait)) => wait.await,
             Some(Disturbance::Refuse(status)) => refusal = Some(status),
+            Some(Disturbance::LoseRequest) => return self.lose_request().await,
             Some(Disturbance::LoseReply(after)) => loss = Some(after),
         }
         let (server, transport) = self.servers.pick().map_err(Error::Unreachable)?;
@@ -344,7 +351,7 @@ impl Link {
         });
         // Dropped when the client stops waiting, which aborts the server's task.
         let _connection = Connection(handled.await);
-        let broken = || Error::Unreachable(format!("read {}: connection reset by peer", server.name()));
+        let broken = || connection_reset(&server);
         let response = answered.await.map_err(|_| broken())?;
         if let Some(after) = loss {
             after.await;
@@ -352,6 +359,14 @@ impl Link {
         }
         self.answered(&server, &sent, id, response.status()).await.map_err(refused)?;
         Ok(self.deliver_stream(&server, response))
+    }
+
+    /// Fails with the same error as after a lost reply, so that the client cannot tell the two apart.
+    async fn lose_request(&self) -> Result<Response, Error> {
+        let (server, _) = self.servers.pick().map_err(Error::Unreachable)?;
+        let passed = self.world.network().pass(&self.from, server.name()).await;
+        passed.map_err(|error| Error::Unreachable(error.to_string()))?;
+        Err(connection_reset(&server))
     }
 
     /// Sends the response back. Responses to successful reads are not recorded, because there are too many of them.

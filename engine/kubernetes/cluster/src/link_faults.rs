@@ -23,6 +23,8 @@ pub enum WriteEffect {
     Crash,
     /// The write is stored, but the connection breaks before the response arrives.
     LostReply,
+    /// The connection breaks before the write reaches the API server.
+    LostRequest,
     /// Somebody else annotates the object first, so that an update fails with 409. Other writes are not affected.
     Conflict,
     /// The write is refused with 500.

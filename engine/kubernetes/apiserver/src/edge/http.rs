@@ -156,6 +156,7 @@ impl HttpsServer {
         if let Some(way) = &way {
             match way.carry_request(&request).await {
                 Some(Disturbance::Refuse(status)) => refusal = Some(refusing(status)),
+                Some(Disturbance::LoseRequest) => return broken_connection(),
                 Some(Disturbance::LoseReply(after)) => loss = Some(after),
                 Some(Disturbance::Before(_)) | None => {}
             }
@@ -168,9 +169,7 @@ impl HttpsServer {
         let response = self.handle(transport, request, &client, &sent).await;
         if let Some(after) = loss {
             after.await;
-            let mut lost = warp::reply::Response::default();
-            lost.extensions_mut().insert(Lost);
-            return lost;
+            return broken_connection();
         }
         if let Some(way) = &way {
             way.carry_response().await;
@@ -286,4 +285,10 @@ impl<S: Stream> Stream for SyncStream<S> {
         let stream = self.0.get_mut();
         stream.as_mut().poll_next(context)
     }
+}
+
+fn broken_connection() -> warp::reply::Response {
+    let mut response = warp::reply::Response::default();
+    response.extensions_mut().insert(Lost);
+    response
 }

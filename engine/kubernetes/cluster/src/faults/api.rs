@@ -104,6 +104,7 @@ fn disturbance(cluster: Cluster, target: Target, fault: &WriteFault, path: &str)
     let refuse = |status| Disturbance::Refuse(Box::new(status));
     match fault.effect {
         WriteEffect::Crash => Disturbance::LoseReply(crash(cluster, target)),
+        WriteEffect::LostRequest => Disturbance::LoseRequest,
         WriteEffect::LostReply => Disturbance::LoseReply(std::future::ready(()).boxed()),
         WriteEffect::Conflict => {
             Disturbance::Before(edit(cluster, path.trim_end_matches("/status").to_owned()).boxed())
@@ -188,6 +189,9 @@ fn sentence(fault: &WriteFault, number: u32, target: &Target, write: &str) -> Te
         (target.trim_start_matches("program/"), |default| fault.by.unwrap_or(default).as_secs());
     match fault.effect {
         WriteEffect::Crash => text!("{who} crashed after write {number} ({write})."),
+        WriteEffect::LostRequest => {
+            text!("Write {number} ({write}) was lost before it reached the API server.")
+        }
         WriteEffect::LostReply => {
             text!("Write {number} ({write}) reached the API server, but its response was lost.")
         }
