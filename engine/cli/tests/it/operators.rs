@@ -77,8 +77,16 @@ fn without_a_lab_the_runs_are_compared() {
         let ran = home.run(&[&options[..], &["--", "python3", "passwords.py", bug]].concat());
         let report: Value = serde_json::from_str(&ran.out).unwrap_or_else(|_| panic!("{ran:?}"));
         let checks = report["tasks"][0]["checks"].as_array().unwrap().iter();
+        let skipped = checks.clone().filter(|check| check["verdict"] == "skipped");
+        assert_eq!(
+            Vec::from_iter(skipped.map(|check| &check["id"])),
+            ["conflict", "stale-cache"],
+            "it neither updates nor watches"
+        );
+        assert_eq!(report["points"] == report["pointsMax"], bug.is_empty());
+        ran.exits_with(if bug.is_empty() { 0 } else { 1 });
         Vec::from_iter(
-            checks.filter(|check| check["verdict"] != "passed").map(|check| check["actual"].to_string()),
+            checks.filter(|check| check["verdict"] == "failed").map(|check| check["actual"].to_string()),
         )
     };
     assert_eq!(compare(""), [""; 0]);

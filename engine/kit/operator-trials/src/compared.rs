@@ -16,35 +16,39 @@ const PROGRAM: &str = "operator";
 const UNDISTURBED: &str = "undisturbed";
 
 pub fn compare(bench: &Bench<'_>, scenario: &Scenario) -> Findings {
-    let (stage, task) = (stage(bench), task());
+    let stage = stage(bench);
+    let mut task = task();
     let undisturbed =
         async |cluster: Cluster, case: &Case| scenario.attempt(&stage.subject, cluster, case, None).await;
     let first = in_parallel(0..2, |_| bench.try_case(&stage, &Case::default(), &undisturbed));
-    let mut without_runs = Vec::new();
     let disturbed = match &first[..] {
         [Finding::Decided(one), Finding::Decided(other)] if one.has_passed() && other.has_passed() => {
             let expected = scenario.expected(one, other);
-            let has_no_run = |check: &&Check| check.trial.iter().all(|trial| one.cases(trial, 0).is_empty());
-            without_runs.extend(task.checks[1..].iter().filter(has_no_run).map(|check| {
-                text!("the trial {id} tested nothing, because the operator sends no request that its fault can hit", id = check.id)
-            }));
             let play = async |cluster: Cluster, case: &Case| {
                 scenario.attempt(&stage.subject, cluster, case, Some(&expected)).await
             };
             in_parallel(task.checks[1..].iter().flat_map(|check| &check.trial), |trial| {
-                bench
-                    .first_failure(&stage, &one.cases(trial, 0), &play)
-                    .unwrap_or_else(|| Finding::Decided(one.clone()))
+                let cases = one.cases(trial, 0);
+                if cases.is_empty() {
+                    return Finding::NothingToTest;
+                }
+                bench.first_failure(&stage, &cases, &play).unwrap_or_else(|| Finding::Decided(one.clone()))
             })
         }
         _ => task.checks[1..].iter().map(|_| Finding::NotTried).collect(),
     };
-    let findings = first.into_iter().min_by_key(Finding::has_passed).into_iter().chain(disturbed).collect();
+    let findings: Vec<Finding> =
+        first.into_iter().min_by_key(Finding::has_passed).into_iter().chain(disturbed).collect();
+    for (check, finding) in task.checks.iter_mut().zip(&findings) {
+        if matches!(finding, Finding::NothingToTest) {
+            check.points = 0;
+        }
+    }
     let report = Report {
         lab: PROGRAM.to_owned(),
         title: text!("Crash test of an operator"),
         points_max: task.checks.iter().map(|check| check.points).sum(),
-        warnings: [without_runs, bench.warnings()].concat(),
+        warnings: bench.warnings(),
         ..Report::default()
     };
     Findings::new(report, &[task], findings)

@@ -83,7 +83,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TrialArguments) -> Outc
     if let Some(file) = &options.junit {
         write_file(file, findings.report.to_junit())?;
     }
-    Ok(if findings.trials.iter().all(|trial| trial.finding.has_passed()) {
+    Ok(if findings.trials.iter().all(|trial| !trial.finding.is_problem()) {
         Exit::Passed
     } else {
         Exit::Failed

@@ -20,7 +20,7 @@ use labkit_reports::report::{CheckReport, TaskReport, Verdict};
 use labkit_run::CheckResult;
 use labkit_run::program_cases::{Baseline, Case};
 use labkit_run::state::Run;
-use labkit_text::Text;
+use labkit_text::{Text, text};
 
 /// The program that a command stands for.
 #[derive(Debug, Clone)]
@@ -50,6 +50,8 @@ pub enum Finding {
     Undecided(Text),
     /// It waits for another trial, which has not passed.
     NotTried,
+    /// The command sends no request that the trial's fault can hit.
+    NothingToTest,
 }
 
 impl Subject {
@@ -104,6 +106,10 @@ impl Attempt {
 }
 
 impl Finding {
+    pub fn is_problem(&self) -> bool {
+        !self.has_passed() && !matches!(self, Finding::NothingToTest)
+    }
+
     pub fn has_passed(&self) -> bool {
         matches!(self, Finding::Decided(attempt) if attempt.has_passed())
     }
@@ -115,6 +121,13 @@ pub fn report_task(task: &Task, findings: &[&Finding]) -> TaskReport {
         let result = match finding {
             Finding::Decided(attempt) => attempt.result.clone(),
             Finding::Undecided(why) => CheckResult::one(false, "", why.clone()),
+            Finding::NothingToTest => CheckResult::one(
+                false,
+                "",
+                text!(
+                    "This trial tested nothing, because the operator sends no request that its fault can hit."
+                ),
+            ),
             Finding::NotTried => CheckResult::one(false, "", ""),
         };
         let (passed, task_began) = (result.holds(), Timestamp::UNIX_EPOCH);
