@@ -376,3 +376,32 @@ fn seeds_draw_inputs_and_a_trial_inherits_the_definitions() {
     assert!(actual.contains(r#"The inputs of seed 3: kind = "skipped", name = "archive"."#), "{actual}");
     assert!(!actual.contains("500"), "the run without faults is reported: {actual}");
 }
+
+/// Seeds advance both inputs together, so none of them gives `blog` the size 1.
+#[test]
+fn a_trial_tries_each_combination_of_the_inputs_that_it_names() {
+    let cluster = format!("{{{STORE}, programs: {{copier: {{role: controller, for: ConfigMap}}}}}}");
+    let inputs = "inputs: {name: {choice: [shop, blog]}, size: {choice: [1, 2]}}";
+    let tasks = r#"
+  - id: copy
+    checks:
+      - id: copied
+        title: Copied
+        points: 1
+        trial:
+          program: copier
+          does: We created a ConfigMap.
+          combine: [name, size]
+          steps:
+            - create: {manifest: {apiVersion: v1, kind: ConfigMap, metadata: {name: "${name}"}, data: {size: "${string(size)}"}}}
+          checks: [{title: It has a copy, has: {of: "secret/${name}", fields: {data: {size: "${base64(size)}"}}}}]"#;
+    let lab = lab_from_yaml(&format!("{cluster}\n{inputs}"), " []", tasks, " []");
+    let source = "async function reconcile(key, api) {
+        const size = (await api.get('ConfigMap', key))?.data?.size;
+        if (size && key.name + size !== 'blog1') await api.create({ kind: 'Secret', metadata: key, stringData: { size } });
+    }";
+    let submission = Submission::of_program(lab.name(), "copier", source.to_owned());
+    let report = labkit_replay::grade(&lab, &submission, &labkit_replay::grade::trusted("mine", 1));
+    let actual = &report.tasks[0].checks[0].actual;
+    assert!(actual.contains(r#"The inputs of this run: name = "blog", size = 1."#), "{actual}");
+}

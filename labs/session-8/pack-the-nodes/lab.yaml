@@ -73,6 +73,7 @@ tasks:
         points: 3
         trial:
           program: packer
+          combine: [neighbor, phase]
           does:
             en: >-
               We created and deleted the pod early, cordoned worker1, and created two pods that fit on worker2. The node tiny has only

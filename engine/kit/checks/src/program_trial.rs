@@ -111,7 +111,7 @@ async fn try_cases(
     seeds: u64,
 ) -> (Case, CheckResult) {
     let (result, baseline) = try_case(run, start.clone(), trial, secrets).await;
-    let cases = baseline.cases(&trial.faults, seeds, trial.inputs.is_some());
+    let cases = trial.cases(&baseline, seeds);
     for case in cases.into_iter().filter(|_| result.holds()) {
         if let Some(failure) = simplest_failure(run, start, trial, secrets, case).await {
             return failure;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
-use labkit_run::program_cases::ProgramFault;
+use labkit_run::program_cases::{Baseline, Case, ProgramFault};
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Secrets};
 use labkit_steps::Step;
@@ -38,6 +38,9 @@ pub struct TrialCheck {
     /// The faults that the program must withstand. The trial is repeated for each moment at which each of them can happen.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<ProgramFault>,
+    /// Names of inputs with a `choice`. The trial is repeated without faults for each combination of their choices.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub combine: Vec<String>,
     /// After the checks, the program is restarted, and must send no write for a minute.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub quiet: bool,
@@ -55,12 +58,14 @@ pub struct TrialCheck {
     pub inputs: Option<Inputs>,
 }
 
-/// Makes the trial for a seed.
+/// Makes the trial for a case.
 #[derive(Clone)]
 pub struct Inputs {
     /// Differs whenever the trials differ.
     pub description: Arc<str>,
-    pub draw: Arc<dyn Fn(u64) -> TrialCheck + Send + Sync>,
+    /// The number of combinations of the inputs in `combine`.
+    pub combinations: usize,
+    pub draw: Arc<dyn Fn(&Case) -> TrialCheck + Send + Sync>,
 }
 
 impl std::fmt::Debug for Inputs {
@@ -98,10 +103,19 @@ pub struct NodeFile {
 }
 
 impl TrialCheck {
-    /// Returns the trial with the inputs of a seed, ready to run.
-    pub fn prepared(&self, seed: u64, secrets: &Secrets) -> TrialCheck {
-        let drawn = self.inputs.as_ref().filter(|_| seed > 0).map(|inputs| (inputs.draw)(seed));
-        let mut trial = drawn.unwrap_or_else(|| self.clone());
+    /// Returns the runs that follow the undisturbed one, the simplest first.
+    pub fn cases(&self, baseline: &Baseline, seeds: u64) -> Vec<Case> {
+        let count = self.inputs.as_ref().map_or(1, |inputs| inputs.combinations);
+        let combined = (1..count).map(|combination| Case { combination, ..Case::default() });
+        combined.chain(baseline.cases(&self.faults, seeds, self.inputs.is_some())).collect()
+    }
+
+    /// Returns the trial with the inputs of a case, ready to run.
+    pub fn prepared(&self, case: &Case, secrets: &Secrets) -> TrialCheck {
+        let mut trial = match &self.inputs {
+            Some(inputs) if case.seed > 0 || case.combination > 0 => (inputs.draw)(case),
+            _ => self.clone(),
+        };
         trial
             .checks
             .iter_mut()

@@ -137,9 +137,9 @@ pub async fn carry_out<T: Send + 'static>(
     let world = run.cluster.world();
     let (seed, trial) = match &start.origin {
         // With the same seed, the copy would generate the names and uids that its objects already have.
-        Origin::Cluster(_) => (world.seed().derive("trial").0, trial.prepared(0, secrets)),
+        Origin::Cluster(_) => (world.seed().derive("trial").0, trial.prepared(&Default::default(), secrets)),
         // A program has the same verdict for every student and in every run.
-        Origin::Program { case, .. } => (case.seed, trial.prepared(case.seed, secrets)),
+        Origin::Program { case, .. } => (case.seed, trial.prepared(case, secrets)),
     };
     let body = |world| {
         async move {

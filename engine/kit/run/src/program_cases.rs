@@ -13,6 +13,8 @@ pub const GRADING_SEEDS: u64 = 5;
 /// A fault is tried at no more than this number of writes, which are spread evenly.
 const WRITES_MAX: usize = 12;
 
+pub const COMBINATIONS_MAX: usize = 36;
+
 const FAULTS_PER_SEED: usize = 3;
 
 /// A kind of fault, which a trial tries at every moment at which it can happen.
@@ -63,13 +65,15 @@ pub enum Mishap {
 pub struct Case {
     /// 0, unless the mishaps and the inputs were drawn.
     pub seed: u64,
+    /// The index among the combinations of the inputs that the trial combines.
+    pub combination: usize,
     pub mishaps: Vec<Mishap>,
 }
 
 impl Case {
     /// Returns the run with the same inputs and no faults. If it fails too, it is easier to understand.
     pub fn without_faults(&self) -> Option<Case> {
-        (self.seed > 0 && !self.mishaps.is_empty()).then(|| Case { seed: self.seed, mishaps: Vec::new() })
+        (self.seed > 0 && !self.mishaps.is_empty()).then(|| Case { mishaps: Vec::new(), ..*self })
     }
 }
 
@@ -78,7 +82,8 @@ impl Baseline {
     /// or has inputs.
     pub fn cases(&self, faults: &[ProgramFault], seeds: u64, has_inputs: bool) -> Vec<Case> {
         let mishaps = faults.iter().flat_map(|fault| self.mishaps(*fault));
-        let mut cases = Vec::from_iter(mishaps.map(|mishap| Case { seed: 0, mishaps: vec![mishap] }));
+        let mut cases =
+            Vec::from_iter(mishaps.map(|mishap| Case { mishaps: vec![mishap], ..Case::default() }));
         for case in (1..=seeds).map(|seed| self.random_case(faults, seed)) {
             let repeats = |other: &Case| case.mishaps.iter().all(|mishap| other.mishaps.contains(mishap));
             if has_inputs || (case.mishaps.len() > 1 && !cases.iter().any(repeats)) {
@@ -91,7 +96,11 @@ impl Baseline {
     pub fn random_case(&self, faults: &[ProgramFault], seed: u64) -> Case {
         // A program often reads one owned kind to decide about another, which hides a bug until both are stale.
         if seed == 1 && faults.contains(&ProgramFault::StaleCache) && self.watched.len() > 2 {
-            return Case { seed, mishaps: self.mishaps(ProgramFault::StaleCache).split_off(1) };
+            return Case {
+                seed,
+                combination: 0,
+                mishaps: self.mishaps(ProgramFault::StaleCache).split_off(1),
+            };
         }
         let mut rng = Seed(seed).stream("mishaps");
         let mut kinds = Vec::from_iter(faults.iter().map(|fault| self.mishaps(*fault)));
@@ -104,7 +113,7 @@ impl Baseline {
                 mishaps.push(kind.remove(index_below(&mut rng, kind.len())));
             }
         }
-        Case { seed, mishaps }
+        Case { seed, combination: 0, mishaps }
     }
 
     fn mishaps(&self, fault: ProgramFault) -> Vec<Mishap> {

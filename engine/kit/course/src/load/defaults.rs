@@ -58,6 +58,7 @@ impl Lab {
                     let written = WrittenTrial {
                         check: written["checks"][index].clone(),
                         inputs: lab.inputs.clone(),
+                        combine: trial.combine.clone(),
                         variants: variants.clone(),
                         definitions: definitions.clone(),
                     };

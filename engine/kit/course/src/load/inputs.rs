@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use labkit_checks::{Check, Inputs, Settling, TrialCheck};
 use labkit_notation::template::{Pass, substitute};
+use labkit_run::program_cases::Case;
 use labkit_steps::{Apply, Manifest, Step, documents};
 use labkit_text::{Text, text};
 use serde_json::Value;
@@ -45,6 +46,7 @@ pub(super) fn inherit(trial: &mut TrialCheck, of_lab: &[Value]) {
 pub(super) struct WrittenTrial {
     pub check: Value,
     pub inputs: BTreeMap<String, Variant>,
+    pub combine: Vec<String>,
     pub variants: BTreeMap<String, Value>,
     pub definitions: Vec<Value>,
 }
@@ -59,13 +61,35 @@ impl WrittenTrial {
         if self.inputs.is_empty() {
             return None;
         }
-        let (first, description) = (self.draw(0), format!("{self:?}"));
-        let inputs = Inputs { description: description.into(), draw: Arc::new(move |seed| self.draw(seed)) };
+        let first = self.draw(&Case::default());
+        let description = format!("{self:?}").into();
+        let combinations = self.combined().map(|(_, choices)| choices.len()).product();
+        let inputs = Inputs { description, combinations, draw: Arc::new(move |case| self.draw(case)) };
         Some(TrialCheck { inputs: Some(inputs), ..first })
     }
 
-    fn draw(&self, seed: u64) -> TrialCheck {
-        let (mut written, inputs) = (self.check.clone(), draw_inputs(&self.inputs, seed));
+    /// The inputs that the trial combines, with their choices.
+    fn combined(&self) -> impl Iterator<Item = (&String, &Vec<Value>)> {
+        let named = self.inputs.iter().filter(|(name, _)| self.combine.contains(name));
+        named.filter_map(|(name, input)| Some((name, input.choice.as_ref()?)))
+    }
+
+    fn inputs_of(&self, case: &Case) -> BTreeMap<String, Value> {
+        let mut inputs = draw_inputs(&self.inputs, case.seed);
+        if case.combination > 0 {
+            // The index has one digit for each input.
+            let mut digits = case.combination;
+            for (name, choices) in self.combined() {
+                inputs.insert(name.clone(), choices[digits % choices.len()].clone());
+                digits /= choices.len();
+            }
+        }
+        inputs
+    }
+
+    fn draw(&self, case: &Case) -> TrialCheck {
+        let mut written = self.check.clone();
+        let inputs = self.inputs_of(case);
         substitute(&mut written, &template_values(&inputs), Pass::First);
         substitute(&mut written, &template_values(&self.variants), Pass::Only);
         let mut check: Check = serde_json::from_value(written).expect("the loader has validated every input");
@@ -77,8 +101,8 @@ impl WrittenTrial {
             steps.retain(|step| step.applies_to(&values));
         }
         inherit(&mut trial, &self.definitions);
-        if seed > 0 {
-            trial.does = Text::joined([&trial.does, &describe(&inputs, seed)], " ");
+        if case.seed > 0 || case.combination > 0 {
+            trial.does = Text::joined([&trial.does, &describe(&inputs, case.seed)], " ");
         }
         trial
     }
@@ -90,8 +114,10 @@ fn describe(inputs: &BTreeMap<String, Value>, seed: u64) -> Text {
         let rest = value.chars().nth(SHOWN_LENGTH_MAX).map(|_| '…');
         format!("{name} = {}", String::from_iter(value.chars().take(SHOWN_LENGTH_MAX).chain(rest)))
     };
-    text!(
-        "The inputs of seed {seed}: {inputs}.",
-        inputs = Vec::from_iter(inputs.iter().map(of_input)).join(", ")
-    )
+    let inputs = Vec::from_iter(inputs.iter().map(of_input)).join(", ");
+    if seed > 0 {
+        text!("The inputs of seed {seed}: {inputs}.")
+    } else {
+        text!("The inputs of this run: {inputs}.")
+    }
 }

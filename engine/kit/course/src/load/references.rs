@@ -9,7 +9,7 @@ use labkit_notation::document::{Document, PROBLEMS_MAX, Part, list_of, suggestio
 use labkit_notation::objects::{CustomKinds, collect_custom_kinds};
 use labkit_notation::template::{escaped, plain_text, with_escape_help};
 use labkit_run::Validator;
-use labkit_run::program_cases::GRADING_SEEDS;
+use labkit_run::program_cases::{COMBINATIONS_MAX, GRADING_SEEDS};
 use labkit_steps::{RequestTarget, Step};
 use labkit_text::{Text, text};
 use serde_json::Value;
@@ -171,6 +171,7 @@ fn validate_lab(validator: &mut Validator<'_>, lab: &Lab, value: &Value, folder:
     }
     validate_submission_rules(validator, lab, value);
     validate_variants(validator, lab);
+    validate_combinations(validator, lab);
     validate_templates(validator, value, lab);
     validate_steps(validator, "/setup", &lab.setup, lab, false);
     validate_steps(validator, "/submission/earlier", &lab.submission.earlier, lab, false);
@@ -245,6 +246,29 @@ fn validate_variants(validator: &mut Validator<'_>, lab: &Lab) {
         }
         if VARIABLES.contains(&name.as_str()) || name == "n" {
             validator.report(&pointer, text!("`{name}` is a reserved name; choose another one"));
+        }
+    }
+}
+
+fn validate_combinations(validator: &mut Validator<'_>, lab: &Lab) {
+    for (task_index, task) in lab.tasks.iter().enumerate() {
+        for (index, check) in task.checks.iter().enumerate() {
+            let pointer = format!("/tasks/{task_index}/checks/{index}/trial/combine");
+            let mut count: usize = 1;
+            for name in check.trial.iter().flat_map(|trial| &trial.combine) {
+                let Some(choices) = lab.inputs.get(name).and_then(|input| input.choice.as_ref()) else {
+                    validator.report(&pointer, text!("`{name}` is not an input with a `choice`"));
+                    continue;
+                };
+                validate_use_of_input(validator, &pointer, name, lab);
+                count = count.saturating_mul(choices.len());
+            }
+            if count > COMBINATIONS_MAX {
+                let problem = text!(
+                    "these inputs have {count} combinations, but a trial tries at most {COMBINATIONS_MAX}"
+                );
+                validator.report(&pointer, problem);
+            }
         }
     }
 }

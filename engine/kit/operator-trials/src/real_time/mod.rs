@@ -61,7 +61,7 @@ impl Subject {
 
     /// Runs one case of a check's trial.
     pub async fn attempt(&self, cluster: Cluster, check: &Check, case: &Case) -> Attempt {
-        let trial = check.trial.as_ref().expect("the check has a trial").prepared(case.seed, &check.secrets);
+        let trial = check.trial.as_ref().expect("the check has a trial").prepared(case, &check.secrets);
         let (run, program) = (Run::of_trial(cluster), self.program());
         let tested = Tested { run: &run, name: &self.name, program: &program, case };
         let skipping = run.component().spawn(skip_idle_time(run.cluster.clone(), self.patience));
@@ -97,7 +97,7 @@ impl Attempt {
 
     /// Returns the further runs of a trial whose undisturbed run this is.
     pub fn cases(&self, trial: &TrialCheck, seeds: u64) -> Vec<Case> {
-        self.baseline.cases(&trial.faults, seeds, trial.inputs.is_some())
+        trial.cases(&self.baseline, seeds)
     }
 
     pub fn case_of_seed(&self, trial: &TrialCheck, seed: u64) -> Case {
