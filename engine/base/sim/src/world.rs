@@ -3,6 +3,7 @@
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::future::Future;
+use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -47,7 +48,11 @@ struct Inner {
     jobs: Jobs,
     sleep: Sleep,
     outside: OnceLock<Arc<dyn Outside>>,
+    connection_filter: OnceLock<ConnectionFilter>,
 }
+
+/// Decides whether a real client may use a port of the host. It may block.
+pub type ConnectionFilter = fn(client: SocketAddr, server: SocketAddr) -> bool;
 
 /// A random generator for one draw from a series. See [`World::draw`].
 #[derive(Debug)]
@@ -160,6 +165,7 @@ impl World {
         let sleep = Sleep::new(clock.clone());
         let inner = Inner {
             outside: OnceLock::new(),
+            connection_filter: OnceLock::new(),
             clock,
             seed,
             secret,
@@ -246,6 +252,18 @@ impl World {
 
     pub fn outside(&self) -> Option<&Arc<dyn Outside>> {
         self.inner.outside.get()
+    }
+
+    /// Limits who can connect to the world's ports on the host. Only the first call has an effect.
+    pub fn set_connection_filter(&self, filter: ConnectionFilter) {
+        self.inner.connection_filter.get_or_init(|| filter);
+    }
+
+    /// Whether a connection that a port has accepted may be served. Ask before reading from it.
+    pub async fn admits(&self, client: SocketAddr, server: std::io::Result<SocketAddr>) -> bool {
+        let Some(&filter) = self.inner.connection_filter.get() else { return true };
+        let Ok(server) = server else { return false };
+        tokio::task::spawn_blocking(move || filter(client, server)).await.unwrap_or(false)
     }
 
     /// Whether `who` may win this race. If another winner is expected, `who` should wait a while to let that one win.

@@ -91,6 +91,9 @@ async fn accept(cluster: Weak<Inner>, listener: TcpListener, port: u16) {
 /// Serves a connection. If it does not reach a pod, it is closed.
 async fn connect(cluster: Weak<Inner>, stream: TcpStream, port: u16) -> Option<()> {
     let inner = cluster.upgrade()?;
+    if !inner.world.admits(stream.peer_addr().ok()?, stream.local_addr()).await {
+        return None;
+    }
     let serving = node_ports(&inner).into_iter().filter(|(_, ports)| ports.contains_key(&port));
     let pipe = inner.open_connection(serving.map(|(node, _)| node).collect(), port).await?;
     relay(stream, pipe).await;

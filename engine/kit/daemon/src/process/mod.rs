@@ -6,6 +6,7 @@ mod edits;
 mod host;
 mod idle;
 mod interruptions;
+mod own_user;
 mod page;
 mod ports;
 mod reporter;

@@ -14,7 +14,7 @@ use labkit_storage::{LAB_VARIABLE, LabState, SavedWork};
 use labkit_text::text;
 use serde::{Deserialize, Serialize};
 
-use super::DaemonOptions;
+use super::{DaemonOptions, own_user};
 
 /// The name of the value with the saved kubeconfig.
 const KUBECONFIG: &str = "kubeconfig";
@@ -46,6 +46,7 @@ pub(super) async fn serve(
     options: &DaemonOptions,
     ports: Ports,
 ) -> Result<(ServedEndpoints, Vec<(String, String)>), Failure> {
+    own_user::restrict_ports(cluster.world())?;
     let place = &options.place;
     let serve_options = ServeOptions {
         cluster_name: place.name.clone(),

@@ -94,8 +94,11 @@ async fn accept(listener: &TcpListener) -> TcpStream {
 
 async fn connection(world: World, tls: ServerTls, stream: TcpStream, service: Service, transport: Transport) {
     let _ = stream.set_nodelay(true);
-    let address =
-        stream.peer_addr().map_or_else(|_| RemoteAddress::default(), |peer| RemoteAddress(peer.ip()));
+    let Ok(client) = stream.peer_addr() else { return };
+    if !world.admits(client, stream.local_addr()).await {
+        return;
+    }
+    let address = RemoteAddress(client.ip());
     world.clock().acceleration_ended().await;
     // If the handshake fails, TLS itself sends the client an alert.
     let handshake =

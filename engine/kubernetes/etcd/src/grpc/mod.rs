@@ -142,6 +142,10 @@ trait Socket: AsyncRead + AsyncWrite + Unpin + Send {}
 impl<S: AsyncRead + AsyncWrite + Unpin + Send> Socket for S {}
 
 async fn connection(socket: TcpStream, tls: Option<TlsAcceptor>, mut endpoint: Endpoint) {
+    let Ok(client) = socket.peer_addr() else { return };
+    if !endpoint.cluster.world.admits(client, socket.local_addr()).await {
+        return;
+    }
     // Without this option, small responses wait for the client's acknowledgements. An error is ignored, because it only
     // makes responses slower.
     let _ = socket.set_nodelay(true);
