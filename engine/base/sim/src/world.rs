@@ -34,7 +34,7 @@ pub struct World {
 struct Inner {
     clock: Clock,
     seed: Seed,
-    secret: Seed,
+    secret: Mutex<Seed>,
     trace: Trace,
     network: OnceLock<Network>,
     registry: Mutex<Registry>,
@@ -94,8 +94,7 @@ where
     run_with_secret(pace, seed, seed, body)
 }
 
-/// Like [`run`], with a separate seed for keys. Needed if external clients can reach the world and its seed is not
-/// secret.
+/// Like [`run`], with a separate seed for keys.
 pub fn run_with_secret<F, Fut>(pace: Pace, seed: u64, secret: u64, body: F) -> Fut::Output
 where
     F: FnOnce(World) -> Fut,
@@ -157,7 +156,8 @@ impl World {
     pub(crate) fn with_secret(pace: Pace, seed: u64, secret: u64) -> World {
         let clock = Clock::start(pace);
         let trace = Trace::new(clock.clone());
-        let (seed, secret) = (Seed(seed), Seed(secret));
+        let seed = Seed(seed);
+        let secret = Mutex::new(Seed(secret));
         let network = Network::new(seed.stream("network"), trace.clone());
         let (network, registry, series) = (OnceLock::from(network), Mutex::default(), Mutex::default());
         let polls = AtomicU64::new(0);
@@ -195,9 +195,14 @@ impl World {
         self.inner.seed
     }
 
-    /// Returns the seed for keys and certificates.
+    /// Returns the seed for keys and certificates. Work records it, so it does not protect the ports of a lab.
     pub fn secret(&self) -> Seed {
-        self.inner.secret
+        *self.inner.secret.lock()
+    }
+
+    /// Gives a replay the keys of the run that it repeats. Call this before any component starts.
+    pub fn set_secret(&self, secret: Seed) {
+        *self.inner.secret.lock() = secret;
     }
 
     /// Draws the next value of a series. The n-th value depends only on the seed, the series' name and n, not on other

@@ -1,6 +1,6 @@
 //! The files of a course: their types, their JSON schemas, and the loader.
 //!
-//! - `course`, `lab`, `submission` with `webhook_answer`, [`policy`], [`drills`], `exam`: the types of the files. [`schema`]: their JSON schemas.
+//! - `course`, `lab`, `submission` with `key_seed` and `webhook_answer`, [`policy`], [`drills`], `exam`: the types of the files. [`schema`]: their JSON schemas.
 //! - [`kubeadm`]: a cluster that a kubeadm file describes. [`variants`]: values that differ between students. `mode`: [`Mode`].
 //! - [`page`]: a page in Markdown. [`translations`]: the languages of a course.
 //! - `load`: reads and validates all of these, through the trait [`Files`] in `source`.
@@ -10,6 +10,7 @@
 mod course;
 pub mod drills;
 mod exam;
+mod key_seed;
 pub mod kubeadm;
 mod lab;
 mod load;
@@ -24,6 +25,7 @@ pub mod variants;
 mod webhook_answer;
 
 pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
+pub use key_seed::KeySeed;
 pub use lab::{ApiVersion, Lab, PictureView};
 pub use load::{
     BuiltInCourse, CHAPTERS, Homework, LabFolder, LabOutline, LoadedCourse, Lock, Page, PolicyFile,

@@ -334,6 +334,9 @@ async fn play(world: World, inputs: Replay<'_>) -> (Report, Vec<Dating>) {
         None if submission.has_timed_steps() => world.skip_latencies(),
         None => {}
     }
+    if let Some(key_seed) = submission.played.as_ref().and_then(|played| played.key_seed) {
+        world.set_secret(key_seed.0);
+    }
     let date = match dating {
         Dating::Inferred(date) => Some(date),
         Dating::Recorded | Dating::SetBack => submission.played.as_ref().and_then(|played| played.date),

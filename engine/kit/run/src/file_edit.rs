@@ -1,6 +1,6 @@
 //! The changes that an editor has made to a file. Like a patch, each change has its lines and those around them, so it
-//! finds its place in a file that differs in the replay, or fails. Keys are masked: they differ in grading, and a
-//! submission must not reveal them.
+//! finds its place in a file that differs in the replay, or fails. Keys are masked, because they differ between
+//! the runs of a submission without a seed for them, such as a lab's solution.
 
 use std::cmp::Reverse;
 use std::sync::LazyLock;

@@ -212,7 +212,7 @@ impl Work {
         Ok(Journal { header, snapshot: Json::of(&state).parse()?, files: self.files() })
     }
 
-    /// Rebuilds a version without credentials for the cluster, so that the student may pass it on.
+    /// Rebuilds a version without the kubeconfig and the computer's secret, so that the student may pass it on.
     pub fn shareable_journal(&self, version: Version) -> Result<Journal, WorkError> {
         let mut journal = self.journal::<RawSnapshot>(version)?;
         journal.header.secret = None;

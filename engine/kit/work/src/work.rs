@@ -180,7 +180,7 @@ impl Work {
         Changes(missing.map(|(_, record)| (record.storage_key(), Some(record.to_line()))).collect())
     }
 
-    /// Returns a copy that the student may pass on: without credentials for the cluster, this computer's paths, and receipts.
+    /// Returns a copy that the student may pass on: without the kubeconfig, the records of computers, and receipts.
     pub fn shareable(&self) -> Work {
         let mut shared = Work::new(&self.lab);
         for mut record in self.records().cloned() {

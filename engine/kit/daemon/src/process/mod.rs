@@ -115,7 +115,7 @@ pub fn run(
 ) -> Outcome {
     open_files::raise_limit();
     let (seed, secret) = random_seeds();
-    // The secret is kept, so that the student's certificates are still valid when the lab continues.
+    // Released work has not recorded its secret. A new attempt reuses it, so the student's certificates stay valid.
     let secret = options.saved.load_value("secret").unwrap_or(secret);
     options.saved.store_value("secret", &secret);
     let (mut announce, mut before, language) = (Some(announce), None, options.live.language);
@@ -159,8 +159,7 @@ pub fn run(
     outcome
 }
 
-/// Returns a seed and a secret for a world. Private keys are derived from the secret, because submissions contain the
-/// seed.
+/// Returns a seed and a secret for a world.
 fn random_seeds() -> (u64, u64) {
     let random = || RandomState::new().hash_one(std::process::id());
     // Two students never draw the same 52 bits, and every JSON parser reads the number exactly.

@@ -78,9 +78,18 @@ fn points(report: &Report) -> Vec<u32> {
 
 /// The live run with all that an exact replay needs, and without the details of the person who played it.
 fn exact(live: &Submission) -> Submission {
-    let played = live.played.clone().map(|Played { chance, date, boot, edition, winners, tasks, .. }| {
-        Played { chance, date, boot, edition, winners, tasks, ..Played::default() }
-    });
+    let played = live.played.clone().map(
+        |Played { chance, key_seed, date, boot, edition, winners, tasks, .. }| Played {
+            chance,
+            key_seed,
+            date,
+            boot,
+            edition,
+            winners,
+            tasks,
+            ..Played::default()
+        },
+    );
     let own = Submission { played, observed: live.observed.clone(), ..Submission::new(&live.lab) };
     // The course's own submissions also run with other variants, where a step may have another outcome.
     let steps: Vec<Step> = live.steps.iter().map(|step| Step { outcome: None, ..step.clone() }).collect();

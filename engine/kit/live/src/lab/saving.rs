@@ -156,7 +156,7 @@ impl LiveLab {
         Ok(journal.snapshot)
     }
 
-    /// Returns the work as a file that the student may pass on, so without credentials for the running cluster.
+    /// Returns the work as a file that the student may pass on, so without the kubeconfig.
     pub(super) fn export(&self, request: &requests::Export) -> Result<String, Failure> {
         let version = self.record_version()?;
         let work = &self.options.work.lock().work;

@@ -40,7 +40,7 @@ use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
 use labkit_cluster::{Cluster, RaftView};
 use labkit_course::variants::fill_in;
-use labkit_course::{Lab, LabFolder, Mode, Played, Submission};
+use labkit_course::{KeySeed, Lab, LabFolder, Mode, Played, Submission};
 use labkit_notation::duration::{LabDuration, SkippedTime};
 use labkit_replay::hidden_setup::SetupPolicy;
 use labkit_replay::run_setup;
@@ -459,6 +459,7 @@ impl Session {
                 variant_seed: None,
                 lab_version: self.inner.version.clone(),
                 chance: self.cluster().world().seed().0,
+                key_seed: Some(KeySeed(self.cluster().world().secret())),
                 date: Some(self.cluster().world().clock().start_date()),
                 boot: recording.boot.map(LabDuration),
                 edition: self.cluster().world().edition(),

@@ -28,7 +28,7 @@ enum ReplayEvent<'a> {
     Step(&'a RecordedStep),
 }
 
-/// Boots the cluster of a live lab in a new world. For saved work, the world takes that work's date.
+/// Boots the cluster of a live lab in a new world. For saved work, the world takes that work's date and keys.
 pub fn boot_cluster<'a>(
     world: &'a World,
     spec: &'a ClusterSpec,
@@ -38,6 +38,9 @@ pub fn boot_cluster<'a>(
         let mut date = None;
         if let Some(snapshot) = snapshot {
             world.reproduce(snapshot.edition, snapshot.winners.clone());
+            if let Some(key_seed) = snapshot.key_seed {
+                world.set_secret(key_seed.0);
+            }
             let steps = snapshot.steps().into_iter().chain(snapshot.later_steps());
             let of_job = || Some(ScheduledJob::named_in(steps, snapshot.answers.values())?.start_as_first());
             date = snapshot.date.or_else(of_job);

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use labkit_course::KeySeed;
 use labkit_notation::duration::millis;
 use labkit_replay::RecordedAnswer;
 use labkit_reports::exam_attempt::ExamAttempt;
@@ -38,6 +39,9 @@ pub struct Snapshot {
     /// Random seed of the run. Snapshots of older versions do not have it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chance: Option<u64>,
+    /// Snapshots of older versions do not have it, and resume with the seed that their computer has stored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) key_seed: Option<KeySeed>,
     /// The date at which the run started, and the time until the lab's setup. Snapshots of older versions have neither.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) date: Option<Timestamp>,
@@ -148,6 +152,7 @@ impl Session {
             lab_version: self.inner.version.clone(),
             seed: self.inner.seed,
             chance: Some(self.cluster().world().seed().0),
+            key_seed: Some(KeySeed(self.cluster().world().secret())),
             date: Some(self.cluster().world().clock().start_date()),
             boot_ms: boot.map(millis),
             edition: self.cluster().world().edition(),

@@ -23,6 +23,7 @@ impl Snapshot {
             variant_seed: None,
             lab_version: self.lab_version.clone(),
             chance: self.chance.unwrap_or(self.seed),
+            key_seed: self.key_seed,
             date: self.date,
             boot: self.boot_ms.map(|boot_ms| LabDuration(Duration::from_millis(boot_ms))),
             edition: self.edition,

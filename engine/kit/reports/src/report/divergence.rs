@@ -50,7 +50,7 @@ impl Divergence {
     /// What a student can do if the step costs points.
     pub fn advice(&self) -> Text {
         text!(
-            "The step may depend on timing, or on a key, token or revision that you copied. Run labkit reset --task {task} and redo the task: wait until the cluster has settled before that step, and let commands read such values. Your instructor's report also names the step.",
+            "The step may depend on timing, or on a revision or a time that you copied. Run labkit reset --task {task} and redo the task: wait until the cluster has settled before that step, and let commands read such values. Your instructor's report also names the step.",
             task = self.task
         )
     }

@@ -126,7 +126,7 @@ impl Standalone {
         self.restart.snapshot.as_ref()?.chance
     }
 
-    /// Returns the secret that the next world must have, so that the student's certificates stay valid.
+    /// Returns the seed of the keys for a new attempt, and for work that has recorded none.
     pub fn secret(&self) -> u64 {
         self.secret
     }

@@ -133,7 +133,6 @@ fn fits(live: &LiveLab, old: &Standalone, new: &Standalone) -> bool {
     let Some(snapshot) = &new.restart.snapshot else { return false };
     old.host.options.student() == new.host.options.student()
         && old.host.options.language == new.host.options.language
-        && old.secret() == new.secret()
         && !new.restart.is_from_other_version
         && live.session().can_catch_up(snapshot)
 }
