@@ -12,6 +12,7 @@ mod drills;
 mod exact_replay;
 mod goals;
 mod identities;
+mod keys;
 mod kubectl;
 mod lint;
 mod live;

@@ -37,6 +37,9 @@ pub enum Difference {
     StepsDuringDateJumps,
     /// A `hostPath` of the type `FileOrCreate` on a system path causes no Event.
     QuietPlaceholderFiles,
+    /// Keys, certificates, tokens and the random values of processes depend neither on the exact time nor on requests
+    /// that are not recorded. Earlier work recorded the hashes that `kubeadm join` had accepted instead.
+    RepeatableKeys,
 }
 
 impl Difference {
@@ -52,6 +55,7 @@ impl Difference {
             Difference::ExpiryTimeInDateJumps => 3,
             Difference::StepsDuringDateJumps => 3,
             Difference::QuietPlaceholderFiles => 3,
+            Difference::RepeatableKeys => 4,
         })
     }
 }
@@ -62,7 +66,7 @@ const MARKS: [(&str, Edition); 2] = [("latencies", Edition(2)), ("sleep", Editio
 impl Edition {
     pub const FIRST: Edition = Edition(1);
     /// The edition of new work, and of submissions that are written by hand.
-    pub const CURRENT: Edition = Edition(3);
+    pub const CURRENT: Edition = Edition(4);
 
     pub fn has(self, difference: Difference) -> bool {
         self >= difference.since()

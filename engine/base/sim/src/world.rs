@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::LocalBoxFuture;
+use jiff::{SignedDuration, Timestamp};
 use labkit_edition::{Difference, Edition};
 use parking_lot::Mutex;
 
@@ -70,6 +71,10 @@ struct Races {
     won: BTreeMap<String, String>,
 }
 
+/// How far a replay can be from a recorded date, and still take it.
+const DATE_TOLERANCE: SignedDuration = SignedDuration::from_secs(5);
+/// Number of outcomes from which no more dates are recorded, so that a loop cannot fill a submission with them.
+const OUTCOMES_MAX: usize = 1000;
 /// Number of consecutive rounds without a poll after which the world is considered settled.
 const IDLE_ROUNDS: u32 = 3;
 /// Maximum number of rounds that [`World::settle`] waits, because external clients may keep the world busy.
@@ -282,9 +287,31 @@ impl World {
         races.expected_winners.get(race).filter(|_| !races.won.contains_key(race)).cloned()
     }
 
+    /// Lets the expected winner of a race win it. Returns whether there is one.
+    pub fn repeat_win(&self, race: &str) -> bool {
+        let mut races = self.inner.races.lock();
+        let Some(winner) = races.expected_winners.get(race).cloned() else { return false };
+        races.won.insert(race.to_owned(), winner);
+        true
+    }
+
     /// Records the winner of a race.
     pub fn won(&self, race: String, who: &str) {
         self.inner.races.lock().won.insert(race, who.to_owned());
+    }
+
+    /// Returns the current date in whole seconds, and records it among the winners. A replay that reaches the event a
+    /// moment earlier or later gets the recorded date, and so can issue a certificate with the same bytes.
+    pub fn repeatable_date(&self, event: u64) -> Timestamp {
+        let race = format!("date/{event:016x}");
+        let now = Timestamp::from_second(self.clock().now().as_second()).expect("the second is a date's");
+        let recorded = self.expected_winner(&race).and_then(|date| date.parse::<Timestamp>().ok());
+        let date = recorded.filter(|date| date.duration_since(now).abs() <= DATE_TOLERANCE).unwrap_or(now);
+        let mut races = self.inner.races.lock();
+        if races.won.len() < OUTCOMES_MAX {
+            races.won.insert(race, date.to_string());
+        }
+        date
     }
 
     /// Returns the winners of all races so far.

@@ -186,7 +186,7 @@ impl Cluster {
         let booted = targets(spec, etcd.as_ref());
         let authority = match image.map(|image| &image.authority) {
             Some((certificate, key)) => Authority::load(world, certificate, key).expect("a CA wrote them"),
-            None => Authority::new(world, "kubernetes"),
+            None => Authority::at_boot(world, "kubernetes"),
         };
         let kubectl = spec.control_plane.as_ref().map(|_| kubectl(&authority, world));
         let inner = Inner {

@@ -87,7 +87,8 @@ fn certificate(
 ) -> Result<String, String> {
     let (spec, config) = (&request.spec, &context.config);
     let parsed = validate(spec)?;
-    let end = not_after(context.now(), spec.expiration_seconds, config.cluster_signing_duration);
+    let authority = authority.repeatable(request.metadata.uid.as_deref().unwrap_or_default());
+    let end = not_after(authority.issue_date(), spec.expiration_seconds, config.cluster_signing_duration);
     let end = Certificate::parse(&config.root_ca_pem).map_or(end, |root| end.min(root.not_after));
     let pem = authority.sign(&parsed, spec.usages.as_deref().unwrap_or_default(), end)?;
     // No fault fills this disk.

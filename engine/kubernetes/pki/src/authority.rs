@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use jiff::Timestamp;
-use labkit_sim::{Rng, World};
+use labkit_sim::{Difference, Rng, World};
 use parking_lot::Mutex;
 use rand::RngCore;
 use rcgen::{
@@ -35,6 +35,8 @@ pub struct Authority {
     cert_pem: String,
     cert_der: Vec<u8>,
     rng: Arc<Mutex<Rng>>,
+    /// The date of issue of its certificates. `None` means the current date.
+    issue_date: Option<Timestamp>,
 }
 
 /// The contents of a leaf certificate.
@@ -80,26 +82,49 @@ pub struct Leaf {
 impl Authority {
     /// Creates a self-signed CA. The same secret seed and `common_name` give the same key.
     pub fn new(world: &World, common_name: &str) -> Authority {
-        Authority::create(world, common_name, &format!("pki/{common_name}"))
+        Authority::create(world, common_name, world.secret().stream(&format!("pki/{common_name}")), None)
+    }
+
+    /// Like [`Authority::new`], for a cluster that boots. The CA and its certificates are dated at the start of the
+    /// world, which is the same in a replay.
+    pub fn at_boot(world: &World, common_name: &str) -> Authority {
+        let issue_date = world.edition().has(Difference::RepeatableKeys).then(|| world.clock().start_date());
+        Authority::create(
+            world,
+            common_name,
+            world.secret().stream(&format!("pki/{common_name}")),
+            issue_date,
+        )
     }
 
     /// Creates a CA with the name of an existing one and another key.
     pub fn replacement(world: &World, common_name: &str) -> Authority {
+        let series = format!("pki/{common_name}/replacement");
+        if let Some((rng, issue_date)) = draw_repeatably(world, &series) {
+            return Authority::create(world, common_name, rng, Some(issue_date));
+        }
         let now = world.clock().now().as_nanosecond();
-        Authority::create(world, common_name, &format!("pki/{common_name}/replacement/{now}"))
+        Authority::create(world, common_name, world.secret().stream(&format!("{series}/{now}")), None)
     }
 
-    fn create(world: &World, common_name: &str, stream: &str) -> Authority {
-        let mut rng = world.secret().stream(stream);
+    fn create(world: &World, common_name: &str, mut rng: Rng, issue_date: Option<Timestamp>) -> Authority {
         let key = Key::generate(&mut rng);
-        let mut params = params(world, &mut rng, AUTHORITY_DAYS);
+        let mut params = params(issue_date.unwrap_or_else(|| world.clock().now()), &mut rng, AUTHORITY_DAYS);
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         params.key_usages =
             vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::DigitalSignature, KeyUsagePurpose::CrlSign];
         params.distinguished_name = subject(common_name, &[]);
         let certificate = params.self_signed(&key).expect("the parameters are complete");
         let (cert_pem, cert_der) = (certificate.pem(), certificate.der().to_vec());
-        Authority { world: world.clone(), params, key, cert_pem, cert_der, rng: Arc::new(Mutex::new(rng)) }
+        Authority {
+            world: world.clone(),
+            params,
+            key,
+            cert_pem,
+            cert_der,
+            rng: Arc::new(Mutex::new(rng)),
+            issue_date,
+        }
     }
 
     /// Returns the CA of these files, such as `ca.crt` and `ca.key`.
@@ -108,14 +133,28 @@ impl Authority {
         let key = Key::parse(key_pem)?;
         let now = world.clock().now().as_nanosecond();
         let mut rng = world.secret().stream(&format!("pki/{}/{now}", certificate.common_name));
-        let mut params = params(world, &mut rng, AUTHORITY_DAYS);
+        let mut params = params(world.clock().now(), &mut rng, AUTHORITY_DAYS);
         params.distinguished_name = subject(&certificate.common_name, &certificate.organizations);
         if !certificate.has_key(&key) {
             return Err("x509: provided PrivateKey doesn't match parent's PublicKey".to_owned());
         }
         let cert_der = certificate.der().to_vec();
         let (cert_pem, rng) = (cert_pem.to_owned(), Arc::new(Mutex::new(rng)));
-        Ok(Authority { world: world.clone(), params, key, cert_pem, cert_der, rng })
+        Ok(Authority { world: world.clone(), params, key, cert_pem, cert_der, rng, issue_date: None })
+    }
+
+    /// Returns this CA for the next certificate of a subject. A replay gets the same key, serial number and date, so
+    /// use it for every certificate that a recorded step causes, and for no other.
+    pub fn repeatable(&self, subject: &str) -> Authority {
+        let Some((rng, issue_date)) = draw_repeatably(&self.world, &format!("pki/leaf/{subject}")) else {
+            return self.clone();
+        };
+        Authority { rng: Arc::new(Mutex::new(rng)), issue_date: Some(issue_date), ..self.clone() }
+    }
+
+    /// Returns the date from which the validity of a new certificate is counted.
+    pub fn issue_date(&self) -> Timestamp {
+        self.issue_date.unwrap_or_else(|| self.world.clock().now())
     }
 
     pub fn cert_pem(&self) -> &str {
@@ -139,7 +178,7 @@ impl Authority {
         not_after: Timestamp,
     ) -> Result<String, String> {
         let mut rng = self.rng.lock();
-        let mut params = params(&self.world, &mut rng, LEAF_DAYS);
+        let mut params = params(self.issue_date(), &mut rng, LEAF_DAYS);
         params.not_after = date(not_after);
         params.is_ca = IsCa::ExplicitNoCa;
         params.subject_alt_names = request.names.clone();
@@ -168,7 +207,7 @@ impl Authority {
     /// Issues a certificate for an existing key. Panics like [`Authority::issue`].
     pub fn certify(&self, spec: &LeafSpec, key: &Key) -> Leaf {
         let mut rng = self.rng.lock();
-        let mut params = params(&self.world, &mut rng, LEAF_DAYS);
+        let mut params = params(self.issue_date(), &mut rng, LEAF_DAYS);
         assert!(
             spec.organizations.len() <= ORGANIZATIONS_MAX,
             "a certificate here carries at most two organizations"
@@ -211,6 +250,15 @@ impl Leaf {
     }
 }
 
+/// Returns the random stream and the date of the next certificate of a series, or `None` in an earlier edition.
+fn draw_repeatably(world: &World, series: &str) -> Option<(Rng, Timestamp)> {
+    if !world.edition().has(Difference::RepeatableKeys) {
+        return None;
+    }
+    let number = world.draw(series).rng.next_u64();
+    Some((world.secret().stream(&format!("{series}/{number}")), world.repeatable_date(number)))
+}
+
 fn subject(common_name: &str, organizations: &[String]) -> DistinguishedName {
     let mut subject = DistinguishedName::new();
     for (index, organization) in organizations.iter().enumerate() {
@@ -235,9 +283,9 @@ pub(crate) fn date(at: Timestamp) -> OffsetDateTime {
         .expect("a lab's dates are within the range of certificates")
 }
 
-fn params(world: &World, rng: &mut Rng, days: i64) -> CertificateParams {
+fn params(now: Timestamp, rng: &mut Rng, days: i64) -> CertificateParams {
     let mut params = CertificateParams::default();
-    let now = date(world.clock().now());
+    let now = date(now);
     params.not_before = now - Duration::minutes(BACKDATED_MINUTES);
     params.not_after = now + Duration::days(days);
     params.serial_number = Some(SerialNumber::from(rng.next_u64() >> 1));

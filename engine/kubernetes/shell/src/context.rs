@@ -9,7 +9,6 @@ use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_gaps::Gap;
 use labkit_sim::{Component, watch};
-use rand::Rng;
 
 use crate::files::{Files, absolute};
 use crate::processes::Processes;
@@ -23,7 +22,7 @@ pub const PATH_DEFAULT: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bi
 /// The surroundings of a process.
 #[derive(Clone)]
 pub struct ProcessContext {
-    /// The machine: the scope of the process's tasks, and its source of randomness.
+    /// The machine: the scope of the process's tasks.
     pub component: Component,
     pub files: LazyFiles,
     pub environment: Arc<BTreeMap<String, String>>,
@@ -92,6 +91,11 @@ pub trait Runtime: Send + Sync {
     /// Returns the name for the prompt, if this is a machine.
     fn machine_name(&self) -> Option<&str> {
         None
+    }
+
+    /// Whether a replay repeats the commands that run here.
+    fn is_replayed(&self) -> bool {
+        true
     }
 
     /// Returns the editor of the session's client, if it has one.
@@ -163,11 +167,6 @@ impl ProcessContext {
     /// Lets time pass. A preview only lets other tasks run.
     pub(crate) async fn sleep(&self, duration: Duration) {
         if self.is_preview { tokio::task::yield_now().await } else { tokio::time::sleep(duration).await }
-    }
-
-    /// Returns a random number. A preview must not change the machine's random stream, so it always gets 0.
-    pub(crate) fn random_below(&self, end: u64) -> u64 {
-        if self.is_preview { 0 } else { self.component.random(|rng| rng.gen_range(0..end)) }
     }
 
     /// Returns the absolute path of a file.

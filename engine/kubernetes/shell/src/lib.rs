@@ -2,7 +2,7 @@
 //! and exit codes are those of busybox. On machines, and when it is started as `bash`, the shell has the features of bash.
 //!
 //! - `program`: [`Program`], the contract of all code that a process runs. `call`, `context`: what a program sees.
-//! - `options`: the parser of command lines. `columns`: tables.
+//! - `options`: the parser of command lines. `columns`: tables. `random`: random values that a replay repeats.
 //! - `volume`: a directory tree in memory. `files`: a container's file system, a tree with mounted volumes.
 //!   `layout`: which parts of a tree are complete.
 //! - `credentials`: who a process is, and its permissions. `accounts`: the names of users and groups.
@@ -30,6 +30,7 @@ mod local_ports;
 mod options;
 mod processes;
 mod program;
+mod random;
 mod resolver;
 mod shell;
 mod signals;

@@ -8,12 +8,13 @@ use bytes::{Bytes, BytesMut};
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_gaps::Gaps;
-use labkit_sim::{current_component, watch};
+use labkit_sim::watch;
 use parking_lot::Mutex;
-use rand::RngCore as _;
 use tokio::sync::mpsc;
 
+use crate::context::ProcessContext;
 use crate::files::{FileError, Files};
+use crate::random::RandomDevice;
 use crate::terminal::{Client, History, RawMode, Terminal, TypedInput};
 
 /// Number of chunks that a pipe buffers.
@@ -54,7 +55,7 @@ enum Source {
     Terminal(Terminal),
     /// `/dev/zero` or `/dev/urandom`.
     Device {
-        is_random: bool,
+        random: Option<RandomDevice>,
         delivered: usize,
     },
 }
@@ -117,13 +118,13 @@ impl Reader {
             Source::Ended => return None,
             Source::Pieces(pieces) => pieces.recv().await?,
             Source::Terminal(terminal) => terminal.read().await,
-            Source::Device { is_random, delivered } => {
+            Source::Device { random, delivered } => {
                 // After more bytes than any file holds, a chunk takes a second. So an endless reader costs little.
                 let millis = if *delivered < 128 << 20 { 1 } else { 1000 };
                 tokio::time::sleep(Duration::from_millis(millis)).await;
                 let mut chunk = vec![0; (*delivered).clamp(1 << 10, 256 << 10)];
-                if let Some(component) = current_component().filter(|_| *is_random) {
-                    component.random(|random| random.fill_bytes(&mut chunk));
+                if let Some(random) = random {
+                    random.fill(&mut chunk);
                 }
                 *delivered = delivered.saturating_add(chunk.len());
                 chunk.into()
@@ -219,13 +220,14 @@ impl Stdin {
     }
 
     /// Opens `/dev/null`, `/dev/zero`, `/dev/random` or `/dev/urandom`.
-    pub(crate) fn device(path: &str) -> Option<Stdin> {
-        let is_random = matches!(path, "/dev/random" | "/dev/urandom");
-        match path {
-            "/dev/null" => Some(Stdin::from_bytes(b"")),
-            _ => (is_random || path == "/dev/zero")
-                .then(|| Stdin::of(Source::Device { is_random, delivered: 0 }, b"")),
-        }
+    pub(crate) fn device(path: &str, context: &ProcessContext) -> Option<Stdin> {
+        let random = match path {
+            "/dev/null" => return Some(Stdin::from_bytes(b"")),
+            "/dev/zero" => None,
+            "/dev/random" | "/dev/urandom" => Some(RandomDevice::open(context)),
+            _ => return None,
+        };
+        Some(Stdin::of(Source::Device { random, delivered: 0 }, b""))
     }
 
     /// Creates a pipe and returns its two ends.

@@ -81,7 +81,7 @@ fn a_reload_reports_how_much_has_been_replayed() {
 }
 
 #[test]
-fn credentials_stay_valid_after_a_reload_and_are_not_exported() {
+fn credentials_stay_valid_after_a_reload_and_the_kubeconfig_is_not_exported() {
     let lab = || tiny_lab(&LAB.replace("members: 1}", "members: 1}, apiServer: {}"));
     let work = Page::open(lab(), json!({})).in_world(async |page, _| {
         page.open_terminal(1).await;

@@ -4,11 +4,10 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use labkit_sim::current_component;
-use rand::RngCore as _;
 
 use super::text::content_stream;
 use crate::call::{Call, CommandResult};
+use crate::random::RandomDevice;
 use crate::streams::{Sink, Stdin, StreamError};
 
 /// Number of bytes that a device delivers at once, in one millisecond.
@@ -26,7 +25,7 @@ struct Operands<'a> {
 
 enum Source {
     Zeros,
-    Random,
+    Random(RandomDevice),
     Stream(Stdin),
 }
 
@@ -97,7 +96,7 @@ pub(super) fn number(text: &str) -> Option<u64> {
 fn open_input(call: &Call<'_>, name: &str) -> Result<Source, String> {
     match call.path(name).as_str() {
         "/dev/zero" => Ok(Source::Zeros),
-        "/dev/random" | "/dev/urandom" => Ok(Source::Random),
+        "/dev/random" | "/dev/urandom" => Ok(Source::Random(RandomDevice::open(call.context))),
         _ => content_stream(call, name).map(Source::Stream),
     }
 }
@@ -120,8 +119,8 @@ impl Source {
         }
         call.context.sleep(Duration::from_millis(if copied < FAST_BYTES_MAX { 1 } else { 1000 })).await;
         let mut chunk = vec![0; usize::try_from(left.min(CHUNK)).ok()?];
-        if let (Source::Random, Some(component)) = (self, current_component()) {
-            component.random(|random| random.fill_bytes(&mut chunk));
+        if let Source::Random(device) = self {
+            device.fill(&mut chunk);
         }
         Some(chunk.into())
     }

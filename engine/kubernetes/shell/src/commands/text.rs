@@ -103,7 +103,7 @@ pub(super) fn content_stream(call: &Call<'_>, name: &str) -> Result<Stdin, Strin
     match call.path(name).as_str() {
         _ if name == "-" => Ok(call.io.stdin.clone()),
         "/dev/stdin" => Ok(call.io.stdin.clone()),
-        path if let Some(device) = Stdin::device(path) => Ok(device),
+        path if let Some(device) = Stdin::device(path, call.context) => Ok(device),
         path => match call.files().read(path) {
             Ok(bytes) => Ok(Stdin::from_bytes(&bytes)),
             Err(error) => Err(format!("can't open '{name}': {error}")),

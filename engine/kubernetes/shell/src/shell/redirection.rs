@@ -35,7 +35,7 @@ impl Shell {
         let name = self.text(word, io).await?;
         let content = match absolute(&self.context.working_directory, &name).as_str() {
             "/dev/stdin" => return Ok(io.stdin.clone()),
-            path if let Some(device) = Stdin::device(path) => return Ok(device),
+            path if let Some(device) = Stdin::device(path, &self.context) => return Ok(device),
             path => {
                 self.context.files.report_if_lacking(path);
                 self.context.files.read(path)

@@ -12,6 +12,7 @@ use labkit_client::{AcceptsLazyToken, Response};
 use labkit_kinds::groups::core::{nodes, pods, secrets, service_accounts};
 use labkit_kinds::kind::{Kind, Subresource};
 use labkit_kinds::validation::field;
+use labkit_sim::Difference;
 use serde_json::json;
 
 use crate::admission::plugin::Operation;
@@ -19,6 +20,7 @@ use crate::auth::authn::service_account::{self, Claims, ObjectRef, PrivateClaims
 use crate::codec::decode::FieldValidation;
 use crate::codec::respond;
 use crate::endpoints::resource_request::ResourceRequest;
+use crate::registry::random_uid;
 
 /// Minimum and default lifetime of a token, in seconds.
 const SECONDS_MIN: i64 = 600;
@@ -59,7 +61,7 @@ pub(super) fn request(request: ResourceRequest) -> BoxFuture<'static, Result<Res
             exp: now.as_second() + if is_extended { SECONDS_EXTENDED } else { seconds },
             iat: now.as_second(),
             iss: service_account::ISSUER.to_owned(),
-            jti: request.registry().uid(),
+            jti: token_id(&request, &private),
             private,
             nbf: now.as_second(),
             sub: service_account::user_name(namespace, name),
@@ -79,6 +81,17 @@ pub(super) fn request(request: ResourceRequest) -> BoxFuture<'static, Result<Res
         response.extensions_mut().insert(token);
         Ok(respond::add_warnings(response, &warnings))
     })
+}
+
+/// Each pod has its own series, because a replay lacks the tokens that the student has requested from outside.
+fn token_id(request: &ResourceRequest, claims: &PrivateClaims) -> String {
+    let registry = request.registry();
+    if !registry.world.edition().has(Difference::RepeatableKeys) {
+        return registry.uid();
+    }
+    let holder = claims.pod.as_ref().unwrap_or(&claims.serviceaccount);
+    let second = registry.world.clock().now().as_second();
+    random_uid(&mut registry.world.draw(&format!("token/{}/{second}", holder.uid)).rng)
 }
 
 fn validate(seconds: i64) -> Vec<StatusCause> {

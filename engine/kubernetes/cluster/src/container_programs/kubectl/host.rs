@@ -62,6 +62,7 @@ impl Host for ShellHost {
 
     fn random(&self) -> u32 {
         let series = match &self.origin {
+            _ if self.context.is_preview => "kubectl preview".to_owned(),
             Origin::Node { name, .. } => format!("kubectl/{name}"),
             // A restored lab has not repeated the earlier draws, so a single series would give the same names again.
             Origin::External { .. } => format!("kubectl/{}", self.now()),

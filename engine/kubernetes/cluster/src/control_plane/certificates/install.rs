@@ -27,7 +27,7 @@ pub(in crate::control_plane) fn install(inner: &Inner) {
         .iter()
         .map(|entry| match entry.common_name {
             "kubernetes" => (entry.name, inner.authority.clone()),
-            common_name => (entry.name, Authority::new(&inner.world, common_name)),
+            common_name => (entry.name, Authority::at_boot(&inner.world, common_name)),
         })
         .collect();
     let masters = control_plane_nodes(&inner.spec);

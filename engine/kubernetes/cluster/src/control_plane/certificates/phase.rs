@@ -57,7 +57,7 @@ pub(in crate::control_plane) fn create_missing(
         let mut spec = contents(entry.name, &names);
         let mut seen = std::collections::BTreeSet::new();
         spec.names.retain(|name| seen.insert(name.clone()));
-        let leaf = load_authority(world, machine, issuer)?.issue(&spec);
+        let leaf = load_authority(world, machine, issuer)?.repeatable(&spec.common_name).issue(&spec);
         machine.write_file(&format!("{PKI}/{file}.key"), &leaf.key_pem)?;
         machine.write_file(&entry.path(), &leaf.cert_pem)?;
         let _ = writeln!(stdout, "[certs] Generating {file:?} certificate and key");

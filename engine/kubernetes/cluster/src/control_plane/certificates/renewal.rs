@@ -79,7 +79,7 @@ pub(in crate::control_plane) fn renew(
         ));
     }
     let authority = load_authority(world, machine, file)?;
-    let leaf = authority.issue(&LeafSpec::of(&old));
+    let leaf = authority.repeatable(&old.common_name).issue(&LeafSpec::of(&old));
     let path = entry.path();
     if entry.file.is_some() {
         machine.write_file(&path.replace(".crt", ".key"), &leaf.key_pem)?;

@@ -47,14 +47,16 @@ pub(crate) fn swap_authority(inner: &Inner, name: &str) -> Result<Vec<SavedFile>
 /// error lists the valid names.
 pub(crate) fn set_wrong_names(inner: &Inner, name: &str) -> Result<Vec<SavedFile>, Vec<&'static str>> {
     let names = WRONG_NAMES.map(str::to_owned).to_vec();
-    reissue(inner, name, &SERVERS, &|present| LeafSpec { names: names.clone(), ..present })
+    reissue(inner, name, &SERVERS, &|present, _| LeafSpec { names: names.clone(), ..present })
 }
 
 /// Replaces a certificate with one that expired a day ago. Returns the same as [`set_wrong_names`].
 pub(crate) fn expire(inner: &Inner, name: &str) -> Result<Vec<SavedFile>, Vec<&'static str>> {
-    let [began, ended] = EXPIRED_AGO.map(|ago| inner.world.clock().now() - ago);
     let known = [&SERVERS[..], &CLIENTS].concat();
-    reissue(inner, name, &known, &|present| LeafSpec { validity: Some((began, ended)), ..present })
+    reissue(inner, name, &known, &|present, now| {
+        let [began, ended] = EXPIRED_AGO.map(|ago| now - ago);
+        LeafSpec { validity: Some((began, ended)), ..present }
+    })
 }
 
 /// Issues one of the `known` certificates again on each node, with changed contents.
@@ -62,7 +64,7 @@ fn reissue(
     inner: &Inner,
     name: &str,
     known: &[&'static str],
-    change: &dyn Fn(LeafSpec) -> LeafSpec,
+    change: &dyn Fn(LeafSpec, jiff::Timestamp) -> LeafSpec,
 ) -> Result<Vec<SavedFile>, Vec<&'static str>> {
     let entry = CERTIFICATES.iter().find(|entry| entry.name == name && known.contains(&name));
     let entry = entry.ok_or_else(|| known.to_vec())?;
@@ -77,7 +79,8 @@ fn reissue(
         let present = Certificate::parse(config.as_ref().map_or(&text, |config| &config.cert_pem));
         // A node without these files cannot get a wrong certificate.
         let (Ok(signer), Ok(present)) = (signer, present) else { continue };
-        let leaf = signer.issue(&change(LeafSpec::of(&present)));
+        let signer = signer.repeatable(&present.common_name);
+        let leaf = signer.issue(&change(LeafSpec::of(&present), signer.issue_date()));
         match config {
             Some(config) => {
                 let text = config.with_credentials(&config.authority_pem, &leaf);

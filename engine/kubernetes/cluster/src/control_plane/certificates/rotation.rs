@@ -41,6 +41,6 @@ fn renew(inner: &Inner, node: &str) -> Result<(), String> {
     let launch =
         inner.control_plane.launch(inner, &Target::Kubelet(node.to_owned())).ok_or("no kubelet runs")?;
     let (path, config) = (launch.flag("kubeconfig").unwrap_or_default(), launch.kubeconfig()?);
-    let leaf = authority.issue(&kubelet_contents(node));
+    let leaf = authority.repeatable(node).issue(&kubelet_contents(node));
     machine.write_file(&absolute("/", path), &config.with_credentials(&config.authority_pem, &leaf))
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use labkit_gaps::Gap;
 use labkit_pki::Certificate;
 use labkit_pki::token::detached_signature;
-use labkit_sim::World;
+use labkit_sim::{Difference, World};
 use labkit_text::text;
 use serde_json::Value;
 use tokio::time::Instant;
@@ -55,7 +55,9 @@ pub(super) async fn discover(
     let info =
         ClusterInfo::of(&serde_yaml::from_str(&kubeconfig).map_err(|error| invalid(error.to_string()))?);
     let own = Certificate::parse(&info.authority_pem).map_err(invalid)?.public_key_pin();
-    if !pins.is_empty() && !pins.iter().any(|pin| is_pinned(kubeadm.cluster.world(), pin, &own)) {
+    if !pins.is_empty()
+        && !pins.iter().any(|pin| *pin == own || has_matched_live(kubeadm.cluster.world(), pin))
+    {
         return Err(invalid(format!("none of the public keys {own:?} are pinned")));
     }
     // The first response may have come from anybody.
@@ -63,15 +65,9 @@ pub(super) async fn discover(
     Ok(info)
 }
 
-/// A graded replay has other keys than the live lab, so the work records the hashes that have matched.
-fn is_pinned(world: &World, pin: &str, own: &str) -> bool {
-    let record = format!("kubeadm/{pin}");
-    let matches =
-        pin == own || world.expected_winner(&record).is_some() || world.winners().contains_key(&record);
-    if matches {
-        world.won(record, "matched");
-    }
-    matches
+/// Work of earlier editions lacks the seed of its keys, and lists the hashes that have matched instead.
+fn has_matched_live(world: &World, pin: &str) -> bool {
+    !world.edition().has(Difference::RepeatableKeys) && world.repeat_win(&format!("kubeadm/{pin}"))
 }
 
 async fn wait_for_signature(api: &Api, token: &Token) -> Result<(String, String), String> {

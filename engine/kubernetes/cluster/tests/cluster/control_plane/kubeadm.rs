@@ -146,21 +146,19 @@ fn a_machine_joins_with_a_valid_token_and_hash_and_can_be_reset() {
 }
 
 #[test]
-fn a_replay_with_other_keys_accepts_the_recorded_hash() {
-    let join_with = |seed: u64, recorded: Option<(String, _)>| {
-        with_cluster(seed, spec("v1.36.3", 1), |cluster| async move {
-            let create = "kubeadm token create abcdef.0123456789abcdef --print-join-command";
-            let mut join = on_node(&cluster, "main", create).await;
-            if let Some((recorded, winners)) = recorded {
-                join = recorded;
-                check(&cluster, "new", &join, &["are pinned"]).await;
-                cluster.world().reproduce(cluster.world().edition(), winners);
-            }
-            check(&cluster, "new", &join, &["has joined"]).await;
-            (join, cluster.world().winners())
-        })
-    };
-    join_with(2, Some(join_with(1, None)));
+fn only_work_of_an_earlier_edition_joins_with_a_recorded_hash() {
+    with_cluster(1, spec("v1.36.3", 1), |cluster| async move {
+        let join = on_node(&cluster, "main", "kubeadm token create --print-join-command").await;
+        let (start, _) = join.split_once("sha256:").unwrap();
+        let pin = format!("sha256:{}", "0".repeat(64));
+        let record = format!("kubeadm/{pin}");
+        for (edition, expected) in [("4", "are pinned"), ("3", "has joined")] {
+            let winners = [(record.clone(), "matched".to_owned())].into();
+            cluster.world().reproduce(serde_json::from_str(edition).unwrap(), winners);
+            check(&cluster, "new", &format!("{start}{pin}"), &[expected]).await;
+        }
+        assert!(cluster.world().winners().contains_key(&record));
+    });
 }
 
 #[test]

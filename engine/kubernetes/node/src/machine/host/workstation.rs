@@ -79,6 +79,10 @@ impl Runtime for WorkstationRuntime {
         Some(WORKSTATION)
     }
 
+    fn is_replayed(&self) -> bool {
+        false
+    }
+
     fn instant_steps(&self) -> u32 {
         INSTANT_STEPS
     }

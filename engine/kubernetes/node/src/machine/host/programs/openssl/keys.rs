@@ -11,7 +11,6 @@ use rand::RngCore;
 use super::{
     ProgramError, ProgramResult, failure, number, options, options_and_operands, read, refuse, write,
 };
-use crate::WORKSTATION;
 
 const BITS_DEFAULT: &str = "2048";
 /// Maximum size of the output of `rand`, in bytes.
@@ -101,13 +100,17 @@ fn elliptic(call: &Call<'_>, curve: &str) -> Result<Key, ProgramError> {
 }
 
 fn random_stream(call: &Call<'_>) -> Rng {
-    let series = match call.context.runtime.machine_name() {
-        // A restored lab repeats only the commands on nodes, so a single series would give the same keys again.
-        Some(WORKSTATION) => format!("openssl/{}", call.now()),
-        _ => "openssl".to_owned(),
-    };
+    let mut rng = call.context.random_stream("openssl").unwrap_or_else(|| stream_of_earlier_editions(call));
+    call.context.component.world().secret().stream(&format!("openssl/{}", rng.next_u64()))
+}
+
+fn stream_of_earlier_editions(call: &Call<'_>) -> Rng {
     let world = call.context.component.world();
-    world.secret().stream(&format!("openssl/{}", world.draw(&series).rng.next_u64()))
+    if call.context.runtime.is_replayed() {
+        world.draw("openssl").rng
+    } else {
+        world.draw(&format!("openssl/{}", call.now())).rng
+    }
 }
 
 pub(super) async fn load(call: &Call<'_>, name: Option<&str>) -> Result<Key, ProgramError> {

@@ -43,7 +43,7 @@ pub(super) async fn run(call: &Call<'_>) -> ProgramResult {
         subject.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
     let mut pem = SigningRequest::create(&key, &subject, &extensions).or_else(|why| refuse(call, why))?;
     if options.has("x509") {
-        let terms = sign::terms(call, &options, &pem, extensions)?;
+        let terms = sign::terms(call, &options, &pem, extensions).await?;
         let signed = SigningRequest::parse(&pem).and_then(|request| request.certify(None, &key, terms));
         pem = signed.or_else(|why| refuse(call, why))?;
     } else if options.has("days") {

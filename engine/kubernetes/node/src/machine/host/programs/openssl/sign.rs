@@ -1,9 +1,10 @@
 //! `openssl x509 -req`, which signs a request, and `openssl verify`, which checks the result.
 
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use labkit_pki::{Certificate, Extensions, SigningRequest, Terms};
 use labkit_shell::{Call, Options};
 use labkit_sim::seed::fnv1a;
+use rand::RngCore;
 use x509_parser::num_bigint::BigUint;
 
 use super::config::Config;
@@ -20,7 +21,7 @@ pub(super) async fn run(call: &Call<'_>) -> ProgramResult {
     let options = options(call, values, "CAcreateserial req sha256")?;
     let pem = read(call, options.value("in")).await?;
     let request = SigningRequest::parse(&pem).or_else(|why| refuse(call, why))?;
-    let mut terms = terms(call, &options, &pem, extensions(call, &options).await?)?;
+    let mut terms = terms(call, &options, &pem, extensions(call, &options).await?).await?;
     let signed = match (options.value("CA"), options.value("signkey").or(options.value("key"))) {
         (Some(name), None) => {
             let authority = certificates(call, Some(name)).await?.swap_remove(0);
@@ -42,27 +43,41 @@ pub(super) async fn run(call: &Call<'_>) -> ProgramResult {
     write(call, options.value("out"), certificate).await
 }
 
-/// Returns the terms of `-days` and `-set_serial`. The default serial number is a hash, because a check may run this
-/// command, and must not draw random numbers.
-pub(super) fn terms(
+/// Returns the terms of `-days` and `-set_serial`.
+pub(super) async fn terms(
     call: &Call<'_>,
     options: &Options,
     request: &str,
     extensions: Extensions,
 ) -> Result<Terms, ProgramError> {
-    let (now, days) = (call.now(), number::<i32>(call, options.value("days").unwrap_or("30"))?);
+    let days = number::<i32>(call, options.value("days").unwrap_or("30"))?;
+    let (now, nonce) = date_and_nonce(call).await;
     let end = now.checked_add(SignedDuration::from_hours(24 * i64::from(days))).ok().filter(|_| days >= -1);
     let Some(not_after) = end else { return refuse(call, format!("-days {days} is out of range")) };
     let serial = match options.value("set_serial") {
         Some(text) => number::<u128>(call, text)?.to_be_bytes().to_vec(),
         None => {
             let hashes =
-                (0..3).flat_map(|round| fnv1a(format!("{round}{now}{request}").as_bytes()).to_be_bytes());
+                (0..3).flat_map(|round| fnv1a(format!("{round}{nonce}{request}").as_bytes()).to_be_bytes());
             // The first byte keeps the number positive, and its length the same.
             [0x40].into_iter().chain(hashes).take(SERIAL_MAX).collect()
         }
     };
     Ok(Terms { serial, not_before: now, not_after, extensions })
+}
+
+/// Returns the date of a new certificate, and a text that makes its serial number unique. A replay gets the same ones.
+async fn date_and_nonce(call: &Call<'_>) -> (Timestamp, String) {
+    let now = call.now();
+    let stream = if call.context.is_replayed() { call.context.random_stream("certificate") } else { None };
+    let Some(mut stream) = stream else { return (now, now.to_string()) };
+    let nonce = stream.next_u64();
+    let date = call.context.component.world().repeatable_date(nonce);
+    // In a replay that is early, the next command would find the certificate not valid yet.
+    if date > now {
+        tokio::time::sleep(date.duration_since(now).unsigned_abs()).await;
+    }
+    (date, nonce.to_string())
 }
 
 /// A certificate gets only the extensions of `-extfile`, never those of the request.
