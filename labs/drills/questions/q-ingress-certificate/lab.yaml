@@ -20,8 +20,6 @@ setup:
   - kubectl: create deployment ${app} -n ${ns} --image=shop/web
   - kubectl: expose deployment ${app} -n ${ns} --port=80 --target-port=8080
   - kubectl: create ingress ${app} -n ${ns} --class=nginx --rule='${host}.example.com/*=${app}:80'
-  # The certificate is self-signed, for *.example.com, and valid until 2120. Its key protects nothing outside this lab.
-  # A generated one would differ in a replay from the copy that a student has taken to the workstation.
   - node:
       name: controlplane
       command:
@@ -29,24 +27,8 @@ setup:
           set -e
           mkdir /root/tls
           cd /root/tls
-          cat > ${host}.crt <<EOF
-          -----BEGIN CERTIFICATE-----
-          MIIBOzCB46ADAgECAgEBMAoGCCqGSM49BAMCMBgxFjAUBgNVBAMMDSouZXhhbXBs
-          ZS5jb20wIBcNMjAwMTAxMDAwMDAwWhgPMjEyMDAxMDEwMDAwMDBaMBgxFjAUBgNV
-          BAMMDSouZXhhbXBsZS5jb20wWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAARdu0vJ
-          hz9ARz1R8cWb69SOAQyfoydwe/XKSBOd1UdrkQ3LaVIB9fRUueeDzN69srYqFrB0
-          pnT8fN/tLxvprPPfoxwwGjAYBgNVHREEETAPgg0qLmV4YW1wbGUuY29tMAoGCCqG
-          SM49BAMCA0cAMEQCICKKP4RAqUmVPFz4LGxuffCYH2+ul5771/0vmNGu3aHUAiBn
-          Y3y292XVY1LzgeMacqm6O9HxoIVcYzZW8DcfrZRl9g==
-          -----END CERTIFICATE-----
-          EOF
-          cat > ${host}.key <<EOF
-          -----BEGIN PRIVATE KEY-----
-          MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgNpdzVaM1u7olbV3S
-          wHPQBGX+Zl1bWS/iCYlva43TTIWhRANCAARdu0vJhz9ARz1R8cWb69SOAQyfoydw
-          e/XKSBOd1UdrkQ3LaVIB9fRUueeDzN69srYqFrB0pnT8fN/tLxvprPPf
-          -----END PRIVATE KEY-----
-          EOF
+          openssl ecparam -name prime256v1 -genkey -noout -out ${host}.key
+          openssl req -x509 -new -key ${host}.key -subj '/CN=*.example.com' -addext 'subjectAltName=DNS:*.example.com' -days 365 -out ${host}.crt
           kubectl create configmap trust -n ${ns} --from-file=ca.crt=${host}.crt
   - kubectl: |
       create -n ${ns} -f -

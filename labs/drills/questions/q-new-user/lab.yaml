@@ -39,17 +39,23 @@ tasks:
       - id: saved
         title: {en: The file has the user's certificate, ko: 파일에 사용자의 인증서가 있다}
         points: 1
-        # The authority has another key in a replay, so a certificate that came from the workstation would not verify.
         exec:
           in: node/controlplane
-          command: openssl x509 -in /root/${user}.crt -noout -issuer | grep -q 'CN=kubernetes$' && openssl x509 -in /root/${user}.crt -noout -subject
+          command: openssl verify -CAfile /etc/kubernetes/pki/ca.crt /root/${user}.crt && openssl x509 -in /root/${user}.crt -noout -subject
           output: {contains: "CN=${user}-${number}"}
       - id: lifetime
         title: {en: It is valid for the required time, ko: 유효 기간이 맞다}
         points: 1
-        changed:
-          of: certificatesigningrequest/${user}
-          to: {spec: {expirationSeconds: "${seconds}"}, status: {certificate: {$not: null}}}
+        exec:
+          in: node/controlplane
+          command: |
+            set -e
+            openssl x509 -in /root/${user}.crt -noout
+            read_date() { date +%s -d "$(openssl x509 -in /root/${user}.crt -noout $1 | cut -d= -f2)"; }
+            start=$(read_date -startdate)
+            end=$(read_date -enddate)
+            echo "valid for $((end - start)) seconds"
+          output: {contains: "valid for ${seconds} seconds"}
       - id: access
         title: {en: The user can view only that namespace, ko: 사용자가 그 네임스페이스만 조회할 수 있다}
         points: 2
