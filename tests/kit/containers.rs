@@ -1,7 +1,6 @@
 //! The checks that look into containers and nodes: `logs`, `reach` and `exec`.
 
-use labkit_replay::GradeOptions;
-use labkit_replay::grade::grade_and_record;
+use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_reports::report::Report;
 use serde_json::{Value, json};
 
@@ -216,7 +215,8 @@ fn the_checks_leave_no_trace() {
     let run = |mode: &str, checks: &[String]| -> (Report, Value) {
         let checks: Vec<&str> = checks.iter().map(String::as_str).collect();
         let lab = lab_from_yaml(&cluster(mode), SETUP, &task(&checks), &steps);
-        let (report, recording) = grade_and_record(&lab, &lab.solution, &GradeOptions::default());
+        let recording = Grading::of(&lab, &lab.solution, &GradeOptions::default()).run(Keep::History);
+        let report = recording.report.clone();
         let trace = recording
             .trace
             .iter()

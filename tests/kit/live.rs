@@ -156,23 +156,17 @@ fn keeps() -> LabFolder {
 }
 
 #[test]
-fn a_task_ends_when_its_always_checks_have_held_long_enough() {
+fn a_task_ends_when_its_always_checks_will_hold_long_enough() {
     in_session(&keeps(), Pace::Wall, 1, async |session| {
         let etcdctl = session.cluster().etcd_client("etcdctl");
-        etcdctl.put(PutRequest::new("a", "x")).await.unwrap();
-        session.fast_forward(LabDuration::seconds(30)).await.unwrap();
         let held = session.check().await;
-        assert_eq!(session.task().id, "one", "only half of the time has passed");
         assert_eq!(verdicts(&held)[1], ("kept".to_owned(), Verdict::SoFar));
 
         etcdctl.put(PutRequest::new("b", "y")).await.unwrap();
+        etcdctl.put(PutRequest::new("a", "x")).await.unwrap();
         session.fast_forward(LabDuration::seconds(1)).await.unwrap();
         assert_eq!(verdicts(&session.check().await)[1], ("kept".to_owned(), Verdict::Failed));
         etcdctl.put(PutRequest::new("b", "x")).await.unwrap();
-        session.fast_forward(LabDuration::seconds(50)).await.unwrap();
-        session.check().await;
-        assert_eq!(session.task().id, "one", "its time window started again");
-        session.fast_forward(LabDuration::seconds(11)).await.unwrap();
         assert_eq!((session.check().await.points, session.task().id.as_str()), (2, "two"));
 
         for key in ["a", "b"] {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_course::LabFolder;
-use labkit_replay::{GradeOptions, grade, grade_with_excerpt};
+use labkit_replay::{GradeOptions, Grading, Keep, grade};
 use labkit_reports::picture::{Excerpt, FrameKind, Part, Picture, Selection};
 
 use crate::{lab, lab_from_yaml};
@@ -15,7 +15,7 @@ fn options() -> GradeOptions {
 }
 
 fn excerpt(lab: &LabFolder) -> Excerpt {
-    grade_with_excerpt(lab, &lab.solution, &options()).1
+    Grading::of(lab, &lab.solution, &options()).run(Keep::Picture).into_excerpt(lab, &options()).1
 }
 
 fn select(excerpt: &Excerpt, options: &str) -> Picture {
@@ -32,7 +32,8 @@ fn history<'a>(picture: &'a Picture, prefix: &str) -> Vec<&'a Part> {
 #[test]
 fn a_check_selects_all_thirteen_arrows_and_the_report_stays_the_same() {
     let lab = lab("session-4/thirteen-arrows");
-    let (report, excerpt) = grade_with_excerpt(&lab, &lab.solution, &options());
+    let (report, excerpt) =
+        Grading::of(&lab, &lab.solution, &options()).run(Keep::Picture).into_excerpt(&lab, &options());
     assert!(report == grade(&lab, &lab.solution, &options()));
     let picture = select(&excerpt, "check=arrows");
     let arrows: Vec<_> = picture.frames.iter().filter(|frame| frame.kind.is_message()).collect();

@@ -87,7 +87,7 @@ fn played(lab: &LabFolder, play: u64) -> (Report, Submission) {
             let pause = Duration::from_millis(student.rng.gen_range(0..5_000));
             tokio::time::sleep(if break_after == Some(action) { BREAK } else { pause }).await;
         }
-        let (report, exported) = (student.session.check().await, student.session.export().await);
+        let (report, exported) = (student.session.check_at_rest().await, student.session.export().await);
         let saved = serde_json::to_vec(&student.session.snapshot(0)).unwrap();
         let saved = labkit_course::MemoryFiles([("submission.yaml".to_owned(), saved)].into());
         let mut converted = labkit_live::session::load_submission(&saved, "", student.session.lab()).unwrap();

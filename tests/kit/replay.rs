@@ -12,8 +12,7 @@ use labkit_course::{LabFolder, MemoryFiles, Submission};
 use labkit_live::session::{Session, load_submission};
 use labkit_notation::diagnostic::render_plain;
 use labkit_notation::duration::LabDuration;
-use labkit_replay::GradeOptions;
-use labkit_replay::grade::grade_and_record;
+use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_reports::report::Report;
 use labkit_sim::Pace;
 use labkit_text::Language;
@@ -267,7 +266,8 @@ fn a_compaction_at_the_current_revision_is_repeated_after_more_or_fewer_writes()
         etcdctl.compact(put.header.revision).await.unwrap();
     });
     for count in [1, 3] {
-        let (_, recording) = grade_and_record(&with_writes(count), &submission, &GradeOptions::default());
+        let recording =
+            Grading::of(&with_writes(count), &submission, &GradeOptions::default()).run(Keep::History);
         assert_eq!(json!(recording.store)["oldest"], 1 + count + 2);
     }
 }

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use labkit_course::{MemoryFiles, load_lab};
-use labkit_replay::GradeOptions;
-use labkit_replay::grade::{grade_and_record, grade_until};
+use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_reports::report::{CheckReport, Report, Verdict};
 
 use crate::grade_solution;
@@ -71,7 +70,8 @@ fn lease_renewals_rarely_wake_a_check_and_a_write_does_at_once() {
     let tasks = crate::task(&["throughout: task, resource: {of: {kind: ConfigMap, name: a}, absent: true}"]);
     let steps = " [{wait: 205s}, {kubectl: create configmap a}, {wait: 10ms}, {kubectl: delete configmap a}]";
     let lab = crate::lab_from_yaml(cluster, " []", &tasks, steps);
-    let (report, recording) = grade_and_record(&lab, &lab.solution, &GradeOptions::default());
+    let recording = Grading::of(&lab, &lab.solution, &GradeOptions::default()).run(Keep::History);
+    let report = recording.report.clone();
     assert_eq!(only(&report).verdict, Verdict::Failed);
     let idle = recording.trace.iter().filter(|record| (100..200).contains(&record.at.as_secs()));
     let reads = idle.filter(|record| &*record.from == "grader").count();
@@ -180,7 +180,12 @@ fn steps_after_the_deadline_fail() {
     let lab = load_lab(&MemoryFiles(files.into()), "").unwrap();
     let mut submission = lab.start.clone();
     submission.steps = vec![serde_json::from_str(r#"{"wait": "40s"}"#).unwrap(); 3];
-    let report = grade_until(&lab, &submission, &GradeOptions::default(), Duration::from_secs(60));
+    let report = Grading {
+        until: Duration::from_secs(60),
+        ..Grading::of(&lab, &submission, &GradeOptions::default())
+    }
+    .run(Keep::Report)
+    .report;
     let errors: Vec<Option<&str>> = report.steps[1..].iter().map(|step| step.error.as_deref()).collect();
     let late = Some("the run has reached its time limit of 1m0s");
     assert_eq!(errors, [None, late, late]);

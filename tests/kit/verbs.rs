@@ -258,7 +258,7 @@ fn a_skewed_clock_affects_timestamps_but_not_leases() {
         title: {en: W, ko: 경}
         points: 1
         trace: {order: [{kind: ClockDrift, text: prober found high clock drift}]}
-      - {id: ready, title: {en: R, ko: 준}, points: 1, resource: {of: {kind: Node, name: worker1}, object: {status: {conditions: [{type: Ready, status: 'True'}]}}}}
+      - {id: ready, title: {en: R, ko: 준}, points: 1, atRest: false, resource: {of: {kind: Node, name: worker1}, object: {status: {conditions: [{type: Ready, status: 'True'}]}}}}
       - id: renewed
         title: {en: L, ko: 리}
         points: 1

@@ -10,8 +10,7 @@ use labkit_course_files::{SelectedLab, is_authors, read_submission, require_subm
 use labkit_grader::Assignment;
 use labkit_handout::require_checks;
 use labkit_live::BestScore;
-use labkit_replay::grade::RunHistory;
-use labkit_replay::{GradeOptions, grade, grade_with_history};
+use labkit_replay::{GradeOptions, Grading, Keep, RunHistory, grade};
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_write, write_atomically};
@@ -174,7 +173,8 @@ impl GradedSubmission {
         };
         let replay = |options: &GradeOptions| {
             if with_history {
-                let (report, history) = grade_with_history(lab, &self.submission, options);
+                let (report, history) =
+                    Grading::of(lab, &self.submission, options).run(Keep::History).into_history(lab, options);
                 (report, Some(history))
             } else {
                 (grade(lab, &self.submission, options), None)

@@ -5,7 +5,7 @@
 
 use std::fs::{self, File};
 
-use labkit_replay::grade::Recording;
+use labkit_replay::GradedRun;
 use labkit_reports::report::Report;
 use labkit_test_host::is_blessing;
 use serde_json::{Value, json};
@@ -16,7 +16,7 @@ use crate::files::{lab_folders, lab_name};
 /// The file has one line for each lab, in the order of their folders.
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/course/digests.txt");
 
-pub fn check(lab: &str, report: &Report, recording: &Recording) {
+pub fn check(lab: &str, report: &Report, recording: &GradedRun) {
     let found = format!("{lab:24} {}", digests(report, recording));
     if is_blessing() {
         record(&found);
@@ -43,7 +43,7 @@ fn record(line: &str) {
     fs::write(FILE, lines.join("\n") + "\n").unwrap();
 }
 
-fn digests(report: &Report, recording: &Recording) -> String {
+fn digests(report: &Report, recording: &GradedRun) -> String {
     let mut report = json!(report);
     remove_prose(&mut report);
     let trace = recording.trace.iter().map(|record| {

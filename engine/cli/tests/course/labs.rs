@@ -3,8 +3,7 @@
 use labkit_course::LabFolder;
 use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, lint_with};
-use labkit_replay::GradeOptions;
-use labkit_replay::grade::grade_and_record;
+use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_sim::Pace;
 use labkit_test_host::seeds;
 
@@ -25,7 +24,8 @@ pub fn add_to(cases: &mut Cases) {
 fn check_solution(lab: &LabFolder) {
     let options =
         GradeOptions { seed: 1, trusted: true, submission: "solution".into(), ..GradeOptions::default() };
-    let (report, recording) = grade_and_record(lab, &lab.solution, &options);
+    let recording = Grading::of(lab, &lab.solution, &options).run(Keep::History);
+    let report = recording.report.clone();
     assert_eq!(report.bugs, [""; 0]);
     assert!(report.passed(), "failed checks: {:?}", report.failed());
     digests::check(lab.name(), &report, &recording);

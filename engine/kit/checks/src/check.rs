@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
 use labkit_notation::duration::LabDuration;
 use labkit_notation::objects::{ObjectRef, collect_events};
+use labkit_run::state::Run;
 use labkit_run::{Secrets, verbs};
 use labkit_text::Text;
 use schemars::JsonSchema;
@@ -26,8 +28,7 @@ pub enum Period {
 
 verbs! {
     /// A check has exactly one verb, its points, and at most one of eventually, always, never, throughout and sometime.
-    /// If none of these is set, an outcome such as runs gets 60 seconds to settle, and other checks are evaluated once, at
-    /// the end of the task.
+    /// A task is judged when its cluster has come to rest, and a state such as runs has to last for two minutes.
     pub struct Check ("check") does CheckVerb {
         /// A short name, unique in its task.
         #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -58,10 +59,15 @@ verbs! {
         /// Awards points for each condition that holds, even if others fail.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub partial: bool,
-        /// The check must hold at least once within this duration.
+        /// Whether the check has to keep holding when the cluster is left alone. That is the default for checks of objects
+        /// and pods. Set it to false for a state that is meant to pass: the check then counts at the end of the task, or
+        /// within its `eventually`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub at_rest: Option<bool>,
+        /// The check gets this much time to become true, even if the cluster comes to rest earlier.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub eventually: Option<LabDuration>,
-        /// The check must hold continuously for this duration.
+        /// The check must hold continuously for this duration. For an outcome, it begins when the outcome first holds.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub always: Option<LabDuration>,
         /// The check must not hold at any point within this duration.
@@ -228,6 +234,11 @@ impl Check {
             Input::Containers => Some(Duration::from_secs(1)),
             Input::State | Input::Store | Input::ComponentMessages | Input::AllMessages => None,
         }
+    }
+
+    /// See [`CheckVerb::deciding_state`].
+    pub(crate) fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
+        if self.during.is_some() { None } else { self.verb().1.deciding_state(run) }
     }
 
     /// Whether the check looks at the messages of its task.

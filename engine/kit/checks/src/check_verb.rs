@@ -50,6 +50,11 @@ pub trait CheckVerb: Send + Sync {
         false
     }
 
+    /// Whether the check is about a state of objects or pods, as opposed to something that happens. It then has to last.
+    fn is_state(&self) -> bool {
+        false
+    }
+
     /// Reads the new writes of the task, which a live lab then drops.
     fn read_writes(&self, _run: &Run) {}
 

@@ -31,6 +31,11 @@ macro_rules! combination {
                     .unwrap_or(Input::State)
             }
 
+            fn is_state(&self) -> bool {
+                let mut conditions = self.0.iter().filter(|part| !part.has_trial()).peekable();
+                conditions.peek().is_some() && conditions.all(Check::must_last)
+            }
+
             fn is_outcome(&self) -> bool {
                 true
             }

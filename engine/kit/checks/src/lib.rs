@@ -5,6 +5,7 @@
 //! - `combined`, `trial`: the verbs that contain other checks. `completion`, `when` and `may_change` expand short forms.
 //! - `says`: the sentences of a lab's author. `task`: [`Task`] and its hints.
 //! - `timing`: evaluates a check over time. `work_ahead`: does so for the next task. `verdicts`: turns results into points.
+//! - `rest`: judges a task by what becomes of its cluster if nobody touches it.
 //! - [`trial_run`]: carries out a trial in a second cluster. `program_trial` and `tested_program` do so for a program.
 //!
 //! Invariants: a live lab and grading use the same verdicts. A student's mistake fails a check, and is never an error.
@@ -16,6 +17,7 @@ mod completion;
 mod may_change;
 mod message_pattern;
 mod program_trial;
+mod rest;
 mod says;
 mod task;
 mod tested_program;
@@ -33,13 +35,14 @@ pub use completion::Settling;
 pub use may_change::MAY_CHANGE;
 pub use message_pattern::MessagePattern;
 pub use program_trial::start_with_seed;
+pub use rest::{REST_PERIOD, REST_WAIT_MAX, judge_at_rest, last_in_copy};
 pub use task::{Hint, Task, YOUR_TURN};
 pub use tested_program::{Tested, baseline};
-pub use timing::{Judgement, LIVE_READ_INTERVAL, Watch, begin_checks, watch};
+pub use timing::{Judgement, LIVE_READ_INTERVAL, Watches, begin_checks};
 pub use trial::{Ground, Inputs, TrialCheck};
 pub use verbs::answer::{
     AnswerCheck, AnswerForm, AnswerType, QuestionForm, WRITTEN_MAX, as_text_list, earlier_wrong_answers,
 };
 pub use verbs::cel::CelCheck;
-pub use verdicts::{failed_check, judge_at_end, judge_now, judge_once, verdicts};
+pub use verdicts::{failed_check, judge_after_windows, judge_now, judge_once, verdicts};
 pub use work_ahead::WorkAhead;

@@ -1,8 +1,10 @@
 //! A task of a lab: its setup, its faults, its checks and its hints.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use labkit_notation::duration::LabDuration;
+use labkit_run::state::Run;
 use labkit_steps::Step;
 use labkit_steps::faults::FaultSpec;
 use labkit_text::{Language, Text, from_string_or_mapping, text, with_languages};
@@ -58,6 +60,27 @@ impl Task {
     /// Whether the task has no setup, no faults and no rules, so that it makes no difference when a student opens it.
     pub fn begins_quietly(&self) -> bool {
         self.setup.is_empty() && self.faults.is_empty() && !self.checks.iter().any(Check::is_rule)
+    }
+
+    /// Whether some faults of the current task are still to be injected, or its minimum time has not passed.
+    pub fn is_in_progress(&self, run: &Run) -> bool {
+        !self.time_left(run).is_zero() || self.has_pending_fault(run)
+    }
+
+    /// Waits while the task is [in progress](Task::is_in_progress). This ends, because every trigger has a time limit.
+    pub async fn await_schedule(&self, run: &Run) {
+        while self.has_pending_fault(run) {
+            run.wait_for_change(run.change_count()).await;
+        }
+        run.sleep_until(run.now() + self.time_left(run)).await;
+    }
+
+    fn has_pending_fault(&self, run: &Run) -> bool {
+        self.faults.iter().any(|fault| !run.was_attempted(&fault.id))
+    }
+
+    fn time_left(&self, run: &Run) -> Duration {
+        self.lasts.map_or(Duration::ZERO, |lasts| (run.task_start().at + lasts.0).saturating_sub(run.now()))
     }
 
     /// Whether the cluster gets time to react to the task's last step.

@@ -16,6 +16,7 @@ use tokio::time::Instant;
 use crate::check::{Check, Timing};
 use crate::check_verb::Input;
 use crate::task::Task;
+use crate::verbs::outcomes::SETTLING_TIME;
 
 /// How often [`follow_trace`] looks at the trace, and the number of new records after which it evaluates the checks. The
 /// trace keeps 200,000.
@@ -36,10 +37,14 @@ pub struct Judgement {
     pub violated_after: Option<Duration>,
     /// The author's sentence about a failure.
     pub sentence: Option<Text>,
+    /// Whether the verdict stays, whatever becomes of the cluster.
+    pub is_final: bool,
 }
 
-/// Evaluates a check in the background until its verdict is final. Used for `throughout` and `sometime`, and for `always`
-/// and `never` in live labs.
+/// The watches of a task, by the ids of their checks.
+pub type Watches = BTreeMap<String, Watch>;
+
+/// Evaluates `throughout` or `sometime` in the background until its verdict is final.
 #[derive(Debug, Clone)]
 pub struct Watch {
     verdict: Arc<Mutex<Option<Judgement>>>,
@@ -53,10 +58,23 @@ struct AbortOnDrop(AbortHandle);
 pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
     match check.timing() {
         Timing::AtTheEnd | Timing::Throughout | Timing::Sometime => evaluate_once(run, check).await,
-        Timing::Eventually(span) => evaluate_until(run, check, span.0, true).await,
-        Timing::Always(span) => lasting(run, check, evaluate_until(run, check, span.0, false).await).await,
+        Timing::Eventually(span) => {
+            let judged = evaluate_until(run, check, span.0, true).await;
+            Judgement { is_final: check.at_rest == Some(false), ..judged }
+        }
+        Timing::Always(span) => {
+            if check.settles {
+                let first = evaluate_until(run, check, SETTLING_TIME.0, true).await;
+                if !first.passed {
+                    return first;
+                }
+            }
+            let judged = lasting(run, check, evaluate_until(run, check, span.0, false).await).await;
+            Judgement { is_final: !check.must_last(), ..judged }
+        }
         Timing::Never(span) => {
-            lasting(run, check, negated(evaluate_until(run, check, span.0, true).await)).await
+            let judged = lasting(run, check, negated(evaluate_until(run, check, span.0, true).await)).await;
+            Judgement { is_final: true, ..judged }
         }
     }
 }
@@ -90,7 +108,7 @@ async fn evaluate(run: &Arc<Run>, check: &Check) -> CheckResult {
 }
 
 /// Starts what the checks of the task that has just begun need in the background. Returns the watches by check id.
-pub fn begin_checks(run: &Arc<Run>, task: &Task, unread_time_max: Duration) -> BTreeMap<String, Watch> {
+pub fn begin_checks(run: &Arc<Run>, task: &Task, unread_time_max: Duration) -> Watches {
     follow_writes(run, &task.checks);
     follow_trace(run, task, unread_time_max);
     task.answer_checks().for_each(|answer| answer.start_measuring(run));
@@ -128,16 +146,14 @@ pub(super) fn watch_until_achieved(run: &Arc<Run>, check: Check) -> Watch {
 }
 
 /// Starts to watch a check until its verdict is final.
-pub fn watch(run: &Arc<Run>, check: &Check) -> Watch {
+fn watch(run: &Arc<Run>, check: &Check) -> Watch {
     let verdict = Arc::new(Mutex::new(None));
     let component = run.component().clone();
     let (run, check, slot) = (run.clone(), check.clone(), verdict.clone());
-    let is_negated = matches!(check.timing(), Timing::Never(_));
-    let ends_when_it_holds = is_negated || check.timing() == Timing::Sometime;
+    let ends_when_it_holds = check.timing() == Timing::Sometime;
     let task = component.spawn(async move {
         let judged = evaluate_until(&run, &check, Duration::MAX, ends_when_it_holds).await;
-        let passed = judged.passed != is_negated;
-        let judged = Judgement { passed, violated_after: Some(time_in_task(&run, &judged)), ..judged };
+        let judged = Judgement { violated_after: Some(time_in_task(&run, &judged)), ..judged };
         // The violation counts at once. Its sentence may have to wait for the API server.
         *slot.lock() = Some(judged.clone());
         let judged = lasting(&run, &check, judged).await;
@@ -190,7 +206,7 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds:
     let mut evaluated = None;
     loop {
         let seen = run.change_count();
-        let state = check.verb().1.deciding_state(run).filter(|_| check.during.is_none());
+        let state = check.deciding_state(run);
         if state.is_none() || state != evaluated || Instant::now() >= deadline {
             let result = evaluate(run, check).await;
             if result.holds() == holds || Instant::now() >= deadline {
@@ -205,7 +221,7 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds:
 
 pub(crate) fn judgement(run: &Run, result: CheckResult) -> Judgement {
     let (passed, at, task_began) = (result.holds(), run.now(), run.task_start_date());
-    Judgement { result, passed, at, task_began, violated_after: None, sentence: None }
+    Judgement { result, passed, at, task_began, violated_after: None, sentence: None, is_final: false }
 }
 
 /// Adds the time and the author's sentence to the violation of a check that had to hold for some time.
@@ -225,7 +241,7 @@ fn time_in_task(run: &Run, judged: &Judgement) -> Duration {
 impl Watch {
     /// Returns the first violation, or the first moment at which a `sometime` check has held.
     pub fn final_verdict(&self) -> Option<Judgement> {
-        self.verdict.lock().clone()
+        self.verdict.lock().clone().map(|judged| Judgement { is_final: true, ..judged })
     }
 }
 

@@ -18,11 +18,12 @@ use serde_json::json;
 
 use crate::check::Check;
 use crate::program_trial;
+use crate::rest::judge_workloads;
 use crate::task::Task;
 use crate::tested_program::Tested;
-use crate::timing::begin_checks;
+use crate::timing::{Judgement, begin_checks};
 use crate::trial::{NodeFile, TrialCheck};
-use crate::verdicts::{judge_at_end, verdicts};
+use crate::verdicts::{judge_after_windows, verdicts};
 
 /// The longest time for the steps and checks of a trial, in its own world.
 const MINUTES_MAX: u64 = 15;
@@ -197,11 +198,14 @@ pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<Tested<'
     }
     let limit = Duration::from_secs(MINUTES_MAX * 60);
     let mut is_played_out = false;
-    let checks = steps_and_checks(run, trial, tested.as_ref(), &mut is_played_out);
-    let checks = tokio::time::timeout(limit, checks).await;
-    let too_long =
-        |_| Err(text!("the trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it"));
-    let checks = checks.unwrap_or_else(too_long);
+    let task = Task { checks: trial.checks.clone(), ..Task::default() };
+    let checks = steps_and_checks(run, trial, &task, tested.as_ref(), &mut is_played_out);
+    let checks = match tokio::time::timeout(limit, checks).await {
+        Ok(Ok(judged)) if tested.is_some() => Ok(verdicts(&task, judged)),
+        Ok(Ok(judged)) => Ok(verdicts(&task, judge_workloads(run, &task, judged).await)),
+        Ok(Err(why)) => Err(why),
+        Err(_) => Err(text!("the trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it")),
+    };
     let failed =
         checks.iter().flatten().find(|check| check.verdict == Verdict::Failed).map(CheckReport::actual_text);
     let end = tested.as_ref().and_then(|tested| run.cluster.programs().end(tested.name));
@@ -245,13 +249,13 @@ pub async fn set_up(run: &Arc<Run>, steps: &[Step]) -> Result<(), Text> {
 async fn steps_and_checks(
     run: &Arc<Run>,
     trial: &TrialCheck,
+    task: &Task,
     tested: Option<&Tested<'_>>,
     is_played_out: &mut bool,
-) -> Result<Vec<CheckReport>, Text> {
+) -> Result<Vec<Judgement>, Text> {
     set_up(run, &trial.setup).await?;
-    let task = Task { checks: trial.checks.clone(), ..Task::default() };
     run.begin_task();
-    let watches = begin_checks(run, &task, Duration::MAX);
+    let watches = begin_checks(run, task, Duration::MAX);
     if let Some(tested) = tested {
         tested.start().await?;
     }
@@ -282,8 +286,8 @@ async fn steps_and_checks(
             tested.catch_up().await;
         }
     }
-    let judge = async || verdicts(&task, judge_at_end(run, &task, &watches).await);
-    let have_passed = |checks: &[CheckReport]| checks.iter().all(|check| check.verdict.is_good());
+    let judge = async || judge_after_windows(run, task, &watches).await;
+    let have_passed = |checks: &[Judgement]| checks.iter().all(|check| check.passed);
     match tested {
         Some(tested) => tested.settle().await,
         None if task.has_check_that_settles() => await_reaction(run).await,

@@ -16,11 +16,11 @@ use serde_json::Value;
 use crate::check::{Check, Timing};
 use crate::program_trial::failed_version;
 use crate::task::Task;
-use crate::timing::{Judgement, Watch, evaluate_once, judge, judgement};
+use crate::timing::{Judgement, Watches, evaluate_once, judge, judgement};
 use crate::trial_run::PROGRAM_ERROR;
 
 /// Evaluates a check at this moment, unless its watch has a final verdict.
-pub async fn judge_once(run: &Arc<Run>, check: &Check, watches: &BTreeMap<String, Watch>) -> Judgement {
+pub async fn judge_once(run: &Arc<Run>, check: &Check, watches: &Watches) -> Judgement {
     match foregone(run, check).or_else(|| watches.get(&check.id)?.final_verdict()) {
         Some(judged) => judged,
         None => evaluate_once(run, check).await,
@@ -42,17 +42,17 @@ fn foregone(run: &Run, check: &Check) -> Option<Judgement> {
         );
         CheckResult::one(false, "", actual)
     };
-    Some(Judgement { sentence: Some(result.actual.clone()), ..judgement(run, result) })
+    Some(Judgement { sentence: Some(result.actual.clone()), is_final: true, ..judgement(run, result) })
 }
 
 /// Evaluates all checks of a task at this moment.
-pub async fn judge_now(run: &Arc<Run>, task: &Task, watches: &BTreeMap<String, Watch>) -> Vec<Judgement> {
+pub async fn judge_now(run: &Arc<Run>, task: &Task, watches: &Watches) -> Vec<Judgement> {
     judge_rest(run, task, watches, BTreeMap::new()).await
 }
 
-/// Evaluates a task at its end: first the checks with a time window, all at once, then the others. The window of an
+/// Evaluates a task after a script's last step: first the checks with a time window, all at once, then the others. The window of an
 /// outcome begins when the checks in its `after` have settled, so that it does not pass on the pods of an old version.
-pub async fn judge_at_end(run: &Arc<Run>, task: &Task, watches: &BTreeMap<String, Watch>) -> Vec<Judgement> {
+pub async fn judge_after_windows(run: &Arc<Run>, task: &Task, watches: &Watches) -> Vec<Judgement> {
     let has_window = |check: &Check| {
         matches!(check.timing(), Timing::Eventually(_) | Timing::Always(_) | Timing::Never(_))
             // Only work that was done ahead gives such a check a watch.
@@ -104,7 +104,7 @@ async fn with_sentences(run: &Run, task: &Task, mut all: Vec<Judgement>) -> Vec<
 async fn judge_rest(
     run: &Arc<Run>,
     task: &Task,
-    watches: &BTreeMap<String, Watch>,
+    watches: &Watches,
     mut known: BTreeMap<String, Judgement>,
 ) -> Vec<Judgement> {
     let (mut all, mut good) = (Vec::new(), BTreeSet::new());
@@ -155,7 +155,7 @@ pub fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> {
 }
 
 fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
-    let Judgement { result, passed, at, task_began, violated_after, sentence } = judged;
+    let Judgement { result, passed, at, task_began, violated_after, sentence, .. } = judged;
     let has_program_error = check.trial.is_some() && result.evidence[PROGRAM_ERROR] == true;
     let earned = check
         .answer

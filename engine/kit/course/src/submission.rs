@@ -113,10 +113,15 @@ pub struct Played {
 }
 
 /// A task that the student started.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct PlayedTask {
     pub id: String,
+    /// The time that the task's setup took.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "labkit_notation::duration::optional_recorded")]
+    #[schemars(with = "Option<SkippedTime>")]
+    pub setup: Option<LabDuration>,
     /// Time from the start of the task to its end.
     #[serde(deserialize_with = "labkit_notation::duration::recorded")]
     #[schemars(with = "SkippedTime")]
@@ -221,7 +226,8 @@ impl Submission {
     /// The duration of the recorded run, or zero if the submission was written by hand.
     pub fn played_time(&self) -> Duration {
         let tasks = self.played.iter().flat_map(|played| &played.tasks);
-        let times = tasks.flat_map(|task| [task.lasted.0, task.pause.unwrap_or_default().0]);
+        let times =
+            tasks.flat_map(|task| [task.setup, Some(task.lasted), task.pause]).flatten().map(|time| time.0);
         times.fold(Duration::ZERO, Duration::saturating_add)
     }
 

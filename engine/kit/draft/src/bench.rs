@@ -5,7 +5,7 @@ use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
 use labkit_lint::effect::Effect;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::to_compact_yaml;
-use labkit_replay::grade::{for_verdicts, grade_and_observe, steps_by_task};
+use labkit_replay::{GradedRun, Grading, Keep, for_verdicts, steps_by_task};
 use labkit_reports::report::Report;
 use labkit_steps::Step;
 use labkit_text::{Language, Text, text};
@@ -271,7 +271,8 @@ impl Trial {
         let wait: Step = serde_json::from_value(json!({"wait": SETTLING_TIME})).expect("the step is valid");
         let own = own.into_iter().chain([wait]).map(|step| Step { task: Some(id.clone()), ..step });
         let submission = Submission { steps: earlier.chain(own).collect(), ..self.lab.solution.clone() };
-        let (report, observation) = grade_and_observe(&self.lab, &submission, &for_verdicts("draft", 1));
+        let GradedRun { report, observation, .. } =
+            Grading::of(&self.lab, &submission, &for_verdicts("draft", 1)).run(Keep::Observation);
         let has_passed = |number: usize| {
             let mut checks = report.tasks[self.index].checks.iter();
             checks.any(|check| check.id == format!("try-{number}") && check.verdict.is_good())

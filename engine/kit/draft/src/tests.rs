@@ -3,7 +3,7 @@
 use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
 use labkit_lint::executor::in_order;
 use labkit_lint::{LintOptions, lint_with};
-use labkit_replay::grade::{grade, trusted};
+use labkit_replay::{grade, trusted};
 use labkit_steps::Step;
 use labkit_text::Language;
 use serde_json::json;

@@ -12,7 +12,7 @@ use std::time::Duration;
 use labkit_course::{LabFolder, MemoryFiles};
 use labkit_operator_trials::process_tree::Usage;
 use labkit_operator_trials::{Bench, BenchOptions, Findings, JOBS, PATIENCE_SECONDS, Selection, try_lab};
-use labkit_replay::grade::empty;
+use labkit_replay::report::empty;
 use labkit_reports::report::{Outcome, Work};
 use labkit_run::program_cases::GRADING_SEEDS;
 use labkit_sim::Seed;

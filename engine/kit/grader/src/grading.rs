@@ -5,7 +5,7 @@ use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
 use labkit_course::LabFolder;
-use labkit_replay::grade::empty;
+use labkit_replay::report::empty;
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
 use labkit_text::text;
 use parking_lot::Mutex;

@@ -14,7 +14,7 @@ use labkit_course::{Files, LabFolder, MemoryFiles, Submission};
 use labkit_live::session::{load_submission, newer_release_of};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::decode;
-use labkit_replay::{GradeOptions, grade, grade_with_excerpt, summarize_work};
+use labkit_replay::{GradeOptions, Grading, Keep, grade, summarize_work};
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::{Outcome, Report};
 use labkit_text::{Language, Text, text};
@@ -250,7 +250,7 @@ fn replay(lab: &LabFolder, submission: &Submission, request: GradeRequest, limit
     let (mut report, excerpt) = request.assignment.grade(lab, submission, options, |options| {
         // Each replay has the full time.
         let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
-        grade_with_excerpt(lab, submission, options)
+        Grading::of(lab, submission, options).run(Keep::Picture).into_excerpt(lab, options)
     });
     let picture = player::pack(&excerpt);
     let work = summarize_work(lab, submission, &report);

@@ -9,8 +9,7 @@ use labkit_checks::Timing;
 use labkit_course::page::{Block, Page, by_task};
 use labkit_course::{ApiVersion, LabFolder, Submission, kubeadm};
 use labkit_live::session::task_needs;
-use labkit_replay::grade::{for_verdicts, grade_and_observe};
-use labkit_replay::{Observation, grade};
+use labkit_replay::{GradedRun, Grading, Keep, Observation, for_verdicts, grade};
 use labkit_reports::report::{GapReport, Pasted, Report, Verdict};
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
@@ -241,7 +240,8 @@ fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) -
     let graded = executor::map(executor, &jobs, |&(seed, index)| {
         let Own { name, submission, .. } = &all[index];
         let report = if (seed, index) == (SEED, solution) {
-            let (report, observation) = grade_and_observe(lab, submission, &for_verdicts(name, seed));
+            let GradedRun { report, observation, .. } =
+                Grading::of(lab, submission, &for_verdicts(name, seed)).run(Keep::Observation);
             runs.lock().solved = observation;
             report
         } else {

@@ -4,8 +4,7 @@
 use labkit_course::drills::{Catalogue, Drill, folder_of};
 use labkit_course::{LabFolder, Submission, load_lab};
 use labkit_notation::diagnostic::render_plain;
-use labkit_replay::grade;
-use labkit_replay::grade::trusted;
+use labkit_replay::{grade, trusted};
 use labkit_reports::report::Report;
 use labkit_steps::Step;
 use labkit_text::{Language, Text, text};

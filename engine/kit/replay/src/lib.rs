@@ -1,27 +1,39 @@
-//! Grades a submission: boots the lab's cluster in virtual time, replays the steps, evaluates the checks and writes the report.
+//! Plays work and judges it. A live lab, its resume and its grading all use the one player and the one judge.
 //!
-//! - [`grade`](mod@grade): a whole run. `setup` and `task_replay`: its parts. `sources`: the tasks that need only a program's source.
-//! - `dates`, `webhooks`: give a replay what the live lab took from outside.
+//! - `player`: when each step runs. `judge`: the final verdicts of a task. `setup`: how a lab and a task begin.
+//! - `replay`: plays work in a new cluster. `sources`: the tasks that need only a program's source.
+//! - `grade`: a whole graded run, with its `options`, its `report`, and what `graded_run` keeps of it.
+//! - `webhooks`, `undated`: give a replay what the live lab took from outside.
 //! - [`hidden_setup`]: keeps the puzzles of open tasks out of what a student sees.
 //! - `places`: adds the student's file and line to a failure. `observation`: keeps the objects of a run for an author's tools.
 //! - `work_summary`: describes a submission for the instructor.
 //!
 //! Invariants: the same lab, submission and seed give the same bytes. A bug in the engine is listed apart from the verdicts.
 
-mod dates;
-pub mod grade;
+mod grade;
+mod graded_run;
 pub mod hidden_setup;
+mod judge;
 mod observation;
+mod options;
 mod places;
+mod player;
+mod replay;
+pub mod report;
 mod setup;
 mod sources;
-mod task_replay;
+mod undated;
 mod webhooks;
 mod work_summary;
 
-pub use dates::{ScheduledJob, boot_at};
-pub use grade::{GradeOptions, grade, grade_with_excerpt, grade_with_history, grade_with_progress};
+pub use grade::{Grading, grade};
+pub use graded_run::{GradedRun, Keep, RunHistory};
+pub use judge::{Ending, JudgedTask, look_ahead, needs_look_ahead};
 pub use observation::Observation;
-pub use setup::{run_setup, run_task_setup};
+pub use options::{GradeOptions, for_verdicts, trusted};
+pub use player::{Cue, Player, TaskWork};
+pub use replay::{Script, steps_by_task};
+pub use setup::{begin_task, boot_at, run_setup, run_task_setup};
+pub use undated::ScheduledJob;
 pub use webhooks::{RecordedAnswer, WebhookLog};
 pub use work_summary::{answer_text, summarize_work, written_answers};

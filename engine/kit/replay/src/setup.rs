@@ -1,13 +1,42 @@
-//! Runs the setup of a lab, and that of each task.
+//! Boots the cluster of a lab, runs its setup, and sets up and begins each task.
 
+use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
-use labkit_checks::Check;
-use labkit_cluster::Gaps;
+use jiff::Timestamp;
+use labkit_checks::{Check, Task, Watches, WorkAhead, begin_checks};
+use labkit_cluster::{BootError, Cluster, ClusterSpec, Gaps};
 use labkit_course::Lab;
 use labkit_run::state::Run;
+use labkit_sim::World;
+use labkit_steps::faults::schedule::schedule_faults;
 use labkit_steps::{run_step, run_unlisted};
 use labkit_text::{Text, text};
+
+/// The start dates that a recording can ask for, in seconds since 1970: the years 1971 to 2199.
+const START_SECONDS: Range<i64> = 31_536_000..7_258_118_400;
+
+/// The longest boot that a replay waits for.
+const BOOT_MAX: Duration = Duration::from_secs(300);
+
+/// Boots a cluster at the date of a live lab. A live lab also opens its ports, so this also waits until `boot` has passed.
+pub async fn boot_at(
+    world: &World,
+    spec: &ClusterSpec,
+    date: Option<Timestamp>,
+    boot: Option<Duration>,
+) -> Result<Cluster, BootError> {
+    if let Some(date) = date.filter(|date| START_SECONDS.contains(&date.as_second())) {
+        world.clock().set_start_date(date);
+    }
+    let cluster = Cluster::boot(world, spec).await?;
+    let left = boot.map_or(Duration::ZERO, |boot| boot.min(BOOT_MAX).saturating_sub(world.clock().elapsed()));
+    if !left.is_zero() {
+        tokio::time::sleep(left).await;
+    }
+    Ok(cluster)
+}
 
 /// Runs the lab's setup. A step that fails is reported as a bug of the lab.
 pub async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>) {
@@ -51,4 +80,15 @@ pub async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> Option<T
         failure
     })
     .await
+}
+
+/// Begins a task whose setup has run: its checks start to watch, and its faults are scheduled. Its checks read each message
+/// within `unread_time_max`.
+pub fn begin_task(run: &Arc<Run>, task: &Task, work_ahead: WorkAhead, unread_time_max: Duration) -> Watches {
+    let achieved = work_ahead.into_achieved();
+    run.begin_task();
+    let mut watches = begin_checks(run, task, unread_time_max);
+    watches.extend(achieved);
+    schedule_faults(run, &task.faults);
+    watches
 }

@@ -23,7 +23,7 @@ use labkit_course::{LabEntry, LabFolder, LoadedCourse};
 use labkit_course_files::{OpenCourse, report_withheld, require_submissions};
 use labkit_handout::Handout;
 use labkit_lint::lint_languages;
-use labkit_replay::{GradeOptions, grade_with_excerpt};
+use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_reports::report::Report;
 use labkit_screen::layout::{format_duration, truncate};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
@@ -225,7 +225,8 @@ fn graded(screen: &Screen, course: &OpenCourse, known: &mut Runs) -> Vec<Referen
             skips_timeline: false,
             student: None,
         };
-        let (report, excerpt) = grade_with_excerpt(lab, &lab.solution, &options);
+        let (report, excerpt) =
+            Grading::of(lab, &lab.solution, &options).run(Keep::Picture).into_excerpt(lab, &options);
         progress.step();
         (lab.name().to_owned(), (lab.clone(), ReferenceRun { report, excerpt: excerpt.into() }))
     }));

@@ -46,6 +46,10 @@ impl CheckVerb for AvailableCheck {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn objects(&self) -> Vec<&ObjectRef> {
         vec![&self.of]
     }

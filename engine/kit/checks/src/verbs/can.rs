@@ -88,6 +88,10 @@ impl CheckVerb for CanCheck {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn goal(&self, words: Words<'_>) -> Option<Text> {
         Some(self.statement(&self.verb, self.name.as_deref(), self.is, words.secrets))
     }

@@ -61,6 +61,10 @@ impl CheckVerb for ConditionCheck {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn objects(&self) -> Vec<&ObjectRef> {
         vec![&self.of]
     }

@@ -36,6 +36,10 @@ impl CheckVerb for Count {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn objects(&self) -> Vec<&ObjectRef> {
         vec![&self.of]
     }

@@ -50,6 +50,10 @@ impl CheckVerb for ExecCheck {
         Input::Containers
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn expects_code(&self) -> bool {
         true
     }

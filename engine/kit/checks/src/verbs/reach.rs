@@ -58,6 +58,10 @@ impl CheckVerb for ReachCheck {
         Input::Containers
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn goal(&self, words: Words<'_>) -> Option<Text> {
         Some(self.expected(words).map(|goal| words.secrets.written(goal)))
     }

@@ -35,6 +35,10 @@ impl CheckVerb for ResourceCheck {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn objects(&self) -> Vec<&ObjectRef> {
         vec![&self.of]
     }

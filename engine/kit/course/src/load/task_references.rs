@@ -146,6 +146,13 @@ fn validate_check(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &
         let set = list_of(set);
         validator.report(at, text!("{set} are mutually exclusive"));
     }
+    let is_about_moments = matches!(check.timing(), Timing::Never(_) | Timing::Throughout | Timing::Sometime);
+    if check.at_rest.is_some() && (is_about_moments || check.answer.is_some() || check.trial.is_some()) {
+        validator.report(
+            &format!("{at}/atRest"),
+            text!("`atRest` cannot be used with `answer`, `trial`, `never`, `sometime` or `throughout`"),
+        );
+    }
     if let Some(during) = &check.during {
         during.validate(&format!("{at}/while"), validator);
         if !matches!(check.timing(), Timing::Throughout | Timing::Sometime) {

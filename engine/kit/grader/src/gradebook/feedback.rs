@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use labkit_replay::grade::other_version_warning;
+use labkit_replay::report::other_version_warning;
 use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Platform, Verdict};
 use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use labkit_replay::grade::other_version_warning;
+use labkit_replay::report::other_version_warning;
 use labkit_reports::report::{GradedSubmission, Outcome, Source};
 use labkit_sim::seed::fnv1a;
 use labkit_text::{Language, Text, text};

@@ -23,8 +23,7 @@ use std::collections::BTreeSet;
 
 use labkit_api::json::Json;
 use labkit_course::{LabFolder, Submission};
-use labkit_replay::grade;
-use labkit_replay::grade::{for_verdicts, steps_by_task};
+use labkit_replay::{for_verdicts, grade, steps_by_task};
 use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde::Serialize;

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use labkit_notation::duration::SkippedTime;
-use labkit_replay::grade;
-use labkit_replay::grade::for_verdicts;
+use labkit_replay::{for_verdicts, grade};
 use labkit_steps::Step;
 use labkit_text::text;
 

@@ -9,8 +9,7 @@ use labkit_api::json::Json;
 use labkit_checks::{Check, MAY_CHANGE};
 use labkit_course::{LabFolder, Submission};
 use labkit_notation::objects::ObjectRef;
-use labkit_replay::grade::{for_verdicts, grade_and_observe, steps_by_task};
-use labkit_replay::{Observation, grade};
+use labkit_replay::{Grading, Keep, Observation, for_verdicts, grade, steps_by_task};
 use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde::Serialize;
@@ -139,8 +138,9 @@ fn unmatched(
     for (submission, seed) in others.chain(cases) {
         if !selectors.is_empty() {
             *runs += 1;
-            grade_and_observe(lab, submission, &for_verdicts("observed", seed))
-                .1
+            Grading::of(lab, submission, &for_verdicts("observed", seed))
+                .run(Keep::Observation)
+                .observation
                 .remove_matched(&mut selectors);
         }
     }

@@ -11,8 +11,7 @@ use labkit_course::{LabFolder, Submission};
 use labkit_notation::cel::{Cel, Condition};
 use labkit_notation::duration::LabDuration;
 use labkit_notation::objects::ObjectRef;
-use labkit_replay::grade;
-use labkit_replay::grade::{for_verdicts, grade_and_observe, steps_by_task};
+use labkit_replay::{GradedRun, Grading, Keep, for_verdicts, grade, steps_by_task};
 use labkit_reports::report::{CheckReport, Tables, Verdict};
 use labkit_steps::{Step, Wait};
 use labkit_text::Text;
@@ -215,7 +214,8 @@ fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
     let own = checks.len();
     checks.extend(references(checks).into_iter().map(observer));
     let submission = Submission { steps: joined(&lab, by_task), ..lab.solution.clone() };
-    let (mut report, observation) = grade_and_observe(&lab, &submission, &for_verdicts("probe", SEED));
+    let GradedRun { mut report, observation, .. } =
+        Grading::of(&lab, &submission, &for_verdicts("probe", SEED)).run(Keep::Observation);
     let errors = report.bugs.len() + report.steps.iter().filter(|step| step.error.is_some()).count();
     let mut checks = report.tasks.swap_remove(index).checks;
     let observed = |check: CheckReport| match &check.evidence["observed"] {

@@ -40,7 +40,11 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
     }
     let text = Release::current().to_yaml_comment() + &submission.to_yaml();
     let graded = grade_text(live, &text, live.session.variant_seed()).await?;
-    let lost = lost_points(&shown, &graded, left_out(live));
+    let mut lost = lost_points(&shown, &graded, left_out(live));
+    if !lost.is_empty() {
+        // A state that does not last is no fault of the recording.
+        lost = lost_points(&live.session.check_at_rest().await, &graded, left_out(live));
+    }
     Ok(Replay { submission, text, graded, lost })
 }
 

@@ -23,7 +23,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use labkit_course::{Lab, PlayedTask, WebhookAnswer};
 use labkit_notation::duration::{LabDuration, millis};
-use labkit_replay::{RecordedAnswer, WebhookLog};
+use labkit_replay::{RecordedAnswer, TaskWork, WebhookLog};
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_run::state::Run;
 use labkit_sim::{RecordId, watch};
@@ -169,12 +169,22 @@ impl Recorder {
         true
     }
 
-    /// Ends the current task.
-    pub fn end_task(&self, (at, after): (Duration, RecordId), done: bool) {
-        if let Some(task) = self.recording.lock().tasks.last_mut() {
-            task.end = Some(TaskEnd { at, after, done });
+    /// Ends the current task at the moment that was judged. Steps that have arrived since then follow the task.
+    pub fn end_task(&self, (at, after): (Duration, RecordId), done: bool, judged_steps: usize) {
+        {
+            let recording = &mut *self.recording.lock();
+            if let Some(task) = recording.tasks.last_mut() {
+                task.end = Some(TaskEnd { at, after, done });
+            }
+            for (recorded, moment) in recording.steps.iter_mut().zip(&recording.order).skip(judged_steps) {
+                recorded.after_task |= *moment >= (at, after);
+            }
         }
         self.changed();
+    }
+
+    pub fn step_count(&self) -> usize {
+        self.recording.lock().steps.len()
     }
 
     /// Records a step. `after` is the id of the trace record that preceded the step. It decides the order while the
@@ -312,40 +322,59 @@ impl Recording {
         recorded.task.or_else(by_time).unwrap_or(0)
     }
 
-    /// Returns the steps that the lab allows in a submission, and the duration of each task. Steps after the end of the
-    /// last task are left out.
-    pub fn steps_and_tasks(&self, allowed: &[String], now: Duration) -> (Vec<Step>, Vec<PlayedTask>) {
+    /// Returns all work up to `now`, task by task.
+    pub fn work(&self, now: Duration) -> Vec<TaskWork> {
+        (0..self.tasks.len()).map(|index| self.work_in(index, now)).collect()
+    }
+
+    fn work_in(&self, index: usize, now: Duration) -> TaskWork {
         let between =
             |from_ms: u64, to_ms: u64| LabDuration(Duration::from_millis(to_ms.saturating_sub(from_ms)));
+        let task = &self.tasks[index];
+        let began_ms = self.since_start(task.began);
+        let end_ms = self.since_start(task.end.map_or(now, |end| end.at));
+        let left = self.tasks.get(index + 1).map_or(now, |next| next.setup_began.unwrap_or(next.began));
+        let step = |recorded: &RecordedStep| Step {
+            task: Some(task.id.clone()),
+            at: Some(between(began_ms, recorded.at_ms)),
+            after_task: recorded.after_task || recorded.at_ms > end_ms,
+            ..recorded.to_step()
+        };
+        let answer = |recorded: &RecordedAnswer| WebhookAnswer {
+            at: Some(between(began_ms, recorded.at_ms)),
+            ..recorded.answer.clone()
+        };
+        let played = PlayedTask {
+            id: task.id.clone(),
+            setup: task.setup_began.map(|setup_began| between(self.since_start(setup_began), began_ms)),
+            lasted: between(began_ms, end_ms),
+            done: task.end.is_some_and(|end| end.done),
+            pause: Some(between(end_ms, self.since_start(left))).filter(|pause| !pause.0.is_zero()),
+            ahead: task.ahead.map(|ahead| between(began_ms, self.since_start(ahead))),
+            webhooks: self
+                .webhooks
+                .answers
+                .iter()
+                .filter(|recorded| recorded.task == index)
+                .map(answer)
+                .collect(),
+        };
+        let steps = self.steps.iter().filter(|recorded| self.task_of(recorded) == index).map(step).collect();
+        TaskWork { steps, played: Some(played) }
+    }
+
+    /// Returns the work as a submission has it: the steps that the lab allows, up to the end of the last task.
+    pub fn steps_and_tasks(&self, allowed: &[String], now: Duration) -> (Vec<Step>, Vec<PlayedTask>) {
+        let end = self.tasks.last().and_then(|task| task.end).map_or(now, |end| end.at);
+        let mut work = self.work(end);
+        if let Some(last) = work.last_mut() {
+            last.steps.retain(|step| !step.after_task);
+        }
         let mut steps = Vec::new();
         let mut tasks = Vec::new();
-        for (index, task) in self.tasks.iter().enumerate() {
-            let end = task.end.unwrap_or(TaskEnd { at: now, after: 0, done: false });
-            let began_ms = self.since_start(task.began);
-            let end_ms = self.since_start(end.at);
-            let next = self.tasks.get(index + 1);
-            for recorded in self.steps.iter().filter(|recorded| self.task_of(recorded) == index) {
-                let has_effect = if recorded.after_task { next.is_some() } else { recorded.at_ms <= end_ms };
-                if has_effect && recorded.step.is_allowed(allowed) {
-                    let at = Some(between(began_ms, recorded.at_ms));
-                    steps.push(Step { task: Some(task.id.clone()), at, ..recorded.to_step() });
-                }
-            }
-            let next = next.filter(|next| next.setup_began.is_some() || !end.done || next.began > end.at);
-            let next_ms = next.map(|next| self.since_start(next.setup_began.unwrap_or(next.began)));
-            let answers = self.webhooks.answers.iter().filter(|recorded| recorded.task == index);
-            let with_time = |recorded: &RecordedAnswer| WebhookAnswer {
-                at: Some(between(began_ms, recorded.at_ms)),
-                ..recorded.answer.clone()
-            };
-            tasks.push(PlayedTask {
-                id: task.id.clone(),
-                lasted: between(began_ms, end_ms),
-                done: end.done,
-                pause: next_ms.map(|next_ms| between(end_ms, next_ms)),
-                ahead: task.ahead.map(|ahead| between(began_ms, self.since_start(ahead))),
-                webhooks: answers.map(with_time).collect(),
-            });
+        for task in work {
+            steps.extend(task.steps.into_iter().filter(|step| step.is_allowed(allowed)));
+            tasks.extend(task.played);
         }
         pauses::clip_fast_forwards(&mut steps, &tasks);
         (steps, tasks)
@@ -365,7 +394,7 @@ mod tests {
         let recorder = Recorder::default();
         for (id, began, end) in tasks {
             recorder.begin_task(id, None, (seconds(*began), 1));
-            end.iter().for_each(|end| recorder.end_task((seconds(*end), 1), true));
+            end.iter().for_each(|end| recorder.end_task((seconds(*end), 1), true, 0));
         }
         for (at, step) in steps {
             recorder.record_step(seconds(*at), 0, serde_yaml::from_str(step).unwrap());

@@ -1,5 +1,8 @@
 //! A step as saved work stores it. It never changes once it is recorded.
 
+use std::time::Duration;
+
+use labkit_notation::duration::LabDuration;
 use labkit_reports::report::StepOutcome;
 use labkit_steps::{RequestTarget, Step};
 use serde::{Deserialize, Serialize};
@@ -30,6 +33,10 @@ impl RecordedStep {
         let may_fail = step.request.is_some() && outcome != Some(StepOutcome::Accepted);
         let after_task = std::mem::take(&mut step.after_task);
         RecordedStep { at_ms, task: Some(task), step, may_fail, outcome, after_task }
+    }
+
+    pub fn to_timed_step(&self) -> Step {
+        Step { at: Some(LabDuration(Duration::from_millis(self.at_ms))), ..self.to_step() }
     }
 
     /// Returns the step with its outcome, as a replay runs it.

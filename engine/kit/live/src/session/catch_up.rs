@@ -91,7 +91,7 @@ impl Session {
         self.inner.state.lock().is_restoring = true;
         world.reproduce(snapshot.edition, snapshot.winners.clone());
         recorder.begin_repetition(run.moment().1, &[]);
-        world.clock().run_accelerated(self.replay(&rest, &[])).await;
+        self.replay(&rest.undivided_work()).await;
         recorder.end_repetition(run.moment().1);
         recorder.adopt(rest.recording(self.lab()));
         if run.divergence() != divergence || self.snapshot(0).position().state != snapshot.position().state {

@@ -1,5 +1,5 @@
-//! Evaluates the tasks of a live lab. The rules are those of a graded run: a task ends when its faults were injected,
-//! its minimum time has passed, all questions are answered, and all checks pass, including those with a time window.
+//! Follows the tasks of a live lab. When a task's faults were injected, its minimum time has passed, its questions are
+//! answered and its checks pass, the lab [asks the judge](super::look_ahead) whether that lasts, and ends the task if so.
 //! The checks are evaluated after every change in the cluster, so the result does not depend on when the student asks
 //! for it. Students who cannot finish a task can skip it with [`Session::next`]. In an exam, which has no checks, that is
 //! the only way to end a task.
@@ -8,18 +8,15 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_checks::{
-    Check, LIVE_READ_INTERVAL, Task, Timing, begin_checks, judge_at_end, judge_now, judge_once, verdicts,
-    watch,
-};
-use labkit_replay::grade::{complete_report, empty};
+use labkit_checks::{Check, LIVE_READ_INTERVAL, Task, Timing, judge_once, verdicts};
+use labkit_replay::begin_task;
+use labkit_replay::report::{complete_report, empty};
 use labkit_reports::report::{CheckReport, Report, Verdict};
-use labkit_sim::RecordId;
-use labkit_steps::faults::schedule::schedule_faults;
 use labkit_text::{Text, text};
 use serde_json::json;
 
-use super::{Session, Window};
+use super::Session;
+use super::look_ahead::Outlook;
 use crate::recording::Command;
 
 /// Minimum and maximum time between two evaluations.
@@ -69,35 +66,24 @@ impl Session {
         if self.has_task_ended() {
             return None;
         }
-        let (index, has_window) = {
-            let state = self.inner.state.lock();
-            (state.task, state.window.is_some())
-        };
-        let task = &self.lab().tasks[index];
-        let of_task = (has_window || self.is_in_progress(task)).then_some(TICK);
+        let task = self.task();
+        let of_task = task.is_in_progress(&self.inner.run).then_some(TICK);
         of_task.or_else(|| task.checks.iter().filter_map(Check::poll_interval).min())
     }
 
     pub(super) fn begin(&self, index: usize, setup_began: Option<Duration>) {
-        let run = &self.inner.run;
-        let achieved = std::mem::take(&mut self.inner.state.lock().work_ahead).into_achieved();
-        run.begin_task();
         let task = &self.lab().tasks[index];
+        let work_ahead = std::mem::take(&mut self.inner.state.lock().work_ahead);
+        let watches = begin_task(&self.inner.run, task, work_ahead, LIVE_READ_INTERVAL);
         self.inner.recorder.begin_task(&task.id, setup_began, self.moment());
-        let mut watches = begin_checks(run, task, LIVE_READ_INTERVAL);
-        watches.extend(achieved);
-        {
-            let mut state = self.inner.state.lock();
-            state.task = index;
-            state.window = None;
-            state.watches = watches;
-            state.failed.clear();
-            state.passed.clear();
-            state.hints.clear();
-            state.hints_in_checks.clear();
-        }
-        // The handles are not needed: faults are injected in the background.
-        drop(schedule_faults(run, &task.faults));
+        let mut state = self.inner.state.lock();
+        state.task = index;
+        state.lapses = None;
+        state.watches = watches;
+        state.failed.clear();
+        state.passed.clear();
+        state.hints.clear();
+        state.hints_in_checks.clear();
     }
 
     pub(super) async fn lock_and_advance(&self) -> bool {
@@ -123,7 +109,7 @@ impl Session {
         run.trials.note_actions(Some(self.snapshot_changes()), run.now());
         let task = &self.lab().tasks[index];
         let mut answers = task.checks.iter().filter_map(|check| check.answer.as_ref());
-        if answers.any(|answer| run.answered(&answer.id).is_none()) || self.is_in_progress(task) {
+        if answers.any(|answer| run.answered(&answer.id).is_none()) || task.is_in_progress(run) {
             return false;
         }
         let watches = self.inner.state.lock().watches.clone();
@@ -134,7 +120,6 @@ impl Session {
         for (position, check) in checks {
             let found = judge_once(run, check, &watches).await;
             if !found.passed {
-                self.inner.state.lock().window = None;
                 if check.answer.is_some() {
                     self.count_tries_that_block(task).await;
                 }
@@ -142,48 +127,22 @@ impl Session {
             }
             judged.insert(position, found);
         }
-        if !self.has_held(task) {
+        if !self.known_lapses().is_empty() {
             return false;
         }
-        self.end_task(index, verdicts(task, judged.into_values().collect()), self.moment(), true).await;
+        let outlook = self.outlook_from(judged.into_values().collect()).await;
+        if outlook.judged.iter().any(|judged| !judged.passed) {
+            run.notify();
+            return false;
+        }
+        self.end_task(index, outlook, true).await;
         self.move_on_from(index).await;
         true
     }
 
-    /// Whether the `always` and `never` checks have held for their full time since all other checks passed.
-    fn has_held(&self, task: &Task) -> bool {
-        let lasting: Vec<(&Check, Duration)> = task
-            .checks
-            .iter()
-            .filter_map(|check| match check.timing() {
-                Timing::Always(span) | Timing::Never(span) => Some((check, span.0)),
-                _ => None,
-            })
-            .collect();
-        let Some(longest) = lasting.iter().map(|(_, span)| *span).max() else { return true };
-        let run = &self.inner.run;
-        let window = self.inner.state.lock().window.clone();
-        match window {
-            Some(window) if window.watches.values().all(|watch| watch.final_verdict().is_none()) => {
-                run.now().saturating_sub(window.since) >= longest
-            }
-            _ => {
-                let watches =
-                    lasting.iter().map(|(check, _)| (check.id.clone(), watch(run, check))).collect();
-                self.inner.state.lock().window = Some(Window { since: run.now(), watches });
-                false
-            }
-        }
-    }
-
-    /// Stores the results of a task.
-    pub(super) async fn end_task(
-        &self,
-        index: usize,
-        checks: Vec<CheckReport>,
-        at: (Duration, RecordId),
-        done: bool,
-    ) {
+    /// Stores the results of a task. `done` says that its checks had passed by its end.
+    pub(super) async fn end_task(&self, index: usize, outlook: Outlook, done: bool) {
+        let checks = verdicts(&self.lab().tasks[index], outlook.judged);
         self.count_tries(&self.lab().tasks[index], &checks);
         self.inner.run.note_verdicts(index, &self.lab().tasks[index].id, &checks);
         let answered = self.answered(&self.lab().tasks[index]).await;
@@ -193,28 +152,35 @@ impl Session {
             state.effort.note_wrong_answers(&self.lab().tasks[index], &checks, &self.inner.run.answers());
             state.done.insert(index, checks);
             state.watches.clear();
-            state.window = None;
         }
         self.note_points(index, &[]);
-        self.inner.recorder.end_task(at, done);
+        self.inner.recorder.end_task(outlook.moment, done, outlook.steps);
         self.inner.run.notify();
     }
 
-    /// Evaluates the current task like at the end of a graded run, without waiting in real time.
-    pub(super) async fn judge_as_graded(&self, index: usize) -> Vec<CheckReport> {
-        let (run, task, watches) =
-            (&self.inner.run, &self.lab().tasks[index], self.inner.state.lock().watches.clone());
-        run.trials.note_actions(None, run.now());
-        let rest = async {
-            while self.is_in_progress(task) {
-                tokio::time::sleep(TICK).await;
-            }
-            judge_at_end(run, task, &watches).await
-        };
-        verdicts(task, run.cluster.world().clock().run_accelerated(rest).await)
+    /// Skips ahead until the current task has had all its faults, on which the next task may build.
+    pub(super) async fn complete_schedule(&self) {
+        let run = &self.inner.run;
+        if self.task().is_in_progress(run) {
+            run.cluster.world().clock().run_accelerated(self.task().await_schedule(run)).await;
+        }
     }
 
-    /// Begins the next task. If the current one is unfinished, it is evaluated like at the end of a graded run.
+    /// Reports the points that the work would get if the current task ended now. The task stays open.
+    pub fn check_at_rest(&self) -> BoxFuture<'_, Report> {
+        Box::pin(async move {
+            let _guard = self.lock_judging().await;
+            let index = self.task_index();
+            let ended = self.inner.state.lock().done.get(&index).cloned();
+            let checks = match ended {
+                Some(checks) => checks,
+                None => verdicts(self.task(), self.outlook().await.judged),
+            };
+            self.report(index, checks)
+        })
+    }
+
+    /// Begins the next task. If the current one is unfinished, it gets the points that it has at rest.
     pub fn next(&self) -> BoxFuture<'_, Result<Report, Text>> {
         Box::pin(async move {
             {
@@ -225,9 +191,10 @@ impl Session {
                     if index + 1 == self.lab().tasks.len() {
                         return Err(text!("this is the last task"));
                     }
-                    let left = self.moment();
-                    self.inner.recorder.note_command(left.0, Command::single("labkit next"));
-                    self.end_task(index, self.judge_as_graded(index).await, left, false).await;
+                    let outlook = self.outlook().await;
+                    self.inner.recorder.note_command(outlook.moment.0, Command::single("labkit next"));
+                    self.complete_schedule().await;
+                    self.end_task(index, outlook, false).await;
                     self.move_on_to(index + 1).await;
                 }
             }
@@ -250,9 +217,7 @@ impl Session {
                 return self.report(index, checks);
             }
             let task = &self.lab().tasks[index];
-            let watches = self.inner.state.lock().watches.clone();
-            let judged = judge_now(run, task, &watches).await;
-            let mut checks = verdicts(task, judged);
+            let mut checks = verdicts(task, self.judge_present().await);
             self.count_tries(task, &checks);
             self.note_points(index, &checks);
             for (check, report) in task.checks.iter().zip(&mut checks) {
@@ -288,18 +253,11 @@ impl Session {
             (Timing::Eventually(_) | Timing::Sometime, Verdict::Failed) => Verdict::NotYet,
             (Timing::AtTheEnd, Verdict::Failed) if answered == Some(false) => Verdict::NotYet,
             // The check may depend on a fault or on time that has yet to pass.
-            (Timing::AtTheEnd, Verdict::Failed) if answered.is_none() && self.is_in_progress(task) => {
+            (Timing::AtTheEnd, Verdict::Failed) if answered.is_none() && task.is_in_progress(run) => {
                 Verdict::NotYet
             }
             (_, verdict) => verdict,
         }
-    }
-
-    /// Whether some faults of the task are still to be injected, or its minimum time has not passed.
-    pub(super) fn is_in_progress(&self, task: &Task) -> bool {
-        let run = &self.inner.run;
-        let running = task.lasts.is_some_and(|lasts| run.now() < run.task_start().at + lasts.0);
-        running || task.faults.iter().any(|fault| !run.was_attempted(&fault.id))
     }
 
     /// Creates a report with the given results for the current task.

@@ -10,6 +10,7 @@ mod effort;
 mod forms;
 mod hints;
 mod judge;
+mod look_ahead;
 mod needs;
 mod next_task;
 mod picture;
@@ -34,7 +35,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use jiff::Timestamp;
-use labkit_checks::{Task, Watch, WorkAhead};
+use labkit_checks::{Task, Watches, WorkAhead};
 use labkit_cluster::client::Session as ProcessSession;
 use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
@@ -99,7 +100,7 @@ struct Inner {
     /// Held while the checks are evaluated. Two evaluations at the same time could both end the task and skip the next
     /// one.
     judging: tokio::sync::Mutex<()>,
-    /// Held during the setup of a task.
+    /// Held during the setup of a task, and while the judge looks ahead.
     setting_up: Arc<tokio::sync::Mutex<()>>,
     picture: tokio::sync::Mutex<LivePicture>,
     application: tokio::sync::Mutex<LiveApplication>,
@@ -114,10 +115,9 @@ struct State {
     task: usize,
     pace: TaskPace,
     work_ahead: WorkAhead,
-    /// Watches for the `throughout` checks of the current task, by check id.
-    watches: BTreeMap<String, Watch>,
-    /// The period in which the `always` and `never` checks have to hold.
-    window: Option<Window>,
+    /// The watches of the current task.
+    watches: Watches,
+    lapses: Option<look_ahead::Lapses>,
     /// Results of the finished tasks.
     done: BTreeMap<usize, Vec<CheckReport>>,
     /// Checks of the current task that failed when they were last evaluated.
@@ -146,13 +146,6 @@ struct State {
     later: BTreeMap<usize, reset::LaterWork>,
     /// Warnings that the student has not seen yet.
     warnings: Vec<Text>,
-}
-
-/// A period in which all other checks pass. The watches report whether `always` and `never` hold.
-#[derive(Debug, Clone)]
-struct Window {
-    since: Duration,
-    watches: BTreeMap<String, Watch>,
 }
 
 /// An accepted answer. It stays accepted even if the cluster changes later.

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use labkit_checks::{judge_now, verdicts};
+use labkit_checks::verdicts;
 use labkit_reports::report::CheckReport;
 
 use super::Session;
@@ -116,9 +116,8 @@ impl Session {
             return self.note_points(index, &[]);
         }
         let task = &self.lab().tasks[index];
-        let watches = self.inner.state.lock().watches.clone();
         run.trials.note_actions(Some(self.snapshot_changes()), run.now());
-        let mut judgements = judge_now(run, task, &watches).await;
+        let mut judgements = self.judge_present().await;
         let mut judged = task.checks.iter().zip(&judgements);
         let has_only_questions = judged.all(|(check, judged)| check.answer.is_some() || judged.passed);
         for (check, judgement) in task.checks.iter().zip(&mut judgements) {

@@ -9,10 +9,12 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_course::Lab;
-use labkit_replay::RecordedAnswer;
-use labkit_reports::report::CheckReport;
-use labkit_steps::Step;
+use labkit_checks::verdicts;
+use labkit_course::{Lab, PlayedTask};
+use labkit_notation::duration::{LabDuration, millis};
+use labkit_replay::{Cue, Player, RecordedAnswer, TaskWork};
+use labkit_reports::report::{CheckReport, StepOutcome};
+use labkit_steps::{Step, StepProgress, outcome_of, perform};
 use labkit_text::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -52,6 +54,22 @@ struct LaterEnd {
 impl LaterWork {
     fn is_empty(&self) -> bool {
         self.end.is_none() && self.steps.is_empty() && self.answers.is_empty()
+    }
+
+    fn to_task_work(&self) -> TaskWork {
+        let time = |time_ms| LabDuration(Duration::from_millis(time_ms));
+        // Unfinished work ends with its last step, which may skip time.
+        let last_step_ms = self.steps.last().map_or(0, |last| {
+            last.at_ms.saturating_add(last.step.fast_forward.map_or(0, |skipped| millis(skipped.simulated())))
+        });
+        let unfinished_ms = last_step_ms.max(self.ahead_ms.map_or(0, |ahead_ms| ahead_ms.saturating_add(1)));
+        let played = PlayedTask {
+            lasted: time(self.end.map_or(unfinished_ms, |end| end.lasted_ms)),
+            pause: self.end.map(|end| time(end.pause_ms)),
+            ahead: self.ahead_ms.map(time),
+            ..PlayedTask::default()
+        };
+        TaskWork { steps: self.steps.iter().map(RecordedStep::to_timed_step).collect(), played: Some(played) }
     }
 
     /// Takes over the steps between the previous task and this one, because that task has to be done again.
@@ -332,10 +350,9 @@ impl Session {
     /// Ends the task again if it is as complete as before. Otherwise the student continues with it.
     async fn repeat_task(&self, index: usize, work: LaterWork) {
         let (run, number) = (&self.inner.run, index + 1);
-        let clock = self.cluster().world().clock();
-        let count = work.steps.iter().take_while(|step| !step.after_task).count();
-        let (within, afterwards) = work.steps.split_at(count);
-        clock.run_accelerated(self.repeat_to_end(number, within, &work)).await;
+        let timed = [work.to_task_work()];
+        let mut player = Player::new(run, &timed, run.now());
+        self.repeat_steps(&mut player, &work.webhooks).await;
         work.answers.iter().for_each(|(id, answer)| run.answer(id, answer.clone()));
         // After the end of an exam, the repeated steps were not recorded.
         if self.exam().is_some_and(|(_, left)| left.is_zero()) {
@@ -344,9 +361,9 @@ impl Session {
         self.inner.state.lock().later.remove(&index);
         self.inner.recorder.changed();
         let end = work.end.filter(|_| !self.lab().has_free_order());
-        let Some(LaterEnd { points: before, done: was_done, lasted_ms, pause_ms }) = end else { return };
-        let ended = self.moment();
-        let checks = self.judge_as_graded(index).await;
+        let Some(LaterEnd { points: before, done: was_done, pause_ms, .. }) = end else { return };
+        let outlook = self.outlook().await;
+        let checks = verdicts(self.task(), outlook.judged.clone());
         let now = points(&checks);
         let is_done = self.mode().shows_results() && checks.iter().all(|check| check.verdict.is_good());
         if now < before && !is_done {
@@ -354,13 +371,14 @@ impl Session {
         } else if was_done && !is_done && self.mode().shows_results() {
             self.warn(text!("your earlier work in task {number} was repeated, but does not pass all of its checks now. Run labkit check to see what is missing"));
         } else if is_done || number < self.lab().tasks.len() {
-            self.end_task(index, checks, ended, is_done).await;
-            let has_waited = was_done && (pause_ms > 0 || !afterwards.is_empty());
+            self.complete_schedule().await;
+            self.end_task(index, outlook, is_done && was_done).await;
+            let has_waited = pause_ms > 0 || work.steps.iter().any(|step| step.after_task);
             if has_waited && number < self.lab().tasks.len() {
-                self.begin_work_ahead();
-                let began = run.now().saturating_sub(Duration::from_millis(lasted_ms));
-                let end_ms = Some(lasted_ms.saturating_add(pause_ms));
-                clock.run_accelerated(self.repeat_steps(number, afterwards, &[], began, end_ms)).await;
+                if was_done {
+                    self.begin_work_ahead();
+                }
+                self.repeat_steps(&mut player, &[]).await;
             }
             self.move_on_from(index).await;
             return;
@@ -368,41 +386,43 @@ impl Session {
         pass_on_work_ahead(&mut self.inner.state.lock().later, self.lab(), index, &work);
     }
 
-    async fn repeat_to_end(&self, number: usize, steps: &[RecordedStep], work: &LaterWork) {
-        let began = self.inner.run.now();
-        let end_ms = work.end.map(|end| end.lasted_ms);
-        let work_ahead = async {
-            if let Some(ahead_ms) = work.ahead_ms
-                && end_ms.is_none_or(|end_ms| ahead_ms < end_ms)
-            {
-                self.sleep_until(began + Duration::from_millis(ahead_ms)).await;
-                self.begin_work_ahead();
+    /// Repeats work that was set aside up to the end of its task, or from there up to the next task.
+    async fn repeat_steps(&self, player: &mut Player<'_>, webhooks: &[RecordedAnswer]) {
+        let play = async {
+            self.inner.recorder.begin_repetition(self.moment().1, webhooks);
+            loop {
+                match player.next_cue().await {
+                    Some(Cue::Step { step, timeout }) => self.repeat_step(*step, timeout).await,
+                    Some(Cue::WorkAhead(_)) => self.begin_work_ahead(),
+                    Some(Cue::End(_) | Cue::Open(_)) | None => break,
+                }
             }
+            self.inner.recorder.end_repetition(self.moment().1);
         };
-        tokio::join!(biased; work_ahead, self.repeat_steps(number, steps, &work.webhooks, began, end_ms));
+        self.cluster().world().clock().run_accelerated(play).await;
     }
 
-    /// Repeats steps whose times count from `began`.
-    async fn repeat_steps(
-        &self,
-        number: usize,
-        steps: &[RecordedStep],
-        webhooks: &[RecordedAnswer],
-        began: Duration,
-        end_ms: Option<u64>,
-    ) {
-        self.inner.recorder.begin_repetition(self.moment().1, webhooks);
-        let at = |at_ms: u64| began + Duration::from_millis(at_ms);
-        for (index, done @ RecordedStep { at_ms, step, .. }) in steps.iter().enumerate() {
-            self.sleep_until(at(*at_ms)).await;
-            let next_ms = steps.get(index + 1).map(|next| next.at_ms).or(end_ms).unwrap_or(*at_ms);
-            if let Err(error) = self.repeat(done, Duration::from_millis(next_ms.saturating_sub(*at_ms))).await
+    /// Records the step with its new outcome, and warns if it was accepted and is refused now.
+    async fn repeat_step(&self, mut step: Step, timeout: Option<Duration>) {
+        let run = &self.inner.run;
+        let (at, after) = self.moment();
+        let earlier = step.outcome.take();
+        if let StepProgress::Done(result) = perform(run, &step, timeout).await
+            && earlier.is_some()
+        {
+            step.outcome = Some(outcome_of(run, &step, &result));
+            if let Err(failure) = result
+                && earlier == Some(StepOutcome::Accepted)
+                && step.outcome != earlier
             {
-                let command = step.command();
-                self.warn(text!("a step of task {number} failed when it was repeated: {command}: {error}"));
+                self.warn(text!(
+                    "a step of task {number} failed when it was repeated: {command}: {error}",
+                    number = self.task_index() + 1,
+                    command = step.command(),
+                    error = failure.error
+                ));
             }
         }
-        self.sleep_until(at(end_ms.unwrap_or(0))).await;
-        self.inner.recorder.end_repetition(self.moment().1);
+        self.inner.recorder.record_step(at, after, Step { at: None, ..step });
     }
 }

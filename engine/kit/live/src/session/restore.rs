@@ -6,27 +6,19 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::SignedDuration;
 use labkit_cluster::{BootError, Cluster, ClusterSpec};
-use labkit_notation::duration::millis;
-use labkit_replay::{ScheduledJob, boot_at};
-use labkit_reports::report::{Divergence, StepOutcome};
+use labkit_course::PlayedTask;
+use labkit_notation::duration::LabDuration;
+use labkit_replay::{Cue, Player, ScheduledJob, TaskWork, boot_at};
+use labkit_reports::report::Divergence;
 use labkit_sim::{Pace, World};
-use labkit_steps::{InputStep, SessionPart, Step, StepProgress, await_deletion, outcome_of, perform};
-use labkit_text::{Text, text};
+use labkit_steps::{InputStep, SessionPart, Step, perform};
+use labkit_text::text;
 
 use super::Session;
 use super::snapshot::Snapshot;
-use crate::recording::{RecordedStep, TaskRecord};
 
 /// How long before the start of a lab its certificates become valid.
 const BACKDATED: SignedDuration = SignedDuration::from_mins(5);
-
-/// An event to replay.
-enum ReplayEvent<'a> {
-    Task(usize),
-    /// From here on, work also counts for the next task.
-    WorkAhead,
-    Step(&'a RecordedStep),
-}
 
 /// Boots the cluster of a live lab in a new world. For saved work, the world takes that work's date and keys.
 pub fn boot_cluster<'a>(
@@ -66,7 +58,12 @@ impl Session {
         self.warn_of_future_date();
         self.cluster().world().reproduce(snapshot.edition, snapshot.winners.clone());
         recorder.begin_repetition(run.moment().1, &snapshot.webhooks);
-        self.cluster().world().clock().run_accelerated(self.replay(snapshot, &saved.tasks)).await;
+        let work = if saved.tasks.is_empty() {
+            snapshot.undivided_work()
+        } else {
+            saved.work(Duration::from_millis(snapshot.at_ms))
+        };
+        self.replay(&work).await;
         recorder.end_repetition(run.moment().1);
         recorder.adopt(saved);
         let divergence = run.divergence();
@@ -131,87 +128,32 @@ impl Session {
         state.is_restoring = false;
     }
 
-    pub(super) async fn replay(&self, snapshot: &Snapshot, tasks: &[TaskRecord]) {
+    /// Plays saved work, whose first task has begun. Its verdicts are saved, too, so no task is judged.
+    pub(super) async fn replay(&self, work: &[TaskWork]) {
         let run = &self.inner.run;
-        let start = self.inner.recorder.start();
-        let mut fast_forwards = Vec::new();
-        let mut events = events(snapshot, tasks).into_iter().peekable();
-        while let Some((at_ms, event)) = events.next() {
-            self.sleep_until(start + Duration::from_millis(at_ms)).await;
-            let step = match event {
-                ReplayEvent::Step(recorded) => recorded.to_step(),
-                ReplayEvent::WorkAhead => {
-                    self.begin_work_ahead();
-                    continue;
+        let mut player = Player::new(run, work, self.inner.recorder.start());
+        let play = async {
+            while let Some(cue) = player.next_cue().await {
+                match cue {
+                    Cue::Open(index) => self.set_up_and_begin(index).await,
+                    Cue::Step { step, timeout } => drop(perform(run, &step, timeout).await),
+                    Cue::WorkAhead(_) => self.begin_work_ahead(),
+                    Cue::End(_) => {}
                 }
-                ReplayEvent::Task(index) => {
-                    self.set_up_and_begin(index).await;
-                    continue;
-                }
-            };
-            if step.fast_forward.is_some() {
-                // The next task may have begun before the end of the fast-forward.
-                let shared = run.clone();
-                fast_forwards.push(run.component().spawn(async move { step.run(&shared).await }));
-                continue;
             }
-            let next_ms = events.peek().map_or(snapshot.at_ms, |(at_ms, _)| *at_ms);
-            perform(run, &step, Some(Duration::from_millis(next_ms.saturating_sub(at_ms)))).await;
-            if let Some((_, ReplayEvent::Step(next))) = events.peek()
-                && next_ms == at_ms
-            {
-                await_deletion(run, &step, &next.step).await;
-            }
-        }
-        self.sleep_until(start + Duration::from_millis(snapshot.at_ms)).await;
-        fast_forwards.iter().for_each(|task| task.abort());
-    }
-
-    pub(super) async fn sleep_until(&self, at: Duration) {
-        let left = at.saturating_sub(self.inner.run.now());
-        if !left.is_zero() {
-            tokio::time::sleep(left).await;
-        }
-    }
-
-    /// Repeats a step that was set aside, and records it with its new outcome. Fails if a step that was accepted is refused.
-    pub(super) async fn repeat(&self, recorded: &RecordedStep, timeout: Duration) -> Result<(), Text> {
-        let run = &self.inner.run;
-        let (at, after) = self.moment();
-        let mut step = recorded.to_step();
-        let earlier = step.outcome.take();
-        let mut result = Ok(());
-        if let StepProgress::Done(done) = perform(run, &step, Some(timeout)).await
-            && earlier.is_some()
-        {
-            step.outcome = Some(outcome_of(run, &step, &done));
-            if earlier == Some(StepOutcome::Accepted) && step.outcome != earlier {
-                result = done.map(drop).map_err(|failure| failure.error);
-            }
-        }
-        self.inner.recorder.record_step(at, after, step);
-        result
+        };
+        self.cluster().world().clock().run_accelerated(play).await;
     }
 }
 
-/// Returns the starts of the later tasks and all steps, with their times, in order.
-fn events<'a>(snapshot: &'a Snapshot, tasks: &[TaskRecord]) -> Vec<(u64, ReplayEvent<'a>)> {
-    let mut events = Vec::new();
-    for (index, task) in tasks.iter().enumerate() {
-        if index > 0 {
-            let at_ms = millis(task.setup_began.unwrap_or(task.began));
-            events.push(((at_ms, index, false), ReplayEvent::Task(index)));
-        }
-        if let Some(ahead) = task.ahead {
-            let is_after_task = task.end.is_some_and(|end| end.at <= ahead);
-            events.push(((millis(ahead), index, is_after_task), ReplayEvent::WorkAhead));
-        }
+impl Snapshot {
+    /// Returns all steps as the work in one task, for a replay in which no task begins.
+    pub(super) fn undivided_work(&self) -> Vec<TaskWork> {
+        let steps = self.steps.iter().map(|recorded| Step { after_task: false, ..recorded.to_timed_step() });
+        let lasted = LabDuration(Duration::from_millis(self.at_ms));
+        vec![TaskWork {
+            steps: steps.collect(),
+            played: Some(PlayedTask { lasted, ..PlayedTask::default() }),
+        }]
     }
-    for recorded in &snapshot.steps {
-        let task = recorded.task.unwrap_or(usize::MAX);
-        events.push(((recorded.at_ms, task, recorded.after_task), ReplayEvent::Step(recorded)));
-    }
-    // The sort is stable, so the other events precede the steps of the same moment.
-    events.sort_by_key(|(moment, _)| *moment);
-    events.into_iter().map(|((at_ms, ..), event)| (at_ms, event)).collect()
 }

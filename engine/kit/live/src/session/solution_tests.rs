@@ -8,8 +8,7 @@ use labkit_checks::failed_check;
 use labkit_course::{Files, LabFolder, MemoryFiles, load_course, load_drills, load_lab};
 use labkit_notation::diagnostic::render_plain;
 use labkit_notation::duration::millis;
-use labkit_replay::grade::steps_by_task;
-use labkit_replay::{GradeOptions, grade};
+use labkit_replay::{GradeOptions, grade, steps_by_task};
 use labkit_reports::report::StepOutcome;
 use labkit_sim::Pace;
 use labkit_steps::{RequestTarget, Step, run_step, with_templates_evaluated};
@@ -191,7 +190,7 @@ async fn solve(session: &Session, lab: &LabFolder, index: usize) {
             act(session, &step).await;
             note_false_alarm(session);
         }
-        while session.is_in_progress(task) {
+        while task.is_in_progress(&session.inner.run) {
             tokio::time::sleep(TYPING).await;
         }
         for question in task.checks.iter().filter_map(|check| check.answer.as_ref()) {
@@ -227,7 +226,7 @@ async fn act(session: &Session, step: &Step) {
         return run.answer(&answer.id, answer.value);
     }
     if let Some(at) = step.at {
-        session.sleep_until(run.task_start().at + at.0).await;
+        run.sleep_until(run.task_start().at + at.0).await;
     }
     if !run.cluster.holds_messages() {
         tokio::time::sleep(TYPING).await;

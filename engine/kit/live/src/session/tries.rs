@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use labkit_checks::{AnswerCheck, Task, earlier_wrong_answers, judge_now, verdicts};
+use labkit_checks::{AnswerCheck, Task, earlier_wrong_answers, verdicts};
 use labkit_reports::report::{CheckReport, Verdict};
 use labkit_run::answer_key;
 use labkit_text::{Text, text};
@@ -62,8 +62,7 @@ impl Session {
         if !task.limited_questions().into_iter().any(is_new) {
             return;
         }
-        let watches = self.inner.state.lock().watches.clone();
-        let checks = verdicts(task, judge_now(run, task, &watches).await);
+        let checks = verdicts(task, self.judge_present().await);
         let mut judged = task.checks.iter().zip(&checks);
         if judged.all(|(check, report)| check.answer.is_some() || report.verdict != Verdict::Failed) {
             self.count_tries(task, &checks);

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use labkit_cluster::RequestReport;
-use labkit_replay::grade::{complete_report, empty};
 use labkit_replay::hidden_setup::{SetupFilter, hide_in_report};
+use labkit_replay::report::{complete_report, empty};
 use labkit_reports::query::Query;
 use labkit_reports::report::{FaultReport, Report};
 use labkit_sim::{Record, RecordId};

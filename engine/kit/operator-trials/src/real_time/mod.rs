@@ -131,7 +131,15 @@ pub fn report_task(task: &Task, findings: &[&Finding]) -> TaskReport {
             Finding::NotTried => CheckResult::one(false, "", ""),
         };
         let (passed, task_began) = (result.holds(), Timestamp::UNIX_EPOCH);
-        Judgement { result, passed, at: Duration::ZERO, task_began, violated_after: None, sentence: None }
+        Judgement {
+            result,
+            passed,
+            at: Duration::ZERO,
+            task_began,
+            violated_after: None,
+            sentence: None,
+            is_final: true,
+        }
     };
     let checks = verdicts(task, findings.iter().map(judgement).collect());
     let for_command = |(check, finding): (CheckReport, &&Finding)| {

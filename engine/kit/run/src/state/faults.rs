@@ -13,10 +13,15 @@ impl Run {
         self.state.lock().faults.contains_key(id)
     }
 
+    pub fn has_active_fault(&self) -> bool {
+        self.state.lock().faults.values().any(|fault| fault.injected.is_some() && fault.healed.is_none())
+    }
+
     /// Records a fault that could not be injected.
     pub fn record_failed_fault(&self, id: &str, verb: &'static str, error: Text) {
         let failed = FaultState { error: Some(error), ..self.new_fault_state(verb) };
         self.state.lock().faults.insert(id.to_owned(), failed);
+        self.changes.notify();
     }
 
     /// Removes the record of a fault that could not be injected.

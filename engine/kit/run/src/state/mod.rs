@@ -184,6 +184,14 @@ impl Run {
         self.cluster.world().clock().elapsed()
     }
 
+    /// Returns at once if the time has come, so that steps of one moment stay together.
+    pub async fn sleep_until(&self, at: Duration) {
+        let left = at.saturating_sub(self.now());
+        if !left.is_zero() {
+            tokio::time::sleep(left).await;
+        }
+    }
+
     /// The current time and the latest trace record, which orders events while the clock is stopped.
     pub fn moment(&self) -> (Duration, RecordId) {
         (self.now(), self.cluster.world().trace().last_id())

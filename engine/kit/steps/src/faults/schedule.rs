@@ -5,28 +5,24 @@ use std::time::Duration;
 
 use labkit_run::state::Run;
 use labkit_text::{Text, text};
-use tokio::task::JoinHandle;
 
 use super::FaultSpec;
 
 /// Maximum time to wait for a fault's condition.
 const TRIGGER_TIMEOUT: Duration = Duration::from_secs(600);
 
-/// Schedules the faults of a task. Each handle finishes when its fault was injected or has failed.
-pub fn schedule_faults(run: &Arc<Run>, faults: &[FaultSpec]) -> Vec<JoinHandle<()>> {
-    faults
-        .iter()
-        .map(|fault| {
-            let (run, fault) = (run.clone(), fault.clone());
-            run.component().clone().spawn(async move {
-                if let Err(error) = wait_for_trigger(&run, &fault).await {
-                    run.record_failed_fault(&fault.id, fault.verb().0, error);
-                } else if inject(&run, &fault).await.is_ok() {
-                    schedule_healing(&run, &fault);
-                }
-            })
-        })
-        .collect()
+/// Injects the faults of a task in the background.
+pub fn schedule_faults(run: &Arc<Run>, faults: &[FaultSpec]) {
+    for fault in faults.iter().cloned() {
+        let run = run.clone();
+        run.component().clone().spawn(async move {
+            if let Err(error) = wait_for_trigger(&run, &fault).await {
+                run.record_failed_fault(&fault.id, fault.verb().0, error);
+            } else if inject(&run, &fault).await.is_ok() {
+                schedule_healing(&run, &fault);
+            }
+        });
+    }
 }
 
 async fn wait_for_trigger(run: &Run, fault: &FaultSpec) -> Result<(), Text> {

@@ -2,7 +2,7 @@
 
 use labkit_course::Submission;
 use labkit_live::protocol::requests;
-use labkit_replay::{GradeOptions, grade_with_history};
+use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_reports::query::{ObjectOrKey, Query};
 use serde_json::json;
 
@@ -68,7 +68,9 @@ fn a_task_that_refers_to_the_timeline_shows_its_setup() {
 #[test]
 fn the_timeline_of_a_graded_run_hides_the_setups_of_failed_tasks() {
     let submission = Submission { answers: [("a".to_owned(), json!(1))].into(), ..Submission::new("tiny") };
-    let (_, history) = grade_with_history(&tiny_lab(LAB), &submission, &GradeOptions::default());
+    let (_, history) = Grading::of(&tiny_lab(LAB), &submission, &GradeOptions::default())
+        .run(Keep::History)
+        .into_history(&tiny_lab(LAB), &GradeOptions::default());
     let shown = history.report.to_json();
     assert!(shown.contains("first-puzzle") && !shown.contains("second-puzzle"));
 }

@@ -31,6 +31,11 @@ impl CheckVerb for CelCheck {
         if self.0.depends_on_time() { Input::Clock } else { Input::State }
     }
 
+    fn is_state(&self) -> bool {
+        let variables = self.0.cel.expression().variables();
+        !variables.is_empty() && variables.iter().all(|name| self.0.objects.contains_key(name))
+    }
+
     fn expects_code(&self) -> bool {
         true
     }

@@ -66,6 +66,10 @@ impl CheckVerb for CanOnly {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn is_outcome(&self) -> bool {
         true
     }

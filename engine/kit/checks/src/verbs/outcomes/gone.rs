@@ -24,6 +24,10 @@ impl CheckVerb for Gone {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn is_outcome(&self) -> bool {
         true
     }

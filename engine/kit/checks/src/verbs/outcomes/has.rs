@@ -45,6 +45,10 @@ impl CheckVerb for Has {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn is_outcome(&self) -> bool {
         true
     }
@@ -161,6 +165,10 @@ fn encode_string_data(secret: &mut Value) {
 impl CheckVerb for Matches {
     fn input(&self) -> Input {
         Input::State
+    }
+
+    fn is_state(&self) -> bool {
+        true
     }
 
     fn is_outcome(&self) -> bool {

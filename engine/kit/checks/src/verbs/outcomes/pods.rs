@@ -118,6 +118,11 @@ impl CheckVerb for Pods {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        let is_event = matches!(self.are, Some(PodState::Terminating | PodState::Restarted));
+        !is_event || self.count.is_some_and(Amount::is_zero)
+    }
+
     fn is_outcome(&self) -> bool {
         true
     }

@@ -44,6 +44,10 @@ impl CheckVerb for Runs {
         Input::State
     }
 
+    fn is_state(&self) -> bool {
+        true
+    }
+
     fn is_outcome(&self) -> bool {
         true
     }

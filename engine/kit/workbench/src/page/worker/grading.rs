@@ -4,7 +4,7 @@
 use labkit_course::{LabFolder, MemoryFiles};
 use labkit_live::session::load_submission;
 use labkit_notation::diagnostic::render_plain;
-use labkit_replay::{GradeOptions, grade_with_progress};
+use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_reports::report::Report;
 use labkit_screen::Failure;
 use labkit_text::{Language, text};
@@ -68,7 +68,9 @@ impl GradingJob {
             }
         };
         let progress = |done, total| send(FromGrader::Grading { done, total });
-        let mut report = grade_with_progress(lab, &submission, &self.options, &progress);
+        let mut report = Grading { progress: &progress, ..Grading::of(lab, &submission, &self.options) }
+            .run(Keep::Report)
+            .report;
         // It is most of the report, and the lab only compares points.
         report.timeline.clear();
         send(FromGrader::Report { report: serde_json::to_string(&report).expect("a report is plain data") });

@@ -1,25 +1,15 @@
-//! The date of a replay. A CronJob names each Job after its scheduled minute, so a step that names a Job can be repeated
-//! only at the date of the live lab.
+//! Finds the date of work from the first two editions, which have not recorded one. A CronJob names each Job after its
+//! scheduled minute, so a step that names a Job can be repeated only at the date of the live lab.
 
-use std::ops::Range;
 use std::sync::LazyLock;
-use std::time::Duration;
 
 use http::Method;
 use jiff::{SignedDuration, Timestamp};
-use labkit_cluster::{BootError, Cluster, ClusterSpec};
 use labkit_course::Submission;
 use labkit_run::state::Run;
-use labkit_sim::World;
 use labkit_steps::Step;
 use regex::Regex;
 use serde_json::Value;
-
-/// The start dates that a recording can ask for, in seconds since 1970: the years 1971 to 2199.
-const START_SECONDS: Range<i64> = 31_536_000..7_258_118_400;
-
-/// The longest boot that a replay waits for.
-const BOOT_MAX: Duration = Duration::from_secs(300);
 
 /// The name of a Job that was scheduled between 2025 and 2065, or of its pod.
 static JOB_NAME: LazyLock<Regex> = LazyLock::new(|| {
@@ -27,59 +17,14 @@ static JOB_NAME: LazyLock<Regex> = LazyLock::new(|| {
         .expect("the pattern is valid")
 });
 
-/// How a graded run sets its date.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Dating {
-    /// It starts at the recorded date.
-    Recorded,
-    /// It also sets the date back after each task, by the time that the task's checks have taken longer than live.
-    SetBack,
-    /// It starts at a date that the name of a Job suggests.
-    Inferred(Timestamp),
-}
-
-/// Returns the datings with which a submission may earn more than it has in `run`.
-pub(crate) async fn other_datings(run: &Run, submission: &Submission) -> Vec<Dating> {
-    let mut datings = Vec::new();
-    let Some(played) = &submission.played else { return datings };
-    let Some(job) = ScheduledJob::named_in(&submission.steps, submission.answers.values()) else {
-        return datings;
-    };
-    if played.date.is_some() && played.tasks.len() > 1 {
-        datings.push(Dating::SetBack);
+/// If recorded work has no date, and has missed its Job in `run`, returns the date at which the Job exists.
+pub(crate) async fn implied_date(run: &Run, submission: &Submission) -> Option<Timestamp> {
+    if submission.played.as_ref()?.date.is_some() {
+        return None;
     }
-    let is_missing =
-        run.steps().iter().filter_map(|step| step.error.as_deref()).any(|error| job.is_named_in(error));
-    if is_missing && (played.date.is_none() || run.divergence().is_some()) {
-        datings.extend(job.start_as_oldest(run).await.map(Dating::Inferred));
-    }
-    datings
-}
-
-/// Boots a cluster at the date of a live lab. A live lab also opens its ports, so this also waits until `boot` has passed.
-pub async fn boot_at(
-    world: &World,
-    spec: &ClusterSpec,
-    date: Option<Timestamp>,
-    boot: Option<Duration>,
-) -> Result<Cluster, BootError> {
-    if let Some(date) = date.filter(|date| START_SECONDS.contains(&date.as_second())) {
-        world.clock().set_start_date(date);
-    }
-    let cluster = Cluster::boot(world, spec).await?;
-    let left = boot.map_or(Duration::ZERO, |boot| boot.min(BOOT_MAX).saturating_sub(world.clock().elapsed()));
-    if !left.is_zero() {
-        tokio::time::sleep(left).await;
-    }
-    Ok(cluster)
-}
-
-/// Sets the date back to what it was at `due`. A date shifts by whole seconds, so this waits for the rest of one.
-pub(crate) async fn set_back_to(run: &Run, due: Duration) {
-    let late = run.now().saturating_sub(due);
-    let seconds = late.as_secs() + u64::from(late.subsec_nanos() > 0);
-    tokio::time::sleep(Duration::from_secs(seconds) - late).await;
-    run.cluster.world().clock().shift_date(-SignedDuration::from_secs(seconds.cast_signed()));
+    let job = ScheduledJob::named_in(&submission.steps, submission.answers.values())?;
+    run.steps().iter().filter_map(|step| step.error.as_deref()).find(|error| job.is_named_in(error))?;
+    job.start_as_oldest(run).await
 }
 
 /// A Job of a CronJob. Its name tells the date of work that has not recorded one.

@@ -1,0 +1,257 @@
+//! Judges a task by what becomes of its cluster if nobody touches it. A check that fails gets time until the cluster has
+//! come to rest, and a check of a state passes only if the state lasts.
+//!
+//! - `observer`: when a cluster is at rest. `samples`: its input. `sentences`: what a failure says.
+//!
+//! These functions let minutes pass, so they need a cluster that nobody uses afterwards, such as a copy or a replay.
+
+mod observer;
+mod samples;
+mod sentences;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::FutureExt;
+use futures::future::{BoxFuture, Shared, join_all};
+use labkit_run::state::Run;
+use labkit_run::words;
+use serde_json::Value;
+
+use crate::check::{Check, Timing};
+use crate::task::Task;
+use crate::timing::{Judgement, Watches, evaluate_once};
+use crate::verdicts::{judge_now, judge_once};
+use samples::{await_rest, stored_objects};
+
+pub use observer::{REST_PERIOD, REST_WAIT_MAX};
+
+/// The time that a copy gets to reach the state of its original, once its pods are ready.
+const COPY_WAIT: Duration = Duration::from_secs(20);
+
+/// How often a check is evaluated without a visible cause, as for a file in a container.
+const POLL_INTERVAL: Duration = Duration::from_secs(20);
+
+/// Ends when the cluster is at rest, or with the objects that keep it from resting.
+type RestReached<'a> = Shared<BoxFuture<'a, Vec<Value>>>;
+
+impl Check {
+    /// Whether the check is about a state that has to last.
+    pub fn must_last(&self) -> bool {
+        let by_default = match self.timing() {
+            Timing::AtTheEnd | Timing::Eventually(_) => self.verb().1.is_state(),
+            Timing::Always(_) => self.settles && self.verb().1.is_state(),
+            Timing::Never(_) | Timing::Throughout | Timing::Sometime => false,
+        };
+        self.at_rest.unwrap_or(by_default)
+    }
+
+    /// How long the check has to hold without a break.
+    fn holding_time(&self) -> Duration {
+        let window = self.always.or(self.never).map_or(Duration::ZERO, |window| window.0);
+        if self.must_last() { window.max(REST_PERIOD) } else { window }
+    }
+
+    /// Whether time alone can change this verdict of the check.
+    pub fn is_undecided(&self, present: &Judgement) -> bool {
+        if present.is_final || self.answer.is_some() || self.trial.is_some() {
+            return false;
+        }
+        let may_wait = self.at_rest != Some(false) || self.eventually.is_some();
+        !self.holding_time().is_zero() || (!present.passed && !self.is_rule() && may_wait)
+    }
+}
+
+/// Whether these checks hold in a copy that has just booted, and keep holding.
+pub async fn last_in_copy(copy: &Arc<Run>, checks: &[Check]) -> bool {
+    let lasts = async |check: &Check| {
+        let condition = check.without_trials();
+        follow(copy, &condition, true, COPY_WAIT).await.passed
+            && follow(copy, &condition, false, check.holding_time()).await.passed
+    };
+    !join_all(checks.iter().map(lasts)).await.contains(&false)
+}
+
+/// Leaves the cluster alone, and returns the final verdicts of a task. `present` has those of this moment.
+pub async fn judge_at_rest(
+    run: &Arc<Run>,
+    task: &Task,
+    watches: &Watches,
+    mut present: Vec<Judgement>,
+) -> Vec<Judgement> {
+    if task.is_in_progress(run) {
+        task.await_schedule(run).await;
+        present = judge_now(run, task, watches).await;
+    }
+    let rest = await_rest(run).boxed().shared();
+    let mut arrivals = Vec::new();
+    let mut endings = Vec::new();
+    for (check, judged) in task.checks.iter().zip(&present) {
+        let arrival = arrive(run, check, judged, rest.clone()).boxed().shared();
+        arrivals.push(arrival.clone());
+        endings.push(async { stay(run, check, arrival.await, rest.clone()).await }.boxed());
+    }
+    let on_arrival = async { judge_others(run, task, watches, &present, join_all(arrivals).await).await };
+    // The observation has to begin now, and to go on while no check waits for it.
+    let observation = rest.clone().then(|_| std::future::pending());
+    let (arrived, failures) = tokio::select! {
+        biased;
+        both = futures::future::join(on_arrival, join_all(endings)) => both,
+        never = observation => never,
+    };
+    let judged = failures.into_iter().zip(arrived).map(|(failure, arrived)| failure.unwrap_or(arrived));
+    // The report's timeline is that of the student's cluster, which may never get this far.
+    judged.zip(&present).map(|(judged, present)| Judgement { at: present.at, ..judged }).collect()
+}
+
+/// At the end of a trial, fails the workloads that do not keep running. Its other checks are about the moment after its
+/// steps, unless they ask for rest.
+pub(crate) async fn judge_workloads(
+    run: &Arc<Run>,
+    task: &Task,
+    mut judged: Vec<Judgement>,
+) -> Vec<Judgement> {
+    if judged.iter().any(|judged| !judged.passed) {
+        return judged;
+    }
+    for (check, judged) in task.checks.iter().zip(&mut judged) {
+        let has_workload = check.runs.is_some() || check.parts().iter().any(|part| part.runs.is_some());
+        if check.at_rest.unwrap_or(has_workload && check.must_last())
+            && let Some(failure) = lapse_within(run, check, REST_PERIOD).await
+        {
+            *judged = failure;
+        }
+    }
+    judged
+}
+
+/// Returns the failure of a check that passes now, if it fails within this time.
+async fn lapse_within(run: &Arc<Run>, check: &Check, time: Duration) -> Option<Judgement> {
+    let began = run.now();
+    let failure = follow(run, &check.without_trials(), false, time).await;
+    if failure.passed {
+        return None;
+    }
+    let sentence = sentences::lapse(run, check, &failure, run.now() - began).await;
+    Some(Judgement { sentence: Some(sentence), ..failure })
+}
+
+/// Gives a check that fails the time to pass.
+async fn arrive(run: &Arc<Run>, check: &Check, present: &Judgement, rest: RestReached<'_>) -> Judgement {
+    if present.passed || !check.is_undecided(present) {
+        return present.clone();
+    }
+    let window = check.eventually.map_or(Duration::ZERO, |window| window.0);
+    let deadline = run.now() + window;
+    let condition = check.without_trials();
+    let judged = if check.at_rest == Some(false) {
+        follow(run, &condition, true, window).await
+    } else {
+        await_pass(run, &condition, deadline, &rest).await
+    };
+    if judged.passed {
+        return judged;
+    }
+    let found = sentences::found(run, check, &judged).await;
+    let unrest = rest.peek().and_then(|restless| sentences::own_unrest(run, check, restless));
+    Judgement { sentence: Some(words::sentences([found].into_iter().chain(unrest))), ..judged }
+}
+
+/// Returns the first failure of a check that has passed, unless it holds for its whole time sooner or later.
+async fn stay(run: &Arc<Run>, check: &Check, arrived: Judgement, rest: RestReached<'_>) -> Option<Judgement> {
+    if !arrived.passed || !check.is_undecided(&arrived) {
+        return None;
+    }
+    let condition = check.without_trials();
+    let failure = lapse_within(run, check, check.holding_time()).await?;
+    let mut has_returned = false;
+    while rest.peek().is_none() {
+        // A result can change with each evaluation, and time must pass even then.
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        if await_pass(run, &condition, Duration::ZERO, &rest).await.passed {
+            has_returned = true;
+            if follow(run, &condition, false, check.holding_time()).await.passed {
+                return None;
+            }
+        }
+    }
+    let restless = rest.await;
+    let mut unrest = sentences::own_unrest(run, check, &restless);
+    if unrest.is_none() && has_returned {
+        unrest = restless.first().map(|object| sentences::unrest(run, check, object));
+    }
+    Some(Judgement {
+        sentence: Some(words::sentences(failure.sentence.into_iter().chain(unrest))),
+        ..failure
+    })
+}
+
+/// Evaluates rules, questions and trials at the moment at which a live lab would have ended the task.
+async fn judge_others(
+    run: &Arc<Run>,
+    task: &Task,
+    watches: &Watches,
+    present: &[Judgement],
+    mut arrived: Vec<Judgement>,
+) -> Vec<Judgement> {
+    let has_waited =
+        task.checks.iter().zip(present).any(|(check, was)| !was.passed && check.is_undecided(was));
+    let has_improved = present.iter().zip(&arrived).any(|(was, judged)| judged.passed && !was.passed);
+    for ((check, was), judged) in task.checks.iter().zip(present).zip(&mut arrived) {
+        let is_outdated = if check.answer.is_some() || check.has_trial() {
+            has_improved && !was.passed
+        } else {
+            has_waited && check.is_rule() && !check.is_undecided(was)
+        };
+        if is_outdated && !was.is_final {
+            *judged = judge_once(run, check, watches).await;
+            if !judged.passed && !judged.is_final {
+                judged.sentence = check.sentence(run, &judged.result).await;
+            }
+        }
+    }
+    arrived
+}
+
+/// Evaluates a check until it passes, or until the cluster is at rest and `deadline` has come.
+async fn await_pass(run: &Arc<Run>, check: &Check, deadline: Duration, rest: &RestReached<'_>) -> Judgement {
+    tokio::select! {
+        biased;
+        _ = rest.clone() => {}
+        judged = follow(run, check, true, 2 * REST_WAIT_MAX) => return judged,
+    }
+    follow(run, check, true, deadline.saturating_sub(run.now())).await
+}
+
+/// Evaluates a check after each change until its verdict is `awaited`, or the time is over. Returns the last result.
+async fn follow(run: &Arc<Run>, check: &Check, awaited: bool, at_most: Duration) -> Judgement {
+    let deadline = run.now() + at_most;
+    loop {
+        let is_over = run.now() >= deadline;
+        let seen = run.change_count();
+        let state = observed_state(run, check);
+        let judged = evaluate_once(run, check).await;
+        if judged.passed == awaited || is_over {
+            return judged;
+        }
+        let pause = POLL_INTERVAL.min(deadline.saturating_sub(run.now()));
+        let _ = tokio::time::timeout(pause, await_change(run, check, seen, state)).await;
+    }
+}
+
+async fn await_change(run: &Run, check: &Check, mut seen: u64, state: Option<Vec<Bytes>>) {
+    loop {
+        run.wait_for_activity(seen).await;
+        seen = run.change_count();
+        if state.is_none() || observed_state(run, check) != state {
+            return;
+        }
+    }
+}
+
+/// What a check depends on, as far as that is cheap to read. For a state, these are at most the stored objects.
+fn observed_state(run: &Run, check: &Check) -> Option<Vec<Bytes>> {
+    let is_state = check.verb().1.is_state() && check.during.is_none();
+    check.deciding_state(run).or_else(|| is_state.then(|| stored_objects(run)))
+}

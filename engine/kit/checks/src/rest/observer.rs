@@ -1,0 +1,97 @@
+//! Decides whether a cluster has come to rest, from what its store has at regular times.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+
+/// How long a state has to hold, and how long a cluster at rest has not changed. It covers a liveness probe with the
+/// defaults, an initial delay of a minute, and the grace period.
+pub const REST_PERIOD: Duration = Duration::from_secs(2 * 60);
+
+/// The longest wait for a cluster to come to rest. The longest back-off and the eviction from a lost node take five
+/// minutes, and the pods have to start after that.
+pub const REST_WAIT_MAX: Duration = Duration::from_secs(10 * 60);
+
+/// The objects of a cluster at one moment.
+#[derive(Debug, Default)]
+pub(super) struct Sample {
+    /// The revision of the last change, by key.
+    pub revisions: BTreeMap<Bytes, i64>,
+    /// Whether a node has a pod that is starting, backing off or ending. Such a pod can be silent for minutes.
+    pub has_unsettled_pod: bool,
+}
+
+/// An observation of a cluster that is left alone. Its times count from its start.
+#[derive(Debug)]
+pub(super) struct Rest {
+    last: Sample,
+    changed_at: Duration,
+    /// For each object that exists, the number of samples in which it had changed.
+    changes: BTreeMap<Bytes, u32>,
+}
+
+impl Rest {
+    pub fn begin(first: Sample) -> Rest {
+        Rest { last: first, changed_at: Duration::ZERO, changes: BTreeMap::new() }
+    }
+
+    pub fn observe(&mut self, at: Duration, sample: Sample) {
+        if sample.has_unsettled_pod || sample.revisions != self.last.revisions {
+            self.changed_at = at;
+        }
+        for (key, revision) in &sample.revisions {
+            if self.last.revisions.get(key) != Some(revision) {
+                *self.changes.entry(key.clone()).or_default() += 1;
+            }
+        }
+        self.changes.retain(|key, _| sample.revisions.contains_key(key));
+        self.last = sample;
+    }
+
+    pub fn is_reached(&self, at: Duration) -> bool {
+        at >= self.changed_at + REST_PERIOD
+    }
+
+    /// The keys of the objects that have changed more than twice, the most frequent first.
+    pub fn restless_keys(&self) -> Vec<&Bytes> {
+        let mut keys: Vec<&Bytes> = self.changes.keys().filter(|key| self.changes[*key] > 2).collect();
+        keys.sort_by_key(|key| std::cmp::Reverse(self.changes[*key]));
+        keys
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn sample(revisions: &[i64]) -> Sample {
+        let keys = ["a", "b", "c"].map(Bytes::from);
+        Sample {
+            revisions: keys.into_iter().zip(revisions.iter().copied()).collect(),
+            has_unsettled_pod: false,
+        }
+    }
+
+    #[test]
+    fn a_change_a_deletion_and_an_unsettled_pod_each_restart_the_period() {
+        let minute = Duration::from_secs(60);
+        let unsettled = Sample { has_unsettled_pod: true, ..sample(&[1, 2]) };
+        for (later, minutes) in
+            [(sample(&[1, 2]), 2), (sample(&[1, 3]), 3), (sample(&[1]), 3), (unsettled, 3)]
+        {
+            let mut rest = Rest::begin(sample(&[1, 2]));
+            rest.observe(minute, later);
+            assert_eq!((1..).find(|count| rest.is_reached(minute * *count)), Some(minutes));
+        }
+    }
+
+    #[test]
+    fn the_object_that_changes_most_is_named_first() {
+        let mut rest = Rest::begin(sample(&[0, 0, 0]));
+        for round in 1..10 {
+            rest.observe(Duration::ZERO, sample(&[round / 2, 1, round]));
+        }
+        assert_eq!(rest.restless_keys(), ["c", "a"]);
+    }
+}

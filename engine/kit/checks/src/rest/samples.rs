@@ -1,0 +1,57 @@
+//! Samples a simulated cluster until it has come to rest. It reads etcd's memory, and sends no message.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+use labkit_api::json::{Json, is_terminating};
+use labkit_cluster::image::{is_ready, is_routine_key};
+use labkit_run::state::Run;
+use labkit_run::state::store::REGISTRY;
+use serde_json::Value;
+
+use super::observer::{REST_WAIT_MAX, Rest, Sample};
+
+const SAMPLE_INTERVAL: Duration = Duration::from_secs(10);
+
+const PODS: &[u8] = b"/registry/pods/";
+
+/// Waits until the cluster is at rest. After [`REST_WAIT_MAX`], returns the objects that keep changing instead.
+pub(super) async fn await_rest(run: &Run) -> Vec<Value> {
+    let began = run.now();
+    let mut rest = Rest::begin(sample(run));
+    while run.now() < began + REST_WAIT_MAX {
+        tokio::time::sleep(SAMPLE_INTERVAL).await;
+        rest.observe(run.now() - began, sample(run));
+        if rest.is_reached(run.now() - began) {
+            return Vec::new();
+        }
+    }
+    let stored = run.cluster.etcd().peek(REGISTRY).into_iter().flatten();
+    let values: BTreeMap<Bytes, Bytes> = stored.map(|stored| (stored.key, stored.value)).collect();
+    rest.restless_keys().into_iter().filter_map(|key| serde_json::from_slice(values.get(key)?).ok()).collect()
+}
+
+/// The objects, without those that change all the time.
+pub(super) fn stored_objects(run: &Run) -> Vec<Bytes> {
+    let stored = run.cluster.etcd().peek(REGISTRY).into_iter().flatten();
+    stored.filter(|stored| !is_routine_key(&stored.key)).map(|stored| stored.value).collect()
+}
+
+fn sample(run: &Run) -> Sample {
+    let mut sample = Sample::default();
+    for stored in run.cluster.etcd().peek(REGISTRY).into_iter().flatten() {
+        if stored.key.starts_with(PODS) && is_unsettled(&run.store.decode(&stored)) {
+            sample.has_unsettled_pod = true;
+        }
+        if !is_routine_key(&stored.key) {
+            sample.revisions.insert(stored.key, stored.mod_revision);
+        }
+    }
+    sample
+}
+
+fn is_unsettled(pod: &Value) -> bool {
+    let has_ended = matches!(pod["status"]["phase"].text(), "Succeeded" | "Failed");
+    pod["spec"]["nodeName"].is_string() && !has_ended && (is_terminating(pod) || !is_ready(pod))
+}

@@ -1,0 +1,135 @@
+//! Asks the judge for the final verdicts of the current task, and remembers which states will not last.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use labkit_checks::{Judgement, REST_WAIT_MAX, judge_now};
+use labkit_replay::{Ending, GradeOptions, JudgedTask, Script, look_ahead, needs_look_ahead};
+use labkit_sim::RecordId;
+use labkit_text::text;
+
+use super::Session;
+
+/// The verdicts of a task if it ends at one moment.
+#[derive(Debug, Clone)]
+pub(super) struct Outlook {
+    pub judged: Vec<Judgement>,
+    pub moment: (Duration, RecordId),
+    /// The number of steps that were recorded by then.
+    pub steps: usize,
+}
+
+/// The checks that have passed for a moment, and fail at rest. That stays true until the student changes something.
+#[derive(Debug)]
+pub(super) struct Lapses {
+    /// By the position of the check.
+    failures: Vec<Option<Judgement>>,
+    steps: usize,
+    /// The judge has looked only so far. The pauses double, so that a lab that is left open takes few replays.
+    first_at: Duration,
+    valid_until: Duration,
+}
+
+impl Session {
+    /// Evaluates the current task at this moment. A state that is known not to last fails.
+    pub(super) async fn judge_present(&self) -> Vec<Judgement> {
+        let watches = self.inner.state.lock().watches.clone();
+        let mut present = judge_now(&self.inner.run, self.task(), &watches).await;
+        for (judged, lapse) in present.iter_mut().zip(self.known_lapses()) {
+            if let Some(lapse) = lapse
+                && judged.passed
+            {
+                *judged = lapse;
+            }
+        }
+        present
+    }
+
+    /// For each check, its failure at rest. Empty if none is known.
+    pub(super) fn known_lapses(&self) -> Vec<Option<Judgement>> {
+        let steps = self.inner.recorder.step_count();
+        match &self.inner.state.lock().lapses {
+            Some(lapses) if lapses.steps == steps && self.inner.run.now() < lapses.valid_until => {
+                lapses.failures.clone()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Judges the current task as grading would if it ended now. The caller must hold the `judging` lock.
+    pub(super) async fn outlook(&self) -> Outlook {
+        let run = &self.inner.run;
+        run.trials.note_actions(None, run.now());
+        let watches = self.inner.state.lock().watches.clone();
+        self.outlook_from(judge_now(run, self.task(), &watches).await).await
+    }
+
+    /// The same, with the verdicts of this moment. The lab's time and the student's requests wait for the judge.
+    pub(super) async fn outlook_from(&self, present: Vec<Judgement>) -> Outlook {
+        if present.is_empty() || !needs_look_ahead(&self.inner.run, self.task(), &present) {
+            return Outlook {
+                judged: present,
+                moment: self.moment(),
+                steps: self.inner.recorder.step_count(),
+            };
+        }
+        let _commands_wait = self.inner.setting_up.lock().await;
+        let clock = self.cluster().world().clock();
+        // A fast-forward already waits for other worlds.
+        if clock.is_forwarding() {
+            self.ask_judge(present).await
+        } else {
+            clock.run_accelerated(self.ask_judge(present)).await
+        }
+    }
+
+    async fn ask_judge(&self, present: Vec<Judgement>) -> Outlook {
+        // The recorder may not have seen the last response yet.
+        self.cluster().world().settle().await;
+        let moment = self.moment();
+        let steps = self.inner.recorder.step_count();
+        let judged = look_ahead(&self.inner.run, self.ending(present.clone())).await.unwrap_or_else(|| {
+            self.warn(text!("labkit could not check whether this state lasts, so grading may give other points. This is a bug in labkit"));
+            present.clone()
+        });
+        let outlook = Outlook { judged, moment, steps };
+        self.note_lapses(&present, &outlook);
+        outlook
+    }
+
+    fn ending(&self, present: Vec<Judgement>) -> Ending {
+        let script = Script {
+            lab: self.lab().clone(),
+            submission: self.snapshot(0).into_submission(self.lab(), None),
+            tasks: self.inner.recorder.recording().work(self.inner.run.now()),
+            options: GradeOptions { live_seeds_only: true, ..GradeOptions::default() },
+            until: self.inner.run.until,
+        };
+        let is_fully_recorded = self.omissions().is_empty();
+        let state = self.inner.state.lock();
+        let judged = |index| JudgedTask {
+            checks: state.done.get(&index).cloned().unwrap_or_default(),
+            until: Duration::ZERO,
+        };
+        Ending {
+            script: Arc::new(script),
+            earlier: (0..state.task).map(judged).collect(),
+            present,
+            is_fully_recorded,
+        }
+    }
+
+    fn note_lapses(&self, present: &[Judgement], outlook: &Outlook) {
+        let lapse =
+            |(was, judged): (&Judgement, &Judgement)| (was.passed && !judged.passed).then(|| judged.clone());
+        let failures: Vec<_> = present.iter().zip(&outlook.judged).map(lapse).collect();
+        let (now, _) = outlook.moment;
+        let mut state = self.inner.state.lock();
+        let earlier = state.lapses.take().filter(|lapses| lapses.steps == outlook.steps);
+        if failures.iter().any(Option::is_some) {
+            let first_at = earlier.map_or(now, |lapses| lapses.first_at);
+            let valid_until = now + REST_WAIT_MAX.max(now - first_at);
+            state.lapses = Some(Lapses { failures, steps: outlook.steps, first_at, valid_until });
+        }
+    }
+}

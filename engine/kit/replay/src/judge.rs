@@ -1,0 +1,114 @@
+//! The judge: gives a task its final verdicts, in a live lab and in grading alike. They are those of the cluster when it
+//! has been left alone until it is at rest.
+//!
+//! The judge looks ahead in another world, so the student's cluster and its date stay as they are. A copy of the cluster is
+//! quick, but forgets what is in memory, so it can only confirm that a state lasts. Any other verdict comes from a replay
+//! of the work, which is exact, and costs more the longer the work is.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::FutureExt;
+use labkit_checks::{Check, Judgement, Task, judge_at_rest, last_in_copy};
+use labkit_cluster::Cluster;
+use labkit_reports::report::CheckReport;
+use labkit_run::state::Run;
+use labkit_sim::World;
+
+use crate::replay::{Replay, Script};
+
+/// A task with its final verdicts.
+#[derive(Debug, Clone)]
+pub struct JudgedTask {
+    pub checks: Vec<CheckReport>,
+    /// A replay goes on no earlier than this, because work without times has waited for the checks.
+    pub until: Duration,
+}
+
+/// The end of a task.
+#[derive(Debug, Clone)]
+pub struct Ending {
+    pub script: Arc<Script>,
+    /// All tasks before this one.
+    pub earlier: Vec<JudgedTask>,
+    /// The verdicts at this moment.
+    pub present: Vec<Judgement>,
+    /// Whether the script has everything that the student has done to the cluster.
+    pub is_fully_recorded: bool,
+}
+
+/// Whether the verdicts of a task can differ from those of this moment.
+pub fn needs_look_ahead(run: &Run, task: &Task, present: &[Judgement]) -> bool {
+    // No time passes for a student who holds Raft messages.
+    if run.cluster.holds_messages() {
+        return false;
+    }
+    task.is_in_progress(run) || !undecided(task, present).is_empty()
+}
+
+/// Whether a task has to wait for something before it can pass.
+pub(crate) fn is_unfinished(run: &Run, task: &Task, present: &[Judgement]) -> bool {
+    task.is_in_progress(run) || undecided(task, present).iter().any(|(_, judged)| !judged.passed)
+}
+
+fn undecided<'a>(task: &'a Task, present: &'a [Judgement]) -> Vec<(&'a Check, &'a Judgement)> {
+    task.checks.iter().zip(present).filter(|(check, judged)| check.is_undecided(judged)).collect()
+}
+
+/// Returns the final verdicts of the current task of `run`, or `None` if labkit has failed to look ahead.
+pub async fn look_ahead(run: &Run, ending: Ending) -> Option<Vec<Judgement>> {
+    let task = &ending.script.lab.tasks[ending.earlier.len()];
+    if !is_unfinished(run, task, &ending.present) && is_confirmed_by_copy(run, task, &ending.present).await {
+        return Some(ending.present);
+    }
+    let world = run.cluster.world();
+    let now = run.now();
+    let has_diverged = run.divergence().is_some();
+    world
+        .aside(world.seed().0, move |world| judge_in_replay(world, ending, now, has_diverged).boxed())
+        .await?
+}
+
+async fn is_confirmed_by_copy(run: &Run, task: &Task, present: &[Judgement]) -> bool {
+    let checks: Vec<Check> = undecided(task, present).into_iter().map(|(check, _)| check.clone()).collect();
+    // A copy has neither the faults nor the history of its original.
+    if run.has_active_fault() || !checks.iter().all(|check| check.verb().1.is_state()) {
+        return false;
+    }
+    let Some(image) = run.cluster.image() else { return false };
+    let in_copy = move |world: World| async move {
+        let cluster = Cluster::boot_copy(&world, &image).await;
+        cluster.allow_sleep();
+        let copy = Run::of_trial(cluster);
+        copy.begin_task();
+        last_in_copy(&copy, &checks).await
+    };
+    let world = run.cluster.world();
+    // With the same seed, the copy would generate the names and uids that its objects already have.
+    world.aside(world.seed().derive("rest").0, |world| in_copy(world).boxed()).await == Some(true)
+}
+
+/// `now` and `has_diverged` describe the original run.
+async fn judge_in_replay(
+    world: World,
+    ending: Ending,
+    now: Duration,
+    has_diverged: bool,
+) -> Option<Vec<Judgement>> {
+    let Ending { script, earlier, mut present, is_fully_recorded } = ending;
+    let run = script.boot(&world).await.ok()?;
+    let mut replay = Replay::begin(&script, &run, &mut Vec::new()).await;
+    for judged in &earlier {
+        let index = replay.play_task(&mut || {}).await?;
+        run.sleep_until(judged.until).await;
+        run.note_verdicts(index, &script.lab.tasks[index].id, &judged.checks);
+        replay.watches.clear();
+    }
+    let index = replay.play_task(&mut || {}).await?;
+    run.sleep_until(now).await;
+    // A replay that has gone another way says nothing against what holds in the original.
+    if !is_fully_recorded || (run.divergence().is_some() && !has_diverged) {
+        present.iter_mut().for_each(|judged| judged.is_final |= judged.passed);
+    }
+    Some(judge_at_rest(&run, &script.lab.tasks[index], &replay.watches, present).await)
+}

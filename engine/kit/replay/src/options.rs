@@ -1,0 +1,37 @@
+//! The options of a graded run that decide its report.
+
+use serde::{Deserialize, Serialize};
+
+/// Options for grading.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GradeOptions {
+    pub seed: u64,
+    /// The submission belongs to the course itself, so its `${...}` templates are evaluated.
+    pub trusted: bool,
+    /// Name of the submission in the report.
+    pub submission: String,
+    /// Name of the student, if known.
+    pub student: Option<String>,
+    /// The report includes the correct answers.
+    pub reveal_answers: bool,
+    /// The trials of programs leave out the seeds that grading adds. A live lab checks its own recording in this way.
+    pub live_seeds_only: bool,
+    /// The report has no timeline, which takes a part of the time.
+    pub skips_timeline: bool,
+}
+
+/// Options for one of the course's own submissions. Only the lab's author sees the report.
+pub fn trusted(name: &str, seed: u64) -> GradeOptions {
+    GradeOptions {
+        seed,
+        trusted: true,
+        reveal_answers: true,
+        submission: name.to_owned(),
+        ..GradeOptions::default()
+    }
+}
+
+/// Like [`trusted`], for a run whose report nobody reads.
+pub fn for_verdicts(name: &str, seed: u64) -> GradeOptions {
+    GradeOptions { skips_timeline: true, ..trusted(name, seed) }
+}

@@ -1,0 +1,150 @@
+//! The player: decides when each step of some work runs, and when each task ends and begins. Grading, resuming, undoing and
+//! looking ahead all follow it, so they arrive at the same cluster.
+//!
+//! Recorded work keeps its times, and so its dates. If a replay falls behind, the next steps keep their distances from
+//! each other, and the first pause before a task's steps makes up for the delay.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use labkit_course::PlayedTask;
+use labkit_run::state::Run;
+use labkit_steps::{Step, await_deletion};
+
+/// A setup that takes this much longer than it did live is a different one, and moves all later times.
+const SETUP_DELAY_MAX: Duration = Duration::from_secs(2);
+
+/// The work in one task.
+#[derive(Debug, Clone, Default)]
+pub struct TaskWork {
+    /// Their times count from the start of the task.
+    pub steps: Vec<Step>,
+    /// `None` if the work was written by hand. The task then ends after its last step.
+    pub played: Option<PlayedTask>,
+}
+
+/// What the player's caller has to do now. A task is named by its index in the work.
+#[derive(Debug, Clone)]
+pub enum Cue {
+    /// Set up and begin this task. The first one has begun before the player starts.
+    Open(usize),
+    /// Run a step. A request that is unanswered after `timeout` may be waiting for the next step.
+    Step { step: Box<Step>, timeout: Option<Duration> },
+    /// From here on, work also counts for the task after this one.
+    WorkAhead(usize),
+    /// The work on this task is over.
+    End(usize),
+}
+
+pub struct Player<'a> {
+    run: &'a Run,
+    work: &'a [TaskWork],
+    task: usize,
+    /// The remaining cues of the task, each with its time since the task's start.
+    cues: VecDeque<(Option<Duration>, Cue)>,
+    previous: Option<Cue>,
+    /// When the previous cue was given.
+    previous_at: Duration,
+    /// When the task began, according to the work.
+    began: Duration,
+    delay: Duration,
+}
+
+impl<'a> Player<'a> {
+    /// `began` is the time at which the first task of the work has begun.
+    pub fn new(run: &'a Run, work: &'a [TaskWork], began: Duration) -> Player<'a> {
+        let cues = work.first().map_or_else(VecDeque::new, |first| cues_of(first, 0));
+        Player { run, work, task: 0, cues, previous: None, previous_at: began, began, delay: Duration::ZERO }
+    }
+
+    /// Waits until the next cue is due. Returns `None` at the end of the work.
+    pub async fn next_cue(&mut self) -> Option<Cue> {
+        if let Some(Cue::Open(index)) = self.previous {
+            self.enter(index);
+        }
+        let (at, mut cue) = self.cues.pop_front()?;
+        if let Some(at) = at {
+            if matches!(self.previous, Some(Cue::Open(_) | Cue::End(_))) {
+                self.delay = self.run.now().saturating_sub(self.began + at);
+            }
+            self.run.sleep_until(self.due(at)).await;
+        }
+        match &mut cue {
+            Cue::Open(index) if *index == self.work.len() => return None,
+            Cue::Step { step, timeout } if at.is_some() => *timeout = self.prepare(step).await,
+            _ => {}
+        }
+        if !matches!(cue, Cue::WorkAhead(_)) {
+            self.previous = Some(cue.clone());
+            self.previous_at = self.run.now();
+        }
+        Some(cue)
+    }
+
+    fn due(&self, at: Duration) -> Duration {
+        (self.began + self.delay + at).min(self.run.until)
+    }
+
+    /// Turns to a task whose setup has just ended.
+    fn enter(&mut self, index: usize) {
+        if index == self.task {
+            return;
+        }
+        let took = self.run.now().saturating_sub(self.previous_at);
+        self.began = match (&self.work[self.task].played, &self.work[index].played) {
+            (Some(before), Some(played)) => {
+                let setup =
+                    played.setup.map(|setup| setup.0).filter(|setup| took <= *setup + SETUP_DELAY_MAX);
+                self.began + time_of_leaving(before) + setup.unwrap_or(took)
+            }
+            _ => self.run.now(),
+        };
+        self.task = index;
+        self.delay = Duration::ZERO;
+        self.cues = cues_of(&self.work[index], index);
+    }
+
+    /// Gets a step with a time ready to run. Returns the time until the next cue.
+    async fn prepare(&self, step: &mut Step) -> Option<Duration> {
+        if let Some(Cue::Step { step: previous, .. }) = &self.previous
+            && previous.at == step.at
+        {
+            await_deletion(self.run, previous, step).await;
+        }
+        let next = self.cues.front()?.0?;
+        // A task can end while time is being skipped. A jump that suspends the machines also sets the date, so it stays whole.
+        if let Some(skipped) = &mut step.fast_forward
+            && !skipped.suspends_machines()
+            && self.work[self.task].played.is_some()
+        {
+            skipped.0 = skipped.0.min(next.saturating_sub(step.at?.0));
+        }
+        Some(self.due(next).saturating_sub(self.run.now()))
+    }
+}
+
+/// The time from the start of a task to the setup of the next one.
+fn time_of_leaving(played: &PlayedTask) -> Duration {
+    played.lasted.0 + played.pause.map_or(Duration::ZERO, |pause| pause.0)
+}
+
+fn cues_of(work: &TaskWork, index: usize) -> VecDeque<(Option<Duration>, Cue)> {
+    let cue =
+        |step: &Step| (step.at.map(|at| at.0), Cue::Step { step: Box::new(step.clone()), timeout: None });
+    let played = work.played.as_ref();
+    let lasted = played.map(|played| played.lasted.0);
+    let count = work.steps.iter().take_while(|step| !step.after_task).count();
+    let mut cues: VecDeque<_> = work.steps[..count].iter().map(cue).collect();
+    cues.push_back((lasted, Cue::End(index)));
+    match played.and_then(|played| played.ahead) {
+        Some(ahead) if Some(ahead.0) < lasted => {
+            let place = cues.iter().take_while(|(at, _)| *at < Some(ahead.0)).count();
+            cues.insert(place, (Some(ahead.0), Cue::WorkAhead(index)));
+        }
+        Some(_) => cues.push_back((None, Cue::WorkAhead(index))),
+        None => {}
+    }
+    cues.extend(work.steps[count..].iter().map(cue));
+    cues.push_back((played.map(time_of_leaving), Cue::Open(index + 1)));
+    cues
+}

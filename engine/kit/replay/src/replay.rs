@@ -1,0 +1,200 @@
+//! Repeats work in a new cluster, and stops at the end of each task so that the caller can judge it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use labkit_checks::{Watches, WorkAhead};
+use labkit_cluster::BootError;
+use labkit_course::{Lab, Submission};
+use labkit_run::state::Run;
+use labkit_sim::World;
+use labkit_steps::{Step, await_reaction, run_step};
+use labkit_text::Text;
+
+use crate::options::GradeOptions;
+use crate::player::{Cue, Player, TaskWork};
+use crate::setup::{begin_task, boot_at, run_setup, run_task_setup};
+use crate::sources::{first_task_of_sources, source_steps};
+use crate::webhooks::SubmittedWebhooks;
+
+/// Everything that determines a replay, apart from the seeds of its world.
+#[derive(Debug, Clone)]
+pub struct Script {
+    /// The lab with its variants filled in.
+    pub lab: Lab,
+    /// The answers and the circumstances of the work. Its steps are in `tasks`.
+    pub submission: Submission,
+    /// The tasks that the student has begun.
+    pub tasks: Vec<TaskWork>,
+    pub options: GradeOptions,
+    /// The deadline for steps, in virtual time.
+    pub until: Duration,
+}
+
+/// A script that is being played.
+pub(crate) struct Replay<'a> {
+    script: &'a Script,
+    run: &'a Arc<Run>,
+    player: Player<'a>,
+    webhooks: Arc<SubmittedWebhooks>,
+    work_ahead: WorkAhead,
+    /// The watches of the current task.
+    pub watches: Watches,
+    /// The failures of later tasks' setups, which the student's work may have caused.
+    pub setup_failures: Vec<Text>,
+}
+
+impl Script {
+    pub(crate) fn of(lab: Lab, submission: Submission, options: GradeOptions, until: Duration) -> Script {
+        let mut steps = steps_by_task(&lab, &submission.steps);
+        if submission.is_for_earlier_version_of(&lab) {
+            steps.entry(0).or_default().splice(0..0, lab.submission.earlier.clone());
+        }
+        let played = submission.played.as_ref().map(|played| &played.tasks);
+        let begun = played.map_or(usize::MAX, Vec::len).min(lab.tasks.len());
+        let first_of_sources = first_task_of_sources(&lab, &submission, &options);
+        let work = |index| {
+            let steps = steps.remove(&index).unwrap_or_default();
+            if first_of_sources.is_some_and(|first| first <= index) {
+                return TaskWork { steps: source_steps(&steps), played: None };
+            }
+            TaskWork { steps, played: played.map(|tasks| tasks[index].clone()) }
+        };
+        let tasks = (0..begun).map(work).collect();
+        Script { lab, submission, tasks, options, until }
+    }
+
+    /// Boots the lab's cluster as it was for this work.
+    pub(crate) async fn boot(&self, world: &World) -> Result<Arc<Run>, BootError> {
+        let played = self.submission.played.as_ref();
+        match played {
+            Some(played) => world.reproduce(played.edition, played.winners.clone()),
+            None if !self.options.trusted => world.reproduce(self.submission.edition(), BTreeMap::new()),
+            // A lab's own submissions follow the lab into every edition, and keep only their timing.
+            None if self.submission.has_timed_steps() => world.skip_latencies(),
+            None => {}
+        }
+        if let Some(key_seed) = played.and_then(|played| played.key_seed) {
+            world.set_secret(key_seed.0);
+        }
+        let date = played.and_then(|played| played.date);
+        let boot = played.and_then(|played| Some(played.boot?.0));
+        let cluster = boot_at(world, &self.lab.cluster, date, boot).await?;
+        cluster.allow_sleep();
+        let run = Run::new(cluster, self.options.trusted, self.options.reveal_answers, self.until);
+        self.state_circumstances(&run);
+        Ok(run)
+    }
+
+    /// Tells the run what the submission reports besides its steps.
+    fn state_circumstances(&self, run: &Run) {
+        let Script { lab, submission, options, .. } = self;
+        if !options.live_seeds_only {
+            run.trials.add_grading_seeds();
+        }
+        let mut observed = submission.observed.clone();
+        observed.retain(|id, _| {
+            lab.checks()
+                .any(|check| check.live && check.answer.as_ref().is_some_and(|answer| answer.id == *id))
+        });
+        run.observe(observed, submission.played.as_ref().map(|played| played.lab_version.clone()));
+        for (question, tries) in submission.played.iter().flat_map(|played| &played.tries) {
+            run.change_try_log(question, |log| log.recorded = tries.counted);
+        }
+        for step in submission.steps.iter().rev().filter_map(|step| step.program.as_ref()) {
+            step.offer_as_last_version(run);
+        }
+    }
+}
+
+impl<'a> Replay<'a> {
+    /// Runs the lab's setup, whose failures are `bugs`, and begins the first task.
+    pub async fn begin(script: &'a Script, run: &'a Arc<Run>, bugs: &mut Vec<String>) -> Replay<'a> {
+        run_setup(run, &script.lab, bugs).await;
+        let world = run.cluster.world();
+        let played = script.submission.played.as_ref().map_or(&[][..], |played| &played.tasks);
+        let webhooks = Arc::new(SubmittedWebhooks::of(played, world.clock().clone()));
+        world.set_outside(webhooks.clone());
+        let mut replay = Replay {
+            script,
+            run,
+            player: Player::new(run, &script.tasks, run.now()),
+            webhooks,
+            work_ahead: WorkAhead::default(),
+            watches: Watches::new(),
+            setup_failures: Vec::new(),
+        };
+        if !script.tasks.is_empty() {
+            replay.open(0);
+        }
+        replay
+    }
+
+    /// Plays up to the end of the next task, and returns its index. Calls `after_step` after each step.
+    pub async fn play_task(&mut self, after_step: &mut (dyn FnMut() + Send)) -> Option<usize> {
+        let run = self.run;
+        loop {
+            match self.player.next_cue().await? {
+                Cue::Open(index) => {
+                    self.setup_failures.extend(run_task_setup(run, &self.script.lab, index).await);
+                    self.open(index);
+                }
+                Cue::Step { step, timeout } => {
+                    // A failed step is not an error of the grader. The report lists it, and the checks show its effect.
+                    let _ = run.gaps.of_work.collect(run_step(run, &step, run.trusted, timeout)).await;
+                    after_step();
+                }
+                Cue::WorkAhead(index) => {
+                    self.work_ahead = WorkAhead::begin(run, &self.script.lab.tasks[index..])
+                }
+                Cue::End(index) => {
+                    self.end(index).await;
+                    return Some(index);
+                }
+            }
+        }
+    }
+
+    fn open(&mut self, index: usize) {
+        let Script { lab, submission, options, .. } = self.script;
+        self.webhooks.begin_task(index);
+        if first_task_of_sources(lab, submission, options) == Some(index) {
+            self.run.trials.stop_starting_programs();
+        }
+        let work_ahead = std::mem::take(&mut self.work_ahead);
+        self.watches = begin_task(self.run, &lab.tasks[index], work_ahead, Duration::MAX);
+    }
+
+    async fn end(&self, index: usize) {
+        let run = self.run;
+        let task = &self.script.lab.tasks[index];
+        if self.script.tasks[index].played.is_none() {
+            task.await_schedule(run).await;
+            if task.has_check_that_settles() {
+                await_reaction(run).await;
+            }
+        }
+        // Answers are given last, because they are about the run.
+        for question in task.answer_checks() {
+            if let Some(answer) = self.script.submission.answers.get(&question.id)
+                && run.answered(&question.id).is_none()
+            {
+                let _ = run_step(run, &Step::answer(&question.id, answer.clone()), run.trusted, None).await;
+            }
+        }
+    }
+}
+
+/// Groups the steps by task. A step that names no task belongs to the same task as the step before it.
+pub fn steps_by_task(lab: &Lab, steps: &[Step]) -> BTreeMap<usize, Vec<Step>> {
+    let mut by_task: BTreeMap<usize, Vec<Step>> = BTreeMap::new();
+    let mut current = 0;
+    for step in steps {
+        let named = step.task.as_ref().and_then(|id| lab.tasks.iter().position(|task| task.id == *id));
+        // Steps are in the order they were done, so a later step never belongs to an earlier task.
+        current = named.unwrap_or(current).max(current);
+        by_task.entry(current).or_default().push(step.clone());
+    }
+    by_task
+}
