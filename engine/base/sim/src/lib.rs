@@ -9,6 +9,7 @@
 //! - [`seed`]: [`Seed`], the only source of randomness, with named streams.
 //! - [`tasks`]: [`Component`], a simulated process with its tasks, which can be killed, paused and resumed.
 //!   `inherited`: a value that a task passes on to all its work.
+//! - [`effects`]: [`Effects`], which observe whether a command has changed anything.
 //! - [`log`]: [`log_info`], the log lines of components that have a [`LogSink`].
 //! - [`network`]: [`Network`], links between components, and rules that block or delay messages.
 //! - [`outside`]: the answers of programs on the host, which a replay takes from a recording.
@@ -25,6 +26,7 @@ pub mod clock;
 pub mod date_shift;
 pub mod disk;
 pub mod duration;
+pub mod effects;
 mod inherited;
 pub mod log;
 pub mod network;
@@ -40,6 +42,7 @@ pub mod world;
 
 pub use clock::{Clock, Pace};
 pub use disk::{Disk, DiskError, Hang, Unsynced};
+pub use effects::Effects;
 pub use inherited::{inherited, with_inherited};
 pub use jiff::SignedDuration;
 pub use labkit_edition::{Difference, Edition};

@@ -15,6 +15,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::task::{AbortHandle, JoinHandle};
 
+use crate::effects::{self, Effects};
 use crate::inherited;
 use crate::log::LogSink;
 use crate::seed::Rng;
@@ -247,7 +248,13 @@ impl Component {
     }
 
     fn scope(&self, task: Option<u64>) -> Scope {
-        Scope { component: Some(self.clone()), cause: current_cause(), inherited: inherited::current(), task }
+        Scope {
+            component: Some(self.clone()),
+            cause: current_cause(),
+            inherited: inherited::current(),
+            effects: effects::inherited(),
+            task,
+        }
     }
 }
 
@@ -279,10 +286,11 @@ impl<F> Drop for Scoped<F> {
 }
 
 struct Scope {
-    /// Within [`Scope::enter`], this, `cause` and `inherited` belong to the enclosing scope.
+    /// Within [`Scope::enter`], this, `cause`, `inherited` and `effects` belong to the enclosing scope.
     component: Option<Component>,
     cause: Option<RecordId>,
     inherited: Option<inherited::Value>,
+    effects: Option<Arc<Effects>>,
     task: Option<u64>,
 }
 
@@ -320,6 +328,7 @@ impl Scope {
         let _ = COMPONENT.try_with(|current| self.component = current.replace(self.component.take()));
         self.cause = CAUSE.replace(self.cause);
         inherited::swap(&mut self.inherited);
+        effects::swap(&mut self.effects);
     }
 }
 

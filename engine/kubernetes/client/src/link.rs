@@ -14,7 +14,7 @@ use futures::stream::{FuturesOrdered, poll_fn};
 use futures::{Stream, StreamExt};
 use http::{Method, StatusCode};
 use labkit_api::{Status, UserInfo};
-use labkit_sim::{Component, Payload, RecordId, World, caused_by};
+use labkit_sim::{Component, Effects, Payload, RecordId, World, caused_by, effects};
 use serde_json::{Value, json};
 use tokio::sync::{SetOnce, oneshot};
 use tokio::task::AbortHandle;
@@ -109,6 +109,8 @@ pub struct FullRequest {
     /// The impersonation headers, such as `Impersonate-User`.
     pub impersonation: Vec<(String, String)>,
     pub command: CommandHeaders,
+    /// The effects of the request, and of the session that it opens.
+    pub effects: Arc<Effects>,
 }
 
 /// The headers with which kubectl names the command that has sent a request.
@@ -246,6 +248,7 @@ impl HttpRequest {
             body: request.body().clone(),
             user: request.extensions().get::<UserInfo>().cloned(),
             impersonation: impersonation.map(|(name, value)| (name.to_string(), text(value))).collect(),
+            effects: Effects::current().unwrap_or_default(),
             command: CommandHeaders {
                 session: headers.get(CommandHeaders::SESSION).map(text),
                 command: headers.get(CommandHeaders::COMMAND).map(text),
@@ -253,6 +256,11 @@ impl HttpRequest {
             },
         };
         HttpRequest { full_request: Some(Arc::new(full_request)), ..self }
+    }
+
+    /// Returns the effects that the server's work for this request reports to.
+    pub fn effects(&self) -> Option<Arc<Effects>> {
+        self.full_request.as_ref().map(|request| request.effects.clone()).or_else(Effects::current)
     }
 
     /// Returns the name of the authenticated user.
@@ -350,7 +358,7 @@ impl Link {
             handled.abort_handle()
         });
         // Dropped when the client stops waiting, which aborts the server's task.
-        let _connection = Connection(handled.await);
+        let _connection = Connection(effects::observed(sent.effects(), handled).await);
         let broken = || connection_reset(&server);
         let response = answered.await.map_err(|_| broken())?;
         if let Some(after) = loss {

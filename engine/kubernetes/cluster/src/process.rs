@@ -11,7 +11,7 @@ use labkit_gaps::{Gap, Gaps};
 use labkit_network::ProxyMode;
 use labkit_node::Machine;
 use labkit_scheduler::SchedulerConfig;
-use labkit_sim::{Component, World, log_warning};
+use labkit_sim::{Component, World, effects, log_warning};
 use labkit_text::text;
 use rand::RngCore;
 
@@ -29,7 +29,7 @@ use crate::target::Target;
 pub(crate) async fn start(cluster: &Cluster, target: &Target) -> Result<(), BootError> {
     cluster.wake().await;
     // The process outlives the session that starts it.
-    let started = Gaps::silent().collect(start_process(cluster, target)).await;
+    let started = Gaps::silent().collect(effects::unobserved(start_process(cluster, target))).await;
     cluster.log_state(target);
     started
 }

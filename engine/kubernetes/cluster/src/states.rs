@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use labkit_sim::{ComponentState, RecordId};
+use labkit_sim::{ComponentState, RecordId, effects};
 
 use crate::cluster::Cluster;
 use crate::target::Target;
@@ -29,6 +29,7 @@ impl Cluster {
     /// Logs the current state of a component.
     pub(crate) fn log_state(&self, target: &Target) {
         let (world, component) = (self.world(), target.component());
+        effects::note_change();
         world.sleep().wake();
         let state = match world.find(&component) {
             Some(found) if self.is_up(target) => found.state(),

@@ -4,6 +4,7 @@
 //! - [`api`], [`error`]: etcd's v3 requests, responses and errors as plain values.
 //! - [`admin`], `auth`: members, alarms, users and roles.
 //! - `backend`: snapshots and hashes in the format of etcd's backend file.
+//! - `change`: [`Change`], whether a request has changed anything.
 //! - [`cluster`]: [`Etcd`], the cluster of members: boot, faults and status.
 //! - [`client`], [`watch`]: the client for components in the same process.
 //! - `config`: configuration of the cluster.
@@ -32,6 +33,7 @@ pub mod admin;
 pub mod api;
 mod auth;
 mod backend;
+mod change;
 pub mod client;
 pub mod cluster;
 mod command_line;
@@ -62,6 +64,7 @@ pub mod watch;
 
 pub use admin::*;
 pub use api::*;
+pub use change::Change;
 pub use client::{Client, Handshake};
 pub use cluster::inspect::{KeyWrite, StoreImage};
 pub use cluster::sleep::{DeferredPut, SleepPolicy};

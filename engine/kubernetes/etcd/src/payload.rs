@@ -34,6 +34,7 @@ use crate::api::{
     Answer, EventKind, Request, RequestOp, Response, ResponseHeader, ResponseOp, TxnRequest, TxnResponse,
     WatchRequest, WatchResponse,
 };
+use crate::change::Change;
 use crate::entry::LogId;
 use crate::proposal::Command;
 
@@ -120,6 +121,7 @@ pub(crate) enum Message {
     Response {
         kind: &'static str,
         fields: Fields,
+        change: Change,
     },
 }
 
@@ -195,7 +197,7 @@ impl Payload for Message {
             Message::AppendEntries { heartbeat, .. } | Message::AppendEntriesResponse { heartbeat, .. } => {
                 *heartbeat
             }
-            Message::Response { kind: "WatchResponse", fields } => fields.len() == 1,
+            Message::Response { kind: "WatchResponse", fields, .. } => fields.len() == 1,
             _ => false,
         }
     }
@@ -341,7 +343,7 @@ fn writes(txn: &TxnRequest) -> Box<[(&'static str, Bytes)]> {
 }
 
 /// Returns the trace message for a member's response. An error has the field `error` with etcd's text.
-pub(crate) fn answer(request: &'static str, answer: &Answer) -> Message {
+pub(crate) fn answer(request: &'static str, is_write: bool, answer: &Answer) -> Message {
     use Field::{Flag, Lease, Number};
     let revision = |header: &ResponseHeader| ("revision", Number(header.revision));
     let fields = match answer {
@@ -374,7 +376,8 @@ pub(crate) fn answer(request: &'static str, answer: &Answer) -> Message {
             Response::Snapshot(r) => vec![revision(&r.header), ("bytes", count(r.file.len()))],
         },
     };
-    Message::Response { kind: request, fields: fields.into() }
+    let change = if is_write { Change::of_write(answer) } else { Change::None };
+    Message::Response { kind: request, fields: fields.into(), change }
 }
 
 /// Returns `true` or `false` for each nested transaction that has run, in order.
@@ -490,7 +493,7 @@ pub(crate) fn watch_response(response: &WatchResponse) -> Message {
     if !response.events.is_empty() {
         fields.push(("events", Field::Events(response.events.iter().map(event).collect())));
     }
-    Message::Response { kind: "WatchResponse", fields: fields.into() }
+    Message::Response { kind: "WatchResponse", fields: fields.into(), change: Change::None }
 }
 
 fn event(event: &crate::api::Event) -> (&'static str, Bytes, i64) {

@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use labkit_gaps::Gap;
-use labkit_sim::{Component, watch};
+use labkit_sim::{Component, effects, watch};
 
 use crate::files::{Files, absolute};
 use crate::processes::Processes;
@@ -198,5 +198,5 @@ impl ProcessContext {
 }
 
 pub fn lazy_files(create: impl FnOnce() -> Files + Send + 'static) -> LazyFiles {
-    Arc::new(LazyLock::new(Box::new(create)))
+    Arc::new(LazyLock::new(Box::new(|| effects::ignore(create))))
 }

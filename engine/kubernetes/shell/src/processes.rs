@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use jiff::Timestamp;
-use labkit_sim::watch;
+use labkit_sim::{effects, watch};
 use parking_lot::Mutex;
 use tokio::task::AbortHandle;
 
@@ -125,6 +125,7 @@ impl Processes {
                 let is_handled = signals.handled.contains(&signal);
                 let ends_process = id != FIRST && signal.is_fatal() && !signals.ignored.contains(&signal);
                 if is_handled || ends_process {
+                    effects::note_change();
                     signals.pending.insert(signal);
                 }
             });

@@ -6,7 +6,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, LazyLock};
 
 use jiff::Timestamp;
-use labkit_sim::watch;
+use labkit_sim::{Effects, effects, watch};
 use parking_lot::Mutex;
 
 use crate::credentials::{Owner, Permissions, SETGID, STICKY};
@@ -167,7 +167,7 @@ impl Volume {
 
     /// Returns a tree that `create` makes at the first access.
     pub fn lazy(create: impl FnOnce() -> Volume + Send + 'static) -> Volume {
-        Volume::of(move || create().0.lock().clone())
+        Volume::of(move || effects::ignore(create).0.lock().clone())
     }
 
     /// Declares how the tree differs from that of a real system.
@@ -332,8 +332,29 @@ impl Volume {
         tree.views.get(path).map(|view| view.content().len()).or_else(|| tree.nodes.get(path).map(Node::size))
     }
 
+    /// Lets the current command find out later whether it has changed a path. A new time of modification does not count.
+    fn before_write(&self, path: &str) {
+        let Some(effects) = Effects::current() else { return };
+        effects.before_write(Arc::as_ptr(&self.0).addr(), path, || {
+            let before = self.hash_of(path);
+            let volume = self.clone();
+            let path = path.to_owned();
+            Box::new(move || volume.hash_of(&path) != before)
+        });
+    }
+
+    /// Returns a hash of a path's content, mode and owner.
+    fn hash_of(&self, path: &str) -> Option<u64> {
+        let tree = self.0.lock();
+        let node = tree.nodes.get(path)?;
+        let mut hasher = DefaultHasher::new();
+        (&node.content, node.mode, node.owner).hash(&mut hasher);
+        Some(hasher.finish())
+    }
+
     /// Replaces a file's content, or appends to it.
     pub fn write(&self, path: &str, bytes: &[u8], append: bool, now: Timestamp) -> Result<(), FileError> {
+        self.before_write(path);
         let mut tree = self.0.lock();
         tree.is_in_a_directory(path)?;
         let had = match tree.nodes.get(path).map(|node| &node.content) {
@@ -361,6 +382,7 @@ impl Volume {
     }
 
     pub fn set_mode(&self, path: &str, mode: u32) -> Result<(), FileError> {
+        self.before_write(path);
         self.0.lock().nodes.get_mut(path).map(|node| node.mode = mode).ok_or(FileError::NotFound)
     }
 
@@ -369,6 +391,7 @@ impl Volume {
     }
 
     pub fn set_owner(&self, path: &str, owner: Owner) -> Result<(), FileError> {
+        self.before_write(path);
         self.0.lock().nodes.get_mut(path).map(|node| node.owner = owner).ok_or(FileError::NotFound)
     }
 
@@ -406,6 +429,7 @@ impl Volume {
     }
 
     pub(crate) fn add(&self, path: &str, node: Node) -> Result<(), FileError> {
+        self.before_write(path);
         let mut tree = self.0.lock();
         if tree.nodes.contains_key(path) {
             return Err(FileError::Exists);
@@ -427,6 +451,7 @@ impl Volume {
 
     /// Removes a file or an empty directory, and with `recursive` a directory and its contents.
     pub fn remove(&self, path: &str, recursive: bool) -> Result<(), FileError> {
+        self.before_write(path);
         let mut tree = self.0.lock();
         tree.find(path)?;
         if path == "/" {
@@ -435,6 +460,10 @@ impl Volume {
         let below = tree.below(path);
         if !below.is_empty() && !recursive {
             return Err(FileError::NotEmpty);
+        }
+        if !below.is_empty() {
+            // A new directory at the same path would look unchanged.
+            effects::note_change();
         }
         for path in below.iter().map(String::as_str).chain([path]) {
             tree.views.remove(path);

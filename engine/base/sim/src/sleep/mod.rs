@@ -12,6 +12,7 @@ use futures::future::BoxFuture;
 use parking_lot::Mutex;
 
 use crate::clock::Clock;
+use crate::effects;
 use crate::watch;
 use renewals::Renewals;
 
@@ -138,7 +139,7 @@ impl Sleep {
             return;
         }
         if let Some(catch_up) = self.catch_up.get() {
-            catch_up().await;
+            effects::unobserved(async { catch_up().await }).await;
         }
         let mut state = self.state.lock();
         state.stored = state.stored.max(skipped);

@@ -5,6 +5,7 @@ use std::sync::{Arc, Once};
 
 use labkit_api::{Status, Verb};
 use labkit_client::Request;
+use labkit_sim::effects;
 
 use super::deferred_defaults::DeferredDefaults;
 use super::{bootstrap, cluster_ips, policy_status};
@@ -33,7 +34,7 @@ impl OnDemand {
     /// Starts the controller of policies at the first request that writes a policy.
     pub fn before_routing(&self, request: &Request, extensions: &Arc<Extensions>) {
         if policy_status::is_needed_by(request) {
-            let run = || policy_status::run(extensions.clone());
+            let run = || effects::unobserved(policy_status::run(extensions.clone()));
             self.policy_status.call_once(|| drop(extensions.registry.component.spawn(run())));
         }
     }
@@ -42,7 +43,7 @@ impl OnDemand {
     pub async fn before_handler(&self, request: &ResourceRequest) -> Result<(), Status> {
         let (registry, info) = (request.registry(), &request.info);
         if DeferredDefaults::are_needed_by(info, &request.user, request.http.body()) {
-            let stored = self.defaults.store(registry, info).await;
+            let stored = effects::unobserved(self.defaults.store(registry, info)).await;
             // Reads work even if etcd accepts no writes. The next request tries again.
             if !matches!(info.verb, Verb::Get | Verb::List | Verb::Watch) {
                 stored?;
@@ -61,7 +62,8 @@ impl OnDemand {
                 self.public_address,
             ));
         }
-        let run = || cluster_ips::run_repairs(registry.clone(), self.service_range.clone());
+        let run =
+            || effects::unobserved(cluster_ips::run_repairs(registry.clone(), self.service_range.clone()));
         self.repairs.call_once(|| drop(registry.component.spawn(run())));
         Ok(())
     }

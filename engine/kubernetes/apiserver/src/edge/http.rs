@@ -19,7 +19,7 @@ use labkit_client::link::{HttpRequest, WatchEventRecord, refusing};
 use labkit_client::{
     Body, Caller, Chunk, Disturbance, ReadInServer, RemoteAddress, Request, Response, Transport,
 };
-use labkit_sim::{RecordId, World, caused_by};
+use labkit_sim::{RecordId, World, caused_by, effects};
 use parking_lot::Mutex;
 use tower::ServiceExt;
 use tower::util::BoxCloneSyncService;
@@ -191,7 +191,8 @@ impl HttpsServer {
         let _in_flight = (!streams).then(|| self.world.clock().external_request());
         let trace = self.world.trace();
         let id = trace.record_caused(client, &self.server, None, sent.clone());
-        let Ok(response) = caused_by(Some(id), transport.oneshot(request)).await;
+        let handled = effects::observed(sent.effects(), transport.oneshot(request));
+        let Ok(response) = caused_by(Some(id), handled).await;
         let code = response.status();
         if sent.method != Method::GET || !code.is_success() {
             trace.record_caused(&self.server, client, Some(id), sent.answered(code));

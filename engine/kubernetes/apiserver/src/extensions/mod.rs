@@ -10,6 +10,7 @@ pub(crate) mod served_kinds;
 use std::sync::Arc;
 use std::time::Duration;
 
+use labkit_sim::effects;
 use parking_lot::Mutex;
 
 use self::aggregation::{AggregatedApi, Aggregation, availability, registration};
@@ -61,7 +62,7 @@ impl Extensions {
         let registry = &self.registry;
         let cache = registry.start_cache(&definitions::KIND);
         if self.try_start_controller() {
-            registry.component.spawn(definition_controller::run(self.clone()));
+            registry.component.spawn(effects::unobserved(definition_controller::run(self.clone())));
         }
         let synced = async {
             cache.wait_for_sync().await;
@@ -79,7 +80,7 @@ impl Extensions {
             }
         };
         if !is_below(path, definitions::KIND.group) && self.aggregation.try_start_controller() {
-            registry.component.spawn(availability::run(self.clone()));
+            registry.component.spawn(effects::unobserved(availability::run(self.clone())));
         }
         // If etcd does not answer, the request is served without them.
         let _ = tokio::time::timeout(DEFINITIONS_TIMEOUT, synced).await;

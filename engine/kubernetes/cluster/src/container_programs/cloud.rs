@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use labkit_network::cloud::{CloudClient, CloudState};
 use labkit_shell::{Call, Program, columns, program_fn};
+use labkit_sim::effects;
 use serde_json::json;
 
 use super::Placement;
@@ -34,13 +35,14 @@ async fn run(cluster: &Cluster, api: &CloudClient, call: &Call<'_>) -> Result<St
         ["delete-route", node] => {
             let deleted =
                 api.call("DeleteRoute", json!({"node": node}), |cloud| cloud.routes.remove(node)).await?;
-            deleted
-                .map(|_| format!("route {node:?} deleted\n"))
-                .ok_or_else(|| format!("route {node:?} not found"))
+            deleted.ok_or_else(|| format!("route {node:?} not found"))?;
+            effects::note_change();
+            Ok(format!("route {node:?} deleted\n"))
         }
         ["delete-instance", node] => {
             let delete = |cloud: &mut CloudState| {
                 cloud.instances.remove(node)?;
+                effects::note_change();
                 // The task cannot run on a machine, which may be the deleted one.
                 let (ending, target) = (cluster.clone(), Target::Node(node.to_owned()));
                 let component = cluster.world().component(&format!("deletion/{node}"));

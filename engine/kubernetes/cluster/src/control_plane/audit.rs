@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use labkit_apiserver::LogFiles;
 use labkit_node::SystemFiles;
-use labkit_sim::World;
+use labkit_sim::{World, effects};
 
 use super::logs::ComponentLog;
 use crate::cluster::Inner;
@@ -32,15 +32,15 @@ impl LogFiles for ServerFiles {
     }
 
     fn append(&self, path: &str, text: &str) -> Result<(), String> {
-        self.files.append(path, text)
+        effects::ignore(|| self.files.append(path, text))
     }
 
     fn rename(&self, path: &str, to: &str) -> Result<(), String> {
-        self.files.rename(path, to)
+        effects::ignore(|| self.files.rename(path, to))
     }
 
     fn remove(&self, path: &str) -> Result<(), String> {
-        self.files.remove(path)
+        effects::ignore(|| self.files.remove(path))
     }
 
     fn list(&self, directory: &str) -> Vec<String> {

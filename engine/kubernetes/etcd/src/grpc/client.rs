@@ -24,7 +24,9 @@ use super::codec::{BytesCodec, decode, encode};
 use super::etcdserverpb::{self as pb, watch_request::RequestUnion};
 use super::send::send;
 use crate::api::*;
+use crate::change::PendingWrite;
 use crate::client::{BackOff, DEADLINE, expect_response, is_repeatable};
+use crate::command_line::is_change;
 use crate::error::{Code, EtcdError};
 use crate::payload;
 use crate::watch::{KEEPALIVE_TIME, KEEPALIVE_TIMEOUT};
@@ -231,11 +233,13 @@ impl Client {
     async fn attempts(&self, request: Request) -> Answer {
         let trace = self.component.world().trace();
         let (_, response) = payload::names(&request);
+        let is_write = is_change(&request);
         let repeatable = is_repeatable(&request);
         let mut back_off = BackOff::default();
         loop {
             let (switches, member) = self.member();
             let sent = trace.record(self.component.name(), &member.url, payload::request(&request));
+            let write = is_write.then(PendingWrite::begin);
             let (answer, was_sent) = match send(member.channel.clone(), request.clone()).await {
                 Ok(response) => (Ok(response), true),
                 Err(status) => {
@@ -243,7 +247,10 @@ impl Client {
                     (Err(error), was_sent)
                 }
             };
-            let message = payload::answer(response, &answer);
+            if let Some(write) = write {
+                write.finish(&answer);
+            }
+            let message = payload::answer(response, is_write, &answer);
             trace.record_caused(&member.url, self.component.name(), Some(sent), message);
             match answer {
                 Err(error) if error.code() == Code::Unavailable => {

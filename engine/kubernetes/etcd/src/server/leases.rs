@@ -11,6 +11,7 @@ use crate::api::{
     ResponseHeader,
 };
 use crate::cluster::shared::Cluster;
+use crate::command_line::is_change;
 use crate::lease::EXPIRY_SCAN;
 use crate::member::Member;
 use crate::payload::{self, deliver};
@@ -52,7 +53,7 @@ impl Server {
         let (at_leader, asked) = (leader.clone(), request.clone());
         let answer =
             leader.component.spawn(async move { answer_at_leader(&at_leader, &asked) }).await.ok()??;
-        let message = payload::answer(response, &answer);
+        let message = payload::answer(response, is_change(request), &answer);
         caused_by(Some(sent), deliver(network, &name, &self.member.name, &message)).await.ok()?;
         Some(answer)
     }

@@ -14,6 +14,7 @@ use super::consensus::{NoLeaderPolicy, Server};
 use crate::admin::{MemberChange, MemberChangeResponse};
 use crate::api::{Answer, MemberInfo, Request, Response, ResponseHeader};
 use crate::cluster::shared::Cluster;
+use crate::command_line::is_change;
 use crate::entry::Node;
 use crate::error::EtcdError;
 use crate::ids;
@@ -106,7 +107,7 @@ impl Server {
         }));
         let changed = changed.await.ok()??;
         let done = changed.clone().map(|_| Response::Done(ResponseHeader::default()));
-        let message = payload::answer(response, &done);
+        let message = payload::answer(response, is_change(&request), &done);
         caused_by(Some(sent), deliver(network, &name, &self.member.name, &message)).await.ok()?;
         Some(changed)
     }

@@ -41,7 +41,9 @@ pub(crate) use members::publish;
 
 use crate::admin::AuthRequest;
 use crate::api::{Answer, MemberListResponse, RangeRequest, Request, Response, ResponseHeader, TxnRequest};
+use crate::change::PendingWrite;
 use crate::cluster::shared::Cluster;
+use crate::command_line::is_change;
 use crate::error::EtcdError;
 use crate::member::Member;
 use crate::mvcc::txn::{check_key, check_put, check_txn, is_read_only};
@@ -99,6 +101,8 @@ async fn call_over_link(
     let server =
         Server { cluster: cluster.clone(), member: member.clone(), no_leader_policy, auth_info: None };
     let (world, from) = (cluster.world.clone(), from.to_owned());
+    let is_write = is_change(&request);
+    let write = is_write.then(PendingWrite::begin);
     // The member completes the request even if the client has gone.
     let handled = member.component.spawn(caused_by(Some(sent), async move {
         let answer = match request {
@@ -107,12 +111,16 @@ async fn call_over_link(
             }
             request => server.handle(request, credentials).await,
         };
-        let message = payload::answer(response, &answer);
+        let message = payload::answer(response, is_write, &answer);
         deliver(world.network(), &name, &from, &message).await.map_err(|_| EtcdError::ConnectionLost)?;
         answer
     }));
     // If the member is killed during the request, its connections break.
-    handled.await.unwrap_or(Err(EtcdError::ConnectionLost))
+    let answer = handled.await.unwrap_or(Err(EtcdError::ConnectionLost));
+    if let Some(write) = write {
+        write.finish(&answer);
+    }
+    answer
 }
 
 /// Whether the client can disconnect at any time without leaving the request half done.

@@ -5,6 +5,7 @@ use labkit_api::canonical::sorted;
 use labkit_api::json::Json;
 use labkit_api::patch::with_last_applied;
 use labkit_api::protobuf::is_known;
+use labkit_sim::effects;
 use serde_json::{Value, json};
 
 use crate::command::shared::{FILES, OUTPUT, SUBRESOURCE, VALIDATE, field_manager};
@@ -91,7 +92,7 @@ async fn edit(kubectl: &Kubectl) -> Result {
             kubectl.eprintln(format!("A copy of your changes has been stored to {:?}", session.path)).await;
         }
         // A temporary file that cannot be removed does no harm.
-        _ => _ = kubectl.host.remove(&session.path),
+        _ => _ = effects::ignore(|| kubectl.host.remove(&session.path)),
     }
     result
 }
@@ -129,7 +130,7 @@ impl Session<'_> {
     /// Shows a text in the editor, below the header and the comments in `problems`, and returns the edited text.
     async fn open(&self, problems: &str, text: &str) -> Result<String> {
         let content = if self.is_json { text.to_owned() } else { format!("{HEADER}{problems}{text}") };
-        let written = self.kubectl.host.write(&self.path, content.as_bytes(), 0o600);
+        let written = effects::ignore(|| self.kubectl.host.write(&self.path, content.as_bytes(), 0o600));
         written.map_err(|cause| Error::file("write", &self.path, &cause))?;
         self.kubectl.host.edit(&self.path).await?;
         self.read()

@@ -11,7 +11,7 @@ use labkit_shell::{
     Call, CommandResult, Files, Mount, ProcessContext, Program, Runtime, Sink, Volume, absolute, lazy_files,
     parent,
 };
-use labkit_sim::watch;
+use labkit_sim::{effects, watch};
 
 use super::listeners::Server;
 use super::namespaces::ProcessNamespace;
@@ -226,7 +226,7 @@ impl Program for StartedByShell {
 
 /// Returns the initial file system, with the volumes.
 pub(super) fn initial_files(container: &Container, now: Timestamp) -> Files {
-    with_volumes(container, initial_root(container, now), container.mounts.clone(), now)
+    effects::ignore(|| with_volumes(container, initial_root(container, now), container.mounts.clone(), now))
 }
 
 /// Returns a copy of the file system. Creating the original would set the dates of its files, and add mount points to its

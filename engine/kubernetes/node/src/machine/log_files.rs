@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use jiff::Timestamp;
+use labkit_sim::effects;
 
 use super::{Machine, State};
 use labkit_shell::{Files, Volume, absolute};
@@ -17,8 +18,10 @@ impl Machine {
     pub(super) fn show_log_files(&self) {
         let mut state = self.inner.state.lock();
         if !std::mem::replace(&mut state.shows_log_files, true) {
-            state.update_log_files(self.world().clock().now());
-            self.add_syslog(&state.host_files);
+            effects::ignore(|| {
+                state.update_log_files(self.world().clock().now());
+                self.add_syslog(&state.host_files);
+            });
         }
     }
 

@@ -13,7 +13,7 @@ use k8s_openapi::api::core::v1::{Pod as PodObject, ResourceRequirements};
 use labkit_api::ObjectKey;
 use labkit_client::HostPort;
 use labkit_gaps::Gaps;
-use labkit_sim::watch;
+use labkit_sim::{Effects, effects, watch};
 use labkit_sim::{RecordId, caused_by};
 use labkit_text::Language;
 
@@ -157,13 +157,20 @@ pub(super) struct Console {
     pub stdin: Option<StdinWriter>,
     pub stdin_receiver: Option<Stdin>,
     pub interrupts: watch::Sender<()>,
+    /// The effects of a process that takes input. They count for the client that has attached last.
+    pub effects: Option<Arc<Effects>>,
 }
 
 impl Console {
     fn new(has_stdin: bool, tty: bool) -> Console {
         let (stdin, stdin_receiver) =
             has_stdin.then(|| Stdin::for_clients(tty.then(History::default))).unzip();
-        Console { stdin, stdin_receiver, interrupts: watch::Sender::new(()) }
+        Console {
+            stdin,
+            stdin_receiver,
+            interrupts: watch::Sender::new(()),
+            effects: has_stdin.then(Arc::default),
+        }
     }
 }
 
@@ -374,16 +381,18 @@ impl Machine {
         let Some(container) = state.container(&pod.uid, id) else { return Ok(()) };
         container.state = ContainerState::Running { started: now };
         container.serves_since = process.runs_own_program().then_some(now);
+        let effects = container.console.effects.clone();
         let main = MainProcess::start(process, container, now);
         state.notify(&pod.uid, Some(record));
         drop(state);
-        component.spawn(Box::new(main).run(handle));
+        effects::observe(effects, || component.spawn(Box::new(main).run(handle)));
         Ok(())
     }
 
     /// Sends SIGTERM to a container, and SIGKILL if it still runs after `grace`.
     pub(crate) async fn stop_container(&self, pod: &PodId, id: &str, grace: Duration) {
         let Some((processes, killed, mut ended)) = self.handles(pod, id) else { return };
+        effects::note_change();
         // A stop that starts again, with a shorter grace period, sends no second signal.
         let is_first = |own: &mut Container| !std::mem::replace(&mut own.is_stopping, true);
         if self.inner.state.lock().container(&pod.uid, id).is_some_and(is_first) {

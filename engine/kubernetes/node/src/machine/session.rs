@@ -249,6 +249,11 @@ async fn print_gaps(gaps: &Gaps, stderr: &Sink) {
 async fn attach(target: ContainerHandle, options: SessionOptions, served: ServerSession) {
     let ServerSession { mut input, output } = served;
     let found = target.with(|Container { log, console, settings, .. }| {
+        if let Some(effects) = &console.effects
+            && options.stdin
+        {
+            effects.redirect_to_current();
+        }
         (log.attach(), console.stdin.clone(), console.interrupts.clone(), settings.tty, settings.stdin_once)
     });
     let Some((mut output_receiver, stdin, interrupts, tty, stdin_once)) = found else { return };

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use jiff::Timestamp;
+use labkit_sim::effects;
 
 pub use self::observations::FileAccess;
 use self::observations::Observations;
@@ -202,7 +203,7 @@ impl Files {
         let open = self.mounts.iter().filter(|mount| mount.path.starts_with("/dev/fd/")).count();
         let path = format!("/dev/fd/{}", if open < 60 { 63 - open } else { open + 4 });
         let (mut files, volume, source) = (self.clone(), Volume::new(now), "/pipe".to_owned());
-        volume.write(&source, content, false, now)?;
+        effects::ignore(|| volume.write(&source, content, false, now))?;
         Arc::make_mut(&mut files.mounts).push(Mount {
             path: path.clone(),
             volume,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use labkit_sim::watch;
+use labkit_sim::{effects, watch};
 
 use super::Shell;
 use super::jobs::{CANNOT_FORK, Part};
@@ -60,9 +60,10 @@ impl Shell {
     /// Starts a background job. Returns the exit code of the statement.
     pub(super) async fn start_job(&mut self, statement: Arc<Statement>, text: Arc<str>, io: &Io) -> i32 {
         self.pace.step().await;
-        let Some((id, end)) = self.detach(Part::Statement(statement), io.clone()) else {
-            return self.fork_failed(io).await;
-        };
+        // The job itself is the effect. What it changes later must not count for the command that runs then.
+        let job = effects::ignore(|| self.detach(Part::Statement(statement), io.clone()));
+        let Some((id, end)) = job else { return self.fork_failed(io).await };
+        effects::note_change();
         let is_full = self.jobs.len() >= JOBS_MAX;
         self.jobs.retain(|job| !job.is_inherited && (!is_full || job.is_running()));
         let number = self.jobs.iter().filter_map(|job| job.number).max().unwrap_or(0) + 1;

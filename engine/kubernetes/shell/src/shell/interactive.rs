@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use labkit_gaps::{Gap, Gaps};
+use labkit_sim::effects;
 
 use super::prompt::Interrupted;
 use super::{Flow, Shell};
@@ -30,6 +31,7 @@ impl Shell {
         let (mut text, mut previous) = (String::new(), None);
         loop {
             if text.is_empty() && self.is_interactive {
+                effects::note_prompt();
                 self.print_news(&mut unused, &io).await;
             }
             let line = tokio::select! {

@@ -11,7 +11,7 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use labkit_api::UserInfo;
 use labkit_shell::{Call, CommandResult, Files, Io, ProcessContext, Program, Sink, Stdin, lazy_files};
-use labkit_sim::Component;
+use labkit_sim::{Component, effects};
 use parking_lot::Mutex;
 
 use self::host::ShellHost;
@@ -99,13 +99,13 @@ impl Cluster {
         (arguments, input): (Vec<String>, &[u8]),
         user: Option<UserInfo>,
     ) -> BoxFuture<'static, CommandOutput> {
-        let files = self.inner.files_of_steps.get_or_init(|| {
+        let create_files = || {
             let now = self.world().clock().now();
             let files = Files::new(now);
             files.seed(KUBECONFIG, self.kubeconfig().unwrap_or_default().as_bytes(), now);
             files
-        });
-        let files = files.clone();
+        };
+        let files = self.inner.files_of_steps.get_or_init(|| effects::ignore(create_files)).clone();
         let context = ProcessContext {
             files: lazy_files(move || files),
             environment: Arc::new(BTreeMap::from([("KUBECONFIG".to_owned(), KUBECONFIG.to_owned())])),

@@ -21,7 +21,7 @@ use labkit_shell::{
     Call, CommandResult, ConnectError, Connection, FileError, Files, Message, OptionSpec, Options, Port,
     PortKind, ProcessContext, Program, Reply, ServeResult, absolute, parent, program_fn,
 };
-use labkit_sim::watch;
+use labkit_sim::{effects, watch};
 
 use self::exchange::Exchange;
 use self::files::{ACCESS_LOG, ERROR_LOG, ImageFiles, MAIN, PREFIX};
@@ -246,6 +246,7 @@ impl Nginx {
                 .await;
         }
         if !call.context.is_preview {
+            effects::note_change();
             self.running.send_replace(next);
         }
         let error_log = configuration.main.all("error_log").next().map(|own| own.argument(0));
@@ -262,8 +263,9 @@ impl Nginx {
     fn write_log(&self, context: &ProcessContext, path: &str, line: String) {
         if self.is_file(path) {
             // nginx also goes on if it cannot write a log.
-            let _ =
-                context.files.write(&absolute(PREFIX, path), (line + "\n").as_bytes(), true, context.now());
+            let _ = effects::ignore(|| {
+                context.files.write(&absolute(PREFIX, path), (line + "\n").as_bytes(), true, context.now())
+            });
         } else {
             context.log(line);
         }

@@ -10,6 +10,7 @@ use labkit_shell::{
     Call, CommandResult, Connection, Message, Port, ProcessContext, Program, Reply, ServeResult, page,
     preview_refusal, query_value,
 };
+use labkit_sim::effects;
 use parking_lot::Mutex;
 use serde_json::{Map, Value, json};
 
@@ -118,6 +119,7 @@ impl Guestbook {
                     return page(200, json!({"data": state.data}).to_string());
                 }
                 ("/set", _) => {
+                    effects::note_change();
                     state.data.insert(key, json!(value));
                     // A replicated write is not sent on, because servers may be replicas of each other.
                     let replicas = if command == "replicate" { Vec::new() } else { state.replicas.clone() };

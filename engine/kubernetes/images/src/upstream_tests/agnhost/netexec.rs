@@ -12,7 +12,7 @@ use labkit_shell::{
     CLIENT_PORTS, Call, CommandResult, Connection, Message, Port, PortKind, ProcessContext, Program, Reply,
     ServeResult, page, query_value,
 };
-use labkit_sim::watch;
+use labkit_sim::{effects, watch};
 use rand::Rng;
 use serde_json::json;
 
@@ -92,6 +92,7 @@ impl Netexec {
         context.log(format!("{} GET {logged}", now.strftime("%Y/%m/%d %H:%M:%S")));
         let exit = |exit| {
             if !context.is_preview {
+                effects::note_change();
                 self.exit.send_replace(Some(exit));
             }
             page(200, "")

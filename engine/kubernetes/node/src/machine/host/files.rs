@@ -1,7 +1,7 @@
 //! The files of the machine itself, which `hostPath` volumes show to containers.
 
 use jiff::Timestamp;
-use labkit_sim::watch;
+use labkit_sim::{effects, watch};
 
 use super::super::Machine;
 use super::preparation::Preparation;
@@ -55,7 +55,7 @@ impl Machine {
     pub(in crate::machine) fn write_usual_files(&self) {
         self.inner.usual_files.call_once(|| {
             let files = self.inner.state.lock().host_files.clone();
-            self.add_usual_files(&files);
+            effects::ignore(|| self.add_usual_files(&files));
         });
     }
 
@@ -100,7 +100,7 @@ impl Machine {
         self.write_usual_files();
         self.show_log_files();
         let root = self.inner.state.lock().host_files.clone();
-        with_bash(root, self.world().clock().now())
+        effects::ignore(|| with_bash(root, self.world().clock().now()))
     }
 
     /// Returns a copy of the files that a session would see.

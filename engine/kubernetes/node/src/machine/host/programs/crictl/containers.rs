@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use labkit_flags::CommandLine;
+use labkit_sim::effects;
 use serde_json::{Value, json};
 
 use super::super::outcome::{ProgramError, ProgramResult, failure};
@@ -175,6 +176,7 @@ pub(super) async fn remove(machine: &Machine, options: &CommandLine, io: &Io) ->
         {
             let mut state = machine.inner.state.lock();
             if let Some(container) = state.container(&pod.uid, &id) {
+                effects::note_change();
                 container.is_removed = true;
             }
             state.update_log_files(machine.world().clock().now());
