@@ -29,6 +29,11 @@ pub trait Program: Send + Sync {
         Box::pin(async { String::new() })
     }
 
+    /// Whether a check can run the program. It must then change nothing but files if [`ProcessContext::is_preview`] is set.
+    fn supports_preview(&self) -> bool {
+        false
+    }
+
     /// Whether the program exits with code 0 on SIGTERM when a shell has started it.
     fn handles_sigterm(&self) -> bool {
         false

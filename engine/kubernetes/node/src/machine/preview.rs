@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use k8s_openapi::api::core::v1::Pod;
 use labkit_api::ObjectKey;
 use labkit_api::selector::LabelSelector;
@@ -19,27 +20,8 @@ use super::container::{ContainerHandle, copy_of_files};
 /// Selects the container of `kubectl logs` and `kubectl exec`.
 const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
 
-/// The installed programs that change nothing, each with the subcommands that this is limited to.
-const READ_ONLY: &[(&str, Option<&[&str]>)] = &[
-    ("apt-cache", None),
-    ("apt-mark", Some(&["showhold"])),
-    ("crictl", Some(&["image", "images", "img", "inspect", "logs", "pods", "ps"])),
-    ("iptables-save", None),
-    ("ipvsadm", None),
-    ("jq", None),
-    ("lsmod", None),
-    ("nft", None),
-    ("openssl", Some(&["verify", "x509"])),
-    ("ps", None),
-    ("ss", None),
-    // These change only files, of which a preview has a copy.
-    ("swapon", None),
-    ("sysctl", None),
-    ("systemctl", Some(&["cat", "is-active", "is-enabled", "status"])),
-];
-
 /// A shell's exit code for a program that it cannot execute.
-const CANNOT_EXECUTE: i32 = 126;
+pub(super) const CANNOT_EXECUTE: i32 = 126;
 
 /// Creates the sockets of a process in a copy.
 pub type PreviewSockets = Arc<dyn Fn(Sender) -> Arc<dyn Sockets> + Send + Sync>;
@@ -141,26 +123,24 @@ fn detached(context: ProcessContext, sockets: Arc<dyn Sockets>) -> ProcessContex
         main_output: Sink::Null,
         log: Arc::new(|_, _| ()),
         sockets,
-        runtime: Arc::new(ReadOnlyRuntime(context.runtime.clone())),
+        runtime: Arc::new(PreviewRuntime(context.runtime.clone())),
         ..context
     }
 }
 
-/// A program with its name.
-type Installed = (&'static str, Arc<dyn Program>);
+/// The programs of a container or a machine, of which only those that support a preview run.
+struct PreviewRuntime(Arc<dyn Runtime>);
 
-/// The programs of a container or a machine, of which only those in [`READ_ONLY`] run.
-struct ReadOnlyRuntime(Arc<dyn Runtime>);
-
-impl Runtime for ReadOnlyRuntime {
-    fn installed(&self) -> Vec<Installed> {
-        let guarded = |installed: Installed| {
-            (
-                installed.0,
-                program_fn(installed, |installed, call| Box::pin(run_if_read_only(installed, call))),
-            )
-        };
-        self.0.installed().into_iter().map(guarded).collect()
+impl Runtime for PreviewRuntime {
+    fn installed(&self) -> Vec<(&'static str, Arc<dyn Program>)> {
+        let mut programs = self.0.installed();
+        for (name, program) in &mut programs {
+            if !program.supports_preview() {
+                *program =
+                    program_fn(*name, |name, call| Box::pin(call.fail(CANNOT_EXECUTE, refusal(name) + "\n")));
+            }
+        }
+        programs
     }
 
     /// These programs change nothing in a preview.
@@ -177,12 +157,24 @@ impl Runtime for ReadOnlyRuntime {
     }
 }
 
-async fn run_if_read_only((name, program): &Installed, call: &Call<'_>) -> CommandResult {
-    let subcommand = call.arguments().iter().find(|word| !word.starts_with('-')).map_or("", String::as_str);
-    let refused = match READ_ONLY.iter().find(|(known, _)| known == name) {
-        Some((_, Some(allowed))) if !allowed.contains(&subcommand) => format!("{name} {subcommand}"),
-        Some(_) => return program.run(call).await,
-        None => (*name).to_owned(),
-    };
-    call.fail(CANNOT_EXECUTE, format!("labkit: a check cannot run {refused}\n")).await
+/// Returns the error of a command that would reach the original.
+pub(super) fn refusal(command: &str) -> String {
+    format!("labkit: a check cannot run {command}")
+}
+
+/// Declares that a program supports a preview.
+pub(super) fn with_preview(program: Arc<dyn Program>) -> Arc<dyn Program> {
+    Arc::new(WithPreview(program))
+}
+
+struct WithPreview(Arc<dyn Program>);
+
+impl Program for WithPreview {
+    fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
+        self.0.run(call)
+    }
+
+    fn supports_preview(&self) -> bool {
+        true
+    }
 }

@@ -31,45 +31,54 @@ use labkit_shell::{Editor, Program, ProgramFn, Runtime, program_fn};
 use self::outcome::finish;
 use crate::machine::Machine;
 use crate::machine::container::ContainerHandle;
+use crate::machine::preview::with_preview;
 
 pub(super) type Programs = Vec<(&'static str, Arc<dyn Program>)>;
 
+/// Whether a check can run a program in its copy of the machine.
+#[derive(Clone, Copy)]
+enum Preview {
+    /// The program calls [`outcome::refuse_in_preview`] before it changes anything but the files of its process.
+    Runs,
+    Refused,
+}
+
 /// The programs that only machines have.
-const OF_MACHINE: &[(&str, ProgramFn<Machine>)] = &[
-    ("crictl", |machine, call| finish(crictl::run(machine, call), call)),
-    ("free", |machine, call| finish(free::run(machine, call), call)),
-    ("journalctl", |machine, call| finish(journalctl::run(machine, call), call)),
-    ("lsmod", |_, call| finish(modules::lsmod(call), call)),
-    ("modprobe", |machine, call| finish(modules::modprobe(machine, call), call)),
-    ("netstat", |machine, call| finish(ss::netstat(machine, call), call)),
-    ("pgrep", |machine, call| finish(ps::pgrep(machine, call), call)),
-    ("pidof", |machine, call| finish(ps::pidof(machine, call), call)),
-    ("ps", |machine, call| finish(ps::run(machine, call), call)),
-    ("service", |machine, call| finish(systemctl::service(machine, call), call)),
-    ("ss", |machine, call| finish(ss::run(machine, call), call)),
-    ("swapoff", |_, call| finish(swap::swapoff(call), call)),
-    ("swapon", |_, call| finish(swap::swapon(call), call)),
-    ("sysctl", |machine, call| finish(sysctl::run(machine, call), call)),
-    ("systemctl", |machine, call| finish(systemctl::run(machine, call), call)),
-    ("tcpdump", |machine, call| finish(tcpdump::run(machine, call), call)),
+const OF_MACHINE: &[(&str, Preview, ProgramFn<Machine>)] = &[
+    ("crictl", Preview::Runs, |machine, call| finish(crictl::run(machine, call), call)),
+    ("free", Preview::Refused, |machine, call| finish(free::run(machine, call), call)),
+    ("journalctl", Preview::Refused, |machine, call| finish(journalctl::run(machine, call), call)),
+    ("lsmod", Preview::Runs, |_, call| finish(modules::lsmod(call), call)),
+    ("modprobe", Preview::Refused, |machine, call| finish(modules::modprobe(machine, call), call)),
+    ("netstat", Preview::Refused, |machine, call| finish(ss::netstat(machine, call), call)),
+    ("pgrep", Preview::Refused, |machine, call| finish(ps::pgrep(machine, call), call)),
+    ("pidof", Preview::Refused, |machine, call| finish(ps::pidof(machine, call), call)),
+    ("ps", Preview::Runs, |machine, call| finish(ps::run(machine, call), call)),
+    ("service", Preview::Refused, |machine, call| finish(systemctl::service(machine, call), call)),
+    ("ss", Preview::Runs, |machine, call| finish(ss::run(machine, call), call)),
+    ("swapoff", Preview::Refused, |_, call| finish(swap::swapoff(call), call)),
+    ("swapon", Preview::Runs, |_, call| finish(swap::swapon(call), call)),
+    ("sysctl", Preview::Runs, |machine, call| finish(sysctl::run(machine, call), call)),
+    ("systemctl", Preview::Runs, |machine, call| finish(systemctl::run(machine, call), call)),
+    ("tcpdump", Preview::Refused, |machine, call| finish(tcpdump::run(machine, call), call)),
 ];
 
 /// The programs that the workstation has, too.
-const OF_EVERY_MACHINE: &[(&str, ProgramFn<()>)] = &[
-    ("nano", |(), call| finish(editor::run(call), call)),
-    ("openssl", |(), call| finish(openssl::run(call), call)),
-    ("scp", |(), call| finish(scp::run(call), call)),
-    ("su", |(), call| finish(sudo::su(call), call)),
-    ("sudo", |(), call| finish(sudo::sudo(call), call)),
-    ("vi", |(), call| finish(editor::run(call), call)),
-    ("vim", |(), call| finish(editor::run(call), call)),
+const OF_EVERY_MACHINE: &[(&str, Preview, ProgramFn<()>)] = &[
+    ("nano", Preview::Refused, |(), call| finish(editor::run(call), call)),
+    ("openssl", Preview::Runs, |(), call| finish(openssl::run(call), call)),
+    ("scp", Preview::Refused, |(), call| finish(scp::run(call), call)),
+    ("su", Preview::Refused, |(), call| finish(sudo::su(call), call)),
+    ("sudo", Preview::Refused, |(), call| finish(sudo::sudo(call), call)),
+    ("vi", Preview::Refused, |(), call| finish(editor::run(call), call)),
+    ("vim", Preview::Refused, |(), call| finish(editor::run(call), call)),
 ];
 
 /// The programs that list the rules of a network namespace. Containers have them, too.
-const OF_NAMESPACE: &[(&str, ProgramFn<Option<Kernel>>)] = &[
-    ("iptables-save", |kernel, call| Box::pin(iptables_save::run(kernel.as_ref(), call))),
-    ("ipvsadm", |kernel, call| Box::pin(ipvsadm::run(kernel.as_ref(), call))),
-    ("nft", |kernel, call| Box::pin(nft::run(kernel.as_ref(), call))),
+const OF_NAMESPACE: &[(&str, Preview, ProgramFn<Option<Kernel>>)] = &[
+    ("iptables-save", Preview::Runs, |kernel, call| Box::pin(iptables_save::run(kernel.as_ref(), call))),
+    ("ipvsadm", Preview::Runs, |kernel, call| Box::pin(ipvsadm::run(kernel.as_ref(), call))),
+    ("nft", Preview::Runs, |kernel, call| Box::pin(nft::run(kernel.as_ref(), call))),
 ];
 
 /// The programs of a machine.
@@ -112,7 +121,9 @@ impl Runtime for HostRuntime {
         }
         if machine.config().has_packages {
             let apt = program_fn(machine.clone(), |machine, call| finish(apt::run(machine, call), call));
-            programs.extend(["apt", "apt-cache", "apt-get", "apt-mark"].map(|name| (name, apt.clone())));
+            programs.extend(
+                ["apt", "apt-cache", "apt-get", "apt-mark"].map(|name| (name, with_preview(apt.clone()))),
+            );
         }
         programs
             .into_iter()
@@ -132,7 +143,7 @@ impl Runtime for HostRuntime {
 }
 
 pub(super) fn of_every_machine() -> Programs {
-    with_state(OF_EVERY_MACHINE, &()).into_iter().chain([("jq", labkit_shell::jq())]).collect()
+    with_state(OF_EVERY_MACHINE, &()).into_iter().chain([("jq", with_preview(labkit_shell::jq()))]).collect()
 }
 
 impl ContainerHandle {
@@ -145,8 +156,12 @@ impl ContainerHandle {
 }
 
 fn with_state<T: Clone + Send + Sync + 'static>(
-    programs: &[(&'static str, ProgramFn<T>)],
+    programs: &[(&'static str, Preview, ProgramFn<T>)],
     state: &T,
 ) -> Programs {
-    programs.iter().map(|(name, run)| (*name, program_fn(state.clone(), *run))).collect()
+    let program = |preview, run| match preview {
+        Preview::Runs => with_preview(program_fn(state.clone(), run)),
+        Preview::Refused => program_fn(state.clone(), run),
+    };
+    programs.iter().map(|(name, preview, run)| (*name, program(*preview, *run))).collect()
 }

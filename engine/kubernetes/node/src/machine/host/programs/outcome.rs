@@ -4,6 +4,8 @@ use futures::future::BoxFuture;
 use labkit_gaps::Gap;
 use labkit_shell::{Call, CommandResult, OptionSpec, Options, StreamError};
 
+use crate::machine::preview::{CANNOT_EXECUTE, refusal};
+
 /// The exit code of a program, or the reason why it failed.
 pub(super) type ProgramResult = Result<i32, ProgramError>;
 
@@ -20,6 +22,14 @@ impl From<StreamError> for ProgramError {
 
 pub(super) fn failure<T>(code: i32, text: impl Into<String>) -> Result<T, ProgramError> {
     Err(ProgramError::Message { text: text.into(), code })
+}
+
+/// Ends a command of a check before it changes the machine itself.
+pub(super) fn refuse_in_preview(call: &Call<'_>, subcommand: &str) -> Result<(), ProgramError> {
+    if call.context.is_preview {
+        return failure(CANNOT_EXECUTE, refusal(&format!("{} {subcommand}", call.name())));
+    }
+    Ok(())
 }
 
 /// Parses a command line. The error names the argument that is refused.

@@ -6,11 +6,11 @@ use std::time::Duration;
 use labkit_api::duration::human_duration;
 use labkit_gaps::Gap;
 use labkit_shell::{Call, OptionSpec, Options};
-use labkit_sim::ComponentState;
+use labkit_sim::{ComponentState, effects};
 use labkit_text::text;
 
 use super::super::journal::CONTAINERD;
-use super::outcome::{ProgramResult, failure};
+use super::outcome::{ProgramResult, failure, refuse_in_preview};
 use crate::machine::{InterventionTarget, Machine};
 use crate::plugin::Plugin;
 
@@ -49,7 +49,11 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
     let settings = Settings { lines, is_quiet: options.has("q") };
     let operands: Vec<&str> = options.operands.iter().map(|word| &word[..]).collect();
     let (verb, units) = match operands[..] {
-        ["daemon-reload" | "daemon-reexec"] => {
+        [verb @ ("daemon-reload" | "daemon-reexec")] => {
+            refuse_in_preview(call, verb)?;
+            if machine.needs_reload() {
+                effects::note_change();
+            }
             machine.reload_units();
             return Ok(0);
         }
@@ -119,6 +123,7 @@ async fn act(
         "is-enabled" => (if exists { "disabled\n" } else { "not-found\n" }.to_owned(), 1),
         "status" if !exists => return failure(4, format!("Unit {unit} could not be found.")),
         "status" => (status(machine, name, state, settings.lines), active_code),
+        _ if let Err(refusal) = refuse_in_preview(call, verb) => return Err(refusal),
         "start" | "stop" | "restart" | "enable" | "disable" if !exists => {
             return failure(5, format!("Failed to {verb} {unit}: Unit {unit} not found."));
         }
@@ -157,6 +162,9 @@ fn is_enabled(machine: &Machine, name: &str) -> bool {
 async fn set_enabled(machine: &Machine, call: &Call<'_>, verb: &str) -> ProgramResult {
     let is_disabled = verb == "disable";
     let was_disabled = std::mem::replace(&mut machine.kubelet_unit().is_disabled, is_disabled);
+    if is_disabled != was_disabled {
+        effects::note_change();
+    }
     let link = format!("{UNITS}/multi-user.target.wants/kubelet.service");
     if is_disabled && !was_disabled {
         call.io.stderr.write(format!("Removed \"{link}\".\n")).await?;

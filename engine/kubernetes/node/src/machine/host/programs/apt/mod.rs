@@ -9,7 +9,7 @@ use labkit_shell::{Call, OptionSpec, Options};
 use labkit_text::text;
 
 use super::super::packages::{NAMES, Package, Source, debian_version, repository};
-use super::outcome::{ProgramError, ProgramResult, failure};
+use super::outcome::{ProgramError, ProgramResult, failure, refuse_in_preview};
 use crate::machine::Machine;
 use crate::version::Version;
 
@@ -35,18 +35,19 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         check_sources(machine)?;
     }
     let text = match (program, operands.as_slice()) {
-        ("apt" | "apt-get", ["update"]) => return update(machine, call).await,
-        ("apt" | "apt-get", ["install", wanted @ ..]) => {
-            return install::run(machine, call, &options, wanted).await;
-        }
         ("apt-cache", ["madison", names @ ..]) => for_each(machine, names, madison)?,
         ("apt" | "apt-cache", ["policy", names @ ..]) => for_each(machine, names, policy)?,
-        ("apt-mark", ["hold", names @ ..]) => for_each(machine, names, hold)?,
-        ("apt-mark", ["unhold", names @ ..]) => for_each(machine, names, unhold)?,
         ("apt-mark", ["showhold"]) => {
             let held = machine.packages().into_iter().filter(|package| package.is_held);
             held.map(|package| package.name.to_owned() + "\n").collect()
         }
+        (_, [verb, ..]) if let Err(refusal) = refuse_in_preview(call, verb) => return Err(refusal),
+        ("apt" | "apt-get", ["update"]) => return update(machine, call).await,
+        ("apt" | "apt-get", ["install", wanted @ ..]) => {
+            return install::run(machine, call, &options, wanted).await;
+        }
+        ("apt-mark", ["hold", names @ ..]) => for_each(machine, names, hold)?,
+        ("apt-mark", ["unhold", names @ ..]) => for_each(machine, names, unhold)?,
         _ => {
             let supported = match program {
                 "apt-cache" => "`madison PACKAGE`, `policy PACKAGE`",

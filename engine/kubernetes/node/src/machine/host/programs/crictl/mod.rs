@@ -9,7 +9,7 @@ mod output;
 mod pods;
 
 use super::super::kubelet_config::check_runtime_endpoint;
-use super::outcome::{ProgramResult, failure};
+use super::outcome::{ProgramResult, failure, refuse_in_preview};
 use crate::machine::Machine;
 use labkit_flags::{ErrorKind, Flag, FlagError, FlagSet, Operands, Spelling, Syntax};
 use labkit_gaps::Gap;
@@ -62,6 +62,7 @@ pub(super) async fn run(machine: &Machine, call: &Call<'_>) -> ProgramResult {
         _ if options.operands.is_empty() && !options.is_on("all") => return failure(1, "ID cannot be empty"),
         "inspect" => containers::inspect(machine, &options)?,
         "logs" => containers::logs(machine, &options)?,
+        _ if let Err(refusal) = refuse_in_preview(call, verb) => return Err(refusal),
         "exec" => return containers::exec(machine, &options, &options.operands[1..], call.context, io).await,
         "stop" => return containers::stop(machine, &options, io).await,
         _ => return containers::remove(machine, &options, io).await,

@@ -14,7 +14,7 @@ mod text;
 use labkit_gaps::Gap;
 use labkit_shell::{Call, OptionError, OptionSpec, Options, Word};
 
-use super::outcome::{ProgramError, ProgramResult, failure};
+use super::outcome::{ProgramError, ProgramResult, failure, refuse_in_preview};
 
 /// Maximum size of the standard input, in bytes.
 const INPUT_MAX: usize = 1 << 20;
@@ -22,15 +22,17 @@ const INPUT_MAX: usize = 1 << 20;
 /// Runs `openssl COMMAND [OPTION]...`.
 pub(super) async fn run(call: &Call<'_>) -> ProgramResult {
     match call.arguments().first().map_or("", String::as_str) {
+        "verify" => sign::verify(call).await,
+        "x509" if call.arguments().iter().any(|word| word == "-req") => sign::run(call).await,
+        "x509" => show::certificate(call).await,
+        // A new key advances the world's random numbers.
+        command if let Err(refusal) = refuse_in_preview(call, command) => Err(refusal),
         "ecparam" => keys::ecparam(call).await,
         "genpkey" => keys::genpkey(call).await,
         "genrsa" => keys::genrsa(call).await,
         "pkey" | "rsa" => keys::convert(call).await,
         "rand" => keys::rand(call).await,
         "req" => request::run(call).await,
-        "verify" => sign::verify(call).await,
-        "x509" if call.arguments().iter().any(|word| word == "-req") => sign::run(call).await,
-        "x509" => show::certificate(call).await,
         _ => failure(
             1,
             Gap::only("openssl", "ecparam, genpkey, genrsa, pkey, rand, req, rsa, verify, x509").message(),
