@@ -4,10 +4,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_course::files_below;
-use labkit_course_files::FolderFiles;
+use labkit_course_files::{FolderFiles, read_lab};
 use labkit_draft::{Demonstration, LabFiles, Plan};
+use labkit_lint::observed_steps;
 use labkit_live::Snapshot;
 use labkit_screen::{Failure, Screen};
+use labkit_steps::Step;
 use labkit_storage::State;
 use labkit_storage::files::{cannot_read, cannot_write, write_file};
 use labkit_text::text;
@@ -106,6 +108,10 @@ impl Stage {
         )
     }
 
+    fn steps(&self, snapshot: &Snapshot) -> Result<Vec<(u64, Step)>, Failure> {
+        Ok(observed_steps(&read_lab(&self.lab_folder())?, snapshot))
+    }
+
     /// Returns the number of the task.
     pub fn begin_task(
         &mut self,
@@ -114,7 +120,7 @@ impl Stage {
         attachments: &LabFiles,
         snapshot: &Snapshot,
     ) -> Result<usize, Failure> {
-        let number = self.plan.begin_task(title, instructions, &snapshot.accepted_steps());
+        let number = self.plan.begin_task(title, instructions, &self.steps(snapshot)?);
         self.replace_folder(&attachments_of(number), attachments)?;
         self.save().map(|()| number)
     }
@@ -123,7 +129,7 @@ impl Stage {
     pub fn demonstration(&mut self, snapshot: &Snapshot) -> Result<Demonstration, Failure> {
         let typed = typed::read(&self.typed_file());
         let attachments = |task| files_in(&self.folder, &attachments_of(task));
-        let Some(demonstration) = self.plan.finish(&snapshot.accepted_steps(), &typed, attachments) else {
+        let Some(demonstration) = self.plan.finish(&self.steps(snapshot)?, &typed, attachments) else {
             return Err(Failure::usage(text!("no task has begun, so all work so far is the setup"))
                 .next(text!("run labkit record --task TITLE, and then solve the task")));
         };

@@ -272,7 +272,7 @@ impl Submission {
             substitute(&mut value, &values, Pass::First);
             // If a value has the wrong type, the template stays, and the step fails with its name.
             if let Ok(valid) = serde_json::from_value(value) {
-                *step = valid;
+                *step = Step { effects: step.effects.clone(), ..valid };
             }
         }
         filled

@@ -3,7 +3,6 @@
 
 use std::path::PathBuf;
 
-use labkit_lint::only_looks;
 use labkit_notation::document::to_compact_yaml;
 use labkit_steps::Step;
 use labkit_text::{Language, text};
@@ -18,7 +17,7 @@ use crate::{DemonstratedTask, Demonstration, LabFiles};
 /// The stage of NAME is NAME-draft, so that the author can also run NAME.
 const SUFFIX: &str = "-draft";
 
-/// A method's `steps` are the accepted steps of the stage, with their times in milliseconds.
+/// A method's `steps` are the [observed steps](labkit_lint::observed_steps) of the stage, with their times in milliseconds.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Plan {
@@ -110,7 +109,7 @@ impl Plan {
         self.forget_undone(steps);
         let begins = Position::after(steps);
         let work_of = |task: &TaskMark| &steps[task.begins.steps..task.ends.unwrap_or(begins).steps];
-        self.tasks.pop_if(|last| work_of(last).iter().all(|(_, step)| only_looks(step)));
+        self.tasks.pop_if(|last| work_of(last).iter().all(|(_, step)| step.effects.are_none()));
         if let Some(last) = self.tasks.last_mut() {
             last.ends.get_or_insert(begins);
         }

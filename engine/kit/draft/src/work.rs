@@ -2,7 +2,7 @@
 
 use labkit_api::json::Json;
 use labkit_lint::effect::without_templates;
-use labkit_lint::{only_looks, readable};
+use labkit_lint::readable;
 use labkit_notation::document::to_compact_yaml;
 use labkit_steps::{RequestMethod, Step};
 use labkit_text::{Text, text};
@@ -48,8 +48,9 @@ impl Work {
             let command =
                 typed.iter().find(|typed| !typed.steps.is_empty() && rest.starts_with(&typed.steps));
             let count = command.map_or(1, |command| command.steps.len());
-            let changing =
-                Vec::from_iter(rest[..count].iter().map(|(_, step)| step).filter(|step| !only_looks(step)));
+            let changing = Vec::from_iter(
+                rest[..count].iter().map(|(_, step)| step).filter(|step| !step.effects.are_none()),
+            );
             let as_typed =
                 command.filter(|_| !changing.is_empty()).and_then(|command| command.as_steps(&mut add_file));
             let steps = as_typed

@@ -1,7 +1,6 @@
 //! Tells what a step does, and rewrites lists of steps.
 
-use labkit_live::is_read_only;
-use labkit_steps::{Kubectl, RequestMethod, Step, documents};
+use labkit_steps::{RequestMethod, Step, documents};
 use serde_json::Value;
 
 /// kubectl commands that change an existing object.
@@ -9,10 +8,6 @@ const EDITING: [&str; 7] = ["annotate", "label", "patch", "replace", "rollout", 
 
 /// kubectl commands that write no object, although they may change something.
 const WITHOUT_OBJECT: [&str; 4] = ["attach", "config", "cp", "exec"];
-
-/// Read-only etcdctl commands. Leaving one out changes nothing, so it makes no useful mutant.
-const READ_ONLY_COMMANDS: [&str; 8] =
-    ["get", "endpoint", "member list", "watch", "version", "lease list", "lease timetolive", "alarm list"];
 
 pub(crate) fn step(value: Value) -> Step {
     serde_json::from_value(value).expect("the step is valid")
@@ -32,35 +27,15 @@ pub(crate) fn is_generator(step: &Step) -> bool {
         && ![" -f", "--filename", "--raw", "--overrides", "--cluster-ip"].into_iter().any(has_flag)
 }
 
-pub(crate) fn only_reads(step: &Step) -> bool {
-    // A shell without arguments gets its commands from later steps of its session.
-    let in_container = step
-        .exec
-        .as_ref()
-        .filter(|exec| exec.stdin.is_none() && (exec.session.is_none() || exec.command.len() > 1));
-    let on_node = step.node.as_ref().filter(|node| node.stdin.is_none() && node.edits.is_empty());
-    let words = step.kubectl.as_ref().map(Kubectl::words_from_command).unwrap_or_default();
-    let by_kubectl = words.split(|word| word == "--").nth(1).filter(|_| words[0] == "exec");
-    let command =
-        in_container.map(|exec| &exec.command[..]).or(on_node.map(|node| &node.command[..])).or(by_kubectl);
-    is_reading_client(step) || command.is_some_and(is_read_only)
-}
-
-pub(crate) fn is_reading_client(step: &Step) -> bool {
-    let line = step.etcdctl.as_ref().map(|etcdctl| etcdctl.0.trim());
-    line.is_some_and(|line| READ_ONLY_COMMANDS.iter().any(|reading| line.starts_with(reading)))
-        || step.kubectl.as_ref().is_some_and(Kubectl::only_reads)
-}
-
 pub(crate) fn writes_to_api(step: &Step) -> bool {
     matches!(step.verb_name(), "apply" | "create" | "replace" | "patch" | "delete" | "scale")
         || step.request.as_ref().is_some_and(|request| request.method != RequestMethod::Get)
-        || (step.kubectl.is_some() && !only_reads(step) && !runs_kubectl(step, &WITHOUT_OBJECT))
+        || (step.kubectl.is_some() && !step.effects.are_none() && !runs_kubectl(step, &WITHOUT_OBJECT))
 }
 
 /// A command on a node or in a container can run kubectl, too.
 pub(crate) fn may_write(step: &Step) -> bool {
-    writes_to_api(step) || ((step.node.is_some() || step.exec.is_some()) && !only_reads(step))
+    writes_to_api(step) || ((step.node.is_some() || step.exec.is_some()) && !step.effects.are_none())
 }
 
 /// Whether a step acts on objects that a controller manages, so that no manifest can stand for it.
@@ -79,7 +54,7 @@ pub(crate) fn edits(step: &Step) -> bool {
     let method = step.request.as_ref().map(|request| request.method);
     matches!(step.verb_name(), "replace" | "patch" | "scale")
         || matches!(method, Some(RequestMethod::Put | RequestMethod::Patch))
-        || (runs_kubectl(step, &EDITING) && !only_reads(step))
+        || (runs_kubectl(step, &EDITING) && !step.effects.are_none())
 }
 
 /// Whether a name is in the command or the path of a write, or is the name of its object.
@@ -94,7 +69,8 @@ pub(crate) fn mentions(write: &Step, name: &str) -> bool {
 
 /// Whether a step acts on etcd or on a component.
 pub(crate) fn acts_on_cluster(step: &Step) -> bool {
-    matches!(step.verb_name(), "etcdctl" | "fault" | "heal" | "stop" | "start" | "raft") && !only_reads(step)
+    matches!(step.verb_name(), "etcdctl" | "fault" | "heal" | "stop" | "start" | "raft")
+        && !step.effects.are_none()
 }
 
 /// Whether a step loads a program, or runs a command on a node or in a container. It may act, or only look.

@@ -9,7 +9,8 @@
 //! same two, so that lint has nothing to find in it.
 //!
 //! Mutants and probes share `subject`, a task and its runs. Below it are `actions`, the kinds of steps; `seeds`, the seeds
-//! to grade on; `failures`, the summary of a failed run; and `executor`, which runs the jobs.
+//! to grade on; `failures`, the summary of a failed run; and `executor`, which runs the jobs. `observed` finds the steps
+//! that change nothing.
 
 mod actions;
 pub mod demands;
@@ -22,6 +23,7 @@ mod lint_drills;
 mod lint_languages;
 mod lint_numbers;
 mod mutants;
+mod observed;
 pub mod own_submission;
 mod pasted_share;
 mod probes;
@@ -43,7 +45,8 @@ pub use mutants::Survivor;
 pub use mutants::excess::{Switch, switches};
 pub use mutants::literals::{Substitution, substitutions};
 pub use mutants::values::{Mistake, mistakes};
+pub use observed::observed_steps;
 pub use pasted_share::PastedShare;
-pub use record::{Recorded, only_looks, readable, record};
+pub use record::{Recorded, readable, record};
 pub use silent_checks::SilentCheck;
 pub use subject::Finding;

@@ -19,6 +19,7 @@ use crate::effect::title_of;
 use crate::executor::{self, Executor};
 use crate::failures::failure_summary;
 use crate::mutants::{self, Survivor};
+use crate::observed::with_observed_solution;
 use crate::probes;
 use crate::seeds::{SEED, seeds_for_every_case};
 use crate::silent_checks::{self, SilentCheck};
@@ -119,6 +120,8 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     if !result.problems.is_empty() {
         return result;
     }
+    let observed = (options.mutants || options.probes).then(|| with_observed_solution(lab));
+    let lab = observed.as_ref().unwrap_or(lab);
     let drawn = lab.with_variants_of(SEED);
     let probed_tasks = if options.mutants || options.probes { lab.lab.tasks.len() } else { 0 };
     let subjects = executor::map(options.executor, &Vec::from_iter(0..probed_tasks), |index| {

@@ -256,3 +256,36 @@ fn a_misspelled_address_is_named() {
     let checks = "{id: only, points: 0, canOnly: {as: bob@exmaple.com}}, {id: c, points: 1, after: [only], has: sa/robot}";
     check("", "Create `robot` for `bob@example.com`.", checks, account, &["t/only"]);
 }
+
+#[test]
+fn a_step_that_changes_nothing_has_no_mutants() {
+    let lab = "
+apiVersion: labkit.dev/v1
+kind: Lab
+metadata: {name: made}
+title: Made
+minutes: 1
+cluster: {etcd: {members: 1}}
+variants: {key: {choice: [b, c]}}
+tasks: [{id: t, checks: [{id: c, title: C, points: 1, etcd: {keys: [{key: a, value: x}]}}]}]
+";
+    let solution = "
+apiVersion: labkit.dev/v1
+kind: Submission
+lab: made
+steps:
+  - etcdctl: put a x
+  - etcdctl: lease grant 600
+  - etcdctl: del ${key}
+  - {etcdctl: -w json member list, only: {key: b}}
+  - {etcdctl: user list, only: {key: c}}
+";
+    let files = [("lab.yaml", lab), ("README.md", "{{task t}}\n"), ("solution/submission.yaml", solution)];
+    let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into())).into());
+    let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
+    let options =
+        LintOptions { seeds: 1, mutants: true, probes: false, executor: &in_order, progress: &|_| {} };
+    let result = lint_with(&lab, options);
+    let survivors: Vec<&str> = result.survivors.iter().map(|survivor| survivor.mutant.as_str()).collect();
+    assert_eq!(survivors, ["without-step-2"], "{result:#?}");
+}

@@ -24,7 +24,6 @@ pub use finish::{finish_advice, nothing_to_submit};
 pub use host::{BestScore, BestScores, Host, Machine};
 pub use lab::refusals::{fixed_order, not_paused};
 pub use lab::{Computer, Ending, LiveLab, LiveOptions, StartPoint, trial_view};
-pub use recording::is_read_only;
 pub use restart::{Restart, grading_digest};
 pub use session::snapshot::Snapshot;
 pub use session::trial::open_with_messages;

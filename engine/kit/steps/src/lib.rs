@@ -4,12 +4,14 @@
 //! - `verbs`: [`Step`], with one file for each verb. A verb keeps its fields and its behaviour in that file.
 //! - [`faults`]: [`FaultSpec`](faults::FaultSpec), its verbs, and when a fault is injected and healed.
 //! - `play`: runs a step, and adds it to the report.
+//! - [`StepEffects`]: whether a step was seen to change anything.
 //!
 //! Invariant: a step's output and errors have the wording of the tool that it replaces.
 
 mod fault_verb;
 pub mod faults;
 mod play;
+mod step_effects;
 mod step_verb;
 mod verbs;
 
@@ -17,6 +19,7 @@ pub use play::{
     StepProgress, await_deletion, await_reaction, outcome_of, perform, run_step, run_unlisted,
     with_templates_evaluated,
 };
+pub use step_effects::StepEffects;
 pub use step_verb::RequestTarget;
 pub use verbs::{
     Apply, DISRUPTIONS, Delete, EtcdRequest, Etcdctl, ExecStep, Heal, InputStep, Kubectl, Manifest,

@@ -8,7 +8,7 @@ use labkit_steps::Step;
 use serde_json::{Map, Value, json};
 
 use super::alternatives::other_literal;
-use crate::actions::{only_reads, waits_or_answers, with_manifests_as_data};
+use crate::actions::{waits_or_answers, with_manifests_as_data};
 use crate::demands::{Demands, places_of_word};
 use crate::effect::Effect;
 
@@ -47,7 +47,7 @@ pub fn substitutions(
         let changed = Vec::from_iter(steps.iter().map(|step| in_step(step, literal, &other)));
         let is_work = |step: &Step| {
             let is_fault = matches!(step.verb_name(), "fault" | "heal" | "stop" | "start");
-            !only_reads(step) && !waits_or_answers(step) && !is_fault
+            !step.effects.are_none() && !waits_or_answers(step) && !is_fault
         };
         let changes_work = steps.iter().zip(&changed).any(|(step, mutant)| step != mutant && is_work(step));
         changes_work.then(|| Substitution { literal: literal.to_owned(), other, steps: changed })

@@ -29,7 +29,7 @@ use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::actions::{manifests, only_reads, runs_kubectl, writes_to_api};
+use crate::actions::{manifests, runs_kubectl, writes_to_api};
 use crate::demands::Demands;
 use crate::effect::Effect;
 use crate::executor::{self, Executor};
@@ -110,6 +110,7 @@ pub(crate) fn try_all(
         |index: usize| covered.contains(tasks_of_steps[index]) && writes_to_api(&lab.solution.steps[index]);
     let mut mutants = steps::generate(&lab.solution);
     mutants.retain(|mutant| match mutant.step {
+        Some(index) if lab.solution.steps[index].effects.are_none() => false,
         Some(index) if is_cordon_before_drain(&lab.solution.steps[index..]) => false,
         Some(index) if is_covered(index) => {
             let effect = &subjects[*tasks_of_steps[index]].effect;
@@ -225,6 +226,6 @@ fn try_one(lab: &LabFolder, mutant: &Mutant, seeds: u64) -> Mutated {
 
 fn untouched_steps(steps: &[Step]) -> Option<Text> {
     let has_command =
-        steps.iter().any(|step| (step.node.is_some() || step.exec.is_some()) && !only_reads(step));
+        steps.iter().any(|step| (step.node.is_some() || step.exec.is_some()) && !step.effects.are_none());
     has_command.then(|| text!("mistakes within the commands that run on a node or in a container"))
 }

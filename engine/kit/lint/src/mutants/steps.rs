@@ -10,7 +10,6 @@ use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::Mutant;
-use crate::actions::{is_reading_client, only_reads};
 use crate::effect::title_of;
 
 /// Maximum number of changed fields, taken in file order.
@@ -26,7 +25,7 @@ pub(super) fn generate(solution: &Submission) -> Vec<Mutant> {
     let mutant = |id: String, what: Text, submission: Submission| Mutant { id, what, submission, step: None };
     let with_steps = |steps: Vec<Step>| Submission { steps, ..solution.clone() };
     let mut mutants = Vec::new();
-    for (index, step) in steps.iter().enumerate().filter(|(_, step)| !is_reading_client(step)) {
+    for (index, step) in steps.iter().enumerate() {
         let (number, command) = (index + 1, step.command());
         let what = if let Some((object, origin)) = step.found_object() {
             text!("leaves out {object}", object = format!("{} ({})", title_of(object), origin.place("")))
@@ -83,7 +82,7 @@ const SHORT_PAUSE: Duration = Duration::from_secs(300);
 pub(super) fn is_noise(step: &Step, id: &str) -> bool {
     let is_pause = step.wait.is_some() || step.fast_forward.is_some_and(|time| time.0 <= SHORT_PAUSE);
     let is_recorded = step.exec.is_some() || step.input.is_some() || step.node.is_some();
-    is_pause || only_reads(step) || (is_recorded && !id.starts_with("without-"))
+    is_pause || step.effects.are_none() || (is_recorded && !id.starts_with("without-"))
 }
 
 /// Returns one copy of the step for each value that can be changed, with the path, the old value and the new value.
@@ -166,7 +165,7 @@ mod tests {
     fn each_mutant_has_one_mistake() {
         let mut solution = solution(json!([
             {"task": "one", "etcdctl": "put a b"},
-            {"etcdctl": "get a"},
+            {"etcdctl": "del a"},
             {"fastForward": "40s"},
             {"scale": {"kind": "Deployment", "name": "web", "replicas": 3}},
         ]));
@@ -175,6 +174,7 @@ mod tests {
             descriptions(&solution),
             [
                 "omits step 1, `etcdctl put a b`",
+                "omits step 2, `etcdctl del a`",
                 "omits step 3, `labkit clock +40s`",
                 "omits the last step, `kubectl scale deployment web --replicas=3`",
                 "step 1 sets etcdctl to \"put a b-mutant\" instead of \"put a b\"",
@@ -184,17 +184,16 @@ mod tests {
             ]
         );
         let ids: Vec<String> = generate(&solution).into_iter().map(|mutant| mutant.id).collect();
-        assert_eq!((ids[0].as_str(), ids[4].as_str()), ("without-step-1", "step-4.scale.replicas"));
-        assert_eq!(ids[5..], ["no-answer.leader", "wrong-answer.leader"]);
+        assert_eq!((ids[0].as_str(), ids[5].as_str()), ("without-step-1", "step-4.scale.replicas"));
+        assert_eq!(ids[6..], ["no-answer.leader", "wrong-answer.leader"]);
         assert!(
             generate(&solution)[0].submission.steps.iter().all(|step| step.task.as_deref() == Some("one"))
         );
     }
 
     #[test]
-    fn kubectl_steps_are_mutated_unless_they_only_read() {
-        let solution =
-            solution(json!([{"kubectl": "scale deploy/web --replicas=3"}, {"kubectl": "get pods"}]));
+    fn the_flags_of_kubectl_steps_are_mutated() {
+        let solution = solution(json!([{"kubectl": "scale deploy/web --replicas=3"}]));
         let descriptions = descriptions(&solution);
         assert_eq!(descriptions.len(), 2, "{descriptions:?}");
         assert!(descriptions[1].contains("to \"scale deploy/web --replicas=4\""), "{descriptions:?}");

@@ -1,7 +1,7 @@
 //! Converts steps to dry runs, as `kubectl --dry-run=server` sends them.
 
 use labkit_notation::objects::{namespace, resource};
-use labkit_steps::{Kubectl, Request, RequestMethod, Step, documents};
+use labkit_steps::{Request, RequestMethod, Step, documents};
 use serde_json::{Value, json};
 
 use crate::actions::only_waits;
@@ -11,7 +11,10 @@ pub(super) fn dry_runs(step: &Step) -> Vec<Step> {
     if only_waits(step) {
         return vec![step.clone()];
     }
-    if let Some(kubectl) = step.kubectl.as_ref().and_then(Kubectl::dry_run) {
+    if step.effects.are_none() {
+        return Vec::new();
+    }
+    if let Some(kubectl) = step.kubectl.as_ref().and_then(|kubectl| kubectl.with_flag("--dry-run=server")) {
         return vec![Step { kubectl: Some(kubectl), ..step.clone() }];
     }
     let dry_run = |mut request: Request| {

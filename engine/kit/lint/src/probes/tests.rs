@@ -3,6 +3,7 @@
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
 
 use super::{fakes, guesses, shortcuts, variations};
+use crate::observed::with_observed_solution;
 use crate::subject::Subject;
 
 const ETCD: &str = "cluster: {etcd: {members: 1}}";
@@ -32,6 +33,7 @@ fn check(probe: fn(&Subject<'_>), lab: &str, text: &str, checks: &[&str], soluti
     ];
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into());
     let lab = load_lab(&files, "").and_then(LabFolder::with_valid_submissions).unwrap();
+    let lab = with_observed_solution(&lab);
     let subject = Subject::new(&lab, 0);
     assert_eq!(subject.solved.points(), lab.lab.points_max(), "{:#?}", subject.solved.checks);
     probe(&subject);

@@ -15,7 +15,8 @@ use labkit_sim::Seed;
 use labkit_steps::Step;
 use serde_json::{Value, json};
 
-pub use readable::{only_looks, readable};
+use crate::observed::observe;
+pub use readable::readable;
 
 /// Number of other seeds that a recording is graded with.
 const TRIALS: usize = 3;
@@ -39,8 +40,9 @@ pub struct Recorded {
 
 /// Converts the export of a live lab whose variants have this seed.
 pub fn record(lab: &LabFolder, live: &Submission, seed: u64) -> Recorded {
-    let (same_variants, exact) = (lab.with_variants_of(seed), exact(live));
-    let reference = grade(&same_variants, &exact, &trusted("recording", seed));
+    let same_variants = lab.with_variants_of(seed);
+    let mut exact = exact(live);
+    let reference = observe(&mut exact, |exact| grade(&same_variants, exact, &trusted("recording", seed)));
     let differs_on = |lab: &LabFolder, submission: &Submission, seeds: &[u64]| {
         let differs =
             |seed: &u64| points(&grade(lab, submission, &trusted("recording", *seed))) != points(&reference);
@@ -53,7 +55,7 @@ pub fn record(lab: &LabFolder, live: &Submission, seed: u64) -> Recorded {
     };
     let chances: Vec<u64> = (1..).take(TRIALS).collect();
     let mut shortest = untimed(false);
-    shortest.steps = shortest.steps.iter().filter(|step| !only_looks(step)).map(readable).collect();
+    shortest.steps = shortest.steps.iter().filter(|step| !step.effects.are_none()).map(readable).collect();
     let mut simpler = [shortest, untimed(false), untimed(true), timed].into_iter();
     let simplest = simpler.find(|form| differs_on(&same_variants, form, &chances).is_none()).unwrap_or(exact);
 

@@ -6,7 +6,6 @@ use labkit_notation::objects::built_in_kind;
 use labkit_steps::{Request, RequestMethod, RequestPatch, Step};
 use serde_json::{Value, json};
 
-use crate::actions::only_reads;
 use crate::effect::{kubectl_name, without_defaults};
 
 /// The fields of an object's metadata that the API server maintains.
@@ -17,16 +16,6 @@ struct Target<'a> {
     /// Its kind, namespace and name. The name is empty in a request for a collection.
     object: Value,
     subresource: Option<&'a str>,
-}
-
-/// Whether a step only looks around.
-pub fn only_looks(step: &Step) -> bool {
-    let is_read = |request: &Request| {
-        request.method == RequestMethod::Get
-            || request.path.contains("dryRun=")
-            || request.path.contains("reviews")
-    };
-    only_reads(step) || step.request.as_ref().is_some_and(is_read)
 }
 
 /// Returns the step itself if there is no shorter form.

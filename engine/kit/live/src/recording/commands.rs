@@ -4,13 +4,14 @@ use std::fmt;
 use std::time::Duration;
 
 use labkit_cluster::client::{HttpRequest, HttpResponse};
-use labkit_cluster::etcd::{self, request_of};
+use labkit_cluster::etcd::{self, Change, request_of};
 use labkit_reports::request_info::RequestInfo;
 use labkit_sim::Record;
 use labkit_steps::Step;
 use percent_encoding::percent_decode_str;
 
-use super::{Recorder, requests};
+use super::Recorder;
+use super::running::CommandSteps;
 
 /// Maximum length of a label, in characters.
 const LABEL_LENGTH_MAX: usize = 160;
@@ -21,6 +22,8 @@ pub(crate) struct Command {
     /// One line that the student recognizes.
     pub label: String,
     pub source: Source,
+    /// The steps of the command that were recorded before its first effect.
+    pub recorded: Option<CommandSteps>,
 }
 
 /// Tells which steps belong to the same command.
@@ -34,7 +37,7 @@ pub(crate) enum Source {
     Client(String),
 }
 
-/// Receives a command with the time of its step, before the step is recorded.
+/// Receives a command with the time of its first step.
 pub(crate) struct CommandObserver(pub Box<dyn Fn(Duration, Command) + Send + Sync>);
 
 impl fmt::Debug for CommandObserver {
@@ -51,6 +54,11 @@ impl Recorder {
 
     /// Must precede the recording of the command's step.
     pub fn note_command(&self, at: Duration, command: Command) {
+        self.note_running_commands();
+        self.report_command(at, command);
+    }
+
+    pub(super) fn report_command(&self, at: Duration, command: Command) {
         if let Some(CommandObserver(observe)) = self.command_observer.get()
             && !self.is_time_up()
         {
@@ -68,33 +76,37 @@ impl Command {
             label.truncate(end);
             label.push('…');
         }
-        Command { label, source }
+        Command { label, source, recorded: None }
     }
 
     pub fn single(line: &str) -> Command {
         Command::new(line, Source::Single)
     }
 
-    /// Returns the command behind a request to the API server or to etcd, unless it was a read or was refused.
-    pub(super) fn of_request(request: &Record, response: &Record, step: &Step) -> Option<Command> {
-        let was_refused = match request.payload_as::<HttpRequest>() {
-            Some(_) => !(200..300).contains(&response.payload_as::<HttpResponse>()?.code),
-            // A change that timed out can still be committed.
-            None => {
-                response.payload.fields()["error"].as_str().is_some_and(|error| !error.contains("timed out"))
-            }
-        };
-        if was_refused { None } else { Command::of_change(request, step) }
+    /// Returns the command for input to a shell on a node or in a pod.
+    pub(super) fn typed(host: &str, input: &[u8]) -> Command {
+        let input = String::from_utf8_lossy(input);
+        let lines: Vec<&str> = input.split(['\n', '\r']).filter(|line| !line.is_empty()).collect();
+        Command::single(&format!("{host}# {}", lines.join("; ")))
     }
 
-    /// Returns the command behind a request that may take effect, unless it is a read.
+    /// Returns the command behind a request to the API server or to etcd, unless the request has changed nothing.
+    pub(super) fn of_request(request: &Record, response: &Record, step: &Step) -> Option<Command> {
+        let has_effect = match request.payload_as::<HttpRequest>() {
+            Some(sent) => {
+                let is_accepted = (200..300).contains(&response.payload_as::<HttpResponse>()?.code);
+                is_accepted && sent.full_request.as_ref()?.effects.has_changes()
+            }
+            None => Change::of_response(response) != Change::None,
+        };
+        if has_effect { Command::of_change(request, step) } else { None }
+    }
+
+    /// Returns the command behind a request that has taken effect, or still may.
     pub(super) fn of_change(request: &Record, step: &Step) -> Option<Command> {
         let Some(sent) = request.payload_as::<HttpRequest>() else {
             return Command::of_etcd_request(request, step);
         };
-        if !requests::is_change(sent) {
-            return None;
-        }
         let info = RequestInfo::of(sent.method.as_str(), &sent.target);
         let body = step.request.as_ref().and_then(|request| request.body.as_ref());
         let name = body.and_then(|body| body["metadata"]["name"].as_str()).unwrap_or(info.name);
@@ -123,7 +135,7 @@ impl Command {
 
     fn of_etcd_request(request: &Record, step: &Step) -> Option<Command> {
         let request = request_of(request)?;
-        if !etcd::is_change(request) || matches!(request, etcd::Request::LeaseKeepAlive { .. }) {
+        if matches!(request, etcd::Request::LeaseKeepAlive { .. }) {
             return None;
         }
         if let Some(request) = &step.etcd_request {

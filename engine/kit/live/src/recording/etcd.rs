@@ -1,36 +1,38 @@
 //! Converts requests to etcd to steps.
 
-use labkit_cluster::etcd::{Request, etcdctl_args, is_change, request_of};
+use labkit_cluster::etcd::{Change, Request, etcdctl_args, is_change, request_of};
 use labkit_reports::report::StepOutcome;
 use labkit_run::state::Run;
 use labkit_sim::Record;
 use labkit_steps::{EtcdRequest, Etcdctl, Step};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 /// Converts a request to a step if it may have changed something, or if it `is_needed` for a check. `response` has the
 /// fields of the response.
-pub(super) fn step_of(run: &Run, record: &Record, response: &Value, is_needed: bool) -> Option<Step> {
+pub(super) fn step_of(
+    run: &Run,
+    record: &Record,
+    response: &Value,
+    change: Change,
+    is_needed: bool,
+) -> Option<Step> {
     let (member, error) = (&*record.to, response["error"].as_str());
     let Some(request) = request_of(record) else {
         let watch = EtcdRequest::watch(&record.payload.fields(), member);
         return is_needed.then(|| Step { etcd_request: Some(watch), ..Step::default() });
     };
-    // A change that timed out can still be committed when the cluster has a quorum again.
     let has_expired = matches!(request, Request::LeaseKeepAlive { .. }) && response["ttl"] == 0;
-    let may_have_changed =
-        is_change(request) && !has_expired && error.is_none_or(|error| error.contains("timed out"));
-    if !may_have_changed && !is_needed {
+    // A write that found nothing to change is still an entry of the Raft log.
+    let is_accepted_write = is_change(request) && !has_expired && error.is_none();
+    if change == Change::None && !is_accepted_write && !is_needed {
         return None;
     }
-    let outcome = match error {
-        Some(_) if may_have_changed => None,
-        _ if has_expired => None,
-        _ => Some(StepOutcome::of_success(error.is_none())),
-    };
+    let is_known = change != Change::Possible && !has_expired;
+    let outcome = is_known.then(|| StepOutcome::of_success(error.is_none()));
     let is_for_member = matches!(request, Request::MoveLeader { .. } | Request::Defragment);
     let members = if is_for_member {
         Vec::new()
-    } else if error.is_some() || !is_change(request) {
+    } else if error.is_some() || change == Change::Possible || !is_change(request) {
         vec![member.to_owned()]
     } else {
         members_for_change(run, member, is_needed)
@@ -56,7 +58,7 @@ pub(super) fn step_of(run: &Run, record: &Record, response: &Value, is_needed: b
 
 /// Converts a change whose outcome is not known yet.
 pub(super) fn step_without_response(run: &Run, record: &Record) -> Option<Step> {
-    step_of(run, record, &json!({"error": "timed out"}), false)
+    step_of(run, record, &Value::Null, Change::Possible, false)
 }
 
 /// Returns the members to try for a change that `member` accepted, beginning with that one. The list is empty if the

@@ -10,7 +10,7 @@ use futures::future::OptionFuture;
 use futures::stream::FuturesUnordered;
 use labkit_checks::{AnswerCheck, Check, MessagePattern};
 use labkit_cluster::client::{HttpRequest, HttpResponse};
-use labkit_cluster::etcd::{Request, request_of};
+use labkit_cluster::etcd::{Change, Request, request_of};
 use labkit_course::Lab;
 use labkit_reports::clients::ETCDCTL;
 use labkit_reports::request_info::{RequestInfo, is_dry_run};
@@ -169,7 +169,8 @@ impl Follower {
             }
             step
         } else if is_reply || (*is_needed && is_etcd_watch(request)) {
-            let mut step = etcd::step_of(&self.run, request, &latest.payload.fields(), *is_needed);
+            let change = Change::of_response(latest);
+            let mut step = etcd::step_of(&self.run, request, &latest.payload.fields(), change, *is_needed);
             if let Some(request) = step.as_mut().and_then(|step| step.etcd_request.as_mut()) {
                 request.keep_distance(&self.run, self.first_revision);
             }

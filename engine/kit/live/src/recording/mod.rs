@@ -7,10 +7,10 @@ mod external;
 mod node;
 mod pauses;
 mod pods;
-mod read_only;
 mod recorded_step;
 mod repetition;
 mod requests;
+mod running;
 mod size;
 mod streams;
 mod webhooks;
@@ -34,7 +34,6 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use commands::{Command, CommandObserver, Source};
 pub(crate) use node::record_session;
-pub use read_only::is_read_only;
 pub(crate) use recorded_step::RecordedStep;
 
 /// Records steps and the start and end of tasks, with their times.
@@ -44,6 +43,7 @@ pub(crate) struct Recorder {
     /// Counts the changes that a snapshot has to include.
     changes: watch::Sender<u64>,
     command_observer: Arc<OnceLock<CommandObserver>>,
+    running: Arc<Mutex<Vec<running::RunningCommand>>>,
 }
 
 /// Everything recorded so far.

@@ -15,11 +15,11 @@ use labkit_notation::duration::{LAB_DURATION_MAX, LabDuration};
 use labkit_reports::report::StepOutcome;
 use labkit_run::state::Run;
 use labkit_run::{Content, FileEdit};
-use labkit_sim::RecordId;
+use labkit_sim::{Effects, RecordId, effects};
 use labkit_steps::{NodeCommand, Step};
 use parking_lot::Mutex;
 
-use super::read_only::{TypedLines, is_read_only_script};
+use super::running::{SessionCommands, SessionId};
 use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
 use super::{Command, Recorder, whole_millis};
 
@@ -36,9 +36,9 @@ struct NodeSession {
     moment: (Duration, RecordId),
     /// Input that has not been recorded in a step yet.
     input: Vec<u8>,
-    lines: TypedLines,
-    /// The editor and the file, if an edit since the last step has changed it.
-    saved_edit: Option<String>,
+    effects: Arc<Effects>,
+    /// `None` without a terminal, where the session is one command.
+    commands: Option<SessionCommands>,
 }
 
 /// The editor of a client, whose results are recorded.
@@ -58,6 +58,9 @@ pub(crate) fn record_session(
     let machine = run.cluster.machine(&name)?;
     let terminal = options.tty.then(|| run.next_terminal());
     let command = NodeCommand { name, command, terminal, ..NodeCommand::default() };
+    let effects = Arc::new(Effects::default());
+    let commands =
+        terminal.map(|number| SessionCommands::new(recorder, SessionId::Terminal(number), effects.clone()));
     let (recorder, moment) = (recorder.clone(), run.moment());
     let session = Arc::new(Mutex::new(NodeSession {
         run: run.clone(),
@@ -65,15 +68,13 @@ pub(crate) fn record_session(
         command,
         moment,
         input: Vec::new(),
-        lines: TypedLines::default(),
-        saved_edit: None,
+        effects: effects.clone(),
+        commands,
     }));
     let recorded =
         |editor| -> Arc<dyn Editor> { Arc::new(RecordedEditor { editor, session: session.clone() }) };
-    let process = machine.open_host_session(SessionOptions {
-        editor: options.editor.clone().map(recorded),
-        ..options.clone()
-    })?;
+    let options = SessionOptions { editor: options.editor.map(recorded), ..options };
+    let process = effects::observe(Some(effects), || machine.open_host_session(options.clone()))?;
     Some(record_input(run.component(), session, options.tty.then_some(&options.typed), process))
 }
 
@@ -84,16 +85,12 @@ impl Editor for RecordedEditor {
         file: &'a str,
         content: &'a [u8],
     ) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        let line = format!("{program} {file}");
         let editing = self.editor.edit(program, file, content);
         Box::pin(async move {
             let edited = editing.await;
             let mut session = self.session.lock();
             // The node does not save a file that has changed in the meantime. In a replay, the edit takes no time.
             let saved = edited.as_deref().ok().filter(|_| !session.has_changed(file, content));
-            if saved.is_some_and(|saved| saved != content) {
-                session.saved_edit = Some(line);
-            }
             session.add_edit(FileEdit::between(file, content, saved));
             edited
         })
@@ -138,6 +135,9 @@ impl InputRecorder for NodeSession {
         if !self.input.is_empty() {
             self.record(self.command.clone(), TYPED);
         }
+        if let Some(commands) = &self.commands {
+            commands.end();
+        }
         if is_interrupted {
             self.moment = self.run.moment();
             self.record(self.command.clone(), TYPED);
@@ -159,28 +159,29 @@ impl NodeSession {
         }
     }
 
-    /// Returns the command line of a step, unless the step changes nothing.
-    fn change_in(&mut self, step: &NodeCommand) -> Option<String> {
-        let NodeCommand { name, command, stdin, terminal, .. } = step;
-        let edit = self.saved_edit.take();
-        let typed = stdin.as_ref().and_then(|Content(input)| self.lines.change_in(input));
-        if terminal.is_some() || command.is_empty() {
-            return edit.or(typed).map(|line| format!("{name}# {line}"));
+    /// Tells undo of the command that the next step belongs to.
+    fn note_command(&mut self, input: &[u8]) {
+        let NodeCommand { name, command: words, .. } = &self.command;
+        let at = self.moment.0;
+        if let Some(commands) = &mut self.commands {
+            commands.add_input(at, name, input);
+        } else if self.effects.has_changes() {
+            let command = if words.is_empty() {
+                Command::typed(name, input)
+            } else {
+                Command::single(&format!("labkit node {name} -- {}", words.join(" ")))
+            };
+            self.recorder.note_command(at, command);
         }
-        let script = command.join(" ");
-        let is_change = edit.is_some() || typed.is_some() || !is_read_only_script(&script);
-        is_change.then(|| format!("labkit node {name} -- {script}"))
     }
 
     /// Records a step with the input so far.
     fn record(&mut self, command: NodeCommand, outcome: Option<StepOutcome>) {
         let input = std::mem::take(&mut self.input);
         let input = if command.terminal.is_some() { with_line_feeds(input) } else { input };
+        self.note_command(&input);
         let command = NodeCommand { stdin: (!input.is_empty()).then_some(Content(input)), ..command };
         let (at, after) = self.moment;
-        if let Some(line) = self.change_in(&command) {
-            self.recorder.note_command(at, Command::single(&line));
-        }
         self.recorder.record_step(at, after, Step { node: Some(command), outcome, ..Step::default() });
     }
 }

@@ -14,7 +14,7 @@ use labkit_sim::RecordId;
 use labkit_steps::{ExecStep, InputStep, SessionPart, Step};
 use parking_lot::Mutex;
 
-use super::read_only::{TypedLines, is_read_only};
+use super::running::{SessionCommands, SessionId};
 use super::streams::{InputRecorder, has_final_key, record_input, with_line_feeds};
 use super::{Command, Recorder, requests};
 
@@ -53,12 +53,12 @@ impl PodSessions {
             tty: request.tty,
             session: Some(number),
         };
-        let only_reads = is_read_only(&exec.command);
-        if !only_reads {
+        let mut commands =
+            SessionCommands::new(&self.recorder, SessionId::Container(number), sent.effects()?);
+        if !exec.command.is_empty() {
             let description = format!("kubectl exec {} -- {}", exec.pod, exec.command.join(" "));
-            self.recorder.note_command(record.at, Command::of_client(sent, &description));
+            commands.begin(record.at, Command::of_client(sent, &description));
         }
-        let lines = (only_reads || request.tty).then(TypedLines::default);
         self.recorder.record_step(
             record.at,
             id - 1,
@@ -73,7 +73,7 @@ impl PodSessions {
             moment,
             input: Vec::new(),
             pod: request.pod.clone(),
-            lines,
+            commands,
         })
     }
 }
@@ -96,8 +96,7 @@ struct RecordedSession {
     /// Input that has not been recorded in a step yet.
     input: Vec<u8>,
     pod: String,
-    /// `None` if the input is a part of the command that has opened the session.
-    lines: Option<TypedLines>,
+    commands: SessionCommands,
 }
 
 impl InputRecorder for RecordedSession {
@@ -120,6 +119,7 @@ impl InputRecorder for RecordedSession {
 
     fn end(&mut self, outcome: Option<StepOutcome>) {
         self.record(None);
+        self.commands.end();
         if outcome.is_none() {
             self.moment = self.run.moment();
             self.record(Some(SessionPart::Connection));
@@ -131,9 +131,7 @@ impl RecordedSession {
     /// Records a step with the input so far, unless it would do nothing.
     fn record(&mut self, close: Option<SessionPart>) {
         let input = std::mem::take(&mut self.input);
-        if let Some(line) = self.lines.as_mut().and_then(|lines| lines.change_in(&input)) {
-            self.recorder.note_command(self.moment.0, Command::single(&format!("{}# {line}", self.pod)));
-        }
+        self.commands.add_input(self.moment.0, &self.pod, &input);
         let stdin =
             (!input.is_empty()).then(|| Content(if self.tty { with_line_feeds(input) } else { input }));
         if stdin.is_some() || close.is_some() {

@@ -46,16 +46,20 @@ impl Session {
 
     /// Returns the commands that have started since the last call, oldest first.
     pub fn take_commands(&self) -> Vec<CommandStart> {
+        self.inner.recorder.note_running_commands();
         std::mem::take(&mut self.inner.state.lock().commands.starts)
     }
 
     fn begin_command(&self, at: Duration, command: Command) {
-        let Some(began) = self.inner.state.lock().commands.begin(command.source, at, self.inner.run.now())
-        else {
+        let recorded_at = if command.recorded.is_some() { at } else { self.inner.run.now() };
+        let Some(began) = self.inner.state.lock().commands.begin(command.source, at, recorded_at) else {
             return;
         };
         // A step is recorded at its end, by which it may have completed a task.
         let mut before = self.snapshot(0);
+        if let Some(steps) = command.recorded {
+            steps.remove_from(&mut before.steps);
+        }
         before.rewind_to(millis(began.saturating_sub(self.inner.recorder.start())), self.lab());
         let start = CommandStart { label: command.label, before, points_before: self.points_at(began) };
         self.inner.state.lock().commands.starts.push(start);
@@ -65,8 +69,9 @@ impl Session {
 impl Commands {
     /// Returns the time to which undo goes back, or `None` if the step at `at` continues the last command. Of two commands
     /// that overlap, the one that ends later is taken back first, and alone.
-    fn begin(&mut self, source: Source, at: Duration, now: Duration) -> Option<Duration> {
-        let last_at = std::mem::replace(&mut self.last_at, now);
+    fn begin(&mut self, source: Source, at: Duration, recorded_at: Duration) -> Option<Duration> {
+        let last_at = self.last_at;
+        self.last_at = last_at.max(recorded_at);
         let is_same_source = self.last_source.as_ref() == Some(&source);
         let continues = match self.last_source.insert(source) {
             Source::Single => false,

@@ -131,6 +131,10 @@ impl Snapshot {
         self.steps.iter().map(|done| &done.step).collect()
     }
 
+    pub fn steps_mut(&mut self) -> impl Iterator<Item = &mut Step> {
+        self.steps.iter_mut().map(|done| &mut done.step)
+    }
+
     /// The steps that were not refused, each with its time since the start of the first task, in milliseconds.
     pub fn accepted_steps(&self) -> Vec<(u64, Step)> {
         let accepted = self.steps.iter().filter(|done| done.outcome != Some(StepOutcome::Refused));

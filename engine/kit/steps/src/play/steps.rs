@@ -145,7 +145,8 @@ pub async fn with_templates_evaluated(run: &Run, step: &Step) -> Result<Step, Te
             *answer = run.evaluate(&condition).await?;
         }
     }
-    serde_json::from_value(value).map_err(|error| Text::plain(error.to_string()))
+    let evaluated = serde_json::from_value(value).map_err(|error| Text::plain(error.to_string()))?;
+    Ok(Step { effects: step.effects.clone(), ..evaluated })
 }
 
 /// Evaluates all templates in a value.

@@ -12,25 +12,6 @@ use labkit_text::{Text, text};
 
 use crate::step_verb::{RequestTarget, StepContext, StepVerb};
 
-/// Commands that change nothing in the cluster.
-const READING: [&[&str]; 15] = [
-    &["api-resources"],
-    &["api-versions"],
-    &["auth", "can-i"],
-    &["auth", "whoami"],
-    &["cluster-info"],
-    &["describe"],
-    &["diff"],
-    &["events"],
-    &["explain"],
-    &["get"],
-    &["logs"],
-    &["rollout", "history"],
-    &["rollout", "status"],
-    &["top"],
-    &["wait"],
-];
-
 /// Words that only a shell understands.
 const OPERATORS: [&str; 7] = ["|", "||", "&&", ";", "<", ">", ">>"];
 
@@ -57,17 +38,6 @@ impl Kubectl {
         let words = self.words().unwrap_or_default();
         let start = FlagSet::new(Syntax::Pflag, []).find_subcommand(&words).unwrap_or(words.len());
         words[start..].to_vec()
-    }
-
-    /// Whether the command changes nothing in the cluster.
-    pub fn only_reads(&self) -> bool {
-        let words = self.words_from_command();
-        READING.iter().any(|command| words.get(..command.len()).is_some_and(|first| first == *command))
-    }
-
-    /// Returns the command with `--dry-run=server`.
-    pub fn dry_run(&self) -> Option<Kubectl> {
-        self.with_flag("--dry-run=server").filter(|_| !self.only_reads())
     }
 
     pub fn with_flag(&self, flag: &str) -> Option<Kubectl> {
@@ -184,11 +154,11 @@ mod tests {
     }
 
     #[test]
-    fn only_changes_have_a_dry_run() {
-        for text in ["get pods", "-n shop --as=bob rollout status deploy/web"] {
-            assert_eq!(step(text).dry_run(), None);
-        }
+    fn a_flag_is_added_before_the_command_of_a_container() {
         let expected = step("run get --image=busybox --dry-run=server -- echo 'a b'\n");
-        assert_eq!(step("run get --image=busybox -- echo 'a b'").dry_run(), Some(expected));
+        assert_eq!(
+            step("run get --image=busybox -- echo 'a b'").with_flag("--dry-run=server"),
+            Some(expected)
+        );
     }
 }

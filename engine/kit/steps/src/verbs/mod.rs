@@ -38,9 +38,11 @@ use labkit_notation::template::{expressions, plain_text};
 use labkit_reports::report::StepOutcome;
 use labkit_run::state::Run;
 use labkit_run::{StepResult, verbs};
+use labkit_sim::effects;
 use serde_json::{Value, json};
 
 use crate::faults::FaultSpec;
+use crate::step_effects::StepEffects;
 use crate::step_verb::{StepContext, StepVerb};
 
 pub use answer::AnswerStep;
@@ -97,6 +99,8 @@ verbs! {
         /// cannot use this field.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub only: BTreeMap<String, Value>,
+        #[serde(skip)]
+        pub effects: StepEffects,
     }
     verbs {
         /// Applies objects like `kubectl apply -f`, using a three-way merge that includes the last applied
@@ -211,7 +215,11 @@ impl Step {
         let (_, verb) = self.verb();
         Box::pin(async move {
             run.cluster.world().sleep().catch_up().await;
-            verb.run(run, self.context()).await
+            let Some(effects) = self.effects.begin_run() else { return verb.run(run, self.context()).await };
+            let result = effects::observed(Some(effects.clone()), verb.run(run, self.context())).await;
+            // Later steps may write the same files.
+            effects.compare_files();
+            result
         })
     }
 

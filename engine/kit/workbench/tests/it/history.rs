@@ -1,5 +1,7 @@
 //! Tests undo, redo and the history, with the commands that a student types.
 
+use std::time::Duration;
+
 use labkit_live::StartPoint;
 use labkit_live::protocol::{Client, requests};
 
@@ -80,6 +82,73 @@ fn each_command_that_changes_something_is_one_entry() {
         &["No such file", "after `kubectl apply"],
     );
     laptop.check("kubectl get configmaps -o name", &["configmap/a configmap/b configmap/c"]);
+}
+
+#[test]
+fn undo_passes_over_commands_without_an_effect() {
+    let mut laptop = Laptop::new(&CLUSTER.replace("node, exec", "node, exec, etcdctl"));
+    laptop.check(
+        "kubectl run web --image=nginx; sleep 30; ssh worker1 ls; ssh worker1 'echo a > f; false'
+        ssh worker1 sl; ssh worker1 rm missing; ssh worker1 'echo a > f'; ssh worker1 sed -i s/b/c/ f
+        ssh worker1 'mkdir -p /tmp; chmod 644 f; diff f <(echo $RANDOM); sleep 20'
+        ssh worker1 'systemctl daemon-reload; systemctl enable --now kubelet'
+        kubectl exec web -- sl; kubectl exec web -- curl -d a localhost
+        kubectl exec web -- ls /var/run/secrets/kubernetes.io/serviceaccount
+        kubectl patch pod web -p '{}'; kubectl get priorityclasses; etcdctl del missing; labkit undo",
+        &["no change", "Undid: labkit node worker1 -- echo a > f; false"],
+    );
+    assert_eq!(laptop.labels().len(), 2);
+}
+
+#[test]
+fn a_change_of_a_process_or_a_passing_change_of_a_file_is_an_effect() {
+    let commands = [
+        "mv /etc/hosts /tmp; sleep 1; mv /tmp/hosts /etc",
+        "sleep 600 &",
+        "crictl stop $(crictl ps -q)",
+        "systemctl disable kubelet",
+        "systemctl stop kubelet",
+    ];
+    let script = commands.map(|command| format!("ssh worker1 '{command}'")).join("\n");
+    let mut laptop = Laptop::new(CLUSTER);
+    laptop.check(&format!("kubectl run web --image=nginx; sleep 30; {script}"), &[]);
+    assert_eq!(laptop.labels()[1..], commands.map(|command| format!("labkit node worker1 -- {command}")));
+}
+
+#[test]
+fn undo_takes_back_one_command_of_a_shell_and_keeps_what_the_others_need() {
+    let keys = "cd /tmp\rname=kept\rwhile sleep 1; do date >> log; done &\rsleep 3\rcat > $name <<END\rtext\rEND\r\
+                sleep 2; rm kept\rsl\rls\rexit\r";
+    for (shell, host, read) in [
+        ("ssh worker1", "worker1", "ssh worker1"),
+        ("kubectl exec -it box -- sh", "box", "kubectl exec box --"),
+        ("kubectl attach -it box", "box", "kubectl exec box --"),
+    ] {
+        let mut laptop = Laptop::new(CLUSTER);
+        laptop.in_world(async |lab| {
+            run(lab, "kubectl run box --image=busybox -it --attach=false --leave-stdin-open; sleep 20", None)
+                .await;
+            // This save has the step of `rm`, which has had no effect yet.
+            let save = async {
+                tokio::time::sleep(Duration::from_secs(4)).await;
+                lab.save(None).await.unwrap();
+            };
+            tokio::join!(biased; run(lab, shell, Some(keys)), save);
+        });
+        let changes = ["while sleep 1; do date >> log; done &", "cat > $name <<END", "sleep 2; rm kept"];
+        assert_eq!(laptop.labels()[1..], changes.map(|line| format!("{host}# {line}")), "{shell}");
+        laptop.check("labkit undo", &["rm kept"]);
+        laptop.check(&format!("sleep 5; {read} cat /tmp/kept"), &["text"]);
+    }
+}
+
+#[test]
+fn a_write_without_a_quorum_can_be_undone() {
+    let mut laptop = Laptop::new(&LAB.replace("members: 1", "members: 3"));
+    laptop.check(
+        "labkit fault kill etcd2; labkit fault kill etcd3; etcdctl put a x; labkit undo",
+        &["Undid: etcdctl put a x"],
+    );
 }
 
 #[test]
