@@ -63,7 +63,8 @@ pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
             Judgement { is_final: check.at_rest == Some(false), ..judged }
         }
         Timing::Always(span) => {
-            if check.settles {
+            // In a trial, the time right after the steps is the point of the check.
+            if check.settles && !run.is_trial() {
                 let first = evaluate_until(run, check, SETTLING_TIME.0, true).await;
                 if !first.passed {
                     return first;

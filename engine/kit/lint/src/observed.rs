@@ -2,8 +2,7 @@
 
 use labkit_course::{LabFolder, Submission};
 use labkit_live::Snapshot;
-use labkit_replay::grade;
-use labkit_replay::grade::{GradeOptions, for_verdicts};
+use labkit_replay::{GradeOptions, for_verdicts, grade};
 use labkit_steps::{NodeCommand, Step};
 
 use crate::seeds::{SEED, seeds_for_every_case};

@@ -8,7 +8,7 @@ steps:
   - patch: {kind: Node, name: worker2, subresource: status, patch: {status: {conditions: [{type: Ready, status: Unknown}]}}}
   - fastForward: 60s
   - {task: eviction, kubectl: delete pods --field-selector spec.nodeName=worker2 --wait=false}
-  - {task: come-back, start: kubelet/worker2}
+  - start: kubelet/worker2
   - {task: your-turn, kubectl: -n orders run queue --image=nginx:1.27 --labels=app=queue}
 answers: {not-ready-after: 43, evicted-after: 300}
 expect: {fails: [power-off/not-ready, eviction/terminating, come-back/gone, your-turn/recovered]}

@@ -14,6 +14,6 @@ steps:
           node: {kind: Node, name: worker2}
           lease: {kind: Lease, namespace: kube-node-lease, name: worker2}
   - {task: eviction, fastForward: 60s}
-  - {task: come-back, heal: dead}
+  - heal: dead
 answers: {evicted-after: 300}
 expect: {fails: [eviction/terminating, come-back/gone, your-turn/recovered]}

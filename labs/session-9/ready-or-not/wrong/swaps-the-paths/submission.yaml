@@ -39,4 +39,4 @@ steps:
                   startupProbe: {failureThreshold: 20}
                   readinessProbe: {httpGet: {path: /healthz, port: 8080}}
                   livenessProbe: {httpGet: {path: /healthz}}
-expect: {fails: [readiness/served, liveness/restarted, startup/starts, your-turn/guarded]}
+expect: {fails: [readiness/served, liveness/probed, startup/starts, your-turn/guarded]}
