@@ -5,11 +5,12 @@
 //! - `combined`, `trial`: the verbs that contain other checks. `completion`, `when` and `may_change` expand short forms.
 //! - `says`: the sentences of a lab's author. `task`: [`Task`] and its hints.
 //! - `timing`: evaluates a check over time. `work_ahead`: does so for the next task. `verdicts`: turns results into points.
-//! - `rest`: judges a task by what becomes of its cluster if nobody touches it.
+//! - `at_rest`: judges a task by what becomes of its cluster if nobody touches it. `rest_sentences`: what its failures say.
 //! - [`trial_run`]: carries out a trial in a second cluster. `program_trial` and `tested_program` do so for a program.
 //!
 //! Invariants: a live lab and grading use the same verdicts. A student's mistake fails a check, and is never an error.
 
+mod at_rest;
 mod check;
 mod check_verb;
 mod combined;
@@ -17,7 +18,7 @@ mod completion;
 mod may_change;
 mod message_pattern;
 mod program_trial;
-mod rest;
+mod rest_sentences;
 mod says;
 mod task;
 mod tested_program;
@@ -29,13 +30,13 @@ mod verdicts;
 mod when;
 mod work_ahead;
 
+pub use at_rest::{judge_at_rest, last_in_copy};
 pub use check::{Check, Timing};
 pub use check_verb::Input;
 pub use completion::Settling;
 pub use may_change::MAY_CHANGE;
 pub use message_pattern::MessagePattern;
 pub use program_trial::start_with_seed;
-pub use rest::{REST_PERIOD, REST_WAIT_MAX, judge_at_rest, last_in_copy};
 pub use task::{Hint, Task, YOUR_TURN};
 pub use tested_program::{Tested, baseline};
 pub use timing::{Judgement, LIVE_READ_INTERVAL, Watches, begin_checks};

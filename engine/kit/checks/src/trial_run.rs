@@ -16,9 +16,9 @@ use labkit_steps::{Step, await_reaction, run_step, run_unlisted};
 use labkit_text::{Text, text};
 use serde_json::json;
 
+use crate::at_rest::judge_workloads;
 use crate::check::Check;
 use crate::program_trial;
-use crate::rest::judge_workloads;
 use crate::task::Task;
 use crate::tested_program::Tested;
 use crate::timing::{Judgement, begin_checks};

@@ -2,6 +2,7 @@
 //!
 //! - [`verbs!`]: declares the list of the verbs of steps, checks or faults. [`Validator`]: finds mistakes in their fields.
 //! - [`state`]: the [`Run`], which is a cluster with its faults, loads and answers. [`program_cases`]: the runs of a program's trial.
+//! - [`rest`]: observes when the cluster has come to rest.
 //! - `check_result`, `step_result`: what a verb returns. [`words`]: the vocabulary of results. `secrets`: hides variants in them.
 //! - [`pattern`]: compares an object with a pattern. `answer_key`: compares answers.
 //! - `content`, `file_edit`: what a student types and edits in a terminal.
@@ -15,6 +16,7 @@ mod file_edit;
 mod macros;
 pub mod pattern;
 pub mod program_cases;
+pub mod rest;
 mod secrets;
 pub mod state;
 mod step_result;

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use labkit_checks::{Judgement, REST_WAIT_MAX, judge_now};
+use labkit_checks::{Judgement, judge_now};
 use labkit_replay::{Ending, GradeOptions, JudgedTask, Script, look_ahead, needs_look_ahead};
+use labkit_run::rest::REST_WAIT_MAX;
 use labkit_sim::RecordId;
 use labkit_text::text;
 

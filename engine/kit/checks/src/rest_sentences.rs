@@ -5,24 +5,24 @@ use std::time::Duration;
 
 use labkit_api::duration::format_duration;
 use labkit_api::json::Json;
+use labkit_run::rest::REST_WAIT_MAX;
 use labkit_run::state::Run;
 use labkit_run::state::workloads::selects;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
-use super::observer::REST_WAIT_MAX;
 use crate::check::Check;
 use crate::timing::Judgement;
 
 /// What a check has found at this moment, in the author's words if there are any.
-pub(super) async fn found(run: &Run, check: &Check, judged: &Judgement) -> Text {
+pub(crate) async fn found(run: &Run, check: &Check, judged: &Judgement) -> Text {
     let sentence = check.sentence(run, &judged.result).await;
     let explanation = || check.verb().1.explain(&judged.result, run.words(&check.secrets));
     sentence.or_else(explanation).unwrap_or_else(|| judged.result.actual.clone())
 }
 
 /// Says what has just ended a state that has held for some time.
-pub(super) async fn lapse(run: &Run, check: &Check, judged: &Judgement, held: Duration) -> Text {
+pub(crate) async fn lapse(run: &Run, check: &Check, judged: &Judgement, held: Duration) -> Text {
     let time = format_duration(Duration::from_secs(held.as_secs_f64().round().max(1.0) as u64));
     let words = run.words(&check.secrets);
     for pod in pods_of(run, check) {
@@ -40,7 +40,7 @@ fn exit_code(container: &Value) -> Option<i64> {
 }
 
 /// Names the pod or the object of a check that is among the `restless` ones.
-pub(super) fn own_unrest(run: &Run, check: &Check, restless: &[Value]) -> Option<Text> {
+pub(crate) fn own_unrest(run: &Run, check: &Check, restless: &[Value]) -> Option<Text> {
     let pods = pods_of(run, check);
     let is_pod = |object: &&Value| pods.iter().any(|pod| pod["metadata"]["uid"] == object["metadata"]["uid"]);
     let is_named =
@@ -49,7 +49,7 @@ pub(super) fn own_unrest(run: &Run, check: &Check, restless: &[Value]) -> Option
     Some(unrest(run, check, object))
 }
 
-pub(super) fn unrest(run: &Run, check: &Check, object: &Value) -> Text {
+pub(crate) fn unrest(run: &Run, check: &Check, object: &Value) -> Text {
     let object = run.words(&check.secrets).object(object);
     let minutes = REST_WAIT_MAX.as_secs() / 60;
     text!("the cluster does not come to rest within {minutes} minutes, because {object} keeps changing")

@@ -1,13 +1,7 @@
 //! Judges a task by what becomes of its cluster if nobody touches it. A check that fails gets time until the cluster has
 //! come to rest, and a check of a state passes only if the state lasts.
 //!
-//! - `observer`: when a cluster is at rest. `samples`: its input. `sentences`: what a failure says.
-//!
 //! These functions let minutes pass, so they need a cluster that nobody uses afterwards, such as a copy or a replay.
-
-mod observer;
-mod samples;
-mod sentences;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,17 +9,16 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared, join_all};
+use labkit_run::rest::{REST_PERIOD, REST_WAIT_MAX, await_rest, stored_objects};
 use labkit_run::state::Run;
 use labkit_run::words;
 use serde_json::Value;
 
 use crate::check::{Check, Timing};
+use crate::rest_sentences as sentences;
 use crate::task::Task;
 use crate::timing::{Judgement, Watches, evaluate_once};
 use crate::verdicts::{judge_now, judge_once};
-use samples::{await_rest, stored_objects};
-
-pub use observer::{REST_PERIOD, REST_WAIT_MAX};
 
 /// The time that a copy gets to reach the state of its original, once its pods are ready.
 const COPY_WAIT: Duration = Duration::from_secs(20);

@@ -1,4 +1,8 @@
 //! Samples a simulated cluster until it has come to rest. It reads etcd's memory, and sends no message.
+//!
+//! - `observer`: decides from the samples when a cluster is at rest.
+
+mod observer;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -6,18 +10,20 @@ use std::time::Duration;
 use bytes::Bytes;
 use labkit_api::json::{Json, is_terminating};
 use labkit_cluster::image::{is_ready, is_routine_key};
-use labkit_run::state::Run;
-use labkit_run::state::store::REGISTRY;
 use serde_json::Value;
 
-use super::observer::{REST_WAIT_MAX, Rest, Sample};
+use crate::state::Run;
+use crate::state::store::REGISTRY;
+use observer::{Rest, Sample};
+
+pub use observer::{REST_PERIOD, REST_WAIT_MAX};
 
 const SAMPLE_INTERVAL: Duration = Duration::from_secs(10);
 
 const PODS: &[u8] = b"/registry/pods/";
 
 /// Waits until the cluster is at rest. After [`REST_WAIT_MAX`], returns the objects that keep changing instead.
-pub(super) async fn await_rest(run: &Run) -> Vec<Value> {
+pub async fn await_rest(run: &Run) -> Vec<Value> {
     let began = run.now();
     let mut rest = Rest::begin(sample(run));
     while run.now() < began + REST_WAIT_MAX {
@@ -33,7 +39,7 @@ pub(super) async fn await_rest(run: &Run) -> Vec<Value> {
 }
 
 /// The objects, without those that change all the time.
-pub(super) fn stored_objects(run: &Run) -> Vec<Bytes> {
+pub fn stored_objects(run: &Run) -> Vec<Bytes> {
     let stored = run.cluster.etcd().peek(REGISTRY).into_iter().flatten();
     stored.filter(|stored| !is_routine_key(&stored.key)).map(|stored| stored.value).collect()
 }
