@@ -6,7 +6,7 @@
 //! Claims order the replays. After a lab was corrected they say nothing, so the work is replayed up to each command.
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -21,6 +21,9 @@ const REPLAYS_MAX: usize = 8;
 /// Maximum number of further replays for work that was done before the lab changed.
 const OUTDATED_REPLAYS_MAX: usize = 64;
 
+/// Maximum number of further replays for states that the student has left with an undo or a reset.
+const LEFT_REPLAYS_MAX: usize = 3;
+
 /// A version that could count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Candidate {
@@ -31,6 +34,8 @@ pub struct Candidate {
     pub is_estimate: bool,
     /// Whether its claim is from another version of the lab.
     pub is_outdated: bool,
+    /// Whether the student has moved away from this entry, perhaps before its cluster had come to rest.
+    was_left: bool,
     /// The entry of the student's last command or move.
     action: EntryId,
     pub receipt: Option<Receipt>,
@@ -135,6 +140,7 @@ impl Confirmed {
 impl Work {
     /// Returns each entry at its first and at its last moment, from the oldest to the latest.
     pub fn candidates(&self) -> Vec<Candidate> {
+        let left: BTreeSet<EntryId> = self.entries().filter_map(|(_, entry)| entry.left).collect();
         let mut candidates = Vec::new();
         for (attempt, entries) in self.attempts().into_iter().enumerate() {
             let mut is_untouched = true;
@@ -155,6 +161,7 @@ impl Work {
                     claimed: moment.points,
                     is_estimate,
                     is_outdated: false,
+                    was_left: left.contains(&id),
                     action,
                     receipt: self.receipt(id),
                     is_exam: entry.is_exam,
@@ -250,6 +257,11 @@ impl Search<'_> {
                 unknown.push(at_best);
             }
         }
+        for at_best in self.left() {
+            if self.would_win(&at_best) {
+                self.confirm(&at_best)?;
+            }
+        }
         let mut unjudged = 0;
         for (index, at_best) in self.outdated().into_iter().enumerate() {
             if !self.would_win(&at_best) {
@@ -327,6 +339,21 @@ impl Search<'_> {
         });
         claims.truncate(2 * REPLAYS_MAX);
         claims
+    }
+
+    /// Returns the best and latest states that the student has left, with all points. They claim what had passed by then,
+    /// which is too little during a rollout.
+    fn left(&self) -> Vec<Scored> {
+        let mut ends = BTreeMap::new();
+        for claim in
+            self.claims.iter().filter(|claim| claim.candidate.was_left && !claim.candidate.is_untouched)
+        {
+            ends.insert(claim.candidate.version.entry, *claim);
+        }
+        let mut ends: Vec<Scored> = ends.into_values().collect();
+        ends.sort_by(|one, other| other.compare(one));
+        ends.truncate(LEFT_REPLAYS_MAX);
+        ends.into_iter().map(|end| Scored { points: self.policy.points_max, ..end }).collect()
     }
 
     /// Returns the last version of each action that has an outdated claim and no replay yet, with all points. Those with the

@@ -104,6 +104,14 @@ fn a_claim_that_the_replay_refutes_gives_way_to_another_attempt() {
 }
 
 #[test]
+fn work_that_was_left_before_it_had_come_to_rest_counts() {
+    for words in ["5 reset 2 undo 3", "2 reset 5"] {
+        let decision = grade_with_bad_attempt(words, Replay::Points(9)).0.unwrap();
+        assert_eq!(summary(&decision), (9.0, None), "{words}");
+    }
+}
+
+#[test]
 fn a_failed_replay_leaves_the_grade_open_unless_other_work_is_as_good() {
     assert_eq!(grade_with_bad_attempt("5 reset 2 4", Replay::Failed).0, None);
     assert_eq!(summary(&grade_with_bad_attempt("6 reset 2 4", Replay::Failed).0.unwrap()), (6.0, None));
