@@ -81,7 +81,7 @@ test("a question is answered in its task, which also has the advice", async () =
 
 test("skipping a task asks first, and Enter stays in it", async () => {
   await student.pressInTask("Skip this task…");
-  await student.sees("dialog", /Skip task 3\?.*give up \d point/);
+  await student.sees("dialog", /Skip task 3\?.*lose up to \d point/);
   await page.keyboard.press("Enter");
   await student.pressInTask("Skip this task…");
   await student.press("Skip the task");

@@ -69,8 +69,8 @@ export async function mayLeave({ results: { exam }, task, index }) {
   const cost =
     points > 0
       ? plural(
-          "This task is not done. If you skip it, you give up {count} point.",
-          "This task is not done. If you skip it, you give up {count} points.",
+          "This task is not done. If you skip it, you lose up to {count} point.",
+          "This task is not done. If you skip it, you lose up to {count} points.",
           points,
         )
       : t("The current task ends, and is graded as it is now.");

@@ -12,6 +12,7 @@ use futures::future::{BoxFuture, Shared, join_all};
 use labkit_run::rest::{REST_PERIOD, REST_WAIT_MAX, await_rest, stored_objects};
 use labkit_run::state::Run;
 use labkit_run::words;
+use labkit_text::text;
 use serde_json::Value;
 
 use crate::check::{Check, Timing};
@@ -25,6 +26,8 @@ const COPY_WAIT: Duration = Duration::from_secs(20);
 
 /// How often a check is evaluated without a visible cause, as for a file in a container.
 const POLL_INTERVAL: Duration = Duration::from_secs(20);
+/// The same while a check has to hold for a time that its author has asked for.
+const CLOSE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Ends when the cluster is at rest, or with the objects that keep it from resting.
 type RestReached<'a> = Shared<BoxFuture<'a, Vec<Value>>>;
@@ -48,7 +51,8 @@ impl Check {
 
     /// Whether time alone can change this verdict of the check.
     pub fn is_undecided(&self, present: &Judgement) -> bool {
-        if present.is_final || self.answer.is_some() || self.trial.is_some() {
+        let has_only_trials = self.has_trial() && self.parts().iter().all(Check::has_trial);
+        if present.is_final || self.answer.is_some() || has_only_trials {
             return false;
         }
         let may_wait = self.at_rest != Some(false) || self.eventually.is_some();
@@ -147,7 +151,7 @@ async fn arrive(run: &Arc<Run>, check: &Check, present: &Judgement, rest: RestRe
         return judged;
     }
     let found = sentences::found(run, check, &judged).await;
-    let unrest = rest.peek().and_then(|restless| sentences::own_unrest(run, check, restless));
+    let unrest = rest.peek().and_then(|restless| sentences::unrest_of_pods(run, check, restless));
     Judgement { sentence: Some(words::sentences([found].into_iter().chain(unrest))), ..judged }
 }
 
@@ -170,14 +174,13 @@ async fn stay(run: &Arc<Run>, check: &Check, arrived: Judgement, rest: RestReach
         }
     }
     let restless = rest.await;
-    let mut unrest = sentences::own_unrest(run, check, &restless);
-    if unrest.is_none() && has_returned {
-        unrest = restless.first().map(|object| sentences::unrest(run, check, object));
+    let mut parts = Vec::from_iter(failure.sentence);
+    if has_returned {
+        parts.extend(sentences::unrest(run, check, &restless));
+    } else if check.is_revealed && check.at_rest.is_none() && check.must_last() {
+        parts.push(text!("if this state is meant to pass, add `atRest: false` to the check"));
     }
-    Some(Judgement {
-        sentence: Some(words::sentences(failure.sentence.into_iter().chain(unrest))),
-        ..failure
-    })
+    Some(Judgement { sentence: Some(words::sentences(parts)), ..failure })
 }
 
 /// Evaluates rules, questions and trials at the moment at which a live lab would have ended the task.
@@ -220,6 +223,8 @@ async fn await_pass(run: &Arc<Run>, check: &Check, deadline: Duration, rest: &Re
 /// Evaluates a check after each change until its verdict is `awaited`, or the time is over. Returns the last result.
 async fn follow(run: &Arc<Run>, check: &Check, awaited: bool, at_most: Duration) -> Judgement {
     let deadline = run.now() + at_most;
+    let is_declared = check.always.or(check.never).is_some() || check.at_rest == Some(true);
+    let interval = if is_declared && !awaited { CLOSE_POLL_INTERVAL } else { POLL_INTERVAL };
     loop {
         let is_over = run.now() >= deadline;
         let seen = run.change_count();
@@ -228,7 +233,7 @@ async fn follow(run: &Arc<Run>, check: &Check, awaited: bool, at_most: Duration)
         if judged.passed == awaited || is_over {
             return judged;
         }
-        let pause = POLL_INTERVAL.min(deadline.saturating_sub(run.now()));
+        let pause = interval.min(deadline.saturating_sub(run.now()));
         let _ = tokio::time::timeout(pause, await_change(run, check, seen, state)).await;
     }
 }

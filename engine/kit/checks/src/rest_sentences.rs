@@ -39,17 +39,22 @@ fn exit_code(container: &Value) -> Option<i64> {
     container[state]["terminated"]["exitCode"].as_i64()
 }
 
-/// Names the pod or the object of a check that is among the `restless` ones.
-pub(crate) fn own_unrest(run: &Run, check: &Check, restless: &[Value]) -> Option<Text> {
+/// Names a pod of the check that is among the `restless` objects.
+pub(crate) fn unrest_of_pods(run: &Run, check: &Check, restless: &[Value]) -> Option<Text> {
     let pods = pods_of(run, check);
     let is_pod = |object: &&Value| pods.iter().any(|pod| pod["metadata"]["uid"] == object["metadata"]["uid"]);
-    let is_named =
-        |object: &&Value| check.objects().iter().any(|of| object["kind"] == *of.kind && selects(of, object));
-    let object = restless.iter().find(is_pod).or_else(|| restless.iter().find(is_named))?;
-    Some(unrest(run, check, object))
+    Some(keeps_changing(run, check, restless.iter().find(is_pod)?))
 }
 
-pub(crate) fn unrest(run: &Run, check: &Check, object: &Value) -> Text {
+/// For a check that comes and goes, names the restless object that is closest to it.
+pub(crate) fn unrest(run: &Run, check: &Check, restless: &[Value]) -> Option<Text> {
+    let is_named =
+        |object: &&Value| check.objects().iter().any(|of| object["kind"] == *of.kind && selects(of, object));
+    let object = restless.iter().find(is_named).or(restless.first())?;
+    unrest_of_pods(run, check, restless).or_else(|| Some(keeps_changing(run, check, object)))
+}
+
+fn keeps_changing(run: &Run, check: &Check, object: &Value) -> Text {
     let object = run.words(&check.secrets).object(object);
     let minutes = REST_WAIT_MAX.as_secs() / 60;
     text!("the cluster does not come to rest within {minutes} minutes, because {object} keeps changing")

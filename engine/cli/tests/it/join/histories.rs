@@ -63,7 +63,7 @@ fn the_server_and_the_computer_repair_each_other() {
     let file = server_file(&instructor);
     let backup = instructor.read(&file);
     assert!(!backup.contains("small/labs"), "a local path was sent");
-    assert!(!backup.contains(&laptop.read(&format!("{DATA}/journals/note/secret.json"))));
+    assert!(backup.contains("keySeed"), "the server cannot replay the work with its keys");
     shell(&laptop, "labkit etcdctl put a new; labkit stop");
 
     drop(server);

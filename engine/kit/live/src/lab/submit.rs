@@ -133,6 +133,9 @@ fn reason_to_prefer(lab: &Lab, chosen: &Replay, current: &Replay) -> Option<Text
 
 async fn grade_current(live: &LiveLab) -> Result<Graded, Failure> {
     let replay = replay(live).await?;
+    if live.state().points.is_some_and(|shown| shown < replay.graded.points) {
+        checks::record_score(live, replay.graded.points);
+    }
     Ok(Graded { replay, variant_seed: live.session.variant_seed(), left_out: live.session.left_out() })
 }
 

@@ -217,7 +217,12 @@ impl Session {
                 return self.report(index, checks);
             }
             let task = &self.lab().tasks[index];
-            let mut checks = verdicts(task, self.judge_present().await);
+            let mut present = self.judge_present().await;
+            // The last check has passed only just now.
+            if self.awaits_judge(&present) {
+                present = self.outlook_from(present).await.judged;
+            }
+            let mut checks = verdicts(task, present);
             self.count_tries(task, &checks);
             self.note_points(index, &checks);
             for (check, report) in task.checks.iter().zip(&mut checks) {

@@ -46,6 +46,13 @@ impl Session {
         present
     }
 
+    /// Whether the current task seems done, and only the judge can tell.
+    pub(super) fn awaits_judge(&self, present: &[Judgement]) -> bool {
+        let run = &self.inner.run;
+        let seems_done = !self.task().is_in_progress(run) && present.iter().all(|judged| judged.passed);
+        seems_done && needs_look_ahead(run, self.task(), present)
+    }
+
     /// For each check, its failure at rest. Empty if none is known.
     pub(super) fn known_lapses(&self) -> Vec<Option<Judgement>> {
         let steps = self.inner.recorder.step_count();

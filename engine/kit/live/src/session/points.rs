@@ -118,6 +118,10 @@ impl Session {
         let task = &self.lab().tasks[index];
         run.trials.note_actions(Some(self.snapshot_changes()), run.now());
         let mut judgements = self.judge_present().await;
+        // The judge is about to end the task, or to find that its state does not last.
+        if self.awaits_judge(&judgements) {
+            return;
+        }
         let mut judged = task.checks.iter().zip(&judgements);
         let has_only_questions = judged.all(|(check, judged)| check.answer.is_some() || judged.passed);
         for (check, judgement) in task.checks.iter().zip(&mut judgements) {

@@ -308,6 +308,17 @@ impl Session {
         self.inner.state.lock().later.len()
     }
 
+    /// Outside an exam, the checks show if an answer has become wrong.
+    pub(super) fn warn_of_later_answers(&self) {
+        let later = self.inner.state.lock().later.clone();
+        let questions: Vec<&str> =
+            later.values().flat_map(|work| work.answers.keys()).map(String::as_str).collect();
+        if self.mode().has_time_limit() && !questions.is_empty() {
+            let questions = questions.join(", ");
+            self.warn(text!("your work in later tasks is repeated after this task, so its times and generated names can change. If an answer contains one, open its task and answer again. You have answered: {questions}"));
+        }
+    }
+
     /// Repeats the work of an [adapted](Snapshot::adapt_to) snapshot, and tells the student how much of it is kept.
     pub(super) async fn repeat_adapted_work(&self) {
         let _guard = self.lock_judging().await;

@@ -78,6 +78,7 @@ impl Session {
         } else if !snapshot.later.is_empty() {
             self.repeat_later_work().await;
         }
+        self.warn_of_later_answers();
         run.notify();
         self.note_activity();
         Vec::from_iter(divergence.map(|Divergence { command, error, .. }| match error {

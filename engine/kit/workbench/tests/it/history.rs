@@ -160,7 +160,7 @@ fn healing_all_faults_is_one_command() {
 
 #[test]
 fn undoing_a_fast_forward_reopens_the_task_that_ended_during_it() {
-    let mut laptop = Laptop::new(&LAB.replace("points: 2,", "points: 2, always: 30s,"));
+    let mut laptop = Laptop::new(&LAB.replace("hints: [One, Two]", "lasts: 30s"));
     laptop.check(
         "etcdctl put a x; etcdctl put b x; labkit clock +1m; labkit task; labkit undo",
         &["Do guess."],

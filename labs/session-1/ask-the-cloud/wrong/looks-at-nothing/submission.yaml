@@ -2,11 +2,12 @@
 apiVersion: labkit.dev/v1alpha1
 kind: Submission
 lab: ask-the-cloud
-# Exposes another port, and answers before the cluster has noticed that the machine is gone.
+# Exposes another port, and keeps the cluster from noticing that the machine is gone.
 steps:
   - {task: address, stop: cloudControllerManager}
   - kubectl: expose deployment shop --port=8080 --type=LoadBalancer
   - start: cloudControllerManager
-  - {task: machine, node: {name: worker1, command: [cloud, delete-instance, worker2]}}
+  - {task: machine, stop: cloudControllerManager}
+  - {node: {name: worker1, command: [cloud, delete-instance, worker2]}}
 answers: {finalizer: service.kubernetes.io/load-balancer-cleanup, call: InstanceExists}
 expect: {fails: [address/balanced, machine/noticed, your-turn/balanced]}

@@ -20,4 +20,4 @@ steps:
                   resources: {limits: {memory: 256Mi}}
                   livenessProbe: {initialDelaySeconds: 120, httpGet: null, exec: {command: [curl, -f, "http://localhost:8080/health"]}}
   - wait: 40s
-expect: {fails: [coffee/restarted, once/completed, your-turn/guarded]}
+expect: {fails: [coffee/restarted, once/completed, your-turn/answers]}
