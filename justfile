@@ -97,5 +97,6 @@ soak: && heal
     LABKIT_SEEDS=200 LABKIT_THOROUGH=1 cargo test --workspace --test course -- ::number-
     LABKIT_SEEDS=1000 cargo test --workspace --test it -- a_class etcd::invariant_
     LABKIT_SEEDS=200 cargo test --workspace --lib --test it -- copies::
-    LABKIT_SEEDS=300 cargo test --workspace --test it -- random_play
+    LABKIT_SEEDS=300 cargo test --workspace --test kit -- random_play
+    LABKIT_SEEDS=2000 cargo test --workspace --test kit -- one_judge
     LABKIT_SEEDS=10000 cargo test --workspace --test work -- random_histories

@@ -367,7 +367,7 @@ fn seeds_draw_inputs_and_a_trial_inherits_the_definitions() {
     }";
     let said = |lab: LabFolder| {
         let submission = Submission::of_program(lab.name(), "copier", source.to_owned());
-        let report = labkit_replay::grade(&lab, &submission, &labkit_replay::grade::trusted("mine", 1));
+        let report = labkit_replay::grade(&lab, &submission, &labkit_replay::trusted("mine", 1));
         (report.points, report.tasks[0].checks[0].actual.clone())
     };
     assert_eq!(said(lab("{word: [3, 4]}")).0, 1);
@@ -401,7 +401,7 @@ fn a_trial_tries_each_combination_of_the_inputs_that_it_names() {
         if (size && key.name + size !== 'blog1') await api.create({ kind: 'Secret', metadata: key, stringData: { size } });
     }";
     let submission = Submission::of_program(lab.name(), "copier", source.to_owned());
-    let report = labkit_replay::grade(&lab, &submission, &labkit_replay::grade::trusted("mine", 1));
+    let report = labkit_replay::grade(&lab, &submission, &labkit_replay::trusted("mine", 1));
     let actual = &report.tasks[0].checks[0].actual;
     assert!(actual.contains(r#"The inputs of this run: name = "blog", size = 1."#), "{actual}");
 }
