@@ -10,9 +10,8 @@ use libtest_mimic::{Arguments, Trial};
 
 /// The thorough tests that the quick run includes, so that each kind of test always runs.
 const SAMPLE: &[&str] = &[
-    "labs::kill-the-leader::submissions",
+    "labs::keep-it-running::submissions",
     "labs::lost-update::submissions",
-    "labs::write-a-webhook::submissions",
     "labs::leader-election::sleep",
     "labs::leases-and-locks::sleep",
     "readmes::the-first-pod::real_clients",
