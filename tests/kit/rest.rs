@@ -1,5 +1,7 @@
 //! A task is judged when its cluster has come to rest.
 
+use std::time::Duration;
+
 use http::Method;
 use labkit_reports::report::{Report, Verdict};
 use labkit_sim::Pace;
@@ -39,6 +41,18 @@ fn a_state_has_to_last_unless_the_check_says_otherwise() {
 }
 
 #[test]
+fn held_raft_messages_do_not_make_a_state_last() {
+    let tasks = task(&["runs: pod/web"]) + &task(&["up: etcd"]).replace("id: one", "id: two");
+    for (script, expected) in [("sleep 86400", 1), (CRASHES, 0)] {
+        let run = format!("run web --image=busybox -- sh -c '{script}'");
+        let steps = json!([{"kubectl": run}, {"wait": "5s"}, {"raft": "hold"}]);
+        let report =
+            grade_solution(&CLUSTER.replace("members: 1", "members: 3"), " []", &tasks, &format!(" {steps}"));
+        assert_eq!(points(&report), [expected, 1], "{script}");
+    }
+}
+
+#[test]
 fn a_key_with_a_lease_counts_unless_the_check_asks_for_rest() {
     let checks = ["etcd: {keys: [{key: a}]}", "etcd: {keys: [{key: a}]}, atRest: true"];
     let steps =
@@ -62,6 +76,7 @@ fn a_live_lab_says_what_happens_next_and_its_cluster_stays_as_it_is() {
     let tasks = task(&["runs: pod/web"]) + &task(&["has: pod/other"]).replace("id: one", "id: two");
     let lab = lab_from_yaml(CLUSTER, " []", &tasks, " []");
     let submission = in_session(&lab, Pace::Virtual, 1, async |session| {
+        session.follow_work();
         let container = json!({"name": "web", "image": "busybox", "command": ["sh", "-c", CRASHES]});
         send(
             session,
@@ -70,7 +85,11 @@ fn a_live_lab_says_what_happens_next_and_its_cluster_stays_as_it_is() {
             json!({"metadata": {"name": "web"}, "spec": {"containers": [container]}}),
         )
         .await;
-        wait(6).await;
+        let claimed = async {
+            session.wait_for_points().await;
+            session.wait_for_other_points(Some(0)).await;
+        };
+        assert!(tokio::time::timeout(Duration::from_secs(6), claimed).await.is_err());
         let state = || (session.cluster().fingerprint(), session.cluster().world().clock().now());
         let before = state();
         let report = session.check().await;

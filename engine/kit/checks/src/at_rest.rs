@@ -77,6 +77,9 @@ pub async fn judge_at_rest(
     watches: &Watches,
     mut present: Vec<Judgement>,
 ) -> Vec<Judgement> {
+    if run.cluster.holds_messages() && run.cluster.release_messages().await.is_ok() {
+        run.note_holding();
+    }
     if task.is_in_progress(run) {
         task.await_schedule(run).await;
         present = judge_now(run, task, watches).await;

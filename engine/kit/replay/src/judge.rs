@@ -39,11 +39,12 @@ pub struct Ending {
 
 /// Whether the verdicts of a task can differ from those of this moment.
 pub fn needs_look_ahead(run: &Run, task: &Task, present: &[Judgement]) -> bool {
-    // No time passes for a student who holds Raft messages.
+    let undecided = undecided(task, present);
+    // A task about held Raft messages is about that moment. Holding them must not make a state last.
     if run.cluster.holds_messages() {
-        return false;
+        return undecided.iter().any(|(check, _)| check.must_last());
     }
-    task.is_in_progress(run) || !undecided(task, present).is_empty()
+    task.is_in_progress(run) || !undecided.is_empty()
 }
 
 /// Whether a task has to wait for something before it can pass.
