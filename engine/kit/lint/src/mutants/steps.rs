@@ -1,10 +1,10 @@
 //! Mutants of the steps as they are written: a step left out, a value changed, a question unanswered or answered wrongly.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use labkit_course::Submission;
 use labkit_notation::template::escaped;
+use labkit_run::rest::REST_WAIT_MAX;
 use labkit_steps::{Step, with_tasks};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
@@ -75,12 +75,10 @@ pub(super) fn generate(solution: &Submission) -> Vec<Mutant> {
 /// An answer that is wrong for every question.
 const WRONG_ANSWER: &str = "mutant";
 
-/// A pause up to this long only gives the cluster time, which the checks also do.
-const SHORT_PAUSE: Duration = Duration::from_secs(300);
-
 /// Whether a mutant of a step is no mistake. Solutions may still declare it, because lint has reported it before.
 pub(super) fn is_noise(step: &Step, id: &str) -> bool {
-    let is_pause = step.wait.is_some() || step.fast_forward.is_some_and(|time| time.0 <= SHORT_PAUSE);
+    // Such a pause only gives the cluster time, which the judge also does.
+    let is_pause = step.wait.is_some() || step.fast_forward.is_some_and(|time| time.0 <= REST_WAIT_MAX);
     let is_recorded = step.exec.is_some() || step.input.is_some() || step.node.is_some();
     is_pause || step.effects.are_none() || (is_recorded && !id.starts_with("without-"))
 }
