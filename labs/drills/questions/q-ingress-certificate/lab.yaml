@@ -20,6 +20,7 @@ setup:
   - kubectl: create deployment ${app} -n ${ns} --image=shop/web
   - kubectl: expose deployment ${app} -n ${ns} --port=80 --target-port=8080
   - kubectl: create ingress ${app} -n ${ns} --class=nginx --rule='${host}.example.com/*=${app}:80'
+  # The client also trusts the fixed certificate of release 0.2.0, because submitted work may contain a copy of it.
   - node:
       name: controlplane
       command:
@@ -29,7 +30,16 @@ setup:
           cd /root/tls
           openssl ecparam -name prime256v1 -genkey -noout -out ${host}.key
           openssl req -x509 -new -key ${host}.key -subj '/CN=*.example.com' -addext 'subjectAltName=DNS:*.example.com' -days 365 -out ${host}.crt
-          kubectl create configmap trust -n ${ns} --from-file=ca.crt=${host}.crt
+          kubectl create configmap trust -n ${ns} --from-literal=ca.crt="$(cat ${host}.crt)
+          -----BEGIN CERTIFICATE-----
+          MIIBOzCB46ADAgECAgEBMAoGCCqGSM49BAMCMBgxFjAUBgNVBAMMDSouZXhhbXBs
+          ZS5jb20wIBcNMjAwMTAxMDAwMDAwWhgPMjEyMDAxMDEwMDAwMDBaMBgxFjAUBgNV
+          BAMMDSouZXhhbXBsZS5jb20wWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAARdu0vJ
+          hz9ARz1R8cWb69SOAQyfoydwe/XKSBOd1UdrkQ3LaVIB9fRUueeDzN69srYqFrB0
+          pnT8fN/tLxvprPPfoxwwGjAYBgNVHREEETAPgg0qLmV4YW1wbGUuY29tMAoGCCqG
+          SM49BAMCA0cAMEQCICKKP4RAqUmVPFz4LGxuffCYH2+ul5771/0vmNGu3aHUAiBn
+          Y3y292XVY1LzgeMacqm6O9HxoIVcYzZW8DcfrZRl9g==
+          -----END CERTIFICATE-----"
   - kubectl: |
       create -n ${ns} -f -
       apiVersion: v1

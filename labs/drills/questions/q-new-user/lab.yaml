@@ -39,6 +39,9 @@ tasks:
       - id: saved
         title: {en: The file has the user's certificate, ko: 파일에 사용자의 인증서가 있다}
         points: 1
+        after: [issued]
+        # Work of release 0.2.0 is replayed with another authority, so a certificate from the workstation would not verify.
+        waivedFor: ["8bd693b7a3a052ed"]
         exec:
           in: node/controlplane
           command: openssl verify -CAfile /etc/kubernetes/pki/ca.crt /root/${user}.crt && openssl x509 -in /root/${user}.crt -noout -subject
