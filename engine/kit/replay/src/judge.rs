@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
-use labkit_checks::{Check, Judgement, Task, judge_at_rest, last_in_copy};
+use labkit_checks::{Check, Judgement, Task, judge_at_rest, judge_now, last_in_copy};
 use labkit_cluster::Cluster;
 use labkit_reports::report::CheckReport;
 use labkit_run::state::Run;
@@ -107,9 +107,14 @@ async fn judge_in_replay(
     }
     let index = replay.play_task(&mut || {}).await?;
     run.sleep_until(now).await;
-    // A replay that has gone another way says nothing against what holds in the original.
+    let task = &script.lab.tasks[index];
+    // A replay that has gone another way says nothing against a state that only the original has.
     if !is_fully_recorded || (run.divergence().is_some() && !has_diverged) {
-        present.iter_mut().for_each(|judged| judged.is_final |= judged.passed);
+        for (original, replayed) in present.iter_mut().zip(judge_now(&run, task, &replay.watches).await) {
+            original.is_final |= original.passed && !replayed.passed;
+        }
     }
-    Some(judge_at_rest(&run, &script.lab.tasks[index], &replay.watches, present).await)
+    let known_bugs = world.bugs().len();
+    let judged = judge_at_rest(&run, task, &replay.watches, present).await;
+    (world.bugs().len() == known_bugs).then_some(judged)
 }
