@@ -11,6 +11,7 @@ mod deeds;
 mod drills;
 mod exact_replay;
 mod goals;
+mod going_back;
 mod identities;
 mod keys;
 mod kubectl;

@@ -144,7 +144,7 @@ fn lab_of(tasks: &[DrawnTask], definition: fn(&DrawnTask) -> Value) -> LabFolder
 }
 
 /// Starts the lab with a date and keys of its own, or resumes it on a computer that has others.
-fn sit_down<T>(
+pub fn sit_down<T>(
     lab: &LabFolder,
     history: u64,
     saved: Option<&Snapshot>,
@@ -204,7 +204,7 @@ async fn pause(rng: &mut Rng) {
     tokio::time::sleep(Duration::from_millis(1 + rng.gen_range(0..=longest_ms))).await;
 }
 
-async fn output_of(mut process: Process) -> String {
+pub async fn output_of(mut process: Process) -> String {
     let mut printed = Vec::new();
     while let Some(output) = process.output.recv().await {
         if let Output::Stdout(bytes) = output {

@@ -1,6 +1,6 @@
 //! The files of a course: their types, their JSON schemas, and the loader.
 //!
-//! - `course`, `lab`, `submission` with `key_seed` and `webhook_answer`, [`policy`], [`drills`], `exam`: the types of the files. [`schema`]: their JSON schemas.
+//! - `course`, `lab`, `submission` with `earlier_run`, `key_seed` and `webhook_answer`, [`policy`], [`drills`], `exam`: the types of the files. [`schema`]: their JSON schemas.
 //! - [`kubeadm`]: a cluster that a kubeadm file describes. [`variants`]: values that differ between students. `mode`: [`Mode`].
 //! - [`page`]: a page in Markdown. [`translations`]: the languages of a course.
 //! - `load`: reads and validates all of these, through the trait [`Files`] in `source`.
@@ -9,6 +9,7 @@
 
 mod course;
 pub mod drills;
+mod earlier_run;
 mod exam;
 mod key_seed;
 pub mod kubeadm;
@@ -25,6 +26,7 @@ pub mod variants;
 mod webhook_answer;
 
 pub use course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
+pub use earlier_run::{EARLIER_RUNS_MAX, EarlierRun, WorkItem, origin_of};
 pub use key_seed::KeySeed;
 pub use lab::{ApiVersion, Lab, PictureView};
 pub use load::{

@@ -15,6 +15,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
+use crate::earlier_run::{EARLIER_RUNS_MAX, EarlierRun};
 use crate::key_seed::KeySeed;
 use crate::lab::{ApiVersion, Lab};
 use crate::mode::Mode;
@@ -110,6 +111,11 @@ pub struct Played {
     /// The attempt, if the lab was an exam handout.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamAttempt>,
+    /// In an exam, the work before the student went back to an earlier task. Work in later tasks keeps the points that
+    /// it has earned there.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = EARLIER_RUNS_MAX))]
+    pub earlier_runs: Vec<EarlierRun>,
 }
 
 /// A task that the student started.
@@ -188,6 +194,11 @@ impl Played {
     }
 }
 
+fn time_of(tasks: &[PlayedTask]) -> Duration {
+    let times = tasks.iter().flat_map(|task| [task.setup, Some(task.lasted), task.pause]).flatten();
+    times.map(|time| time.0).fold(Duration::ZERO, Duration::saturating_add)
+}
+
 const HALF_HOUR: Duration = Duration::from_secs(30 * 60);
 
 /// A submission gets no more processor time for being longer than this many half hours.
@@ -225,15 +236,18 @@ impl Submission {
 
     /// The duration of the recorded run, or zero if the submission was written by hand.
     pub fn played_time(&self) -> Duration {
-        let tasks = self.played.iter().flat_map(|played| &played.tasks);
-        let times =
-            tasks.flat_map(|task| [task.setup, Some(task.lasted), task.pause]).flatten().map(|time| time.0);
-        times.fold(Duration::ZERO, Duration::saturating_add)
+        self.played.as_ref().map_or(Duration::ZERO, |played| time_of(&played.tasks))
     }
 
-    /// The duration of the recorded run in half hours, rounded up, by which a grader multiplies its time limits.
+    pub fn earlier_runs(&self) -> &[EarlierRun] {
+        self.played.as_ref().map_or(&[], |played| &played.earlier_runs)
+    }
+
+    /// The duration of all recorded runs in half hours, rounded up, by which a grader multiplies its time limits.
     pub fn half_hours(&self) -> u32 {
-        (self.played_time().div_duration_f64(HALF_HOUR).ceil() as u32).clamp(1, HALF_HOURS_MAX)
+        let earlier = self.earlier_runs().iter().map(|run| time_of(&run.tasks));
+        let time = earlier.fold(self.played_time(), Duration::saturating_add);
+        (time.div_duration_f64(HALF_HOUR).ceil() as u32).clamp(1, HALF_HOURS_MAX)
     }
 
     /// Creates an empty submission for a lab.
@@ -286,7 +300,8 @@ impl Submission {
 
     /// The versions of programs that the submission loads, in order.
     pub fn programs(&self) -> impl Iterator<Item = &ProgramStep> {
-        self.steps.iter().filter_map(|step| step.program.as_ref())
+        let earlier = self.earlier_runs().iter().flat_map(|run| &run.steps);
+        earlier.chain(&self.steps).filter_map(|step| step.program.as_ref())
     }
 
     /// Formats the submission as YAML, as `labkit submit` writes it.

@@ -15,6 +15,7 @@ use labkit_sim::{Pace, Seed, World};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
+use crate::earlier_runs::credit_earlier_runs;
 use crate::graded_run::{GradedRun, Keep};
 use crate::judge::{Ending, JudgedTask, is_unfinished, look_ahead, needs_look_ahead};
 use crate::observation::Observation;
@@ -85,6 +86,9 @@ impl<'a> Grading<'a> {
         {
             return dated;
         }
+        credit_earlier_runs(&script.lab, submission, &mut graded.report, |earlier| {
+            grade(lab, earlier, options)
+        });
         if !options.trusted {
             graded.report = graded.report.shortened();
         }

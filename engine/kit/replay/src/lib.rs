@@ -3,6 +3,7 @@
 //! - `player`: when each step runs. `judge`: the final verdicts of a task. `setup`: how a lab and a task begin.
 //! - `replay`: plays work in a new cluster. `sources`: the tasks that need only a program's source.
 //! - `grade`: a whole graded run, with its `options`, its `report`, and what `graded_run` keeps of it.
+//!   `earlier_runs`: the points of an exam in which the student has gone back.
 //! - `webhooks`, `undated`: give a replay what the live lab took from outside.
 //! - [`hidden_setup`]: keeps the puzzles of open tasks out of what a student sees.
 //! - `places`: adds the student's file and line to a failure. `observation`: keeps the objects of a run for an author's tools.
@@ -10,6 +11,7 @@
 //!
 //! Invariants: the same lab, submission and seed give the same bytes. A bug in the engine is listed apart from the verdicts.
 
+mod earlier_runs;
 mod grade;
 mod graded_run;
 pub mod hidden_setup;

@@ -76,6 +76,9 @@ pub(super) fn check_submission(
         validator.report("/lab", text!("this submission is for the lab `{theirs}`, not for `{ours}`"));
     }
     validate_steps(&mut validator, "/steps", &submission.steps, lab, true);
+    for (index, run) in submission.earlier_runs().iter().enumerate() {
+        validate_steps(&mut validator, &format!("/played/earlierRuns/{index}/steps"), &run.steps, lab, true);
+    }
     let answers = lab.answer_ids();
     for id in submission.answers.keys().filter(|id| !answers.contains(&id.as_str())) {
         validator.report_unknown(

@@ -97,6 +97,9 @@ pub(super) fn step_lists(file: &Value) -> Vec<String> {
     for task in indexes(&file["tasks"]) {
         lists.push(format!("/tasks/{task}/setup"));
     }
+    for run in indexes(&file["played"]["earlierRuns"]) {
+        lists.push(format!("/played/earlierRuns/{run}/steps"));
+    }
     for check in check_pointers(file) {
         lists.extend(["when", "trial/setup", "trial/steps"].map(|list| format!("{check}/{list}")));
     }

@@ -35,6 +35,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) use commands::{Command, CommandObserver, Source};
 pub(crate) use node::record_session;
 pub(crate) use recorded_step::RecordedStep;
+pub(crate) use size::Size;
 
 /// Records steps and the start and end of tasks, with their times.
 #[derive(Debug, Clone, Default)]
@@ -63,7 +64,7 @@ pub(crate) struct Recording {
     repetitions: Vec<Range<RecordId>>,
     /// The number of the last session with a container.
     last_session: u32,
-    size: size::Size,
+    size: Size,
     /// Actions that could not be recorded, in the order of their first occurrence.
     pub omissions: Vec<Omission>,
     /// The attempt at an exam, and the function that returns the real date.

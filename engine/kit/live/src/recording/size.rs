@@ -1,6 +1,6 @@
 //! Keeps a recording within the limits of a file, so that `labkit submit` always writes a submission that can be read.
 
-use labkit_course::{STEP_COUNT_MAX, WebhookAnswer};
+use labkit_course::{EarlierRun, STEP_COUNT_MAX, WebhookAnswer};
 use labkit_notation::FILE_BYTES_MAX;
 use labkit_notation::document::{DEPTH_MAX, VALUES_MAX};
 use labkit_steps::Step;
@@ -22,7 +22,7 @@ const RESERVED_FOR_SMALL_STEPS_BYTES: usize = 768 * 1024;
 
 /// The space that the recorded steps take in a submission.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Size {
+pub(crate) struct Size {
     bytes: usize,
     steps: usize,
 }
@@ -55,6 +55,15 @@ impl Size {
             self.bytes += bytes;
         }
         fits
+    }
+
+    /// Adds a whole run. Returns `false` if it does not fit. It then still counts, so that no further run is added.
+    pub fn add_run(&mut self, run: &EarlierRun) -> bool {
+        let run = serde_json::json!({"played": {"earlierRuns": [run]}});
+        let (values, depth) = values_and_depth(&run);
+        let text = serde_yaml::to_string(&run).expect("a run is plain data");
+        self.bytes += text.len().max(values * VALUE_BYTES);
+        self.bytes + RESERVED_BYTES <= FILE_BYTES_MAX && depth <= DEPTH_MAX
     }
 }
 

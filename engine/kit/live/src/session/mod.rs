@@ -6,6 +6,7 @@ mod answers;
 mod application;
 mod catch_up;
 mod commands;
+mod earlier_runs;
 mod effort;
 mod forms;
 mod hints;
@@ -41,7 +42,7 @@ use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
 use labkit_cluster::{Cluster, RaftView};
 use labkit_course::variants::fill_in;
-use labkit_course::{KeySeed, Lab, LabFolder, Mode, Played, Submission};
+use labkit_course::{EarlierRun, KeySeed, Lab, LabFolder, Mode, Played, Submission};
 use labkit_notation::duration::{LabDuration, SkippedTime};
 use labkit_replay::hidden_setup::SetupPolicy;
 use labkit_replay::run_setup;
@@ -144,6 +145,7 @@ struct State {
     frozen_for_absence: bool,
     /// The work in tasks that follow a task that was reset, by task.
     later: BTreeMap<usize, reset::LaterWork>,
+    earlier_runs: Vec<EarlierRun>,
     /// Warnings that the student has not seen yet.
     warnings: Vec<Text>,
 }
@@ -461,6 +463,7 @@ impl Session {
                 hints,
                 tries,
                 exam: None,
+                earlier_runs: Vec::new(),
             });
             submission.answers = run.answers();
             for (index, task) in lab.tasks.iter().enumerate() {

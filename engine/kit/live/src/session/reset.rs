@@ -107,6 +107,7 @@ impl Snapshot {
             return false;
         }
         *self = self.with_limited_absences().into_owned();
+        self.earlier_runs.clear();
         let done = self.done.clone();
         for step in self.steps.iter_mut().filter(|step| step.task.is_none()) {
             step.task = self.tasks.iter().rposition(|began| *began <= step.at_ms);
@@ -164,6 +165,7 @@ impl Snapshot {
     fn set_aside_after(&mut self, index: usize, lab: &Lab) {
         if self.exam.is_some() {
             self.end_current_task();
+            self.keep_run_for_tasks_after(index, lab);
         }
         for later in (index + 1..self.tasks.len()).rev() {
             let work = self.take_work(lab);
@@ -306,17 +308,6 @@ impl Session {
     /// The number of tasks whose work is repeated when they begin.
     pub fn later_tasks(&self) -> usize {
         self.inner.state.lock().later.len()
-    }
-
-    /// Outside an exam, the checks show if an answer has become wrong.
-    pub(super) fn warn_of_later_answers(&self) {
-        let later = self.inner.state.lock().later.clone();
-        let questions: Vec<&str> =
-            later.values().flat_map(|work| work.answers.keys()).map(String::as_str).collect();
-        if self.mode().has_time_limit() && !questions.is_empty() {
-            let questions = questions.join(", ");
-            self.warn(text!("your work in later tasks is repeated after this task, so its times and generated names can change. If an answer contains one, open its task and answer again. You have answered: {questions}"));
-        }
     }
 
     /// Repeats the work of an [adapted](Snapshot::adapt_to) snapshot, and tells the student how much of it is kept.

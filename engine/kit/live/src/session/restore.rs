@@ -78,7 +78,6 @@ impl Session {
         } else if !snapshot.later.is_empty() {
             self.repeat_later_work().await;
         }
-        self.warn_of_later_answers();
         run.notify();
         self.note_activity();
         Vec::from_iter(divergence.map(|Divergence { command, error, .. }| match error {
@@ -125,6 +124,7 @@ impl Session {
         state.faults = snapshot.faults;
         state.answered = snapshot.answered.clone();
         state.later = snapshot.later.clone();
+        state.earlier_runs = snapshot.earlier_runs.clone();
         state.effort = snapshot.effort.clone();
         state.is_restoring = false;
     }

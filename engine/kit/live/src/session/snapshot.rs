@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use labkit_course::KeySeed;
+use labkit_course::{EarlierRun, KeySeed};
 use labkit_notation::duration::millis;
 use labkit_replay::RecordedAnswer;
 use labkit_reports::exam_attempt::ExamAttempt;
@@ -87,6 +87,9 @@ pub struct Snapshot {
     /// The work in tasks that follow a task that was reset, by task.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) later: BTreeMap<usize, LaterWork>,
+    /// In an exam, the runs before the student went back.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) earlier_runs: Vec<EarlierRun>,
     #[serde(default)]
     pub(super) effort: Effort,
     /// The verdicts on answers, for the questions that have limits.
@@ -183,6 +186,7 @@ impl Session {
             faults: state.faults,
             answered: state.answered.clone(),
             later: state.later.clone(),
+            earlier_runs: state.earlier_runs.clone(),
             effort: state.effort.clone(),
             tries: self.inner.run.try_logs(),
             exam: self.exam().map(|(attempt, _)| attempt),

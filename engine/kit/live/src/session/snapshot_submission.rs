@@ -12,10 +12,15 @@ use crate::recording::{Recording, TaskEnd, TaskRecord};
 impl Snapshot {
     pub fn into_submission(self, lab: &Lab, student: Option<String>) -> Submission {
         let whole = if self.exam.is_some() { self.with_later_work(lab) } else { self };
-        whole.with_limited_absences().to_submission(lab, student)
+        let mut submission = whole.with_limited_absences().to_submission(lab, student);
+        let earlier_runs = whole.earlier_runs_of(&submission);
+        if let Some(played) = &mut submission.played {
+            played.earlier_runs = earlier_runs;
+        }
+        submission
     }
 
-    fn to_submission(&self, lab: &Lab, student: Option<String>) -> Submission {
+    pub(super) fn to_submission(&self, lab: &Lab, student: Option<String>) -> Submission {
         let now = Duration::from_millis(self.at_ms);
         let (steps, tasks) = self.recording(lab).steps_and_tasks(&lab.submission.allow, now);
         let mut played = Played {
@@ -32,6 +37,7 @@ impl Snapshot {
             hints: self.effort.hints.clone(),
             tries: self.effort.tries.clone(),
             exam: self.exam,
+            earlier_runs: Vec::new(),
         };
         if !lab.variants.is_empty() && played.seed(&self.lab) != self.seed {
             played.variant_seed = Some(self.seed.to_string());
