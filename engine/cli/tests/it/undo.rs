@@ -71,3 +71,20 @@ fn the_best_attempt_is_packed_after_more_practice() {
     home.run(&["submit", "--all", "--out", "in"]).exits_with(0).out_has(&["note: 6/10 points"]);
     assert_eq!(home.json(&["grade", "note", "in"])["submissions"][0]["points"], 6);
 }
+
+#[test]
+fn submit_finds_earlier_work_that_a_corrected_lab_accepts() {
+    let home = Home::with_samples("0.1.0-f5be279c/class");
+    let file = "labs/note/lab.yaml";
+    let right = home.read(file).replace("[create, wait]", "[create, delete]");
+    home.write(file, right.replace(r#"price: "20""#, r#"price: "25""#));
+    let ready = home.json(&["start", "note"]);
+    built_in(&ready, "kubectl create configmap note --from-literal=price=20").unwrap();
+    built_in(&ready, "kubectl delete configmap note").unwrap();
+    assert_eq!(home.json(&["check"])["points"], 0);
+    home.run(&["stop"]).exits_with(0);
+
+    home.write(file, right);
+    home.run(&["start", "note"]).exits_with(0);
+    assert_eq!(home.json(&["submit"])["points"], 4);
+}

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use labkit_course::Lab;
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
-use labkit_work::{Choice, Decision, Policy, Release, Version, Work, choose};
+use labkit_work::{Choice, Decision, Policy, Release, Version, choose};
 
 use super::replay::{Replay, grade_text, replay};
 use super::{LiveLab, LiveOptions, checks};
 use crate::protocol::replies::ExportedSubmission;
+use crate::restart::grading_digest;
 
 /// A version of the work as a submission.
 struct Graded {
@@ -63,7 +64,8 @@ async fn work_that_counts(live: &LiveLab) -> Result<(Graded, Option<Text>), Fail
     let lab = live.session.lab();
     checks::points(live).await;
     let version = live.record_version()?;
-    let candidates = live.options.with_work(Work::candidates);
+    let candidates =
+        live.options.with_work(|work| work.candidates_for(&[grading_digest(&live.options.lab.lab)]));
     let current = grade_current(live).await?;
     let now = current.replay.graded.points;
     let mut points = BTreeMap::from([(version, labkit_work::Replay::Points(now))]);
