@@ -118,3 +118,21 @@ fn a_task_with_a_time_window_is_done_at_once_and_stays_done() {
     });
     assert_eq!(grade_file(&lab, &submission, 1).points, 1);
 }
+
+#[test]
+fn a_crash_loop_earns_nothing_live_while_another_check_is_open() {
+    for (script, expected) in [("sleep 86400", 1), (CRASHES, 0)] {
+        let setup = json!([{"kubectl": format!("run web --image=busybox -- sh -c '{script}'")}]);
+        let lab =
+            lab_from_yaml(CLUSTER, &format!(" {setup}"), &task(&["runs: pod/web", "has: pod/other"]), " []");
+        in_session(&lab, Pace::Virtual, 1, async |session| {
+            session.follow_work();
+            wait(5).await;
+            assert_eq!(
+                (session.points(), session.check().await.points),
+                (Some(expected), expected),
+                "{script}"
+            );
+        });
+    }
+}

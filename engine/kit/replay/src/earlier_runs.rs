@@ -48,7 +48,7 @@ pub(crate) fn credit_earlier_runs(
     if !credited.is_empty() {
         report.points = report.checks().map(|(_, check)| check.points).sum();
         report.warnings.push(text!(
-            "{checks}: graded as before the student went back to an earlier task, because the same work had another result when it was repeated",
+            "{checks}: graded as before the student went back to an earlier task, when the same answer or the same steps earned more",
             checks = credited.join(", ")
         ));
     }

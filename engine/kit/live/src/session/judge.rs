@@ -79,6 +79,7 @@ impl Session {
         let mut state = self.inner.state.lock();
         state.task = index;
         state.lapses = None;
+        state.lasting.clear();
         state.watches = watches;
         state.failed.clear();
         state.passed.clear();

@@ -1,5 +1,6 @@
 //! Asks the judge for the final verdicts of the current task, and remembers which states will not last.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -32,10 +33,13 @@ pub(super) struct Lapses {
 }
 
 impl Session {
-    /// Evaluates the current task at this moment. A state that is known not to last fails.
+    /// Evaluates the current task at this moment. A state that does not last fails. The caller must hold the `judging` lock.
     pub(super) async fn judge_present(&self) -> Vec<Judgement> {
         let watches = self.inner.state.lock().watches.clone();
         let mut present = judge_now(&self.inner.run, self.task(), &watches).await;
+        if !self.awaits_judge(&present) {
+            self.judge_new_states(&present).await;
+        }
         for (judged, lapse) in present.iter_mut().zip(self.known_lapses()) {
             if let Some(lapse) = lapse
                 && judged.passed
@@ -44,6 +48,36 @@ impl Session {
             }
         }
         present
+    }
+
+    /// In an unfinished task, asks the judge about the states that have begun to earn points. Those that last are not judged
+    /// again until they have failed.
+    async fn judge_new_states(&self, present: &[Judgement]) {
+        let run = &self.inner.run;
+        let checks = self.task().checks.iter().zip(present).enumerate();
+        let earning =
+            checks.filter(|(_, (check, judged))| judged.passed && check.points > 0 && check.must_last());
+        let earning: BTreeSet<usize> = earning.map(|(position, _)| position).collect();
+        let lapses = self.known_lapses();
+        let has_new_state = {
+            let mut state = self.inner.state.lock();
+            state.lasting.retain(|position| earning.contains(position));
+            earning
+                .difference(&state.lasting)
+                .any(|position| lapses.get(*position).is_none_or(Option::is_none))
+        };
+        let is_paused = self.cluster().world().clock().is_frozen();
+        if !has_new_state || is_paused || self.task().is_in_progress(run) {
+            return;
+        }
+        // Without the wait for the other checks, a copy of the cluster is usually enough.
+        let mut asked = present.to_vec();
+        for (position, judged) in asked.iter_mut().enumerate() {
+            judged.is_final |= !earning.contains(&position);
+        }
+        let judged = self.outlook_from(asked).await.judged;
+        self.inner.state.lock().lasting =
+            earning.into_iter().filter(|position| judged[*position].passed).collect();
     }
 
     /// Whether the current task seems done, and only the judge can tell.

@@ -119,6 +119,8 @@ struct State {
     /// The watches of the current task.
     watches: Watches,
     lapses: Option<look_ahead::Lapses>,
+    /// The positions of the current task's checks whose states the judge has found to last.
+    lasting: BTreeSet<usize>,
     /// Results of the finished tasks.
     done: BTreeMap<usize, Vec<CheckReport>>,
     /// Checks of the current task that failed when they were last evaluated.
