@@ -161,13 +161,15 @@ fn the_lock_tells_new_texts_from_new_grading() {
     let earlier = Lock::parse(&lock(files.clone()).to_yaml()).unwrap();
     for (old, new, expected) in [
         ("# The writer runs", "# It runs", ""),
-        ("Kill only the leader", "Kill the leader", "graded as before"),
+        ("An outage cannot be undone", "An outage is final", "graded as before"),
         ("points: 6", "points: 7", "grades may differ"),
         ("equals: \"etcd.term\"", "equals: \"2\"", "grades may differ"),
     ] {
         let mut files = files.clone();
-        let lab = files.0.get_mut("session-2/kill-the-leader/lab.yaml").unwrap();
-        *lab = String::from_utf8_lossy(lab).replace(old, new).into_bytes();
+        for name in ["lab.yaml", "README.md"] {
+            let file = files.0.get_mut(&format!("session-2/kill-the-leader/{name}")).unwrap();
+            *file = String::from_utf8_lossy(file).replace(old, new).into_bytes();
+        }
         let said: String = lock(files).changes_since(&earlier).into_iter().map(|change| change.en).collect();
         assert!(said.ends_with(expected) && said.is_empty() == expected.is_empty(), "{old}: {said}");
     }

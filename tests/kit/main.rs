@@ -19,6 +19,7 @@ mod lint;
 mod live;
 mod nodes;
 mod one_judge;
+mod parts;
 mod pauses;
 mod picture;
 mod program_edits;

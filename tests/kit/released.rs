@@ -22,7 +22,8 @@ fn the_number_of_a_drill_keeps_its_causes() {
     assert_eq!(labkit_sim::seed::fnv1a(names.join(" ").as_bytes()), 5_287_980_285_517_652_138);
 }
 
-/// If this fails after you changed a lab, and the saved work still fits it, add the digest to its `submission.continues`.
+/// If this fails after you changed a lab, and the saved work still fits it, record the released lab with
+/// `labkit lint LAB --earlier FOLDER`.
 #[test]
 fn saved_work_can_be_continued() {
     let mut labs = labs();

@@ -93,6 +93,8 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
     Ok(match directive {
         // `chapters` inserts the lab chapters here.
         Directive::Labs => String::new(),
+        // No reader sees these.
+        Directive::Text(_) => String::new(),
         Directive::Begin => of_course("begin"),
         Directive::Commands => templates.render("commands", &scope.contents.commands),
         Directive::Course => of_course("course"),
@@ -273,7 +275,7 @@ mod tests {
         .unwrap_err();
         let expected = [
             "labs/x/README.md:1: kill-the-leader has no task nope; available: survive",
-            "labs/x/README.md:3: unknown directive `taks`; available: hints, task, diagram, picture, afterwards, fold, notes, objectives, quiz, results, solution, timeline, begin, commands, course, drills, kubectl, labs, schema",
+            "labs/x/README.md:3: unknown directive `taks`; available: hints, task, diagram, picture, afterwards, fold, notes, objectives, quiz, results, solution, timeline, objective, title, hint, advice, explanation, begin, commands, course, drills, kubectl, labs, schema",
             "labs/x/README.md:4: `hints` requires a task id: {{hints ID}}",
             "labs/x/README.md:5: `results` takes no argument",
             "labs/x/README.md:6: unknown schema y; available: cause.schema.json, course.schema.json, grading.schema.json, lab.schema.json, submission.schema.json",

@@ -186,7 +186,7 @@ fn lab_page(
         course_key: String::new(),
         tasks: (1..).zip(&lab.tasks).map(|(number, task)| task_page(number, task, language)).collect(),
         run: run.map(|run| run_page(run, language)),
-        prose: readme.map(|(_, text)| text.clone()).unwrap_or_default(),
+        prose: folder.readme_with_gaps(language).unwrap_or_default(),
         written_in: readme.map_or(language, |(written_in, _)| written_in),
         linked_pages: Vec::new(),
     }

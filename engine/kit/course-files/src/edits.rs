@@ -7,6 +7,8 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use labkit_course::LabLock;
+
 /// How often the files are looked at.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -44,7 +46,8 @@ impl Stamp {
 
 fn is_definition(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    name == "lab.yaml" || name == "course.yaml" || (name.starts_with("README.") && name.ends_with(".md"))
+    ["lab.yaml", LabLock::FILE, "course.yaml"].contains(&&*name)
+        || (name.starts_with("README.") && name.ends_with(".md"))
 }
 
 fn files_below(folder: &Path) -> Vec<(PathBuf, Metadata)> {
@@ -81,7 +84,12 @@ mod tests {
             labkit_storage::files::write_file(&folder.path().join(name), "text").unwrap();
             Stamp::of(folder.path()) != before
         };
-        assert!(changes("lab.yaml") && changes("README.ko.md") && !changes("setup/web.yaml"));
+        assert!(
+            changes("lab.yaml")
+                && changes("lab.lock")
+                && changes("README.ko.md")
+                && !changes("setup/web.yaml")
+        );
         assert!(changes("solution/web.yaml") && changes("setup/db.yaml") && !changes(".lab.yaml.swp"));
     }
 }

@@ -23,10 +23,12 @@ pub(crate) struct Contents {
 }
 
 /// Collects the files that a lab needs in addition to `own`, which are its `lab.yaml` and its pages by file name.
+/// That `lab.yaml` already contains the `merged` files.
 pub(crate) fn collect(
     source: &dyn Files,
     lab: &LabFolder,
     own: BTreeMap<String, String>,
+    merged: &[String],
     reader: Reader,
 ) -> Result<Contents, HandoutError> {
     let folder = lab.dir.to_string_lossy();
@@ -63,6 +65,7 @@ pub(crate) fn collect(
             files.insert(path, bytes);
         }
     }
+    unused.retain(|name| !merged.contains(name));
     let mut left_out: Vec<String> =
         unused.iter().map(|name| outermost_unused(&files, &folder, name)).collect();
     left_out.dedup();

@@ -5,8 +5,9 @@ use std::path::Path;
 
 use labkit_course::page::{Page, Reader};
 use labkit_course::translations::catalogues;
-use labkit_course::{Course, Files, LabEntry, LabFolder, LoadedCourse, MemoryFiles, drill_files, load_lab};
-use labkit_notation::document::decode;
+use labkit_course::{
+    Course, Files, LabEntry, LabFolder, LoadedCourse, MemoryFiles, drill_files, load_lab, merged_definition,
+};
 use labkit_text::Text;
 
 use crate::contents::{self, Contents};
@@ -16,7 +17,7 @@ use crate::{answers, exam};
 /// What a copy of a lab contains. No copy has the solutions.
 #[derive(Debug, Clone, Copy)]
 pub enum Handout {
-    /// The original `lab.yaml`, for the grader and for a book that shows the answers anyway.
+    /// The whole lab, for the grader and for a book that shows the answers anyway.
     WithAnswers,
     /// The checks, with obfuscated answers.
     Practice,
@@ -94,7 +95,9 @@ pub fn copy_of_lab(
 fn of_lab(source: &dyn Files, lab: &LabFolder, handout: Handout) -> Result<Contents, HandoutError> {
     let drill = drill_files(source, &lab.dir.to_string_lossy()).map_err(HandoutError::Invalid)?;
     let source = drill.as_ref().map_or(source, |drill| drill);
-    contents::collect(source, lab, own_files(source, lab, handout)?, handout.reader())
+    let definition = merged_definition(source, &lab.dir.to_string_lossy()).map_err(HandoutError::Invalid)?;
+    let own = own_files(lab, definition.text, handout)?;
+    contents::collect(source, lab, own, &definition.files, handout.reader())
 }
 
 /// Fails if students could not start a lab of the handout, because it needs a file that was left out.
@@ -105,21 +108,20 @@ fn require_loadable(handout: &MemoryFiles, labs: &[&LabFolder]) -> Result<(), Ha
     Ok(())
 }
 
-/// Returns `lab.yaml` and the pages of a lab as students get them, by file name.
+/// Returns `lab.yaml` and the pages of a lab as students get them, by file name. `text` is `lab.yaml` with all its parts, so
+/// that a student who opens a page in an editor sees no hints.
 fn own_files(
-    source: &dyn Files,
     lab: &LabFolder,
+    text: String,
     handout: Handout,
 ) -> Result<BTreeMap<String, String>, HandoutError> {
     let definition = if let Handout::Exam { minutes } = handout {
         exam::require_checks(lab)?;
         lab.exam_handout(minutes.unwrap_or(lab.lab.minutes))
+    } else if matches!(handout, Handout::Practice) {
+        answers::obfuscate(&text).unwrap_or(text)
     } else {
-        let path = lab.dir.join("lab.yaml");
-        let name = path.to_string_lossy();
-        let bytes = read(source, &name)?;
-        let text = decode(&name, &bytes).map_err(|problem| HandoutError::Invalid(vec![problem]))?;
-        if matches!(handout, Handout::Practice) { answers::obfuscate(&text).unwrap_or(text) } else { text }
+        text
     };
     let pages = lab.readme.iter().map(|(language, page)| {
         (language.markdown_file("README"), Page::parse(page).markdown_for(handout.reader()))

@@ -1,7 +1,9 @@
 //! One question of a practice exam: its handout and its result.
 
 use labkit_course::page::{Page, Reader};
-use labkit_course::{Files, LabFolder, MemoryFiles, drill_files, files_below, is_of_solutions, load_lab};
+use labkit_course::{
+    Files, LabFolder, LabLock, MemoryFiles, drill_files, files_below, is_of_solutions, load_lab,
+};
 use labkit_live::session::load_submission;
 use labkit_live::{Snapshot, grading_digest};
 use labkit_notation::diagnostic::Diagnostic;
@@ -46,7 +48,7 @@ pub struct Miss {
 pub fn handout(course: &dyn Files, folder: &str, place: Place) -> Result<MemoryFiles, Vec<Diagnostic>> {
     let (lab, drill) = (load_lab(course, folder)?, drill_files(course, folder)?);
     let MemoryFiles(mut files) = files_below(drill.as_ref().map_or(course, |drill| drill), folder);
-    files.retain(|path, _| !is_of_solutions(path));
+    files.retain(|path, _| !is_of_solutions(path) && path != LabLock::FILE);
     for (language, page) in &lab.readme {
         files.insert(
             language.markdown_file("README"),

@@ -48,8 +48,9 @@ pub fn load_drills(files: &dyn Files) -> Result<Option<Drills>, Vec<Diagnostic>>
 fn load_catalogue(files: &dyn Files, application: &str) -> Result<Catalogue, Vec<Diagnostic>> {
     let folder = folder_of(application);
     let path = join(&folder, "lab.yaml");
-    let loaded = read_lab(files, &path)?;
+    let (loaded, of_parts) = read_lab(files, &folder)?;
     let (lab, mut problems) = with_manifests(files, &folder, &loaded);
+    problems.extend(of_parts);
     // Each drill replaces the name of the lab, so it need not be that of the folder.
     problems.extend(references::check_lab(&loaded, &lab, &loaded.typed.metadata.name));
     if loaded.typed.tasks.len() > 1 {
@@ -67,7 +68,7 @@ fn load_catalogue(files: &dyn Files, application: &str) -> Result<Catalogue, Vec
     }
     let (application, title) = (application.to_owned(), loaded.typed.title);
     if problems.is_empty() {
-        Ok(Catalogue { application, title, lab, readme, causes })
+        Ok(Catalogue { application, title, lab, readme: readme.pages, causes })
     } else {
         Err(problems)
     }

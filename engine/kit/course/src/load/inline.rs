@@ -154,7 +154,7 @@ fn objects_in_folder(files: &dyn Files, folder: &str, path: &str) -> Result<Vec<
 }
 
 /// Parses the objects of a manifest file. Problems are reported at their position in this file, not at the step.
-fn parse_objects(path: &str, bytes: &[u8]) -> Result<Vec<Value>, Diagnostic> {
+pub(super) fn parse_objects(path: &str, bytes: &[u8]) -> Result<Vec<Value>, Diagnostic> {
     let text = decode(path, bytes)?;
     parse_manifest(&text)
         .map_err(|problem| Diagnostic::new(path, &text.into(), problem.place, problem.message))

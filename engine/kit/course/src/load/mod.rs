@@ -12,6 +12,7 @@ mod instructions;
 mod manifests;
 mod names;
 mod pages;
+mod parts;
 mod policy;
 mod program_edits;
 mod programs;
@@ -25,6 +26,7 @@ mod task_references;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use labkit_api::json::list;
 use labkit_cluster::ClusterSpec;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::Part;
@@ -49,6 +51,7 @@ pub use drills::{drill_files, load_drills};
 pub use images::load_images;
 pub use manifests::{Homework, manifest_files};
 pub use pages::{CHAPTERS, Page, load_pages};
+pub use parts::{LabLock, MergedDefinition, merged_definition};
 pub use policy::PolicyFile;
 pub use programs::decode_source;
 pub use scalars::{parse_answer, parse_lab};
@@ -61,8 +64,10 @@ pub struct LabFolder {
     pub dir: PathBuf,
     /// The lab, with the first sample value of each variant.
     pub lab: Lab,
-    /// README text by language.
+    /// README text by language, without the hints and the other texts that it defines for the lab.
     pub readme: BTreeMap<Language, String>,
+    /// The lines of each README file that `readme` lacks, from 0 and in ascending order.
+    removed_lines: BTreeMap<Language, Vec<usize>>,
     /// The sources from which students start, by the names of the programs.
     pub skeletons: BTreeMap<String, String>,
     /// The skeletons for the commands of programs, by the names of their files.
@@ -80,7 +85,7 @@ pub struct LabFolder {
     /// The problems of the lab's own submissions, by names such as `solution` and `wrong/NAME`. Such a submission is
     /// empty or left out above. The lab runs without them, so that its author can record new ones.
     pub invalid: BTreeMap<String, Vec<Diagnostic>>,
-    /// Content of `lab.yaml` and the files that it refers to, before variants are filled in.
+    /// Content of `lab.yaml` with its parts and the files that it refers to, before variants are filled in.
     document: Value,
 }
 
@@ -96,7 +101,7 @@ pub struct LoadedCourse {
     pub withheld: Vec<String>,
 }
 
-/// A lab as a list shows it. Only its `lab.yaml` has been read, so it cannot be run.
+/// A lab as a list shows it. Its pages and its lock file have not been read, so it cannot be run.
 #[derive(Debug, Clone)]
 pub struct LabOutline {
     /// Path of the lab's folder in course.yaml.
@@ -178,6 +183,7 @@ impl LabFolder {
             dir: PathBuf::new(),
             lab,
             readme: BTreeMap::new(),
+            removed_lines: BTreeMap::new(),
             skeletons: BTreeMap::new(),
             command_files: BTreeMap::new(),
             start: Submission::new(name),
@@ -207,6 +213,19 @@ impl LabFolder {
     /// The README for a reader of this language. It is in another one if there is no translation.
     pub fn readme_in(&self, language: Language) -> Option<&String> {
         choose(&self.readme, language).map(|(_, page)| page)
+    }
+
+    /// Like [`LabFolder::readme_in`], with blank lines in place of the lab's texts, so that lines have the numbers that
+    /// they have in the file.
+    pub fn readme_with_gaps(&self, language: Language) -> Option<String> {
+        let (language, page) = choose(&self.readme, language)?;
+        let mut lines = Vec::from_iter(page.split_inclusive('\n'));
+        for &line in self.removed_lines.get(&language).into_iter().flatten() {
+            if line < lines.len() {
+                lines.insert(line, "\n");
+            }
+        }
+        Some(lines.concat())
     }
 
     /// Draws the variants from a seed. Returns the lab as it is played, with the values filled in, and the values.
@@ -283,6 +302,16 @@ impl LabFolder {
             || listed.iter().any(|own| own == "any")
     }
 
+    /// The checks that `lab.yaml` defines, as `TASK/CHECK`. The rule of `mayChange` is not among them.
+    pub fn check_names(&self) -> Vec<String> {
+        let mut names = Vec::new();
+        for (task, written) in self.lab.tasks.iter().zip(list(&self.document, "tasks")) {
+            let ids = list(written, "checks").iter().filter_map(|check| check["id"].as_str());
+            names.extend(ids.map(|check| format!("{}/{check}", task.id)));
+        }
+        names
+    }
+
     /// Identifies the lab's behaviour: the cluster, its faults and the checks. Texts, points and correct answers are
     /// left out, so the copy for students has the same version.
     pub fn version(&self) -> String {
@@ -347,7 +376,7 @@ pub fn load_outline(files: &dyn Files) -> Result<(Course, Vec<LabOutline>), Vec<
         let lab = if drills::is_drill(files, folder) {
             load_lab(files, folder)?.lab
         } else {
-            read_first_sample(files, &join(folder, "lab.yaml"))?.typed
+            read_first_sample(files, folder, |_| {})?.typed
         };
         Ok(LabOutline { path: folder.to_owned(), lab })
     };
@@ -431,13 +460,13 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     if let Some(drill) = drill_files(files, folder)? {
         return load_lab(&drill, folder);
     }
-    let path = join(folder, "lab.yaml");
-    let loaded = read_lab(files, &path)?;
+    let (loaded, of_parts) = read_lab(files, folder)?;
     let (mut document, of_files) = inline::embed_files(files, folder, None, &loaded);
     let mut problems = references::check_lab(&loaded, &document, folder);
     problems.extend(of_files);
     let (readme, of_readme) = readme::load(files, folder, &loaded.typed);
     problems.extend(of_readme);
+    problems.extend(of_parts);
     let skeletons = programs::skeletons(files, folder, (&loaded.document, &loaded.typed), &mut problems);
     let command_files =
         programs::command_files(files, folder, (&loaded.document, &loaded.typed), &mut problems);
@@ -455,7 +484,8 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     Ok(LabFolder {
         dir,
         lab,
-        readme,
+        readme: readme.pages,
+        removed_lines: readme.removed_lines,
         skeletons,
         command_files,
         start,
@@ -468,23 +498,34 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     })
 }
 
-fn read_first_sample(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagnostic>> {
-    let loaded: LoadedFile<Lab> = reader::read_with(files, path, FileKind::Lab, |value| {
-        variants::samples(&variants::parse_valid(value)).remove(0)
+/// Reads lab.yaml with its manifests. `merge` can add further parts.
+fn read_first_sample(
+    files: &dyn Files,
+    folder: &str,
+    mut merge: impl FnMut(&mut Value),
+) -> Result<LoadedFile<Lab>, Vec<Diagnostic>> {
+    let path = join(folder, "lab.yaml");
+    let loaded: LoadedFile<Lab> = reader::read_with(files, &path, FileKind::Lab, |document, value| {
+        parts::include_manifests(files, folder, document, value)?;
+        merge(value);
+        Ok(variants::samples(&variants::parse_valid(value)).remove(0))
     })?;
     Ok(LoadedFile { typed: loaded.typed.with_defaults(), ..loaded })
 }
 
-/// Reads lab.yaml with every sample of its variants, so that a later draw cannot fail.
-fn read_lab(files: &dyn Files, path: &str) -> Result<LoadedFile<Lab>, Vec<Diagnostic>> {
-    let first = read_first_sample(files, path)?;
-    if reader::is_validated(files, path, FileKind::Lab) {
-        return Ok(first);
+/// Reads lab.yaml with every sample of its variants, so that a later draw cannot fail. Also returns the problems of
+/// the parts that could not be merged.
+fn read_lab(files: &dyn Files, folder: &str) -> Result<(LoadedFile<Lab>, Vec<Diagnostic>), Vec<Diagnostic>> {
+    let mut of_parts = Vec::new();
+    let first =
+        read_first_sample(files, folder, |lab| of_parts = parts::merge_texts_and_lock(files, folder, lab))?;
+    if reader::is_validated(files, &join(folder, "lab.yaml"), FileKind::Lab) {
+        return Ok((first, of_parts));
     }
     for sample in variants::samples(&variants::parse_valid(&first.value)).into_iter().skip(1) {
         reader::deserialize::<Lab>(&first.document, &first.value, Some(FileKind::Lab), &sample)?;
     }
-    Ok(first)
+    Ok((first, of_parts))
 }
 
 /// Computes [`LabFolder::version`] from the content of `lab.yaml`.

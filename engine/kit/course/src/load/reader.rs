@@ -49,20 +49,20 @@ pub(super) fn read<T: DeserializeOwned>(
     kind: FileKind,
     variants: &BTreeMap<String, Value>,
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
-    read_with(files, path, kind, |_| variants.clone())
+    read_with(files, path, kind, |_, _| Ok(variants.clone()))
 }
 
-/// Reads a file. `variants` computes the variant values from the parsed content.
+/// Reads a file. `prepare` can add to the parsed content, and returns the values of its variants.
 pub(super) fn read_with<T: DeserializeOwned>(
     files: &dyn Files,
     path: &str,
     kind: FileKind,
-    variants: impl Fn(&Value) -> BTreeMap<String, Value>,
+    mut prepare: impl FnMut(&Document, &mut Value) -> Result<BTreeMap<String, Value>, Vec<Diagnostic>>,
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
     let bytes = files.read(path).map_err(|error| vec![Diagnostic::unreadable(path, &error)])?;
     let text = Document::text(path, &bytes).map_err(|problem| vec![problem])?;
     let schema = (!is_validated(files, path, kind)).then_some(kind);
-    let read = |text: &str| read_text(path, text, schema, &variants);
+    let mut read = |text: &str| read_text(path, text, schema, &mut prepare);
     let read = read(&text).or_else(|problems| match with_plain_spaces(&text) {
         Some(plain) => read(&plain),
         None => Err(problems),
@@ -82,15 +82,16 @@ fn read_text<T: DeserializeOwned>(
     path: &str,
     text: &str,
     schema: Option<FileKind>,
-    variants: &impl Fn(&Value) -> BTreeMap<String, Value>,
+    prepare: &mut impl FnMut(&Document, &mut Value) -> Result<BTreeMap<String, Value>, Vec<Diagnostic>>,
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
     let mut document = Document::parse(path, text)?;
     let checks = scalars::check_pointers(&document.value());
     for path in BTreeSet::from_iter(checks.iter().map(|pointer| without_indexes(pointer))) {
         document.nest(&path, "cel", &schema::BESIDE_CEL);
     }
-    let value = scalars::content(&document);
-    let typed = deserialize(&document, &value, schema, &variants(&value))?;
+    let mut value = scalars::content(&document);
+    let variants = prepare(&document, &mut value)?;
+    let typed = deserialize(&document, &value, schema, &variants)?;
     Ok(LoadedFile { document, value, typed })
 }
 

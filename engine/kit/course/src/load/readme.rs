@@ -15,20 +15,30 @@ use crate::page::{Block, Directive, Kind, Link, Page, within};
 use crate::source::{Files, join};
 use crate::translations::languages_of;
 
+/// The README files of a lab, without the texts that they define for it.
+#[derive(Debug, Default)]
+pub(super) struct Readme {
+    pub pages: BTreeMap<Language, String>,
+    /// The lines of each file that its page lacks, from 0 and in ascending order.
+    pub removed_lines: BTreeMap<Language, Vec<usize>>,
+}
+
 /// Loads the README files. At least one must exist.
-pub(super) fn load(
-    files: &dyn Files,
-    folder: &str,
-    lab: &Lab,
-) -> (BTreeMap<Language, String>, Vec<Diagnostic>) {
+pub(super) fn load(files: &dyn Files, folder: &str, lab: &Lab) -> (Readme, Vec<Diagnostic>) {
     let mut problems = Vec::new();
-    let readme =
+    let texts =
         load_translations(files, folder, "README", |path, page| check(path, page, lab), &mut problems);
-    if readme.is_empty() && problems.is_empty() {
+    if texts.is_empty() && problems.is_empty() {
         let missing = text!("there is no README.md");
         problems.push(Diagnostic::of_file(&join(folder, "README.md"), missing).with_help(text!(
             "write the instructions in README.md for English, or in a file such as README.ko.md for another language"
         )));
+    }
+    let mut readme = Readme::default();
+    for (language, text) in texts {
+        let instructions = Page::parse(&text).without_lab_texts();
+        readme.pages.insert(language, instructions.text);
+        readme.removed_lines.insert(language, instructions.removed_lines);
     }
     (readme, problems)
 }

@@ -2,7 +2,7 @@
 
 use labkit_text::text;
 
-use super::Kind;
+use super::{Kind, LabText};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Directive<'a> {
@@ -27,6 +27,8 @@ pub enum Directive<'a> {
     Solution,
     /// Applies to the rest of its section.
     Afterwards,
+    /// Applies to the next paragraph.
+    Text(LabText<'a>),
     Begin,
     Commands,
     Course,
@@ -65,7 +67,7 @@ pub(super) enum Shown {
 
 impl<'a> Directive<'a> {
     /// The names that a lab's README can use.
-    pub const IN_LABS: [&'static str; 12] = [
+    pub const IN_LABS: [&'static str; 17] = [
         "hints",
         "task",
         "diagram",
@@ -78,6 +80,11 @@ impl<'a> Directive<'a> {
         "results",
         "solution",
         "timeline",
+        "objective",
+        "title",
+        "hint",
+        "advice",
+        "explanation",
     ];
     /// The names that only the other pages of a book can use.
     pub const IN_CHAPTERS: [&'static str; 7] =
@@ -86,6 +93,7 @@ impl<'a> Directive<'a> {
     pub(super) fn shown_to(self, reader: Reader) -> Shown {
         use Reader::{Book, Exam, Handout, StudentBook, Terminal};
         match (self, reader) {
+            (Self::Text(_), _) => Shown::Nothing,
             (Self::Solution | Self::Notes, Book) => Shown::All,
             (Self::Solution | Self::Notes, _) => Shown::Nothing,
             // A handout has no reference run that the directive could show.
@@ -113,6 +121,11 @@ impl<'a> Directive<'a> {
     /// Reads `{{name argument}}`. Returns `None` for text that only resembles a directive, such as `{{if eq .a .b}}`.
     pub(super) fn parse(name: &'a str, argument: &'a str) -> Option<Kind<'a>> {
         let invalid = |message| Some(Kind::Invalid(message));
+        match LabText::parse(name, argument) {
+            Some(Ok(text)) => return Some(Kind::Directive(Self::Text(text))),
+            Some(Err(message)) => return invalid(message),
+            None => {}
+        }
         let (first, rest) = argument.split_once(char::is_whitespace).unwrap_or((argument, ""));
         let directive = match (name, argument) {
             ("task" | "hints", "") => {

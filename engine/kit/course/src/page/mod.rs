@@ -4,12 +4,14 @@
 //! - `parse`: finds the blocks, and the part of the page that each directive applies to.
 //! - `directive`: the directives, such as `{{task ID}}`, and who sees each.
 //! - `links`: the links and images. `inline`: a line without its markup.
+//! - `lab_text`: the hints and other texts that a page defines for its lab.
 //! - `quiz`: the parts of a quiz. `mentions`: the numbers of labs in a text.
 //!
 //! Invariant: the blocks cover the page, so a page from which nothing is left out keeps its text.
 
 mod directive;
 mod inline;
+mod lab_text;
 mod links;
 mod mentions;
 mod parse;
@@ -26,6 +28,7 @@ use directive::Shown;
 
 pub use directive::{Directive, Reader};
 pub use inline::without_markup;
+pub use lab_text::LabText;
 pub use links::{Link, within};
 pub use mentions::lab_numbers;
 pub(crate) use mentions::renumber;

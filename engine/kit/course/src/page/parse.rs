@@ -55,7 +55,8 @@ impl<'a> Page<'a> {
         let mut misplaced: Vec<_> = inline.map(|(_, span)| (span, own_line.clone())).collect();
         let mut found = markdown_blocks(text, &events, &alone);
         for (kind, span) in alone {
-            let is_secret = matches!(kind, Kind::Directive(Directive::Solution | Directive::Notes));
+            let is_secret =
+                matches!(kind, Kind::Directive(Directive::Solution | Directive::Notes | Directive::Text(_)));
             if !is_in_code(&span) {
                 found.push((kind, span));
             } else if is_secret && let Some(line) = unclosed_fence(&markdown, &events) {
@@ -179,6 +180,23 @@ fn cover<'a>(text: &'a str, mut start: usize, mut found: Vec<Spanned<Kind<'a>>>)
     blocks
 }
 
+/// Returns the number of blocks up to the end of the first paragraph.
+fn paragraph_length(blocks: &[Block<'_>]) -> Result<usize, Text> {
+    let start = blocks.iter().take_while(|block| block.kind == Kind::Blank).count();
+    let end = start + blocks[start..].iter().take_while(|block| block.kind == Kind::Prose).count();
+    if end == start {
+        return Err(text!("this directive must be followed by a paragraph"));
+    }
+    // The author means such a block as a part of the text, but every student would see it.
+    if blocks
+        .get(end)
+        .is_some_and(|next| matches!(next.kind, Kind::Code { .. } | Kind::Table(_) | Kind::Quote))
+    {
+        return Err(text!("this text can only be one paragraph; end it with a blank line"));
+    }
+    Ok(end)
+}
+
 /// Extends the scope of a directive to the blocks that it applies to.
 fn apply(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
     let level =
@@ -219,6 +237,7 @@ fn apply(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
             }
             count
         }
+        Some(Directive::Text(_)) => paragraph_length(after)?,
         _ => 0,
     };
     block.scope.end = after[..count].last().map_or(block.scope.end, |last| last.scope.end);

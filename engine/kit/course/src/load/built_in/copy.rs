@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::BuiltInCourse;
 use super::definition::replace_numbers;
 use crate::load::handout::remove;
+use crate::load::parts::LabLock;
 use crate::load::scalars::parse_lab;
 use crate::page::{Page, within};
 use crate::source::MemoryFiles;
@@ -22,6 +23,8 @@ pub fn renamed_copy(
     built_in: Option<&BuiltInCourse>,
 ) -> MemoryFiles {
     let name = to.rsplit('/').next().unwrap_or(to);
+    // The copy has no earlier versions.
+    files.remove(LabLock::FILE);
     for (path, bytes) in &mut files {
         let Ok(text) = str::from_utf8(bytes) else { continue };
         let changed = match path.rsplit('/').next().unwrap_or_default() {
@@ -50,7 +53,7 @@ fn definition(text: &str, name: &str, built_in: Option<&BuiltInCourse>) -> Optio
     let mut edited = fields.expect("the pattern is valid").replace_all(&renamed, "").into_owned();
     if lab["submission"] == json!({}) {
         remove(Some(&mut lab), &["submission"]);
-        edited = edited.replace("\nsubmission:\n", "\n");
+        edited = edited.replace("\nsubmission:\n", "\n").replace("\nsubmission: {}\n", "\n");
     }
     if let Some(course) = built_in {
         replace_numbers(&mut lab, course);

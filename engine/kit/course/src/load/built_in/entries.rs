@@ -124,7 +124,7 @@ impl Resolver<'_> {
             self.report(&format!("{at}/lab"), message, text!("remove one of the two, or rename yours"));
         }
         if entry.points.is_some() || !entry.tasks.is_empty() {
-            let original = built_in.lab_files(name).unwrap_or_default();
+            let original = built_in.merged_lab_files(name).unwrap_or_default();
             if let Err((field, message, help)) = definition::check(&original, entry) {
                 self.report(&format!("{at}/{field}"), message, help);
             }

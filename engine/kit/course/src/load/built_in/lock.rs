@@ -12,6 +12,7 @@ use super::BuiltInCourse;
 use crate::course::{BUILT_IN_PREFIX, Course, LabEntry};
 use crate::drills;
 use crate::load::handout::remove;
+use crate::load::parts::with_merged_definitions;
 use crate::load::scalars::parse_lab;
 use crate::source::{MemoryFiles, files_below};
 
@@ -86,7 +87,7 @@ fn hashes(built_in: &BuiltInCourse, name: &str) -> Hashes {
         grading.extend(session.labs.iter().flat_map(|entry| entry.lab.bytes()));
     }
     files.retain(|path, _| !super::super::is_of_solutions(path));
-    for (path, bytes) in files {
+    for (path, bytes) in with_merged_definitions(MemoryFiles(files)).0 {
         let yaml = str::from_utf8(&bytes).ok().filter(|_| path.ends_with(".yaml")).and_then(parse_lab);
         match yaml {
             Some(mut value) => {

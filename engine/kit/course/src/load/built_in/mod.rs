@@ -23,6 +23,7 @@ use labkit_notation::document::to_yaml;
 use labkit_text::{Language, Text};
 use serde_json::Value;
 
+use super::parts::with_merged_definitions;
 use super::reader::{self, FileKind};
 use super::{drill_files, load_course_file, parse_lab};
 use crate::course::{BUILT_IN_FOLDER, Course, CourseSession, LabEntry};
@@ -52,6 +53,11 @@ impl BuiltInCourse {
             Some(path) => Some(files_below(self.files.as_ref(), path)),
             None => Some(files_below(&drill_files(self.files.as_ref(), name).ok()??, name)),
         }
+    }
+
+    /// Like [`BuiltInCourse::lab_files`], with the whole lab in `lab.yaml`, so that an entry is applied in one place.
+    fn merged_lab_files(&self, name: &str) -> Option<MemoryFiles> {
+        self.lab_files(name).map(with_merged_definitions)
     }
 
     fn path(&self, name: &str) -> Option<&str> {
@@ -110,13 +116,13 @@ pub fn with_built_in(
 /// A built-in lab in a course.
 struct ReferredLab {
     entry: LabEntry,
-    /// Its unchanged files. They are read on demand, because most commands need only one lab.
+    /// Its files before the entry is applied. They are read on demand, because most commands need only one lab.
     original: OnceCell<MemoryFiles>,
 }
 
 impl ReferredLab {
     fn original(&self, built_in: &BuiltInCourse) -> &MemoryFiles {
-        self.original.get_or_init(|| built_in.lab_files(self.entry.name()).unwrap_or_default())
+        self.original.get_or_init(|| built_in.merged_lab_files(self.entry.name()).unwrap_or_default())
     }
 }
 

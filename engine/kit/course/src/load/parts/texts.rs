@@ -1,0 +1,253 @@
+//! Merges the texts that a lab's pages define, such as the paragraph after `{{hint}}`, into the content of `lab.yaml`.
+//!
+//! The first page that has any such text is the original. Every other page has the same texts, or none, in which case its
+//! readers get those of another language.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+use labkit_api::json::list;
+use labkit_checks::MAY_CHANGE;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_notation::document::{PROBLEMS_MAX, decode, suggestion};
+use labkit_notation::template::{Piece, pieces, with_escape_help};
+use labkit_text::{Language, Text, text};
+use serde_json::{Map, Value, json};
+
+use super::fields::{insert_after, item_by_id};
+use crate::page::{Directive, LabText, Page};
+use crate::source::{Files, join};
+use crate::translations::languages_of;
+use crate::variants::is_template_of;
+
+/// A field of the lab, of a task or of a check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Field<'a> {
+    task: Option<&'a str>,
+    check: Option<&'a str>,
+    name: &'static str,
+}
+
+/// The text of one directive in one page.
+#[derive(Debug)]
+struct Paragraph<'a> {
+    kind: LabText<'a>,
+    /// The directive as it is written, and its bytes in the page.
+    directive: &'a str,
+    span: Range<usize>,
+    text: String,
+}
+
+/// The texts of one page.
+#[derive(Debug)]
+struct PageTexts<'a> {
+    language: Language,
+    path: &'a str,
+    source: Arc<str>,
+    fields: BTreeMap<Field<'a>, Vec<Paragraph<'a>>>,
+}
+
+/// Returns the language, the path and the text of each page that can be read. `readme` reports the others.
+pub(super) fn read_pages(files: &dyn Files, folder: &str) -> Vec<(Language, String, String)> {
+    let read = |language: Language| {
+        let path = join(folder, &language.markdown_file("README"));
+        let text = decode(&path, &files.read(&path).ok()?).ok()?;
+        Some((language, path, text))
+    };
+    languages_of(files, folder, "README").into_iter().filter_map(read).collect()
+}
+
+pub(super) fn merge(files: &dyn Files, folder: &str, lab: &mut Value) -> Vec<Diagnostic> {
+    let sources = read_pages(files, folder);
+    let mut problems = Vec::new();
+    let mut pages = Vec::new();
+    for (language, path, text) in &sources {
+        let mut page =
+            PageTexts { language: *language, path, source: text.as_str().into(), fields: BTreeMap::new() };
+        page.collect(text, lab, &mut problems);
+        if !page.fields.is_empty() {
+            pages.push(page);
+        }
+    }
+    let Some((original, translations)) = pages.split_first() else { return problems };
+    // A text with a mistake has been left out, and would be reported again as missing.
+    if problems.is_empty() {
+        for translation in translations {
+            problems.extend(original.missing_in(translation));
+            problems.extend(translation.missing_in(original));
+        }
+    }
+    problems.truncate(PROBLEMS_MAX);
+    for (field, paragraphs) in &original.fields {
+        let mut values = paragraphs.iter().enumerate().map(|(index, paragraph)| {
+            let mut value = conditions(paragraph.kind);
+            for page in &pages {
+                if let Some(translated) = page.paragraph(field, index) {
+                    value.insert(page.language.code().to_owned(), json!(translated.text));
+                }
+            }
+            Value::Object(value)
+        });
+        let value = if field.is_list() { Some(values.collect()) } else { values.next() };
+        if let (Some(owner), Some(value)) = (field.owner(lab), value) {
+            let earlier = field.earlier_fields(owner);
+            insert_after(owner, earlier, field.name, value);
+        }
+    }
+    problems
+}
+
+/// Returns the fields of a hint that say when it is shown.
+fn conditions(kind: LabText<'_>) -> Map<String, Value> {
+    let LabText::Hint { after_failed, until_passed } = kind else { return Map::new() };
+    let fields = [("afterFailed", after_failed), ("untilPassed", until_passed)].into_iter();
+    fields.filter_map(|(name, check)| Some((name.to_owned(), json!(check?)))).collect()
+}
+
+impl<'a> Field<'a> {
+    /// `task` is the task in whose section the text is.
+    fn of(kind: LabText<'a>, task: Option<&'a str>) -> Result<Field<'a>, Text> {
+        let (check, name) = match kind {
+            LabText::Objective => return Ok(Field { task: None, check: None, name: "objectives" }),
+            LabText::Title { check } => (check, "title"),
+            LabText::Hint { .. } => (None, "hints"),
+            LabText::Advice { check } => (Some(check), "hint"),
+            LabText::Explanation => (None, "explanation"),
+        };
+        if task.is_none() {
+            return Err(text!("this text belongs to a task; move it below that task's {{{{task ID}}}}"));
+        }
+        Ok(Field { task, check, name })
+    }
+
+    fn is_list(self) -> bool {
+        matches!(self.name, "objectives" | "hints")
+    }
+
+    fn owner(self, lab: &mut Value) -> Option<&mut Value> {
+        let Some(task) = self.task else { return Some(lab) };
+        let task = item_by_id(lab, "tasks", task)?;
+        match self.check {
+            Some(check) => item_by_id(task, "checks", check),
+            None => Some(task),
+        }
+    }
+
+    /// Returns the fields that usually precede this one in `lab.yaml`.
+    fn earlier_fields(self, owner: &Value) -> &'static [&'static str] {
+        let has_setup = owner.get("setup").is_some();
+        match self.name {
+            "objectives" => &["title", "minutes", "picture", "anyOrder"],
+            "title" => &["id"],
+            "hint" => &["id", "title", "points", "after"],
+            // The explanation is merged first, so the hints precede it.
+            _ if has_setup => &["setup", "hints"],
+            _ => &["id", "title", "mayChange", "hints"],
+        }
+    }
+}
+
+impl<'a> PageTexts<'a> {
+    /// Adds the texts of a page that fit the lab, and reports the others.
+    fn collect(&mut self, text: &'a str, lab: &mut Value, problems: &mut Vec<Diagnostic>) {
+        let page = Page::parse(text);
+        let mut task = None;
+        for block in &page.blocks {
+            task = block.task().or(task);
+            let Some(Directive::Text(kind)) = block.directive() else { continue };
+            let end = block.start + block.source.trim_end().len();
+            let span = end - block.source.trim().len()..end;
+            let paragraph =
+                Paragraph { kind, directive: &text[span.clone()], span, text: page.paragraph_of(block) };
+            if let Err(problem) = self.add(paragraph, task, lab)
+                && problems.len() < PROBLEMS_MAX
+            {
+                problems.push(*problem);
+            }
+        }
+    }
+
+    fn add(
+        &mut self,
+        paragraph: Paragraph<'a>,
+        task: Option<&'a str>,
+        lab: &mut Value,
+    ) -> Result<(), Box<Diagnostic>> {
+        let problem = |message: Text| self.problem(&paragraph, message);
+        let field = Field::of(paragraph.kind, task).map_err(problem)?;
+        if let Some(id) = field.task {
+            // `readme` reports an unknown task.
+            let Some(task) = item_by_id(lab, "tasks", id) else { return Ok(()) };
+            validate_checks(paragraph.kind, task).map_err(problem)?;
+        }
+        if field.owner(lab).is_some_and(|owner| owner.get(field.name).is_some()) {
+            let message = text!(
+                "lab.yaml already has `{name}` here; keep it in one of the two files",
+                name = field.name
+            );
+            return Err(problem(message).into());
+        }
+        if let Some(first) = self.paragraph(&field, 0).filter(|_| !field.is_list()) {
+            let line = self.problem(first, Text::default()).line;
+            return Err(problem(text!("this text is already defined on line {line}")).into());
+        }
+        let variants =
+            Vec::from_iter(lab["variants"].as_object().into_iter().flat_map(Map::keys).map(String::as_str));
+        for piece in pieces(&paragraph.text).unwrap_or_default() {
+            if let Piece::Expression(expression) = piece
+                && !variants.iter().any(|name| is_template_of(&expression, name))
+            {
+                let help = suggestion(&expression, variants.iter().copied());
+                let problem = problem(text!("unknown variant `{expression}`; {help}"));
+                return Err(with_escape_help(problem, &expression).into());
+            }
+        }
+        self.fields.entry(field).or_default().push(paragraph);
+        Ok(())
+    }
+
+    fn paragraph(&self, field: &Field<'a>, index: usize) -> Option<&Paragraph<'a>> {
+        self.fields.get(field)?.get(index)
+    }
+
+    /// Reports the first text of each field that the other page does not have at the same position.
+    fn missing_in(&self, other: &PageTexts<'a>) -> Vec<Diagnostic> {
+        let file = other.language.markdown_file("README");
+        let mut problems = Vec::new();
+        for (field, paragraphs) in &self.fields {
+            let kind_in_other = |index: usize| Some(other.paragraph(field, index)?.kind);
+            let mut numbered = paragraphs.iter().enumerate();
+            if let Some((_, paragraph)) =
+                numbered.find(|(index, paragraph)| kind_in_other(*index) != Some(paragraph.kind))
+            {
+                let message =
+                    text!("{file} has no `{directive}` at this position", directive = paragraph.directive);
+                let help = text!("give every language the same texts, and its hints in the same order");
+                problems.push(self.problem(paragraph, message).with_help(help));
+            }
+        }
+        problems
+    }
+
+    fn problem(&self, paragraph: &Paragraph<'_>, message: Text) -> Diagnostic {
+        Diagnostic::new(self.path, &self.source, paragraph.span.clone(), message)
+    }
+}
+
+/// Fails if a directive names a check that its task does not have.
+fn validate_checks(kind: LabText<'_>, task: &Value) -> Result<(), Text> {
+    let mut known = Vec::from_iter(list(task, "checks").iter().filter_map(|check| check["id"].as_str()));
+    let named = match kind {
+        LabText::Hint { after_failed, until_passed } => {
+            known.extend(task.get("mayChange").map(|_| MAY_CHANGE));
+            [after_failed, until_passed]
+        }
+        LabText::Title { check } => [check, None],
+        LabText::Advice { check } => [Some(check), None],
+        LabText::Objective | LabText::Explanation => [None, None],
+    };
+    let Some(check) = named.into_iter().flatten().find(|check| !known.contains(check)) else { return Ok(()) };
+    let help = suggestion(check, known.iter().copied());
+    Err(text!("this task has no check `{check}`; {help}"))
+}
