@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use labkit_course::drills::{self, Catalogue};
 use labkit_course::{Files, LabFolder, Page, load_pages};
-use labkit_course_files::{as_path, course_files, course_lock, read_lab, require_submissions, with_folder};
+use labkit_course_files::{
+    as_path, course_files, course_lock, lab_lock, read_lab, require_submissions, with_folder,
+};
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::{
     DrillSelection, LintOptions, LintResult, PastedShare, lint_drills, lint_languages, lint_numbers,
@@ -36,9 +38,19 @@ pub struct LintArguments {
     /// Accept the changes of built-in labs after an upgrade, and update course.lock.
     #[arg(long)]
     pub accept: bool,
+    /// Record an earlier version of the lab in lab.lock, so that its saved work keeps its results. PATH is the lab's folder
+    /// as the students have it. With --waive, it can also be one of their submissions.
+    #[arg(long, value_name = "PATH", requires = "labs")]
+    pub earlier: Option<PathBuf>,
+    /// Instead, let submissions for the earlier version pass this check. Can be repeated.
+    #[arg(long, value_name = "TASK/CHECK", requires = "earlier")]
+    pub waive: Vec<String>,
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
+    if let Some(earlier) = &arguments.earlier {
+        record_version(screen, global, arguments, earlier)?;
+    }
     let (labs, catalogues) = (labs(screen, global, arguments)?, catalogues(global, arguments)?);
     require_submissions(&labs, |_| true)?;
     let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64);
@@ -96,6 +108,22 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
         }
     }
     Ok(if all_right { Exit::Passed } else { Exit::Failed })
+}
+
+fn record_version(
+    screen: &Screen,
+    global: &Global,
+    arguments: &LintArguments,
+    earlier: &Path,
+) -> Result<(), Failure> {
+    let refusal = || Failure::usage(text!("--earlier needs exactly one lab of your own"));
+    let [lab] = arguments.labs.as_slice() else { return Err(refusal()) };
+    let folder = course::find(global, &lab.to_string_lossy())?.authors_folder().ok_or_else(refusal)?;
+    let path = lab_lock::record(&folder, earlier, &arguments.waive)?;
+    if !screen.json {
+        screen.print_prose(text!("Wrote {list}", list = path.display()));
+    }
+    Ok(())
 }
 
 fn on_all_cores(count: usize, job: &(dyn Fn(usize) + Sync)) {

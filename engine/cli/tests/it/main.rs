@@ -33,6 +33,7 @@ mod install_script;
 #[cfg(feature = "book")]
 mod join;
 mod kubectl;
+mod lab_parts;
 mod languages;
 mod lecture_commands;
 mod live;

@@ -4,6 +4,7 @@
 //! - [`OpenCourse`] and [`Outline`]: a course with its numbered labs. `scores`: the student's points in them.
 //! - [`SelectedLab`] and `submission`: the lab and the submission that a command names.
 //! - [`handout`]: unpacks the course of a class. [`course_lock`]: the versions of the built-in labs that a course uses.
+//! - [`lab_lock`]: records an earlier version of a lab.
 //! - [`Stamp`]: notices that an author has saved a file.
 //!
 //! Invariant: [`FolderFiles`] reads only regular files of limited size, and none outside its folder.
@@ -13,6 +14,7 @@ mod edits;
 mod embedded;
 mod folder_files;
 pub mod handout;
+pub mod lab_lock;
 mod locate;
 mod outline;
 mod scores;

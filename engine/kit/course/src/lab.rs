@@ -141,7 +141,7 @@ pub struct SubmissionRules {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier: Vec<Step>,
     /// Not needed: saved work is checked again after the lab has changed. Work from the versions with these digests
-    /// keeps its results without that. `any` stands for every version.
+    /// keeps its results without that. `any` stands for every version. `labkit lint --earlier` records digests in lab.lock.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub continues: Vec<String>,
 }
