@@ -7,6 +7,8 @@ use super::Messages;
 
 pub(super) fn extract(messages: &mut Messages) {
     labkit_course::schema::schemas().values().for_each(|schema| walk(schema, messages));
+    // The loader's errors also describe the verbs that the published schema leaves out.
+    walk(&labkit_course::schema::lab(), messages);
 }
 
 fn walk(schema: &Value, messages: &mut Messages) {

@@ -145,7 +145,7 @@ fn thorough_an_editor_completes_and_validates_lab_files() {
     assert!(problems.iter().any(|(_, message)| message.contains("outageAtMots")), "{problems:?}");
 
     let verbs = editor.completions(&lab, &format!("{}\n        ", text.trim_end()));
-    for verb in ["resource", "reach", "trace", "eventually", "partial"] {
+    for verb in ["has", "reach", "trace", "eventually", "partial"] {
         assert!(verbs.iter().any(|known| known == verb), "{verb} is not among {verbs:?}");
     }
     let head: String =
