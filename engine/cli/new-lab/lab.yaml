@@ -4,20 +4,10 @@ kind: Lab
 metadata: {name: @@NAME@@}
 title: {en: "@@NAME@@: two replicas", ko: "@@NAME@@: 레플리카 두 개"}
 minutes: 10
-objectives:
-  - en: You can say which component makes pods out of a Deployment.
-    ko: Deployment에서 Pod를 만들어 내는 컴포넌트를 말할 수 있습니다.
 cluster: basic                    # a control plane and two nodes; `standard` adds Services and DNS
 tasks:
-  - id: deploy                    # its text is in README.md and README.ko.md, at {{task deploy}}
+  - id: deploy                    # its text and its hints are in README.md and README.ko.md, at {{task deploy}}
     title: {en: Deploy it, ko: 배포하기}
-    hints:
-      - afterFailed: two-run
-        en: "kubectl create deployment web --image=nginx --replicas=2, then labkit clock +10s"
-        ko: "kubectl create deployment web --image=nginx --replicas=2 다음에 labkit clock +10s"
-      - afterFailed: who-made-them
-        en: "kubectl get replicasets -o yaml shows under managedFields who wrote it; so does labkit timeline --object deployment/web."
-        ko: "kubectl get replicasets -o yaml의 managedFields에 누가 썼는지 나옵니다. labkit timeline --object deployment/web도 보여 줍니다."
     checks:
       - id: two-run               # labkit writes the title, and explains a failure
         points: 6

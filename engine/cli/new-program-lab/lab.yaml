@@ -4,9 +4,6 @@ kind: Lab
 metadata: {name: @@NAME@@}
 title: {en: "@@NAME@@: one password for each app", ko: "@@NAME@@: 앱마다 비밀번호 하나"}
 minutes: 20
-objectives:
-  - en: You can write a controller that survives a crash and a failed request.
-    ko: 도중에 죽거나 요청이 실패해도 올바르게 동작하는 컨트롤러를 작성할 수 있습니다.
 # Each run of a trial boots this cluster, so keep it small.
 cluster:
   etcd: {members: 1}
@@ -20,15 +17,8 @@ cluster:
 setup:
   - kubectl: create configmap shop --from-literal=password=required
 tasks:
-  - id: create                    # its text is in README.md and README.ko.md, at {{task create}}
+  - id: create                    # its text and its hints are in README.md and README.ko.md, at {{task create}}
     title: {en: Create the Secret, ko: Secret 만들기}
-    hints:
-      - afterFailed: one-secret
-        en: "Look for the Secret with api.get. If it does not exist, create it with api.create."
-        ko: "api.get으로 Secret을 찾고, 없으면 api.create로 만드세요."
-      - afterFailed: survives
-        en: "Derive the Secret's name from the ConfigMap's name. Do not catch errors: reconcile is called again if it throws."
-        ko: "Secret의 이름은 ConfigMap의 이름으로 정하세요. 오류는 잡지 마세요. reconcile이 예외를 던지면 다시 호출됩니다."
     checks:
       - id: one-secret
         title: {en: The app shop has one Secret, ko: 앱 shop에 Secret이 하나 있다}
