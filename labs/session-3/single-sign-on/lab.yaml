@@ -4,13 +4,6 @@ kind: Lab
 metadata: {name: single-sign-on, number: "3.7"}
 title: {en: Single sign-on, ko: 싱글 사인온}
 minutes: 25
-objectives:
-  - en: You can make the API server accept the tokens of an OpenID Connect provider, and grant access to its groups.
-    ko: API 서버가 OpenID Connect 제공자의 토큰을 받아들이게 하고, 그 그룹에 권한을 줄 수 있습니다.
-  - en: You can predict how the order of the authorizers changes a decision.
-    ko: 인가 모듈의 순서에 따라 결정이 어떻게 달라지는지 예측할 수 있습니다.
-  - en: You can tell whether authentication or authorization is keeping a user out.
-    ko: 사용자를 막는 것이 인증인지 인가인지 구별할 수 있습니다.
 cluster:
   etcd: {members: 1}
   apiServer:
@@ -26,8 +19,6 @@ cluster:
 variants:
   login: {choice: [audience, issuer, claim]}
   access: {choice: [prefix, webhook]}
-submission:
-  continues: ["11018910580172374367"]
 setup:
   - node: &files
       name: master
@@ -69,17 +60,6 @@ setup:
   - kubectl: rollout status deployment/login-test -n company
 tasks:
   - id: sign-in
-    title: {en: Trust the company's login, ko: 회사 로그인 신뢰하기}
-    hints:
-      - afterFailed: recognized
-        en: "The lab tries Jane's token every 15 seconds. To see the result at once, run `kubectl --user=jane auth whoami`."
-        ko: "실습은 15초마다 Jane의 토큰을 시험합니다. 결과를 바로 보려면 `kubectl --user=jane auth whoami`를 실행하세요."
-      - afterFailed: recognized
-        en: "Each flag is one line below `- kube-apiserver`, with the same indentation. If the API server does not come back, find its container with `crictl ps -a` on master, and read `crictl logs`."
-        ko: "플래그는 `- kube-apiserver` 아래에 같은 들여쓰기로 한 줄씩 적습니다. API 서버가 돌아오지 않으면 master에서 `crictl ps -a`로 컨테이너를 찾아 `crictl logs`를 읽으세요."
-      - afterFailed: team
-        en: "Bind the group and not the user, with the exact name that `auth whoami` prints."
-        ko: "사용자가 아니라 그룹을 바인딩하세요. 이름은 `auth whoami`에 나온 그대로 써야 합니다."
     checks:
       - &running
         id: running
@@ -90,14 +70,12 @@ tasks:
           ko: 30초가 지나도 돌아오지 않으면 master에서 `crictl ps -a`와 `crictl logs`로 로그를 읽으세요.
         has: namespace/kube-system
       - id: only-prod
-        title: {en: Nothing is granted to other employees or in other namespaces, ko: 다른 직원이나 다른 네임스페이스에 준 권한은 없다}
         points: 0
         after: [running]
         all:
           - canOnly: {as: sso-jane@example.com, groups: [sso-developers], rules: [{namespace: prod}]}
           - canOnly: {as: sso-seller@example.com, groups: [sso-sales]}
       - id: recognized
-        title: &recognized {en: The API server recognizes Jane and her team, ko: API 서버가 Jane과 소속 팀을 알아본다}
         points: 4
         after: [only-prod]
         exec: &login
@@ -105,7 +83,6 @@ tasks:
           command: cat /tmp/login
           output: {contains: sso-jane@example.com sso-developers}
       - id: team
-        title: {en: Her team has the ClusterRole edit in prod, ko: Jane의 팀에 prod의 ClusterRole edit 권한이 있다}
         points: 3
         after: [recognized]
         has:
@@ -113,17 +90,9 @@ tasks:
           fields: {roleRef: {kind: ClusterRole, name: edit}, subjects: [{kind: Group, name: sso-developers}]}
           count: {atLeast: 1}
   - id: freeze
-    title: {en: Enforce a change freeze, ko: 변경 동결 적용하기}
-    hints:
-      - afterFailed: frozen
-        en: "After you edit the file, restart the API server. The webhook must still be asked about every change in prod."
-        ko: "파일을 고친 뒤에는 API 서버를 재시작하세요. prod의 모든 변경은 여전히 웹훅에 묻도록 해야 합니다."
-      - en: "The API server asks the authorizers in the order of the file. On master, `crictl ps` shows the ID of its container."
-        ko: "API 서버는 파일에 적힌 순서대로 인가 모듈에 묻습니다. API 서버 컨테이너의 ID는 master에서 `crictl ps`로 볼 수 있습니다."
     checks:
       - *running
       - id: granted
-        title: {en: "RBAC still applies, and the developers have their role", ko: RBAC가 계속 적용되고 개발자의 권한도 그대로다}
         points: 0
         after: [running]
         all:
@@ -131,7 +100,6 @@ tasks:
           - can: {as: developer@example.com, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: prod}
           - can: {as: a-stranger, verb: create, resource: secrets, is: false}
       - id: frozen
-        title: &everybody {en: No employee may change prod, ko: 어떤 직원도 prod를 바꿀 수 없다}
         points: 4
         after: [granted]
         all:
@@ -143,12 +111,10 @@ tasks:
         after: [frozen]
         can: {as: sso-developer@example.com, groups: [sso-developers], verb: "get,list", resource: configmaps, namespace: prod}
       - id: denied
-        title: {en: Jane's attempt to create an object in prod was rejected, ko: prod에 오브젝트를 만들려는 Jane의 요청이 거부되었다}
         points: 1
         after: [frozen]
         requests: {by: sso-jane@example.com, verb: create, namespace: prod, code: 403}
   - id: your-turn
-    title: {en: "Your turn: let the developers back in", ko: "직접 해 보기: 개발자 다시 들여보내기"}
     setup:
       # Establishes the result of the earlier tasks, and then breaks it in two places. The student's flags are removed,
       # also where a value is an item of its own.
@@ -184,32 +150,19 @@ tasks:
         kubectl: create rolebinding developers -n staging --clusterrole=edit --group=developers
       - only: {access: webhook}
         kubectl: create rolebinding developers -n staging --clusterrole=edit --group=sso-developers
-    hints:
-      - en: "Take the gates in order. Who does the API server think Jane is? When that is right, try to create something as Jane, and read the error to its end."
-        ko: "관문을 순서대로 확인하세요. API 서버는 Jane을 누구로 보나요? 그것이 맞다면 Jane으로 무언가를 만들어 보고 오류를 끝까지 읽으세요."
-      - en: "Compare the claims of the token with the `--oidc-*` flags, character by character. A 403 that ends with `changes are frozen` comes from the webhook. Otherwise, no authorizer had an opinion."
-        ko: "토큰의 클레임과 `--oidc-*` 플래그를 한 글자씩 비교하세요. 403 메시지 끝에 `changes are frozen`이 있으면 웹훅이 거부한 것이고, 없으면 어느 인가 모듈도 의견이 없었던 것입니다."
-      - en: "One of the flags for the issuer, the client ID and the groups claim is wrong. In addition, either the binding in staging names the group without its prefix, or the webhook's `matchConditions` include staging. Restart the API server if you change them."
-        ko: "issuer, client ID, 그룹 클레임 플래그 가운데 하나가 틀렸습니다. 또 staging의 바인딩에 그룹 접두사가 빠졌거나, 웹훅의 `matchConditions`에 staging이 들어 있습니다. 조건을 고쳤다면 API 서버를 재시작하세요."
-    explanation:
-      en: "A wrong issuer or client ID gives a 401, but a wrong groups claim signs the user in without the groups, which looks like a problem of RBAC. So run `kubectl auth whoami` first. A binding must use exactly the names that it prints, and no binding can override a denial by an earlier authorizer."
-      ko: "issuer나 client ID가 틀리면 401이 나오지만, 그룹 클레임이 틀리면 그룹 없이 로그인되어 RBAC 문제처럼 보입니다. 그러니 `kubectl auth whoami`부터 실행하세요. 바인딩에는 거기 나온 이름을 그대로 써야 하고, 앞선 인가 모듈의 거부는 어떤 바인딩으로도 뒤집을 수 없습니다."
     checks:
       - *running
       - id: recognized
-        title: *recognized
         points: 4
         after: [running]
         exec: *login
       - id: outside
-        title: {en: The roles and bindings outside staging are unchanged, ko: staging 밖의 Role과 바인딩이 그대로다}
         points: 0
         unchanged:
           of: [roles -A, rolebindings -A, clusterroles, clusterrolebindings]
           except: [all -n staging, rolebindings -n prod .metadata.uid]
           nothingAdded: true
       - id: everybody
-        title: *everybody
         points: 0
         after: [recognized]
         can: *seller
@@ -230,7 +183,6 @@ tasks:
         after: [team]
         can: {as: sso-developer@example.com, groups: [sso-developers], verb: create, resource: deployments.apps, namespace: kube-system, is: false}
       - id: frozen
-        title: {en: prod is still frozen, ko: prod는 여전히 동결 상태다}
         points: 2
         after: [team]
         can: *frozen

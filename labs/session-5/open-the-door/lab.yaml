@@ -5,11 +5,6 @@ metadata: {name: open-the-door, number: "5.10"}
 title: {en: Open the door, ko: 클러스터의 문 열기}
 minutes: 25
 picture: application
-objectives:
-  - en: You can publish an application with a node port or an Ingress, and restrict access to it with a network policy.
-    ko: 노드 포트나 Ingress로 애플리케이션을 공개하고, 네트워크 정책으로 접근을 제한할 수 있습니다.
-  - en: You can find where a request stops between the ingress controller and the pod.
-    ko: 인그레스 컨트롤러에서 Pod로 가는 요청이 어디에서 멈추는지 찾을 수 있습니다.
 cluster:
   preset: standard
   ingressController: {}
@@ -20,8 +15,6 @@ cluster:
 variants:
   route: {choice: [class, selector, target-port]}
   policy: {choice: [own-namespace, namespace-label, service-port]}
-submission:
-  continues: ["4029479468296248211"]
 setup:
   - patch: {kind: Service, namespace: ingress-nginx, name: ingress-nginx-controller, patch: {spec: {ports: [{port: 80, nodePort: 30000}]}}}
   - apply:
@@ -42,14 +35,6 @@ setup:
   - wait: 2s
 tasks:
   - id: node-port
-    title: {en: Open a node port, ko: 노드 포트 열기}
-    hints:
-      - afterFailed: type
-        en: "The Service needs two changes: its `type`, and the `nodePort` of its port."
-        ko: "Service에서 두 곳을 바꿔야 합니다. `type`과 포트의 `nodePort`입니다."
-      - &commands
-        en: "`labkit task --commands` shows the command."
-        ko: "`labkit task --commands`로 명령을 볼 수 있습니다."
     checks:
       - id: type
         points: 0
@@ -59,15 +44,8 @@ tasks:
         after: [type]
         reach: {from: node/worker2, to: "http://10.0.0.11:30080", body: {contains: Hello from shop}}
   - id: ingress
-    title: {en: Route by host and path, ko: 호스트와 경로로 라우팅하기}
-    hints:
-      - afterFailed: routed
-        en: "`kubectl create ingress --help` has examples. A path that ends with `*` gets the type Prefix."
-        ko: "`kubectl create ingress --help`에 예제가 있습니다. 경로 끝에 `*`를 붙이면 Prefix 타입이 됩니다."
-      - *commands
     checks:
       - id: routed
-        title: {en: "On shop.example, /cart leads to cart and all other paths to shop", ko: "shop.example에서 /cart는 cart로, 나머지 경로는 shop으로 간다"}
         points: 4
         all:
           - has: ingresses
@@ -75,18 +53,11 @@ tasks:
           - exec: {in: node/worker1, command: "curl -s -H 'Host: shop.example' 10.0.0.11:30000/cartoons", output: {contains: from shop}}
           - exec: {in: node/worker1, command: "curl -s -H 'Host: other.example' 10.0.0.11:30000/cart", output: {excludes: Hello}}
   - id: policy
-    title: {en: Close the other ways in, ko: 다른 길은 막기}
-    hints:
-      - afterFailed: shop-closed
-        en: "`labkit explain packet stranger shop:80` shows which policies apply. To create the policy, save it in a file and apply that."
-        ko: "`labkit explain packet stranger shop:80`으로 어느 정책이 적용되는지 볼 수 있습니다. 정책을 만들려면 파일에 저장한 뒤 적용하세요."
-      - *commands
     checks:
       - id: shop-closed
         points: 0
         reach: {from: pod/stranger, to: "shop:80", blocked: true}
       - id: outsiders
-        title: {en: Other pods cannot connect either, ko: 그 밖의 Pod도 연결할 수 없다}
         points: 0
         after: [shop-closed]
         trial:
@@ -115,7 +86,6 @@ tasks:
         after: [closed]
         reach: {from: *controller, to: "cart.default:80"}
   - id: your-turn
-    title: {en: "Your turn: open the ticket office", ko: "직접 해 보기: 예매 사이트 열기"}
     setup:
       - apply: {file: tickets.yaml}
       # The annotation would show the manifests without the mistakes.
@@ -145,31 +115,14 @@ tasks:
           name: tickets
           patch: {spec: {ingress: [{from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: ingress-nginx}}}], ports: [{port: 80}]}]}}
       - wait: 5s
-    explanation:
-      en: >-
-        With this controller, the status code shows how far a request got: no rule (404), no endpoint (503), no answer (504), or a closed port (502).
-        A policy applies to pods, not to Services, so it must match the client's namespace and the pod's port.
-      ko: >-
-        이 컨트롤러에서는 상태 코드를 보면 요청이 어디까지 갔는지 알 수 있습니다. 규칙이 없으면 404, 엔드포인트가 없으면 503, 응답이 없으면 504, 포트가 닫혀 있으면 502입니다.
-        정책은 Service가 아니라 Pod에 적용되므로, 클라이언트의 네임스페이스를 정확히 선택하고 Pod의 포트를 적어야 합니다.
-    hints:
-      - afterFailed: open
-        en: "Follow the request from the Ingress to the pod. If the status code changes after a repair, you are one step further."
-        ko: "Ingress에서 Pod까지 요청을 따라가 보세요. 무언가를 고친 뒤 상태 코드가 바뀌었다면 한 단계 나아간 것입니다."
-      - en: "404: the controller has no rule for the request. 503: the Service has no endpoint. 504: the packets are dropped. 502: the port is closed. Read `kubectl describe ingress,service,networkpolicy -n tickets`."
-        ko: "404는 컨트롤러에 맞는 규칙이 없다는 뜻이고, 503은 Service에 엔드포인트가 없다는 뜻입니다. 504는 패킷이 버려진 것이고, 502는 포트가 닫힌 것입니다. `kubectl describe ingress,service,networkpolicy -n tickets`의 출력을 읽어 보세요."
-      - en: "Compare the Ingress with `kubectl get ingressclass`, and the Service's selector and targetPort with the pod. The policy needs a namespaceSelector with a label that the namespace ingress-nginx has, and must allow the pod's port."
-        ko: "Ingress는 `kubectl get ingressclass`의 출력과, Service의 셀렉터와 targetPort는 Pod와 비교하세요. 정책은 네임스페이스 ingress-nginx에 실제로 있는 레이블을 namespaceSelector로 선택하고, Pod의 포트를 허용해야 합니다."
     checks:
       - id: open
-        title: {en: "Customers reach tickets.example, and a policy still protects it", ko: "고객이 tickets.example에 접속할 수 있고, 정책의 보호도 유지된다"}
         points: 3
         all:
           - exec: {in: node/worker1, command: "curl -fsS -H 'Host: tickets.example' 10.0.0.11:30000", output: {contains: Hello from tickets}}
           - reach: {from: *controller, to: "tickets.tickets:80"}
           - reach: {from: pod/passerby, to: "tickets.tickets:80", blocked: true}
       - id: others
-        title: {en: The controller's labels do not let a pod in, ko: 컨트롤러의 레이블을 붙인 Pod도 직접 연결할 수 없다}
         points: 1
         after: [open]
         trial:

@@ -4,13 +4,6 @@ kind: Lab
 metadata: {name: clean-up-outside, number: "8.2"}
 title: {en: Clean up outside the cluster, ko: 클러스터 밖의 자원 정리하기}
 minutes: 60
-objectives:
-  - en: You can create a resource outside the cluster exactly once, even if your controller crashes.
-    ko: 도중에 크래시가 나더라도 클러스터 밖의 자원을 정확히 한 번만 만들 수 있습니다.
-  - en: You can add and remove a finalizer in an order that never leaks the resource.
-    ko: 자원이 누수되지 않는 순서로 파이널라이저를 추가하고 제거할 수 있습니다.
-  - en: You can keep a controller from touching what belongs to other controllers or to an earlier object.
-    ko: 다른 컨트롤러나 예전 오브젝트의 것을 건드리지 않는 컨트롤러를 작성할 수 있습니다.
 cluster:
   etcd: {members: 1}
   apiServer: {}
@@ -29,17 +22,8 @@ setup:
       manifest: {apiVersion: cloud.example/v1, kind: Instance, metadata: {name: db-analytics, labels: {team: analytics}}}
 tasks:
   - id: create
-    title: {en: One instance for each Database, ko: Database마다 인스턴스 하나}
-    hints:
-      - en: "Run `labkit trial`. If its timeline has a fault, what does the next call of `reconcile` know about the instance that already exists?"
-        ko: "`labkit trial`을 실행하세요. 타임라인에 장애가 있다면, 그다음에 호출된 `reconcile`은 이미 만들어진 인스턴스에 대해 무엇을 알고 있나요?"
-      - en: "Creating the instance and storing its ID are two writes, and the program can die between them. Only the tags are stored together with the instance."
-        ko: "인스턴스 생성과 ID 저장은 별개의 쓰기이고, 그 사이에 크래시가 날 수 있습니다. 인스턴스와 함께 저장되는 것은 태그뿐입니다."
-      - en: "Use tags that identify this one Database. Call `cloud.find` with them before every `cloud.create`, and create only if the list is empty. Write the status only if it differs."
-        ko: "이 Database 하나만 가리키는 태그를 쓰세요. `cloud.create` 전에는 항상 그 태그로 `cloud.find`를 호출하고, 목록이 비어 있을 때만 만듭니다. status는 값이 다를 때만 쓰세요."
     checks:
       - id: once
-        title: {en: Each Database gets exactly one instance, ko: Database마다 인스턴스가 정확히 하나 생긴다}
         points: 5
         trial:
           program: databases
@@ -90,23 +74,8 @@ tasks:
                 - en: "The program has deleted db-analytics, which belongs to another team."
                   ko: "프로그램이 다른 팀의 인스턴스인 db-analytics를 지웠습니다."
   - id: delete
-    title: {en: Stop the bill, ko: 과금 중단하기}
-    hints:
-      - afterFailed: deleted
-        en: "Run `labkit trial`. Is `reconcile` called again after the deletion, or after a fault? If so, does it get past the steps that are already done? If not, what could have kept the Database until the instance was gone?"
-        ko: "`labkit trial`을 실행하세요. 삭제나 장애 뒤에 `reconcile`이 다시 호출되나요? 그렇다면 이미 끝낸 단계를 무사히 지나가나요? 아니라면, 인스턴스가 없어질 때까지 Database를 붙잡아 둘 방법은 무엇일까요?"
-      - afterFailed: deleted
-        en: "Add a finalizer. If `metadata.deletionTimestamp` is set, delete the instance, remove the finalizer only after that has succeeded, and return. `NotFound` counts as success. Let every other error through, so that labkit calls you again."
-        ko: "파이널라이저를 추가하세요. `metadata.deletionTimestamp`가 있으면 인스턴스를 지우고, 성공한 뒤에만 파이널라이저를 제거하고 반환합니다. `NotFound`는 성공으로 치고, 다른 오류는 그대로 던져서 labkit이 다시 호출하게 하세요."
-      - afterFailed: short-lived
-        en: "Look at the write before the crash. At that moment, does the Database have its finalizer? Is the ID in its status? Does the instance still exist?"
-        ko: "크래시 직전의 쓰기를 보세요. 그 순간 Database에 파이널라이저가 있나요? status에 ID가 있나요? 인스턴스는 아직 있나요?"
-      - afterFailed: short-lived
-        en: "Add the finalizer before `cloud.create`. To clean up, delete whatever `cloud.find` returns: the status may lack the ID, or name an instance that you have already deleted."
-        ko: "파이널라이저는 `cloud.create`보다 먼저 추가하세요. 정리할 때는 `cloud.find`가 돌려준 것을 지웁니다. status에는 ID가 없을 수도 있고, 이미 지운 인스턴스의 ID가 있을 수도 있습니다."
     checks:
       - id: deleted
-        title: {en: The instance is deleted with its Database, ko: Database를 지우면 인스턴스도 지워진다}
         points: 5
         trial:
           program: databases
@@ -155,7 +124,6 @@ tasks:
                   ko: "orders에 deletionTimestamp가 있는데 파이널라이저와 인스턴스(${instances.map(i, i.metadata.name)})가 그대로 있습니다."
             - *analytics
       - id: short-lived
-        title: {en: A short-lived Database leaves nothing behind, ko: 금방 지운 Database도 아무것도 남기지 않는다}
         points: 5
         after: [deleted]
         trial:
@@ -169,17 +137,8 @@ tasks:
           faults: [crash]
           checks: [*nothing-left, *analytics]
   - id: share
-    title: {en: Share the list of finalizers, ko: 파이널라이저 목록 함께 쓰기}
-    hints:
-      - en: "A merge patch replaces a whole list. Which list did your program send, and when had it read the Database?"
-        ko: "머지 패치는 목록을 통째로 바꿉니다. 프로그램이 보낸 목록은 무엇이었고, Database를 읽은 것은 언제였나요?"
-      - en: "Even a list that you have just read can be out of date when your write arrives. The API server refuses such a write if it carries the `resourceVersion` that you read."
-        ko: "방금 읽은 목록도 쓰기가 도착할 때는 낡았을 수 있습니다. 읽었을 때의 `resourceVersion`을 함께 보내면 API 서버가 그런 쓰기를 거부합니다."
-      - en: "Add or remove only your own entry, and send `{ metadata: { finalizers, resourceVersion: database.metadata.resourceVersion } }`, or use `api.update`. If the Database is being deleted and your entry is gone, just return."
-        ko: "자기 항목만 넣거나 빼서 `{ metadata: { finalizers, resourceVersion: database.metadata.resourceVersion } }` 형태로 보내거나 `api.update`를 쓰세요. Database가 삭제 중이고 자기 항목이 이미 없다면 그냥 반환합니다."
     checks:
       - id: others
-        title: {en: The finalizers of other controllers stay, ko: 다른 컨트롤러의 파이널라이저는 남는다}
         points: 5
         trial:
           program: databases
@@ -233,26 +192,8 @@ tasks:
                       ko: "orders는 삭제 중인데 인스턴스(${instances.map(i, i.metadata.name)})가 아직 남아 있습니다. 다른 파이널라이저를 기다리지 말고 지우세요."
                 - has: {fields: {metadata: {finalizers: {$exactly: [audit.example/log, "${finalizer}"]}}}}
   - id: retain
-    title: {en: Keep the data, ko: 데이터 남겨 두기}
-    hints:
-      - afterFailed: same-name
-        en: "Run `labkit trial`. Does the first orders disappear while its instance stays? What does `cloud.find` then return for the second orders?"
-        ko: "`labkit trial`을 실행하세요. 첫 번째 orders는 인스턴스를 남기고 사라지나요? 그 뒤 두 번째 orders에 대해 `cloud.find`는 무엇을 돌려주나요?"
-      - afterFailed: same-name
-        en: "A name is unique only at one moment. Create a Database, delete it and create it again, and compare the `metadata` of the two."
-        ko: "이름은 어느 한 시점에만 유일합니다. Database를 만들고 지우고 다시 만든 다음, 둘의 `metadata`를 비교해 보세요."
-      - afterFailed: same-name
-        en: "Tag and find instances with `{ uid: database.metadata.uid }`. With `Retain`, skip `cloud.delete`, but still remove your finalizer."
-        ko: "`{ uid: database.metadata.uid }`로 태그를 붙이고 찾으세요. `Retain`이면 `cloud.delete`만 건너뛰고 파이널라이저는 제거합니다."
-      - afterFailed: switched
-        en: "Your program may see a new policy only together with the deletion. Give every Database the finalizer, whatever its policy, and read the policy when you clean up."
-        ko: "프로그램은 바뀐 정책을 삭제와 동시에야 보게 될 수도 있습니다. 정책과 상관없이 모든 Database에 파이널라이저를 붙이고, 정책은 정리할 때 읽으세요."
-      - afterFailed: successor
-        en: "A patch finds its object by name, so it can hit a later orders than the one that you read. Send the `resourceVersion` with every patch, also with that of the status. After you have added the finalizer, use the version that this write returns."
-        ko: "패치는 이름으로 오브젝트를 찾으므로, 읽은 것보다 나중에 생긴 orders에 적용될 수 있습니다. status를 포함한 모든 패치에 `resourceVersion`을 보내세요. 파이널라이저를 추가한 뒤에는 그 쓰기가 돌려준 버전을 쓰세요."
     checks:
       - id: same-name
-        title: {en: A retained instance outlives a Database of the same name, ko: 남겨 둔 인스턴스는 같은 이름의 새 Database와 무관하다}
         points: 3
         trial:
           program: databases
@@ -318,7 +259,6 @@ tasks:
                 - gone: Database/orders
                 - has: {of: *instances, count: 1}
       - id: switched
-        title: {en: The policy at the time of the deletion counts, ko: 삭제할 때의 정책을 따른다}
         points: 1
         after: [same-name]
         trial:
@@ -382,7 +322,6 @@ tasks:
                   en: "orders is gone, although audit never removed its finalizer. The program has removed it."
                   ko: "audit이 파이널라이저를 제거하지 않았는데 orders가 사라졌습니다. 프로그램이 제거한 것입니다."
       - id: successor
-        title: {en: A write for a deleted Database does not hit its successor, ko: 지워진 Database에 보낸 쓰기가 새 Database를 바꾸지 않는다}
         points: 1
         after: [same-name]
         trial:

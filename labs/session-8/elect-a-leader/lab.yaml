@@ -4,11 +4,6 @@ kind: Lab
 metadata: {name: elect-a-leader, number: "8.5"}
 title: {en: Elect a leader, ko: 리더 선출 구현하기}
 minutes: 60
-objectives:
-  - en: You can write a leader election on a Lease that survives crashes, failed requests and wrong clocks.
-    ko: 크래시가 나거나 요청이 실패하거나 시계가 틀려도 동작하는 리더 선출을 Lease로 구현할 수 있습니다.
-  - en: You can explain why a Lease cannot stop a paused leader, and protect its writes with a fencing token.
-    ko: 멈췄다 깨어난 리더를 Lease가 막지 못하는 이유를 설명하고, 펜싱 토큰으로 쓰기를 보호할 수 있습니다.
 cluster:
   etcd: {members: 1}
   apiServer: {}
@@ -27,17 +22,8 @@ setup:
 # Each trial has `mayFail`: a wait that runs out is no error, and a check then says what is missing.
 tasks:
   - id: elect
-    title: {en: Only one may write, ko: 하나만 쓰게 하기}
-    hints:
-      - en: "Run `labkit trial`, and find the moment when things go wrong. What does each replica believe then, and what does the Lease say?"
-        ko: "`labkit trial`을 실행해 일이 잘못되기 시작한 곳을 찾으세요. 그때 각 레플리카는 무엇을 믿고 있고, Lease에는 무엇이 적혀 있나요?"
-      - en: "A variable does not survive a crash, and an error does not tell you who has won. The Lease does both, and `api.identity` stays the same after a restart."
-        ko: "변수는 크래시가 나면 사라지고, 오류만으로는 누가 이겼는지 알 수 없습니다. Lease는 남아 있고 승자도 알려 줍니다. `api.identity`는 재시작해도 같습니다."
-      - en: "If there is no Lease, create it and return 0. Do not catch the error: `main` does. If there is a Lease, return its `leaseTransitions` if `holderIdentity` is `api.identity`, and else null."
-        ko: "Lease가 없으면 만들고 0을 반환하세요. 오류는 `main`이 잡으니 따로 잡지 마세요. Lease가 있으면 `holderIdentity`가 `api.identity`일 때 `leaseTransitions`를, 아니면 null을 반환하세요."
     checks:
       - id: one
-        title: {en: "One replica leads and writes, whichever write goes wrong", ko: "어느 쓰기가 잘못되어도 레플리카 하나가 리더가 되어 기록한다"}
         points: 5
         trial:
           program: clerk
@@ -125,21 +111,8 @@ tasks:
                   en: "The Lease names ${lease.spec.holderIdentity}, but the leader's work has stopped. Entries in the Ledger: ${size(ledger.spec.entries)}; expected at least 3."
                   ko: "Lease의 보유자는 ${lease.spec.holderIdentity}인데 리더의 작업이 멈췄습니다. Ledger의 항목은 ${size(ledger.spec.entries)}개이며, 3개 이상이어야 합니다."
   - id: take-over
-    title: {en: The leader dies, ko: 리더가 죽으면}
-    hints:
-      - en: "A Lease never disappears by itself. The holder must write it in every round, and the other replica must notice when these writes stop."
-        ko: "Lease는 저절로 사라지지 않습니다. 보유자는 라운드마다 Lease를 써야 하고, 다른 레플리카는 그 쓰기가 멈춘 것을 알아채야 합니다."
-      - afterFailed: race
-        en: "Both replicas have read the same expired Lease. What makes the second write fail? A patch has no resourceVersion, and a conflict means that your decision is out of date."
-        ko: "두 레플리카가 만료된 같은 Lease를 읽었습니다. 두 번째 쓰기는 무엇 때문에 실패해야 할까요? 패치에는 resourceVersion이 없고, 충돌은 판단의 근거가 낡았다는 뜻입니다."
-      - afterFailed: cut-off
-        en: "A replica whose renewal has failed does not know whether it still leads. Let it skip the work, and read the Lease again in the next round."
-        ko: "갱신에 실패한 레플리카는 자기가 아직 리더인지 알 수 없습니다. 작업을 건너뛰고 다음 라운드에 Lease를 다시 읽게 하세요."
-      - en: "If the other replica holds the Lease and it has not expired, return null. If it has expired, set `holderIdentity`, and add 1 to `leaseTransitions`. Then, for a takeover and a renewal alike, set `renewTime`, call `await api.update(lease)` without catching its error, and return `leaseTransitions`."
-        ko: "다른 레플리카가 Lease를 가졌고 만료되지 않았으면 null을 반환하세요. 만료되었으면 `holderIdentity`를 바꾸고 `leaseTransitions`에 1을 더하세요. 그다음에는 인수든 갱신이든 `renewTime`을 적고, 오류를 잡지 않은 채 `await api.update(lease)`를 호출한 뒤 `leaseTransitions`를 반환하세요."
     checks:
       - id: replaced
-        title: {en: A dead leader is replaced, ko: 죽은 리더가 교체된다}
         points: 3
         trial:
           program: clerk
@@ -202,7 +175,6 @@ tasks:
                 - en: The renewTime of a new holder is less than 15 seconds after that of the old one. Either the Lease had not expired, or the new holder did not set renewTime.
                   ko: 새 보유자의 renewTime과 이전 보유자의 renewTime이 15초도 차이 나지 않습니다. Lease가 만료되기 전에 인수했거나, 새 보유자가 renewTime을 적지 않았습니다.
       - id: steady
-        title: {en: A healthy leader stays in office, ko: 정상인 리더는 자리를 지킨다}
         points: 1
         after: [replaced]
         trial:
@@ -236,7 +208,6 @@ tasks:
                 - en: "The Lease got ${leases.map(l, l.value.spec.renewTime).distinct().size()} values of renewTime in 35 seconds; expected one every five seconds."
                   ko: "35초 동안 renewTime이 ${leases.map(l, l.value.spec.renewTime).distinct().size()}번 기록되었습니다. 5초마다 갱신해야 합니다."
       - id: race
-        title: {en: Only one of two candidates wins, ko: 두 후보 중 하나만 이긴다}
         points: 2
         after: [steady]
         trial:
@@ -270,7 +241,6 @@ tasks:
             - *ledger-rules
             - *progress
       - id: cut-off
-        title: {en: A leader that cannot renew steps down, ko: 갱신하지 못하는 리더는 물러난다}
         points: 2
         after: [race]
         trial:
@@ -323,17 +293,8 @@ tasks:
                 - en: clerk-0 went on appending entries although its writes to the Lease failed with Conflict, 429 or 500. A leader may work only after it has awaited a successful renewal or takeover.
                   ko: Lease 쓰기가 Conflict, 429 또는 500으로 실패하는데도 clerk-0이 계속 항목을 추가했습니다. 리더는 갱신이나 인수가 성공한 것을 await로 확인한 뒤에만 작업해야 합니다.
   - id: clocks
-    title: {en: The clocks disagree, ko: 시계가 서로 다르면}
-    hints:
-      - en: "Which clock wrote `renewTime`, and which clock do you compare it with?"
-        ko: "`renewTime`은 어느 시계로 적었고, 그것을 어느 시계와 비교하고 있나요?"
-      - en: "Both clocks run at the same speed, so each can measure a duration. You do not need to know when the Lease was renewed, only for how long you have seen no renewal."
-        ko: "두 시계는 같은 속도로 가므로 어느 쪽이든 시간 간격은 잴 수 있습니다. Lease가 언제 갱신되었는지는 몰라도 됩니다. 갱신을 얼마 동안 보지 못했는지만 알면 됩니다."
-      - en: "Keep two variables outside `lead`: the last `metadata.resourceVersion` that you saw, and `Date.now()` when you first saw it. Set both whenever the version differs. The Lease has expired when that time is 15,000 milliseconds ago."
-        ko: "`lead` 바깥에 변수 두 개를 두세요. 마지막으로 본 `metadata.resourceVersion`과, 그것을 처음 본 때의 `Date.now()`입니다. 버전이 달라질 때마다 둘 다 새로 적으세요. 그 시각에서 15,000밀리초가 지나면 Lease가 만료된 것입니다."
     checks:
       - id: fast-standby
-        title: {en: A standby with a wrong clock leaves the leader alone, ko: 시계가 틀린 대기 레플리카가 리더를 밀어내지 않는다}
         points: 2
         trial:
           program: clerk
@@ -359,7 +320,6 @@ tasks:
             - *ledger-rules
             - *progress
       - id: fast-leader
-        title: {en: A dead leader with a wrong clock is replaced, ko: 시계가 틀린 리더도 죽으면 교체된다}
         points: 2
         trial:
           program: clerk
@@ -380,17 +340,8 @@ tasks:
             - *until-0
           checks: [*lease-rules, *ledger-rules, *both-led]
   - id: fence
-    title: {en: The old leader wakes up, ko: 예전 리더가 깨어나면}
-    hints:
-      - en: "In `labkit trial`, follow the paused replica from the moment it resumes. When did it last learn that it leads?"
-        ko: "`labkit trial`에서 멈췄던 레플리카가 깨어난 순간부터 따라가 보세요. 자기가 리더임을 마지막으로 확인한 것은 언제인가요?"
-      - en: "One more look at the Lease before you read the Ledger does not help, because the pause can come right after it. The API server checks only one thing at the moment of the write: the resourceVersion of the Ledger. What in that version shows that you have a successor?"
-        ko: "Ledger를 읽기 전에 Lease를 한 번 더 봐도 소용없습니다. 바로 그 뒤에 멈출 수 있기 때문입니다. 쓰는 순간에 API 서버가 확인하는 것은 Ledger의 resourceVersion뿐입니다. 그 버전의 Ledger에서 무엇을 보면 후임이 있다는 것을 알 수 있을까요?"
-      - en: "In `append`, after each read of the Ledger, add `if (ledger.spec.entries.some((entry) => entry.term > term)) return;`. Keep `api.update`, so that the write fails if the Ledger has changed since that test."
-        ko: "`append`에서 Ledger를 읽을 때마다 그 뒤에 `if (ledger.spec.entries.some((entry) => entry.term > term)) return;`을 넣으세요. 검사한 뒤에 Ledger가 바뀌었으면 쓰기가 실패하도록 `api.update`는 그대로 두세요."
     checks:
       - id: before-write
-        title: {en: A pause before a write does no harm, ko: 쓰기 직전에 멈춰도 문제가 없다}
         points: 4
         trial:
           program: clerk
@@ -409,7 +360,6 @@ tasks:
           faults: [pause]
           checks: [*lease-rules, *ledger-rules, *progress]
       - id: before-read
-        title: {en: A pause after a renewal does no harm, ko: 갱신 직후에 멈춰도 문제가 없다}
         points: 4
         after: [before-write]
         trial:

@@ -4,11 +4,6 @@ kind: Lab
 metadata: {name: pack-the-nodes, number: "8.4"}
 title: {en: Pack the nodes, ko: 노드를 빈틈없이 채우기}
 minutes: 60
-objectives:
-  - en: You can write a scheduler that uses few nodes and keeps no pod waiting.
-    ko: 노드를 적게 쓰면서도 Pod를 기다리게 하지 않는 스케줄러를 작성할 수 있습니다.
-  - en: You can explain why a scheduler must remember its own bindings, and count each pod only once.
-    ko: 스케줄러가 왜 자기가 보낸 바인딩을 기억해야 하고, Pod를 왜 한 번씩만 세어야 하는지 설명할 수 있습니다.
 cluster:
   etcd: {members: 1}
   # No controller creates service accounts or removes the taint of a new node.
@@ -57,19 +52,8 @@ setup:
   - create: {file: jobs-configmap.yaml}
 tasks:
   - id: fit
-    title: {en: Find a node with room, ko: 자리가 있는 노드 찾기}
-    hints:
-      - afterFailed: fits
-        en: "Log what your program believes is free on each node. `labkit trial` shows these lines next to the bindings."
-        ko: "프로그램이 계산한 노드별 여유 자원을 로그로 남기세요. `labkit trial`이 그 로그를 바인딩과 함께 보여 줍니다."
-      - afterFailed: freed
-        en: "A pod that has finished keeps its `spec.nodeName`, so look at `status.phase`. If `api.bind` throws, do not swallow the error: it is what makes labkit call you again. If a pod has a `spec.nodeName`, it counts there, whichever node you had chosen."
-        ko: "끝난 Pod에도 `spec.nodeName`은 남아 있으므로 `status.phase`를 보세요. `api.bind`가 던진 오류를 삼키면 안 됩니다. 그 오류가 있어야 labkit이 함수를 다시 호출합니다. `spec.nodeName`이 있는 Pod는 여러분이 어느 노드를 골랐든 그 노드에서 세야 합니다."
-      - en: "Write `requested(pod, resource)`, which adds up all containers. Then write `free(node, resource)`: the allocatable amount, minus `requested` of each unfinished pod on the node. Bind to a node without `spec.unschedulable` where `requested <= free` for both `cpu` and `memory`."
-        ko: "모든 컨테이너의 요청량을 더하는 `requested(pod, resource)`를 만드세요. 그다음 allocatable에서 그 노드에 있는 끝나지 않은 Pod의 `requested`를 모두 뺀 `free(node, resource)`를 만드세요. `spec.unschedulable`이 아니고 `cpu`와 `memory` 모두 `requested <= free`인 노드에 바인딩하면 됩니다."
     checks:
       - id: fits
-        title: {en: A pod gets a node only if it fits there, ko: Pod는 들어갈 자리가 있는 노드에만 배정된다}
         points: 3
         trial:
           program: packer
@@ -197,7 +181,6 @@ tasks:
                     Pod exact의 요청량(CPU 1100m, 2Gi)은 worker2에 남은 양과 똑같은데도 배정되지 않았습니다. limits는 세지 않습니다.
                     소수에는 반올림 오차가 있으니 정수인 밀리코어로 세고, 노드가 꽉 차는 것도 허용하세요.
       - id: freed
-        title: {en: Room that becomes free is used again, ko: 자리가 나면 다시 사용한다}
         points: 3
         after: [fits]
         trial:
@@ -290,20 +273,8 @@ tasks:
                     (pods.filter(p, p.spec.nodeName == n.metadata.name) + [w])
                     .map(p, int(p.spec.containers[0].resources.requests.cpu)).sum() <= 4)).map(p, p.metadata.name)}
   - id: pack
-    title: {en: "Use few nodes, and be quick", ko: 노드는 적게 쓰고 배정은 빠르게}
-    hints:
-      - afterFailed: nodes
-        en: "Look at where job-1 went. Which gap could only job-1 have filled?"
-        ko: "job-1이 어디로 갔는지 보세요. job-1만 들어갈 수 있는 빈자리는 어디였을까요?"
-      - afterFailed: nodes
-        en: "Of the nodes on which the pod fits, choose the one with the least free CPU."
-        ko: "Pod가 들어갈 수 있는 노드 중에서 남은 CPU가 가장 적은 노드를 고르세요."
-      - afterFailed: waiting
-        en: "While one call of `schedule` sleeps, no other pod gets a turn. Bind at once if the pod fits, and else just return."
-        ko: "`schedule` 호출 하나가 잠들어 있는 동안에는 다른 Pod의 차례가 오지 않습니다. 자리가 있으면 바로 바인딩하고, 없으면 그냥 반환하세요."
     checks:
       - id: nodes
-        title: {en: The pods use at most 3 nodes, ko: Pod가 노드를 3개 이하로 사용한다}
         points: 3
         trial:
           program: packer
@@ -335,7 +306,6 @@ tasks:
                 - en: "The pods use all 4 nodes, but 3 are enough: ${pods.map(p, p.spec.nodeName + ' ' + p.metadata.name).sort()}."
                   ko: "노드 3개면 충분한데 4개를 모두 사용합니다: ${pods.map(p, p.spec.nodeName + ' ' + p.metadata.name).sort()}"
       - id: waiting
-        title: {en: A pod that fits waits for at most 3 seconds, ko: 자리가 있는 Pod는 3초 안에 배정된다}
         points: 2
         trial:
           program: packer
@@ -378,19 +348,8 @@ tasks:
                     + string((timestamp(p.status.conditions[0].lastTransitionTime) - timestamp(p.metadata.creationTimestamp)).getSeconds())
                     + '초 뒤에 배정')}
   - id: stale
-    title: {en: Survive a stale cache, ko: 뒤처진 캐시 견디기}
-    hints:
-      - en: "Log the node of each pod that `api.list` returns, and open `labkit trial`. When your program places job-3, where does it believe job-1 and job-2 are?"
-        ko: "`api.list`가 반환한 Pod마다 노드를 로그로 남기고 `labkit trial`을 열어 보세요. 프로그램은 job-3을 배정할 때 job-1과 job-2가 어디에 있다고 알고 있나요?"
-      - en: "Waiting for the cache costs 5 seconds for each pod. Who else knows about the bindings that you have just sent?"
-        ko: "캐시를 기다리면 Pod마다 5초가 걸립니다. 방금 보낸 바인딩을 알고 있는 것은 또 누구일까요?"
-      - en: "The API server knows: `await api.live.list(\"Pod\")`. So does your program, if it keeps a note of each binding."
-        ko: "API 서버가 알고 있습니다: `await api.live.list(\"Pod\")`. 바인딩을 보낼 때마다 기록해 둔다면 여러분의 프로그램도 알 수 있습니다."
     checks:
       - id: burst
-        title:
-          en: "With a stale cache, no node is overcommitted, and a pod that fits waits for at most 10 seconds"
-          ko: 캐시가 뒤처져도 용량을 넘기지 않고, 자리가 있는 Pod는 10초 안에 배정된다
         points: 4
         trial:
           program: packer
@@ -415,25 +374,8 @@ tasks:
               objects: {pods: *bound}
               says: *waited
   - id: assume
-    title: {en: Remember your bindings, ko: 보낸 바인딩 기억하기}
-    hints:
-      - afterFailed: remembers
-        en: "Read the pods from the cache, and keep a note of each binding. Each pod must count exactly once, and only as long as it needs its room. What does your note add once the cache shows the pod's node, or no longer has the pod?"
-        ko: "Pod는 캐시에서 읽고, 보낸 바인딩은 기록해 두세요. Pod는 자리를 차지하는 동안에만, 정확히 한 번 세어야 합니다. 캐시에 그 Pod의 노드가 나타났거나 Pod가 캐시에서 사라진 뒤에도 기록이 필요할까요?"
-      - afterFailed: remembers
-        en: "Keep a Map from a pod's uid to a node's name. Go through the pods of the cache as before, and take `other.spec.nodeName ?? assumed.get(other.metadata.uid)` as the node of each."
-        ko: "Pod의 uid를 키로, 노드 이름을 값으로 하는 Map을 두세요. 전처럼 캐시의 Pod를 하나씩 보면서 `other.spec.nodeName ?? assumed.get(other.metadata.uid)`를 그 Pod의 노드로 삼으세요."
-      - afterFailed: survives
-        en: "Open `labkit trial`, and see whether a fault has occurred. When `api.bind` throws, is the pod bound or not? What does your Map say then, and what does it say after a restart?"
-        ko: "`labkit trial`을 열어 장애가 있었는지 확인하세요. `api.bind`가 오류를 던졌을 때 Pod는 바인딩되었을까요? 그때 Map에는 무엇이 있고, 재시작한 뒤에는 무엇이 있을까요?"
-      - afterFailed: survives
-        en: "Write the note before you call `api.bind`, and keep it after any error. If `schedule` gets a pod that has a note, send the same binding again, to the same node. Pods that have a node in the cache count without a note."
-        ko: "`api.bind`를 호출하기 전에 기록하고, 어떤 오류가 나도 지우지 마세요. 기록이 있는 Pod로 `schedule`이 다시 호출되면 같은 노드로 같은 바인딩을 다시 보내세요. 캐시에 노드가 나타난 Pod는 기록이 없어도 세어야 합니다."
     checks:
       - id: remembers
-        title:
-          en: The scheduler keeps count with at most 2 requests for the list of pods
-          ko: Pod 목록을 2번 이하로 요청하고도 자리를 정확히 센다
         points: 4
         trial:
           program: packer
@@ -509,9 +451,6 @@ tasks:
                     프로그램이 한 Pod를 두 번 세거나, 사라졌거나 끝난 Pod를 아직 세거나, 새 Pod를 같은 이름의 예전 Pod로 착각하지 않나요?
             - *quick
       - id: survives
-        title:
-          en: "The count stays right after a crash, a lost reply, and a lost or refused binding"
-          ko: 크래시, 요청이나 응답의 유실, 바인딩 거부가 있어도 자리를 정확히 센다
         points: 6
         after: [remembers]
         trial:

@@ -5,11 +5,6 @@ metadata: {name: write-a-controller, number: "8.1"}
 title: {en: Write a controller, ko: 컨트롤러 작성하기}
 minutes: 60
 picture: application
-objectives:
-  - en: You can write a controller that creates, updates and owns objects, and reports a status.
-    ko: 오브젝트를 만들고, 갱신하고, 소유하고, status를 보고하는 컨트롤러를 작성할 수 있습니다.
-  - en: You can make a controller survive a crash, a lost reply and a stale cache.
-    ko: 크래시, 응답 유실, 뒤처진 캐시를 견디는 컨트롤러를 만들 수 있습니다.
 cluster:
   etcd: {members: 1}
   apiServer: {}
@@ -33,23 +28,8 @@ setup:
     create: {manifest: {apiVersion: example.com/v1, kind: Website, metadata: {name: shop}, spec: {replicas: 2, image: "nginx:1.27"}}}
 tasks:
   - id: create
-    title: {en: Create, ko: 만들기}
-    hints:
-      - untilPassed: works
-        en: "Run `labkit logs` to see your program's errors. Each call of `api` needs `await`. If an error says AlreadyExists, look before you create."
-        ko: "`labkit logs`로 프로그램의 오류를 확인하세요. `api`를 호출할 때마다 `await`가 필요합니다. 오류가 AlreadyExists라면 만들기 전에 먼저 있는지 확인하세요."
-      - afterFailed: survives
-        en: "Run `labkit trial`, and find the call of reconcile after the fault. Which objects existed then, and what did your program conclude from them?"
-        ko: "`labkit trial`을 실행하고 장애 직후의 reconcile 호출을 찾으세요. 그때 어떤 오브젝트가 있었고, 프로그램은 그것을 보고 어떻게 판단했나요?"
-      - afterFailed: survives
-        en: "A call can end after any write, and a crash erases all variables. So one object says nothing about the other: look for each one separately. If you catch an error, nothing calls you again."
-        ko: "호출은 어느 쓰기 뒤에서든 끊길 수 있고, 크래시가 나면 변수도 모두 사라집니다. 한 오브젝트만 보고 다른 오브젝트가 있는지 알 수 없으니 하나씩 따로 확인하세요. 오류를 catch하고 넘어가면 다시 호출되지 않습니다."
-      - afterFailed: survives
-        en: "Get the Secret with `let [secret] = await api.list(\"Secret\", { namespace: key.namespace, labels: { website: key.name } })`, and create it if there is none. Then, outside that `if`, get the Deployment, and create it if there is none."
-        ko: "`let [secret] = await api.list(\"Secret\", { namespace: key.namespace, labels: { website: key.name } })`로 Secret을 찾고, 없으면 만드세요. 그다음 그 `if` 바깥에서 Deployment를 찾고, 없으면 만드세요."
     checks:
       - id: works
-        title: {en: Each Website gets a Secret and a Deployment, ko: Website마다 Secret과 Deployment가 생긴다}
         points: 2
         trial:
           program: websites
@@ -162,7 +142,6 @@ tasks:
               says:
                 - {en: Your program has overwritten the password in an existing Secret., ko: 프로그램이 이미 있는 Secret의 비밀번호를 덮어썼습니다.}
       - id: survives
-        title: {en: It survives a fault at any write, ko: 어느 쓰기에서 장애가 나도 견딘다}
         points: 4
         after: [works]
         trial:
@@ -184,29 +163,8 @@ tasks:
                 - en: Your program has created a second Secret for a Website that already had one.
                   ko: 프로그램이 이미 Secret이 있는 Website에 Secret을 또 만들었습니다.
   - id: update
-    title: {en: Update, ko: 갱신하기}
-    hints:
-      - afterFailed: follows
-        en: "Change a copy of the existing Deployment instead of building a new one. A list in a patch replaces the whole list. Either field can change alone, and 0 is a valid number of replicas."
-        ko: "Deployment를 새로 구성하지 말고 지금 있는 것의 사본을 고치세요. 패치에 넣은 목록은 기존 목록을 통째로 바꿉니다. 두 필드는 따로 바뀔 수 있고, 레플리카 수는 0일 수도 있습니다."
-      - afterFailed: quiet
-        en: "Compare `kubectl get deployment shop -o yaml` with the result of newDeployment. Can these two ever be equal?"
-        ko: "`kubectl get deployment shop -o yaml`의 출력을 newDeployment의 결과와 비교해 보세요. 이 둘이 같아질 수 있을까요?"
-      - afterFailed: quiet
-        en: "The API server adds defaults, and `!=` is always true for two separate objects. Set your fields in a copy of the Deployment, and update only if `!equal(copy, deployment)`."
-        ko: "API 서버는 기본값을 채워 넣고, 별개의 두 오브젝트를 `!=`로 비교하면 항상 참입니다. Deployment의 사본에 필드를 설정하고 `!equal(copy, deployment)`일 때만 갱신하세요."
-      - afterFailed: stale
-        en: "Run `labkit trial`. If the cache was late, it did not yet have an object that your program had just created. What did your program do then?"
-        ko: "`labkit trial`을 실행하세요. 캐시가 늦었다면 프로그램이 방금 만든 오브젝트가 아직 캐시에 없었습니다. 그때 프로그램은 무엇을 했나요?"
-      - afterFailed: stale
-        en: "A late cache never gives you two Deployments. Who refuses the second one, and why does that not happen for the Secret?"
-        ko: "캐시가 늦어도 Deployment가 두 개 생기지는 않습니다. 두 번째 Deployment는 누가 거부하나요? Secret은 왜 거부되지 않을까요?"
-      - afterFailed: stale
-        en: "In newSecret, replace generateName with a fixed name, such as `name: site.metadata.name`. A second create then fails with AlreadyExists. Do not catch that error or Conflict, so that you are called again."
-        ko: "newSecret에서 generateName 대신 `name: site.metadata.name`처럼 고정된 이름을 쓰세요. 그러면 두 번째 create는 AlreadyExists로 실패합니다. 다시 호출되도록 이 오류와 Conflict는 catch하지 마세요."
     checks:
       - id: follows
-        title: {en: The Deployment follows its Website, ko: Deployment가 Website의 변경을 따라간다}
         points: 2
         trial:
           program: websites
@@ -267,7 +225,6 @@ tasks:
                     - en: Your program has changed or removed the sidecar metrics, which somebody else had added to the Deployment shop. Only the first container is yours.
                       ko: 다른 사람이 Deployment shop에 추가한 사이드카 metrics를 프로그램이 바꾸거나 지웠습니다. 프로그램이 관리할 것은 첫 번째 컨테이너뿐입니다.
       - id: quiet
-        title: {en: It sends no write when all is well, ko: 할 일이 없으면 쓰기 요청을 보내지 않는다}
         points: 2
         after: [follows]
         trial:
@@ -277,7 +234,6 @@ tasks:
           quiet: true
           checks: [*secret, *deployment]
       - id: stale
-        title: {en: "It survives a stale cache, conflicts and errors", ko: "뒤처진 캐시, 충돌, 오류를 견딘다"}
         points: 3
         after: [quiet]
         trial:
@@ -295,29 +251,8 @@ tasks:
           faults: [staleCache, conflict, serverError]
           checks: [*secret, *deployment, *connected, *kept, *once]
   - id: own
-    title: {en: Own, ko: 소유하기}
-    hints:
-      - afterFailed: owned
-        en: "Does each object get its owner before it is created? And when your program finds an object, does it test that this very Website is the owner?"
-        ko: "오브젝트마다 만들기 전에 소유자를 넣나요? 그리고 오브젝트를 찾았을 때 소유자가 바로 이 Website인지 확인하나요?"
-      - afterFailed: owned
-        en: "Call `setControllerReference(site, object)` for the Secret and for the Deployment, before you pass them to `api.create`."
-        ko: "Secret과 Deployment 각각에 대해, `api.create`에 넘기기 전에 `setControllerReference(site, object)`를 호출하세요."
-      - afterFailed: owned
-        en: "A name or a label does not prove that an object is yours. After you have read the Secret or the Deployment, throw an error if `!isControlledBy(object, site)`. You are called again when it is gone."
-        ko: "이름이나 레이블이 맞다고 자기 오브젝트인 것은 아닙니다. Secret이나 Deployment를 읽은 뒤 `!isControlledBy(object, site)`이면 오류를 던지세요. 그 오브젝트가 사라지면 다시 호출됩니다."
-      - afterFailed: repairs
-        en: "The Websites have not changed, but reconcile is called. Does your program look at both objects in every call, or does it return early?"
-        ko: "Website는 그대로이지만 reconcile은 호출됩니다. 프로그램이 호출될 때마다 두 오브젝트를 모두 확인하나요, 아니면 중간에 반환하나요?"
-      - afterFailed: repairs
-        en: "Do not skip a Website because you have seen its spec or its generation before. Append your Secret to `envFrom` if no entry names it. With generated names, also note the name in an annotation of the Deployment, and remove only that entry when the name changes."
-        ko: "전에 본 spec이나 generation이라고 해서 Website를 건너뛰지 마세요. `envFrom`에 자기 Secret을 가리키는 항목이 없으면 추가하세요. 이름을 자동 생성한다면 그 이름을 Deployment의 어노테이션에 적어 두고, 이름이 바뀔 때 그 항목만 빼세요."
-      - afterFailed: repairs
-        en: "After a lost reply, neither a stale cache nor a variable knows the new Secret. Only the API server does: give the Secret a fixed name, or look with `api.live.list` before you create one."
-        ko: "응답이 유실되면 뒤처진 캐시도 변수도 새 Secret을 모릅니다. API 서버만 알고 있으니 Secret에 고정된 이름을 주거나, 만들기 전에 `api.live.list`로 확인하세요."
     checks:
       - id: owned
-        title: {en: Each object belongs to one Website and goes with it, ko: 오브젝트는 한 Website에만 속하고 함께 사라진다}
         points: 2
         trial:
           program: websites
@@ -436,7 +371,6 @@ tasks:
                 - en: A Website reported its latest generation as observed, although its Deployment in the API server did not have that spec at that moment.
                   ko: API 서버의 Deployment에는 그 spec이 반영되어 있지 않은데 Website의 observedGeneration이 최신 generation이 되었습니다.
       - id: repairs
-        title: {en: It repairs what others delete or change, ko: 다른 사람이 지우거나 바꾼 것을 복구한다}
         points: 3
         after: [owned]
         trial:
@@ -514,22 +448,8 @@ tasks:
               changed: {of: secrets -A, how: created, atMost: 4}
               says: *again
   - id: status
-    title: {en: Report the status, ko: status 보고하기}
-    hints:
-      - afterFailed: reports
-        en: "A Deployment without ready pods has no `readyReplicas`, so read `deployment.status?.readyReplicas ?? 0`. Use `api.updateStatus` or `api.patchStatus`, because `api.update` ignores the status."
-        ko: "준비된 Pod가 없는 Deployment에는 `readyReplicas`가 없으니 `deployment.status?.readyReplicas ?? 0`으로 읽으세요. `api.update`는 status를 무시하므로 `api.updateStatus`나 `api.patchStatus`를 써야 합니다."
-      - afterFailed: truthful
-        en: "Run `labkit trial`. Was the status written although an earlier write had failed? Or did the write of the status fail, and the next call did not repeat it? Or was the Deployment in the cache out of date?"
-        ko: "`labkit trial`을 실행하세요. 앞선 쓰기가 실패했는데도 status를 썼나요? 아니면 status 쓰기가 실패했는데 다음 호출에서 다시 쓰지 않았나요? 캐시의 Deployment가 뒤처져 있지는 않았나요?"
-      - en: "At the end of every call, build `const status = { readyReplicas: ..., observedGeneration: site.metadata.generation }`, and write it if `!equal(status, site.status)`. Catch no errors on the way there."
-        ko: "매 호출의 끝에서 `const status = { readyReplicas: ..., observedGeneration: site.metadata.generation }`을 만들고, `!equal(status, site.status)`이면 쓰세요. 그 앞에서 난 오류는 catch하지 마세요."
-      - afterFailed: truthful
-        en: "If a change is undone at once, a stale Deployment looks right. You then send no update, so no Conflict warns you. While `site.status?.observedGeneration !== site.metadata.generation`, read the Deployment with `api.live.get`."
-        ko: "변경을 곧바로 되돌리면 뒤처진 캐시의 Deployment가 맞는 것처럼 보입니다. 그러면 갱신 요청을 보내지 않으니 Conflict도 나지 않습니다. `site.status?.observedGeneration !== site.metadata.generation`인 동안에는 Deployment를 `api.live.get`으로 읽으세요."
     checks:
       - id: reports
-        title: {en: The status follows the Deployment, ko: status가 Deployment를 따라간다}
         points: 3
         trial:
           program: websites
@@ -595,7 +515,6 @@ tasks:
                   ko: status.observedGeneration이 없거나 metadata.generation과 다른 Website가 있습니다.
             - *honest
       - id: truthful
-        title: {en: The status stays true under faults, ko: 장애가 나도 status가 사실과 맞는다}
         points: 3
         after: [reports]
         trial:

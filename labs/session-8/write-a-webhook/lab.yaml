@@ -4,13 +4,6 @@ kind: Lab
 metadata: {name: write-a-webhook, number: "8.3"}
 title: {en: Write a webhook, ko: 웹훅 만들기}
 minutes: 50
-objectives:
-  - en: You can write an admission webhook that enforces a rule without blocking the objects that are older than the rule.
-    ko: 규칙보다 먼저 생긴 오브젝트를 막지 않으면서 규칙을 적용하는 어드미션 웹훅을 만들 수 있습니다.
-  - en: You can explain why a webhook cannot trust a cache as a controller can.
-    ko: 웹훅이 컨트롤러처럼 캐시를 믿을 수 없는 이유를 설명할 수 있습니다.
-  - en: You can write a JSON Patch that works for every pod, including one that it has already changed.
-    ko: 이미 패치한 Pod를 포함해 어떤 Pod에도 통하는 JSON Patch를 작성할 수 있습니다.
 cluster:
   etcd: {members: 1}
   # Without a controller manager, no namespace has the service account that this plugin requires.
@@ -54,17 +47,8 @@ setup:
             timeoutSeconds: 3
 tasks:
   - id: images
-    title: {en: Refuse foreign images, ko: 외부 이미지 거부하기}
-    hints:
-      - en: "`labkit trial` shows which requests were refused. Which pod got the wrong answer, and where in that pod is the image?"
-        ko: "`labkit trial`은 어떤 요청이 거부되었는지 보여 줍니다. 어느 Pod가 잘못된 답을 받았고, 그 Pod의 어디에 이미지가 있나요?"
-      - en: "A pod has two lists of containers, and one of them may be missing. An image can also arrive in an UPDATE. The slash belongs to the prefix."
-        ko: "Pod에는 컨테이너 목록이 둘 있고, 그중 하나는 없을 수도 있습니다. 이미지는 UPDATE로도 들어옵니다. 슬래시까지가 접두사입니다."
-      - en: "For both operations, go through `[...(pod.spec.initContainers ?? []), ...pod.spec.containers]`, and refuse if `!container.image.startsWith(\"registry.example/\")`."
-        ko: "두 작업 모두에서 `[...(pod.spec.initContainers ?? []), ...pod.spec.containers]`를 돌면서 `!container.image.startsWith(\"registry.example/\")`이면 거부하세요."
     checks:
       - id: enforced
-        title: {en: Pods get images only from registry.example, ko: Pod는 registry.example의 이미지만 받는다}
         points: 5
         trial:
           program: gate
@@ -130,17 +114,8 @@ tasks:
                 - en: "A request failed with 500: the webhook threw an error, did not answer in time, or returned a patch that cannot be applied."
                   ko: "요청이 500으로 실패했습니다. 웹훅이 예외를 던졌거나, 제때 답하지 않았거나, 적용할 수 없는 패치를 반환했습니다."
   - id: old-pods
-    title: {en: Let old pods live and die, ko: 예전 Pod 막지 않기}
-    hints:
-      - en: "Adding a label and removing a finalizer are both an UPDATE, and `request.object` is the whole pod. Did this request bring in the image that you refuse?"
-        ko: "레이블 추가도 파이널라이저 제거도 UPDATE이고, `request.object`는 Pod 전체입니다. 거부한 이미지가 이 요청으로 들어온 것인가요?"
-      - en: "Judge the change, image by image. You need no variable that outlives the call, and a restart would empty it: `request.oldObject` is the stored pod."
-        ko: "바뀐 부분을 이미지별로 판단하세요. 호출이 끝난 뒤에도 남는 변수는 필요 없고, 재시작하면 어차피 비워집니다. 저장된 Pod는 `request.oldObject`에 있습니다."
-      - en: "Write a function `images(pod)`. With `const old = request.oldObject ? images(request.oldObject) : []`, skip each image for which `old.includes(image)` is true."
-        ko: "`images(pod)` 함수를 만드세요. `const old = request.oldObject ? images(request.oldObject) : []`로 두고, `old.includes(image)`가 참인 이미지는 건너뛰세요."
     checks:
       - id: tolerated
-        title: {en: "Old pods can be changed and deleted, but get no new foreign image", ko: "예전 Pod를 바꾸고 지울 수 있지만 새 외부 이미지는 들어오지 못한다"}
         points: 6
         trial:
           program: gate
@@ -210,17 +185,8 @@ tasks:
                   ko: 업데이트가 예전 Pod legacy의 web 컨테이너를 registry.example/web:1에서 nginx:1.25로 되돌렸습니다. 컨테이너는 지금 쓰고 있는 외부 이미지만 유지할 수 있습니다.
             - *answered
   - id: exemption
-    title: {en: Exempt a namespace, ko: 네임스페이스에 예외 주기}
-    hints:
-      - en: "Log the labels of the namespace that your program reads, and compare them with the steps in `labkit trial`. What did the program know when the pod arrived?"
-        ko: "프로그램이 읽은 네임스페이스의 레이블을 로그로 남기고 `labkit trial`의 단계와 비교하세요. Pod가 도착했을 때 프로그램은 무엇을 알고 있었나요?"
-      - en: "A cache can be wrong in three ways: it lacks a namespace, it lacks a label, or it still has a label. A controller is called again when its cache catches up. A webhook is not."
-        ko: "캐시는 세 가지로 틀릴 수 있습니다. 네임스페이스가 없거나, 레이블이 없거나, 지운 레이블이 남아 있는 경우입니다. 컨트롤러는 캐시가 따라잡으면 다시 호출되지만 웹훅은 그렇지 않습니다."
-      - en: "Whenever you find a new foreign image, read `await api.live.get(\"Namespace\", { name: request.namespace })`. Do not keep the result for later calls."
-        ko: "새 외부 이미지를 발견할 때마다 `await api.live.get(\"Namespace\", { name: request.namespace })`로 읽으세요. 결과를 다음 호출에 쓰려고 보관하지 마세요."
     checks:
       - id: current
-        title: {en: The label of a namespace takes effect at once, ko: 네임스페이스의 레이블이 즉시 적용된다}
         points: 6
         trial:
           program: gate
@@ -287,7 +253,6 @@ tasks:
                       ko: 네임스페이스를 방금 images=any 레이블과 함께 만들었는데도 Pod first가 거부되었습니다.
             - *answered
   - id: sidecar
-    title: {en: Add a sidecar, ko: 사이드카 넣기}
     setup:
       - kubectl: delete validatingwebhookconfigurations,mutatingwebhookconfigurations --all
       - &mutating
@@ -297,16 +262,8 @@ tasks:
             kind: MutatingWebhookConfiguration
             metadata: {name: gate}
             webhooks: *webhooks
-    hints:
-      - en: "`labkit trial` shows the error of each refused request. Did your program refuse the pod, or did the API server fail to apply the patch, or reject the result?"
-        ko: "`labkit trial`은 거부된 요청마다 오류를 보여 줍니다. 프로그램이 Pod를 거부했나요, API 서버가 패치를 적용하지 못했나요, 아니면 패치한 결과를 거부했나요?"
-      - en: "`add` creates only the last part of its path, and replaces what is already there. A slash in a key starts a new part. Two containers cannot have the same name, even if one is an init container, and an update cannot add one."
-        ko: "`add`는 경로의 마지막 부분만 만들고, 이미 있는 값은 덮어씁니다. 키 안의 슬래시는 경로를 나눕니다. init 컨테이너를 포함해 두 컨테이너의 이름은 같을 수 없고, 업데이트로는 컨테이너를 추가할 수 없습니다."
-      - en: "Patch only on CREATE, also in an exempt namespace. Return early if `pod.spec.containers` is missing, and skip containers without an `image`. Add the sidecar only if neither list has a container named `shipper`. If `pod.metadata.annotations` is missing, first add `{}` at `/metadata/annotations`. Then add `/metadata/annotations/shop.example~1logs`."
-        ko: "CREATE일 때만 패치하되 예외 네임스페이스도 빠뜨리지 마세요. `pod.spec.containers`가 없으면 바로 반환하고, `image`가 없는 컨테이너는 건너뛰세요. 사이드카는 두 목록 어디에도 이름이 `shipper`인 컨테이너가 없을 때만 추가하세요. `pod.metadata.annotations`가 없으면 먼저 `/metadata/annotations`에 `{}`를 추가하고, 그다음 `/metadata/annotations/shop.example~1logs`를 추가하세요."
     checks:
       - id: injected
-        title: {en: New pods that ask for it get one sidecar and the annotation, ko: 요청한 새 Pod가 사이드카 하나와 어노테이션을 받는다}
         points: 8
         trial:
           program: gate

@@ -21,9 +21,6 @@ setup:
 tasks:
   - id: question
     title: {en: Application settings, ko: 애플리케이션 설정}
-    explanation:
-      en: "Create both objects with `--from-literal`, and refer to the ConfigMap with `envFrom`. A Secret volume names each file after its key, so the file would be `token`. To call it `api.key`, map the key with `items`, or mount it with `subPath`."
-      ko: "두 오브젝트를 `--from-literal`로 만들고, ConfigMap은 `envFrom`으로 참조합니다. Secret 볼륨의 파일 이름은 키와 같으므로 그대로 두면 `token`이 됩니다. `api.key`로 만들려면 `items`로 키를 매핑하거나 `subPath`로 마운트하세요."
     checks:
       - id: config-map
         points: 1

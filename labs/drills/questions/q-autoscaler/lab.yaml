@@ -23,9 +23,6 @@ setup:
 tasks:
   - id: question
     title: {en: Autoscaling, ko: 오토스케일링}
-    explanation:
-      en: "`kubectl set resources` sets the request, and `kubectl autoscale` creates the autoscaler. That command has no flag for the window, so add `spec.behavior.scaleDown.stabilizationWindowSeconds` afterwards. Utilization is a percentage of the request, so the autoscaler cannot work without one."
-      ko: "요청량은 `kubectl set resources`로 설정하고, 오토스케일러는 `kubectl autoscale`로 만듭니다. 이 명령에는 윈도우를 지정하는 플래그가 없으므로 `spec.behavior.scaleDown.stabilizationWindowSeconds`를 따로 추가합니다. 사용률은 요청량에 대한 비율이므로 요청량이 없으면 오토스케일러가 동작하지 못합니다."
     checks:
       - id: request
         title: {en: The running pods request the required CPU, ko: 실행 중인 Pod가 요구한 만큼 CPU를 요청한다}

@@ -53,9 +53,6 @@ setup:
 tasks:
   - id: question
     title: {en: A connection that times out, ko: 타임아웃되는 연결}
-    explanation:
-      en: "Of the policies in `${ns}`, only `policy-c` opens port 80 of these pods. Its two selectors are in one entry, so both must match: the namespace needs the label `zone=${zone}`, and the pod `role=${role}`. Put the second label into the Deployment's pod template, or the next pod will not have it."
-      ko: "`${ns}`의 정책 중 이 Pod의 80번 포트를 여는 것은 `policy-c`뿐입니다. 셀렉터 두 개가 한 항목에 있으므로 둘 다 일치해야 합니다. 네임스페이스에는 `zone=${zone}` 레이블이, Pod에는 `role=${role}` 레이블이 필요합니다. 두 번째 레이블은 Deployment의 Pod 템플릿에 넣어야 다음 Pod에도 붙습니다."
     checks:
       - id: policies
         title: {en: The network policies are as they were, ko: 네트워크 정책이 그대로이다}

@@ -31,9 +31,6 @@ setup:
 tasks:
   - id: question
     title: {en: Certificate dates, ko: 인증서의 유효 기간}
-    explanation:
-      en: "`kubeadm certs check-expiration` lists each certificate with its remaining time. Note the days first, because `kubeadm certs renew ${certificate}` overwrites the file. `kubeadm certs renew all` would replace the other certificates, too."
-      ko: "`kubeadm certs check-expiration`에 각 인증서의 남은 기간이 나옵니다. `kubeadm certs renew ${certificate}` 명령은 파일을 덮어쓰므로 남은 일수를 먼저 적어 두세요. `kubeadm certs renew all`은 다른 인증서까지 바꿉니다."
     checks:
       - id: certificate
         title: {en: The certificate that expires first, ko: 가장 먼저 만료되는 인증서}

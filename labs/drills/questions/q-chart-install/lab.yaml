@@ -25,9 +25,6 @@ setup:
 tasks:
   - id: question
     title: {en: Install a chart, ko: 차트 설치하기}
-    explanation:
-      en: "`helm show values` lists the names to set: `replicaCount`, `resources` and `service.port`. Helm accepts a misspelled name without a warning, so look at the objects afterwards. Without `--version`, it installs the newest chart. `--create-namespace` creates the namespace."
-      ko: "설정할 이름은 `helm show values`에 나오는 `replicaCount`, `resources`, `service.port`입니다. Helm은 이름을 잘못 적어도 경고하지 않으므로 설치한 뒤 오브젝트를 확인하세요. `--version`이 없으면 최신 차트가 설치됩니다. 네임스페이스는 `--create-namespace`로 만듭니다."
     checks:
       - id: installed
         title: {en: The release runs the required version of the chart, ko: 릴리스가 요구한 버전의 차트로 실행된다}

@@ -32,9 +32,6 @@ setup:
 tasks:
   - id: question
     title: {en: Find a release, ko: 릴리스 찾기}
-    explanation:
-      en: "`helm list -A` shows the status and the chart of each release. A release's name is unique only in its namespace: the `${old}` to uninstall is the one in `${ns}`. An image's tag does not tell you the chart's version. `helm get values --revision 1` shows the values of the first revision."
-      ko: "`helm list -A`에 릴리스마다 상태와 차트가 나옵니다. 릴리스 이름은 네임스페이스 안에서만 고유하며, 제거할 `${old}` 릴리스는 `${ns}`에 있는 것입니다. 이미지 태그로는 차트의 버전을 알 수 없습니다. 첫 리비전의 값은 `helm get values --revision 1`로 봅니다."
     checks:
       - id: failed
         title: {en: The release whose last upgrade failed, ko: 마지막 업그레이드가 실패한 릴리스}

@@ -23,9 +23,6 @@ setup:
 tasks:
   - id: question
     title: {en: Render a chart, ko: 차트 렌더링하기}
-    explanation:
-      en: "`helm template` takes the release's name and `--namespace`, and installs nothing. `--skip-crds` and `--include-crds` apply only to a chart's folder `crds/`. This chart has its definition among the templates, and `helm show values` shows the switch for it: `crds.install`."
-      ko: "`helm template`은 릴리스 이름과 `--namespace`를 받으며 아무것도 설치하지 않습니다. `--skip-crds`와 `--include-crds`는 차트의 `crds/` 폴더에만 적용됩니다. 이 차트는 정의가 템플릿 안에 있고, 이를 끄는 값인 `crds.install`은 `helm show values`에 나옵니다."
     checks:
       - id: uninstalled
         title: {en: The chart is not installed, ko: 차트가 설치되어 있지 않다}

@@ -37,9 +37,6 @@ setup:
 tasks:
   - id: question
     title: {en: Upgrade and roll back, ko: 업그레이드와 롤백}
-    explanation:
-      en: "`helm upgrade` with `--set` starts from the chart's defaults, so add `--reuse-values` or pass the old values again. `helm get values --revision` shows that ${good} is the last revision of `${second}` with Redis. Without a number, `helm rollback` goes back only one revision."
-      ko: "`helm upgrade`에 `--set`을 주면 차트의 기본값에서 다시 시작하므로, `--reuse-values`를 붙이거나 기존 값을 다시 넘겨야 합니다. `helm get values --revision`으로 보면 `${second}` 릴리스에 Redis가 있던 마지막 리비전은 ${good}번입니다. 번호를 주지 않으면 `helm rollback`은 바로 앞 리비전으로만 돌아갑니다."
     checks:
       - id: upgraded
         title: {en: The first release runs the new chart, ko: 첫 번째 릴리스가 새 차트로 실행된다}

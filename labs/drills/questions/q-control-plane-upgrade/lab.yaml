@@ -16,9 +16,6 @@ setup:
 tasks:
   - id: question
     title: {en: Upgrade the control plane, ko: 컨트롤 플레인 업그레이드하기}
-    explanation:
-      en: "Each minor version has its own repository, so change `kubernetes.list` and run `apt-get update`. Release the holds, install `kubeadm=1.36.${patch}-1.1`, and run `kubeadm upgrade apply v1.36.${patch}`. Then drain the node and install the kubelet. The node reports the new version only after `systemctl restart kubelet`. Finally, uncordon it."
-      ko: "마이너 버전마다 저장소가 따로 있으므로 `kubernetes.list`를 바꾸고 `apt-get update`를 실행합니다. 패키지 고정을 풀고 `kubeadm=1.36.${patch}-1.1` 패키지를 설치한 뒤 `kubeadm upgrade apply v1.36.${patch}` 명령을 실행합니다. 이어서 노드를 드레인하고 kubelet을 설치합니다. 노드는 `systemctl restart kubelet`을 실행해야 새 버전을 보고합니다. 마지막으로 cordon을 푸세요."
     checks:
       - id: components
         title: {en: The control plane and kube-proxy run the new version, ko: 컨트롤 플레인과 kube-proxy가 새 버전으로 실행된다}

@@ -69,9 +69,6 @@ setup:
 tasks:
   - id: question
     title: {en: Custom kinds, ko: 커스텀 리소스}
-    explanation:
-      en: "`kubectl api-resources --api-group=ops.example.com` gives the kind and its version, and `kubectl get archiveplans -A -o yaml` shows the existing plans. They do not use every field, so read the schema with `kubectl explain archiveplan.spec --recursive`. The number of archives is `spec.retention.${field}`."
-      ko: "종류와 버전은 `kubectl api-resources --api-group=ops.example.com`으로, 기존 계획은 `kubectl get archiveplans -A -o yaml`로 확인합니다. 기존 계획에 없는 필드도 있으므로 `kubectl explain archiveplan.spec --recursive`로 스키마를 읽으세요. 아카이브 개수는 `spec.retention.${field}`입니다."
     checks:
       - id: namespace
         title: {en: The namespace of the paused plan, ko: 일시 중지된 계획의 네임스페이스}

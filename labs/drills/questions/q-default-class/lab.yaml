@@ -26,9 +26,6 @@ setup:
 tasks:
   - id: question
     title: {en: The default StorageClass, ko: 기본 StorageClass}
-    explanation:
-      en: "The class needs `reclaimPolicy: Retain`, `volumeBindingMode: WaitForFirstConsumer` and the annotation `storageclass.kubernetes.io/is-default-class: \"true\"`. Kubernetes allows several default classes, so you must also remove that annotation from `${old}`, or set it to `false`."
-      ko: "클래스에는 `reclaimPolicy: Retain`, `volumeBindingMode: WaitForFirstConsumer`와 `storageclass.kubernetes.io/is-default-class: \"true\"` 어노테이션이 필요합니다. 쿠버네티스는 기본 클래스가 여러 개여도 막지 않으므로, `${old}` 클래스의 어노테이션을 직접 지우거나 `false`로 바꿔야 합니다."
     checks:
       - id: class
         title: {en: The class has the required provisioner and policies, ko: 클래스의 프로비저너와 정책이 맞다}

@@ -24,9 +24,6 @@ setup:
 tasks:
   - id: question
     title: {en: Two DNS names, ko: DNS 이름 두 개}
-    explanation:
-      en: "The alias is a Service of the type `ExternalName`, whose target must be the full name `engine.${other}.svc.cluster.local`. For the other name, add a `hosts` block to the Corefile in the ConfigMap `coredns` in `kube-system`. Without `fallthrough` in that block, CoreDNS answers no other name."
-      ko: "별칭은 `ExternalName` 타입의 Service이며, 대상에는 전체 이름인 `engine.${other}.svc.cluster.local`을 적어야 합니다. 다른 이름은 `kube-system`의 ConfigMap `coredns`에 있는 Corefile에 `hosts` 블록으로 추가합니다. 이 블록에 `fallthrough`가 없으면 CoreDNS가 다른 이름에 응답하지 않습니다."
     checks:
       - id: alias
         title: {en: The short name is an alias of the other Service, ko: 짧은 이름이 다른 Service의 별칭이다}

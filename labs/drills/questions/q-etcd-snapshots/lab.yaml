@@ -29,9 +29,6 @@ setup:
 tasks:
   - id: question
     title: {en: etcd snapshots, ko: etcd 스냅샷}
-    explanation:
-      en: "`etcdctl snapshot save` needs the endpoint and the three TLS files that etcd's manifest names. `etcdutl snapshot restore --data-dir` only writes a new directory. The cluster changes when you point the `hostPath` of the volume `etcd-data` in `/etc/kubernetes/manifests/etcd.yaml` to it."
-      ko: "`etcdctl snapshot save`에는 etcd의 매니페스트에 나오는 엔드포인트와 TLS 파일 세 개가 필요합니다. `etcdutl snapshot restore --data-dir` 명령은 새 디렉터리를 만들 뿐입니다. `/etc/kubernetes/manifests/etcd.yaml`에서 `etcd-data` 볼륨의 `hostPath`를 그 디렉터리로 바꿔야 클러스터에 반영됩니다."
     checks:
       - id: saved
         title: {en: The new snapshot has the state from before the restore, ko: 새 스냅샷에 복원 전의 상태가 들어 있다}

@@ -37,9 +37,6 @@ tasks:
   - id: question
     title: {en: A log in a file, ko: 파일에 쓰는 로그}
     mayChange: ["deployment/${app} -n ${ns}"]
-    explanation:
-      en: "The command of `main` names the file, `/var/log/${app}/${file}.log`. Containers do not see each other's files, so mount one `emptyDir` volume in both, in `main` at that directory. Let the new container run `tail -F` on the file. Unlike `-f`, it waits for a file that does not exist yet."
-      ko: "`main`의 명령을 보면 파일은 `/var/log/${app}/${file}.log`입니다. 컨테이너끼리는 서로의 파일을 볼 수 없으므로 `emptyDir` 볼륨 하나를 양쪽에 마운트하되, `main`에서는 그 디렉터리에 마운트합니다. 새 컨테이너에서는 이 파일에 `tail -F`를 실행합니다. `-f`와 달리 아직 없는 파일도 기다립니다."
     checks:
       - id: command
         title: {en: The application's command is unchanged, ko: 애플리케이션의 명령이 그대로이다}

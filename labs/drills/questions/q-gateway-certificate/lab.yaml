@@ -64,9 +64,6 @@ tasks:
   - id: question
     title: {en: HTTPS for a Gateway, ko: Gateway에 HTTPS 추가하기}
     mayChange: ["Gateway/edge -n ${ns}", "HTTPRoute/${app} -n ${ns}"]
-    explanation:
-      en: "Decode `tls.crt` of each Secret, and read its name with `openssl x509 -noout -subject`. The right one is `certificate-${good}`. Add a listener with the protocol `HTTPS` and that Secret in `tls.certificateRefs`. The route's `sectionName` attaches it only to the old listener, so remove that field or add a second parent."
-      ko: "각 Secret의 `tls.crt`를 디코딩해 `openssl x509 -noout -subject`로 이름을 확인합니다. 맞는 것은 `certificate-${good}`입니다. 프로토콜이 `HTTPS`인 리스너를 추가하고 `tls.certificateRefs`에 이 Secret을 적습니다. 라우트는 `sectionName` 때문에 기존 리스너에만 연결되므로, 이 필드를 지우거나 부모를 하나 더 추가하세요."
     checks:
       - id: certificate
         title: {en: The Gateway presents the host's certificate, ko: Gateway가 그 호스트의 인증서를 제시한다}

@@ -28,9 +28,6 @@ tasks:
   - id: question
     title: {en: A host and its paths, ko: 호스트와 경로}
     mayChange: []
-    explanation:
-      en: "Write one rule for the host, with two paths of the type `Prefix`. `kubectl create ingress` makes a path `Exact` unless it ends with `*`. A backend names the port of the Service, which for `${app}` is ${port}, not the port of the container."
-      ko: "호스트에 대한 규칙 하나에 `Prefix` 타입의 경로 두 개를 적습니다. `kubectl create ingress`는 `*`로 끝나지 않는 경로를 `Exact`로 만듭니다. 백엔드에는 컨테이너의 포트가 아니라 Service의 포트를 적으며, `${app}` Service의 포트는 ${port}입니다."
     checks:
       - id: path
         title: {en: The path and everything below it lead to the application, ko: 경로와 그 하위 경로가 애플리케이션으로 연결된다}

@@ -29,9 +29,6 @@ tasks:
   - id: question
     title: {en: Incoming traffic, ko: 들어오는 트래픽}
     mayChange: ["namespaces .metadata.labels"]
-    explanation:
-      en: "Put `namespaceSelector` and `podSelector` into the same item of `from`, so that both must match. As two items, each with its own dash, either one is enough. Every namespace has the label `kubernetes.io/metadata.name`, by which you can select it."
-      ko: "`namespaceSelector`와 `podSelector`를 `from`의 같은 항목에 적어야 두 조건을 모두 요구합니다. 각각 대시를 붙여 두 항목으로 적으면 하나만 맞아도 허용됩니다. 네임스페이스는 항상 붙어 있는 `kubernetes.io/metadata.name` 레이블로 선택할 수 있습니다."
     checks:
       - id: restricted
         title: {en: "The permitted client connects, and a stranger does not", ko: 허용된 클라이언트는 접속하고 외부인은 접속하지 못한다}

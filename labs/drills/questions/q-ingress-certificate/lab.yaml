@@ -53,9 +53,6 @@ tasks:
   - id: question
     title: {en: HTTPS for an Ingress, ko: Ingress에 HTTPS 추가하기}
     mayChange: ["ingress/${app} -n ${ns}"]
-    explanation:
-      en: "`kubectl create secret tls` takes `--cert` and `--key`. The Secret must be in the namespace of the Ingress. Then add an entry to `spec.tls`, with the host in `hosts` and the Secret in `secretName`. If the controller does not find the Secret, it presents its own certificate, which clients refuse."
-      ko: "`kubectl create secret tls`에 `--cert`와 `--key`를 줍니다. Secret은 Ingress와 같은 네임스페이스에 있어야 합니다. 그다음 `spec.tls`에 항목을 추가해 `hosts`에 호스트를, `secretName`에 Secret을 적습니다. 컨트롤러는 Secret을 찾지 못하면 자체 인증서를 제시하고, 클라이언트는 이를 거부합니다."
     checks:
       - id: secret
         title: {en: The TLS Secret exists, ko: TLS Secret이 있다}

@@ -32,9 +32,6 @@ tasks:
   - id: question
     title: {en: From an Ingress to a Gateway, ko: Ingress에서 Gateway로}
     mayChange: ["ingress/site -n ${ns}"]
-    explanation:
-      en: "The route names the Gateway in `parentRefs`, and the host in `hostnames`. Each path of the Ingress becomes a match: `Prefix` is called `PathPrefix` there, and `/status` must stay `Exact`. A backend needs the port of its Service, which for `${app}` is ${port}."
-      ko: "라우트의 `parentRefs`에 Gateway를, `hostnames`에 호스트를 적습니다. Ingress의 경로는 각각 매치 하나가 됩니다. `Prefix`는 여기서 `PathPrefix`라고 쓰고, `/status`는 그대로 `Exact`여야 합니다. 백엔드에는 Service의 포트를 적으며, `${app}` Service의 포트는 ${port}입니다."
     checks:
       - id: served
         title: {en: The Gateway serves the host through the route, ko: Gateway가 라우트를 통해 호스트의 요청을 처리한다}

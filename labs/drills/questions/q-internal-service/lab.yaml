@@ -49,9 +49,6 @@ tasks:
   - id: question
     title: {en: An internal Service, ko: 내부 Service}
     mayChange: []
-    explanation:
-      en: "A Service with two ports needs a name for each, and `targetPort` can be the name of the container's port. The label `app=${app}` alone also selects the preview's pod, so the selector needs `track=${track}`, too. `kubectl get endpointslices` shows which pods a Service has selected."
-      ko: "포트가 두 개인 Service는 포트마다 이름이 있어야 하고, `targetPort`에는 컨테이너 포트의 이름을 쓸 수 있습니다. `app=${app}` 레이블만으로는 preview의 Pod도 선택되므로 셀렉터에 `track=${track}` 레이블도 넣어야 합니다. Service가 선택한 Pod는 `kubectl get endpointslices`로 확인합니다."
     checks:
       - id: web
         title: {en: Port 80 of the internal Service leads to the web port, ko: 내부 Service의 80번 포트가 web 포트로 연결된다}

@@ -63,9 +63,6 @@ setup:
 tasks:
   - id: question
     title: {en: A deleted claim, ko: 삭제된 클레임}
-    explanation:
-      en: "The CLAIM column of `kubectl get pv` shows that `${volume}` belonged to this namespace. A `Released` volume still refers to the UID of the deleted claim, so no new claim can bind to it. Remove `spec.claimRef`, or only its `uid`, and create a claim with the volume's class, access mode and size."
-      ko: "`kubectl get pv`의 CLAIM 열을 보면 이 네임스페이스에서 쓰던 볼륨은 `${volume}`입니다. `Released` 볼륨은 삭제된 클레임의 UID를 계속 가리키므로 새 클레임이 바인딩되지 않습니다. `spec.claimRef`나 그 안의 `uid`를 지우고, 볼륨과 클래스, 접근 모드, 크기가 같은 클레임을 만드세요."
     checks:
       - id: bound
         title: {en: The claim exists again and is bound, ko: 클레임이 다시 생겼고 바인딩되었다}

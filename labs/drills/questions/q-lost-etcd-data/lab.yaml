@@ -41,9 +41,6 @@ setup:
 tasks:
   - id: question
     title: {en: etcd has lost its data, ko: 데이터를 잃은 etcd}
-    explanation:
-      en: "`etcdutl snapshot status` shows the revision of each snapshot, and the highest one is the latest. Restore it with `--data-dir /var/lib/etcd`, the directory that the manifest mounts. Only then move the manifest back to `/etc/kubernetes/manifests`; otherwise etcd starts with an empty store."
-      ko: "`etcdutl snapshot status`에 스냅샷의 리비전이 나오며, 리비전이 가장 큰 것이 최신입니다. 매니페스트가 마운트하는 디렉터리에 맞춰 `--data-dir /var/lib/etcd`로 복원합니다. 매니페스트는 복원을 마친 뒤에 `/etc/kubernetes/manifests`로 되돌리세요. 먼저 되돌리면 etcd가 빈 저장소로 시작합니다."
     checks:
       - id: restored
         title: {en: The cluster runs with restored data, ko: 클러스터가 복원된 데이터로 동작한다}

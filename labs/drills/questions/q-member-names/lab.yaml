@@ -35,9 +35,6 @@ tasks:
   - id: question
     title: {en: A name for each member, ko: 멤버마다 이름 붙이기}
     mayChange: []
-    explanation:
-      en: "The Service must have the name in the StatefulSet's `serviceName`, here `${service}`, and select its pods. `clusterIP: None` makes it headless, and `publishNotReadyAddresses: true` includes pods that are not ready. A pod's name is then `POD.SERVICE.NAMESPACE.svc.cluster.local`."
-      ko: "Service의 이름은 StatefulSet의 `serviceName`과 같은 이름(`${service}`)이어야 하고, 셀렉터는 그 Pod를 선택해야 합니다. `clusterIP: None`으로 헤드리스 Service를 만들고, `publishNotReadyAddresses: true`로 준비되지 않은 Pod도 포함합니다. 그러면 Pod의 이름은 `POD.SERVICE.NAMESPACE.svc.cluster.local`이 됩니다."
     checks:
       - id: names
         title: {en: A Service without a cluster IP gives each pod its name, ko: 클러스터 IP가 없는 Service가 각 Pod에 이름을 준다}

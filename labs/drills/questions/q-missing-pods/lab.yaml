@@ -40,9 +40,6 @@ tasks:
   - id: question
     title: {en: A Deployment that does not start, ko: 시작되지 않는 Deployment}
     mayChange: []
-    explanation:
-      en: "A Deployment without a ReplicaSet points to the controller manager, and pending pods without events to the scheduler. Here it was `${component}`. If its pod in `kube-system` crashes, the log names the wrong flag or path in its manifest. If it has no pod, its manifest is not in `/etc/kubernetes/manifests`."
-      ko: "Deployment에 ReplicaSet이 없으면 컨트롤러 매니저를, Pod가 이벤트 없이 대기 중이면 스케줄러를 의심합니다. 이번에는 `${component}`입니다. `kube-system`에서 그 Pod가 계속 종료된다면 매니페스트의 잘못된 플래그나 경로가 로그에 나옵니다. Pod가 아예 없다면 매니페스트가 `/etc/kubernetes/manifests`에 없는 것입니다."
     checks:
       - id: component
         title: {en: The component that was not running, ko: 실행되지 않던 컴포넌트}

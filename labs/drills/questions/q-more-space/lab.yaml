@@ -45,9 +45,6 @@ setup:
 tasks:
   - id: question
     title: {en: More space, ko: 용량 늘리기}
-    explanation:
-      en: "The pod template leads from the mount `/data` to the claim `${claim}`. The API server refuses to resize it until its StorageClass has `allowVolumeExpansion: true`. Set that first, and then raise `spec.resources.requests.storage` in the claim, not the capacity of the volume."
-      ko: "Pod 템플릿에서 `/data` 마운트를 따라가면 `${claim}` 클레임이 나옵니다. StorageClass에 `allowVolumeExpansion: true`가 없으면 API 서버가 크기 변경을 거부합니다. 이 값을 먼저 설정한 다음, 볼륨의 용량이 아니라 클레임의 `spec.resources.requests.storage`를 늘리세요."
     checks:
       - id: same
         title: {en: The claim was not replaced, ko: 클레임을 새로 만들지 않았다}

@@ -21,9 +21,6 @@ setup:
 tasks:
   - id: question
     title: {en: A namespace's resources, ko: 네임스페이스의 리소스}
-    explanation:
-      en: "A LimitRange sets the request with `defaultRequest` and the limit with `default`. `kubectl create quota` takes `--hard=pods=${pods},requests.cpu=2`. Defaults apply only when a pod is created, so the existing pods must be replaced, for example with `kubectl rollout restart`."
-      ko: "LimitRange의 `defaultRequest`로 요청량을, `default`로 상한을 정합니다. 쿼터는 `kubectl create quota`에 `--hard=pods=${pods},requests.cpu=2`를 지정해 만듭니다. 기본값은 Pod를 만들 때만 적용되므로 기존 Pod는 `kubectl rollout restart` 등으로 교체해야 합니다."
     checks:
       - id: defaults
         title: {en: A new container gets the default resources, ko: 새 컨테이너에 기본 리소스가 적용된다}

@@ -47,9 +47,6 @@ tasks:
   - id: question
     title: {en: A new node, ko: 새 노드}
     mayChange: [nodes]
-    explanation:
-      en: "On `controlplane`, `kubeadm token create --print-join-command` prints the command for `node02`. Its preflight checks name the obstacle: a file of the other cluster, which `kubeadm reset` removes, or a containerd that you must start. The Deployment's node selector then needs the label `pool=${pool}` on the new node."
-      ko: "`controlplane`에서 `kubeadm token create --print-join-command`를 실행하면 `node02`에서 실행할 명령이 나옵니다. 무엇이 문제인지는 사전 검사가 알려 줍니다. 다른 클러스터의 파일이 남아 있으면 `kubeadm reset`으로 지우고, containerd가 멈춰 있으면 시작하세요. 그다음 Deployment의 노드 셀렉터에 맞게 새 노드에 `pool=${pool}` 레이블을 붙입니다."
     checks:
       - id: joined
         title: {en: "node02 is a node of the cluster, and is ready", ko: node02가 클러스터의 노드이고 Ready 상태이다}

@@ -35,9 +35,6 @@ setup:
 tasks:
   - id: question
     title: {en: A new overlay, ko: 새 오버레이}
-    explanation:
-      en: "The overlay's `kustomization.yaml` lists `../../base` under `resources`. `namespace`, `namePrefix`, `replicas` and `images` are fields of that file, and the limit needs an entry in `patches`. Preview the result with `kubectl kustomize`, and apply it with `kubectl apply -k`."
-      ko: "오버레이의 `kustomization.yaml`에서 `resources`에 `../../base`를 적습니다. `namespace`, `namePrefix`, `replicas`, `images`는 이 파일의 필드이고, 메모리 제한은 `patches`에 항목을 추가해야 합니다. 결과는 `kubectl kustomize`로 미리 보고 `kubectl apply -k`로 적용합니다."
     checks:
       - id: base
         title: {en: The base is unchanged, ko: 베이스를 바꾸지 않았다}

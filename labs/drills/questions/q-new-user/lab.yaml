@@ -25,9 +25,6 @@ setup:
 tasks:
   - id: question
     title: {en: A new user, ko: 새 사용자}
-    explanation:
-      en: "The request needs the file in base64 on one line, the signer `kubernetes.io/kube-apiserver-client`, the usage `client auth` and `expirationSeconds`. After `kubectl certificate approve`, decode `status.certificate`. The user's name is the certificate's common name, `${user}-${number}`, not the name of the file or of the request."
-      ko: "요청에는 base64로 인코딩해 한 줄로 만든 파일 내용, 서명자 `kubernetes.io/kube-apiserver-client`, 용도 `client auth`, `expirationSeconds`가 필요합니다. `kubectl certificate approve`로 승인한 뒤 `status.certificate`를 디코딩하세요. 사용자 이름은 파일이나 요청의 이름이 아니라 인증서의 CN인 `${user}-${number}`입니다."
     checks:
       - id: issued
         title: {en: The cluster has issued the certificate, ko: 클러스터가 인증서를 발급했다}
@@ -40,8 +37,8 @@ tasks:
         title: {en: The file has the user's certificate, ko: 파일에 사용자의 인증서가 있다}
         points: 1
         after: [issued]
-        # Work of release 0.2.0 is replayed with another authority, so a certificate from the workstation would not verify.
-        waivedFor: ["8bd693b7a3a052ed"]
+        # Waived in lab.lock: work of release 0.2.0 is replayed with another authority, so a certificate from the workstation
+        # would not verify.
         exec:
           in: node/controlplane
           command: openssl verify -CAfile /etc/kubernetes/pki/ca.crt /root/${user}.crt && openssl x509 -in /root/${user}.crt -noout -subject

@@ -20,9 +20,6 @@ setup:
 tasks:
   - id: question
     title: {en: A nightly job, ko: 야간 작업}
-    explanation:
-      en: "The schedule is `${minute} ${hour} * * *`, with the minute first. `concurrencyPolicy: Forbid` and `successfulJobsHistoryLimit` belong to the CronJob, but `activeDeadlineSeconds` belongs in `jobTemplate.spec`: in the pod template, it would limit each pod instead. `kubectl create job --from=cronjob/${job}` starts a run by hand."
-      ko: "스케줄은 분을 먼저 적어 `${minute} ${hour} * * *`입니다. `concurrencyPolicy: Forbid`와 `successfulJobsHistoryLimit`은 CronJob에 적지만 `activeDeadlineSeconds`는 `jobTemplate.spec`에 적습니다. Pod 템플릿에 적으면 Job이 아니라 각 Pod의 시간을 제한합니다. 수동 실행은 `kubectl create job --from=cronjob/${job}` 명령으로 합니다."
     checks:
       - id: schedule
         title: {en: The CronJob runs the image at the required time, ko: CronJob이 요구한 시각에 이미지를 실행한다}

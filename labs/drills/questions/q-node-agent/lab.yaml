@@ -18,9 +18,6 @@ tasks:
   - id: question
     title: {en: An agent on every node, ko: 모든 노드의 에이전트}
     mayChange: []
-    explanation:
-      en: "kubectl has no generator for a DaemonSet, so write the manifest, with a `hostPath` volume and `readOnly: true` on its mount. The control plane node has the taint `node-role.kubernetes.io/control-plane`. Without a toleration for it, the DaemonSet looks healthy but leaves that node out."
-      ko: "kubectl에는 DaemonSet을 생성하는 명령이 없으므로 매니페스트를 작성하고, `hostPath` 볼륨을 `readOnly: true`로 마운트합니다. 컨트롤 플레인 노드에는 `node-role.kubernetes.io/control-plane` 테인트가 있습니다. 톨러레이션이 없으면 DaemonSet은 정상으로 보이지만 그 노드에서는 실행되지 않습니다."
     checks:
       - id: worker
         title: {en: The DaemonSet runs on the worker, ko: DaemonSet이 워커에서 실행된다}

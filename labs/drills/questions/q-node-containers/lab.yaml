@@ -42,9 +42,6 @@ setup:
 tasks:
   - id: question
     title: {en: Without the API server, ko: API 서버 없이 조사하기}
-    explanation:
-      en: "The container runtime answers without the API server. On each node, `crictl ps` lists the containers with their pods. Several pods have containers of the same names, so take the IDs from the lines of `${app}`, and pass them to `crictl logs` and `crictl inspect`. The logs are also in `/var/log/pods`."
-      ko: "컨테이너 런타임은 API 서버가 없어도 응답합니다. 각 노드에서 `crictl ps`를 실행하면 컨테이너와 그 Pod가 나옵니다. 여러 Pod에 같은 이름의 컨테이너가 있으므로 `${app}` Pod의 줄에서 ID를 찾아 `crictl logs`와 `crictl inspect`에 넘기세요. 로그는 `/var/log/pods`에도 있습니다."
     checks:
       - id: node
         title: {en: The node of the pod, ko: Pod가 있는 노드}

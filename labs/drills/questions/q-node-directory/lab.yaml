@@ -24,9 +24,6 @@ setup:
 tasks:
   - id: question
     title: {en: A directory on a node, ko: 노드의 디렉터리}
-    explanation:
-      en: "A `local` volume needs a `nodeAffinity` that selects its node, for example by the label `kubernetes.io/hostname`. The claim binds only if it names the same class and access mode, and asks for no more than the volume has. No StorageClass object is needed for that."
-      ko: "`local` 볼륨에는 `kubernetes.io/hostname` 레이블 등으로 노드를 선택하는 `nodeAffinity`가 필요합니다. 클레임은 클래스와 접근 모드가 같고 요청한 크기가 볼륨보다 크지 않아야 바인딩됩니다. 이때 StorageClass 오브젝트는 없어도 됩니다."
     checks:
       - id: volume
         title: {en: "The volume has the required directory, size, mode and class", ko: "볼륨의 디렉터리, 크기, 접근 모드, 클래스가 맞다"}

@@ -61,9 +61,6 @@ tasks:
   - id: question
     title: {en: A node that is not ready, ko: 준비되지 않은 노드}
     mayChange: [nodes]
-    explanation:
-      en: "On `${node}`, `journalctl -u kubelet` names the mistake: a wrong path in `/var/lib/kubelet/config.yaml`, a wrong port in `/etc/kubernetes/kubelet.conf`, or an unknown flag in `/etc/default/kubelet`. Correct it, and restart the kubelet. The node is also still cordoned, so the pod waits until you run `kubectl uncordon`."
-      ko: "`${node}`에서 `journalctl -u kubelet`을 보면 원인이 나옵니다. `/var/lib/kubelet/config.yaml`의 잘못된 경로, `/etc/kubernetes/kubelet.conf`의 잘못된 포트, `/etc/default/kubelet`의 알 수 없는 플래그 중 하나입니다. 이를 고치고 kubelet을 재시작하세요. 노드가 cordon되어 있기도 하므로 `kubectl uncordon`을 실행해야 Pod가 배치됩니다."
     checks:
       - id: ready
         title: {en: The node is ready, ko: 노드가 Ready 상태이다}

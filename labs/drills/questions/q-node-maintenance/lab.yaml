@@ -42,9 +42,6 @@ setup:
 tasks:
   - id: question
     title: {en: Node maintenance, ko: 노드 점검}
-    explanation:
-      en: "The other worker is cordoned, so uncordon it first: otherwise the evicted pods have nowhere to go, and the disruption budget blocks the drain. `kubectl drain` needs `--ignore-daemonsets`, `--delete-emptydir-data` and, for the pod without a controller, `--force`. Deleting pods or using `--disable-eviction` bypasses the budget."
-      ko: "다른 워커가 cordon되어 있으므로 먼저 uncordon해야 합니다. 그러지 않으면 축출된 Pod가 갈 곳이 없어 PodDisruptionBudget이 drain을 막습니다. `kubectl drain`에는 `--ignore-daemonsets`와 `--delete-emptydir-data`가 필요하고, 컨트롤러가 없는 Pod 때문에 `--force`도 필요합니다. Pod를 직접 삭제하거나 `--disable-eviction`을 쓰면 PodDisruptionBudget을 우회하게 됩니다."
     checks:
       - id: lost
         title: {en: The pod that nothing replaces, ko: 다시 만들어지지 않는 Pod}

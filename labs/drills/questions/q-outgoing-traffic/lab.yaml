@@ -27,9 +27,6 @@ tasks:
   - id: question
     title: {en: Outgoing traffic, ko: 나가는 트래픽}
     mayChange: ["namespaces .metadata.labels"]
-    explanation:
-      en: "A policy sees pods and their ports, not Services, so allow the label `tier=${tier}` and the target port 7000 instead of port 80. An egress policy also blocks DNS. Add a second rule for port 53, over UDP and TCP, or the name does not resolve."
-      ko: "정책은 Service가 아니라 Pod와 그 포트에 적용되므로, 80번 포트 대신 `tier=${tier}` 레이블과 대상 포트 7000을 허용합니다. 이그레스 정책은 DNS도 막습니다. UDP와 TCP 53번 포트를 허용하는 규칙을 추가하지 않으면 이름을 조회할 수 없습니다."
     checks:
       - id: restricted
         title: {en: "The pod reaches the Service's pods, and no others", ko: Pod가 Service의 Pod에만 접속한다}

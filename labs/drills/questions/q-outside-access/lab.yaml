@@ -22,9 +22,6 @@ tasks:
   - id: question
     title: {en: Access from outside, ko: 외부에서 접속하기}
     mayChange: ["service/${app} -n ${ns}"]
-    explanation:
-      en: "Set `type: NodePort`, and add `nodePort: ${port}` to the existing port; otherwise Kubernetes picks a number. `externalTrafficPolicy: Local` preserves the source address. `sessionAffinity: ClientIP` takes its timeout from `sessionAffinityConfig.clientIP.timeoutSeconds`."
-      ko: "`type: NodePort`로 바꾸고 기존 포트에 `nodePort: ${port}` 설정을 추가합니다. 지정하지 않으면 쿠버네티스가 번호를 고릅니다. 출발지 주소는 `externalTrafficPolicy: Local`로 보존합니다. `sessionAffinity: ClientIP`의 타임아웃은 `sessionAffinityConfig.clientIP.timeoutSeconds`에 적습니다."
     checks:
       - id: open
         title: {en: The application answers on the node port, ko: 애플리케이션이 노드 포트에서 응답한다}

@@ -98,9 +98,6 @@ setup:
 tasks:
   - id: question
     title: {en: An overlay that does not build, ko: 빌드되지 않는 오버레이}
-    explanation:
-      en: "The overlay has two mistakes. `kubectl kustomize` reports the first: a wrong path to the base, or a patch whose name matches no object. The second shows only in the output. An entry in `images` must name the image, not the container, and a generator keeps the base's keys only with `behavior: merge`."
-      ko: "오버레이에 잘못된 곳이 두 군데 있습니다. 첫째는 `kubectl kustomize`가 알려 주며, 베이스 경로가 틀렸거나 패치의 이름에 맞는 오브젝트가 없는 것입니다. 둘째는 출력을 봐야 알 수 있습니다. `images` 항목에는 컨테이너가 아니라 이미지의 이름을 적어야 하고, 제너레이터는 `behavior: merge`일 때만 베이스의 키를 유지합니다."
     checks:
       - id: base
         title: {en: The base is unchanged, ko: 베이스를 바꾸지 않았다}

@@ -31,9 +31,6 @@ tasks:
   - id: question
     title: {en: Pod priority, ko: Pod 우선순위}
     mayChange: ["deployment/${app} -n ${ns}"]
-    explanation:
-      en: "Read the pod's `spec.priority`, and create the class with `--value=${value}` and `--preemption-policy=Never`. Then set `priorityClassName` in the Deployment's pod template. The value and the policy cannot be changed later, so to correct them, delete the class and create it again."
-      ko: "Pod의 `spec.priority`를 확인하고 `--value=${value}`, `--preemption-policy=Never` 플래그로 클래스를 만듭니다. 그다음 Deployment의 Pod 템플릿에 `priorityClassName`을 설정합니다. 값과 정책은 나중에 바꿀 수 없으므로, 고치려면 클래스를 삭제하고 다시 만들어야 합니다."
     checks:
       - id: value
         title: {en: "The class has the required value, and is not the default", ko: 클래스의 값이 맞고 기본 클래스가 아니다}

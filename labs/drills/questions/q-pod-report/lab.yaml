@@ -43,9 +43,6 @@ setup:
 tasks:
   - id: question
     title: {en: A report on pods, ko: Pod 보고서}
-    explanation:
-      en: "Select the pods with `--field-selector spec.serviceAccountName=${account}` or a JSONPath filter, and print them with `-o custom-columns` and `--no-headers`. A plain `grep` also matches the account `${account}-v2`. When you compare the requests, mind their units: `1Gi` is more than `900Mi`."
-      ko: "`--field-selector spec.serviceAccountName=${account}` 플래그나 JSONPath 필터로 Pod를 고르고, `-o custom-columns`와 `--no-headers`로 출력합니다. 단순한 `grep`에는 `${account}-v2` 어카운트도 걸립니다. 요청량을 비교할 때는 단위에 주의하세요. `1Gi`는 `900Mi`보다 큽니다."
     checks:
       - id: pods
         title: {en: The file names exactly the account's pods, ko: 파일에 그 어카운트의 Pod만 모두 있다}

@@ -39,9 +39,6 @@ tasks:
   - id: question
     title: {en: Requests that are refused, ko: 거부되는 요청}
     mayChange: []
-    explanation:
-      en: "The error names all that you need: the service account `${account}` in `${ns}`, the verb `list`, the resource with its API group, and the namespace `${other}`. The Role and the RoleBinding belong in that namespace, not in the account's. Test them with `kubectl auth can-i --as`."
-      ko: "필요한 정보는 오류 메시지에 모두 나옵니다. `${ns}`의 `${account}` 서비스 어카운트, 동사 `list`, 리소스와 API 그룹, 네임스페이스 `${other}`입니다. Role과 RoleBinding은 어카운트의 네임스페이스가 아니라 요청 대상 네임스페이스에 만듭니다. `kubectl auth can-i --as`로 테스트하세요."
     checks:
       - id: allowed
         title: {en: The application may make its request, ko: 애플리케이션의 요청이 허용된다}

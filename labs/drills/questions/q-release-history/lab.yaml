@@ -31,9 +31,6 @@ setup:
 tasks:
   - id: question
     title: {en: Release history, ko: 릴리스 이력}
-    explanation:
-      en: "`kubectl rollout history --revision=N` shows the pod template of each revision, and `kubectl rollout undo --to-revision=${last}` returns to the right one. Without that flag, undo goes back only one revision. The limits are `maxSurge` and `maxUnavailable` in `spec.strategy.rollingUpdate`."
-      ko: "`kubectl rollout history --revision=N`으로 각 리비전의 Pod 템플릿을 확인하고, `kubectl rollout undo --to-revision=${last}` 명령으로 되돌립니다. 이 플래그가 없으면 직전 리비전으로만 돌아갑니다. 한도는 `spec.strategy.rollingUpdate`의 `maxSurge`와 `maxUnavailable`입니다."
     checks:
       - id: revision
         title: {en: The number of the revision, ko: 리비전 번호}

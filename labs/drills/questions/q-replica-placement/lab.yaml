@@ -22,9 +22,6 @@ tasks:
   - id: question
     title: {en: Replica placement, ko: 레플리카 배치}
     mayChange: []
-    explanation:
-      en: "Use a required node affinity with the operator `In`, and a required pod anti-affinity for the pods' own label with the topology key `kubernetes.io/hostname`. Preferred rules are not enforced. A topology spread constraint with only `maxSkew: 1` still lets a third pod share a node."
-      ko: "`In` 연산자를 쓰는 필수 노드 어피니티와, 자기 Pod의 레이블을 대상으로 하고 토폴로지 키가 `kubernetes.io/hostname`인 필수 Pod 안티어피니티를 씁니다. preferred 규칙은 강제되지 않습니다. `maxSkew: 1`만 지정한 토폴로지 분배 제약 조건으로는 세 번째 Pod가 같은 노드에 배치되는 것을 막지 못합니다."
     checks:
       - id: runs
         title: {en: The Deployment runs two pods, ko: Deployment가 Pod 두 개를 실행한다}

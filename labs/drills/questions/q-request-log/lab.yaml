@@ -55,9 +55,6 @@ setup:
 tasks:
   - id: question
     title: {en: A request log, ko: 요청 로그}
-    explanation:
-      en: "The pod has two containers, and `kubectl logs` shows only the first unless you pass `-c proxy` or `--all-containers`. Filter for `status=${status}`, because the number alone also occurs in other fields. The locked account is in the log of `server`."
-      ko: "이 Pod에는 컨테이너가 두 개 있고, `-c proxy`나 `--all-containers`를 지정하지 않으면 `kubectl logs`는 첫 번째 컨테이너만 보여 줍니다. 같은 숫자가 다른 필드에도 나오므로 `status=${status}` 문자열로 걸러야 합니다. 잠긴 계정은 `server`의 로그에 있습니다."
     checks:
       - id: complete
         title: {en: The file has every line with that status, ko: 파일에 그 상태 코드의 줄이 모두 있다}

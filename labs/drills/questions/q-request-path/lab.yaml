@@ -54,9 +54,6 @@ setup:
 tasks:
   - id: question
     title: {en: The path of a request, ko: 요청의 경로}
-    explanation:
-      en: "Among the rules for the host, the longest matching path wins. `/${path}/v2` has the type `Exact` and does not match, so the prefix `/${path}` applies; `kubectl describe` does not show the types, but `-o yaml` does. The Service's selector leads to the pods, and its EndpointSlice shows their port."
-      ko: "호스트의 규칙 중 일치하는 가장 긴 경로가 선택됩니다. `/${path}/v2`는 `Exact` 타입이어서 일치하지 않으므로 `/${path}` 접두사가 적용됩니다. 타입은 `kubectl describe`에는 나오지 않고 `-o yaml`에 나옵니다. Pod는 Service의 셀렉터로 찾고, 포트는 EndpointSlice에서 확인합니다."
     checks:
       - id: service
         title: {en: The Service that gets the request, ko: 요청을 받는 Service}

@@ -18,9 +18,6 @@ setup:
 tasks:
   - id: question
     title: {en: A reserved node, ko: 전용 노드}
-    explanation:
-      en: "Taint the node with `team=${team}:NoSchedule`, and give the pods a matching toleration. A toleration only allows the node, so the pods can still go elsewhere. They also need a node selector or a required node affinity, for example for the label `kubernetes.io/hostname`."
-      ko: "노드에 `team=${team}:NoSchedule` 테인트를 추가하고 Pod에 맞는 톨러레이션을 줍니다. 톨러레이션은 그 노드를 허용할 뿐이어서 Pod가 다른 노드로 갈 수도 있습니다. `kubernetes.io/hostname` 같은 레이블에 대한 노드 셀렉터나 필수 노드 어피니티도 필요합니다."
     checks:
       - id: taint
         title: {en: The node has the taint, ko: 노드에 테인트가 있다}

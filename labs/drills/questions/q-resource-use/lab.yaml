@@ -51,9 +51,6 @@ setup:
 tasks:
   - id: question
     title: {en: Resource use, ko: 리소스 사용량}
-    explanation:
-      en: "`kubectl top pods -A -l team=${team} --sort-by=memory` ranks the team's pods. Without the selector, a pod of another team comes first. `kubectl top pod --containers` splits a pod's usage, and `kubectl top nodes` compares the nodes."
-      ko: "`kubectl top pods -A -l team=${team} --sort-by=memory`로 팀의 Pod를 정렬합니다. 셀렉터를 빠뜨리면 다른 Pod가 맨 위에 나옵니다. 컨테이너별 사용량은 `kubectl top pod --containers`로, 노드별 사용량은 `kubectl top nodes`로 확인합니다."
     checks:
       - id: pod
         title: {en: The team's pod that uses the most memory, ko: 팀의 Pod 중 메모리를 가장 많이 쓰는 것}

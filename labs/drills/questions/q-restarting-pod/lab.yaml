@@ -53,9 +53,6 @@ setup:
 tasks:
   - id: question
     title: {en: A pod that keeps restarting, ko: 계속 재시작되는 Pod}
-    explanation:
-      en: "`kubectl describe pod line-${pod}` shows each container's restart count, and the exit code under \"Last State\". Read that container's log with `-c ${container}`. While it is running again, only `--previous` shows the fatal error; the warning in the other logs is harmless."
-      ko: "`kubectl describe pod line-${pod}` 명령의 출력에 컨테이너별 재시작 횟수가 나오고, \"Last State\"에 종료 코드가 나옵니다. 그 컨테이너의 로그는 `-c ${container}` 플래그로 읽습니다. 컨테이너가 다시 실행 중일 때는 `--previous`를 붙여야 치명적 오류가 보이며, 다른 로그의 경고는 원인이 아닙니다."
     checks:
       - id: container
         title: {en: The container that fails, ko: 실패하는 컨테이너}

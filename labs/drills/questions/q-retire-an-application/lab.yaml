@@ -50,9 +50,6 @@ setup:
 tasks:
   - id: question
     title: {en: Retiring an application, ko: 애플리케이션 정리}
-    explanation:
-      en: "Both volumes have the reclaim policy `Delete`, so they disappear with their claims. Before you delete anything, follow `/records` to the claim `${kept}`, and set `persistentVolumeReclaimPolicy: Retain` on its volume. A StorageClass's policy applies only to new volumes."
-      ko: "두 볼륨 모두 반환 정책이 `Delete`여서 클레임과 함께 없어집니다. 삭제하기 전에 `/records`에 마운트된 `${kept}` 클레임을 찾아, 그 볼륨에 `persistentVolumeReclaimPolicy: Retain`을 설정하세요. StorageClass의 정책은 새 볼륨에만 적용됩니다."
     checks:
       - id: removed
         title: {en: The Deployment and its claims are gone, ko: Deployment와 클레임이 없어졌다}

@@ -20,9 +20,6 @@ setup:
 tasks:
   - id: question
     title: {en: A second container, ko: 두 번째 컨테이너}
-    explanation:
-      en: "A container that starts first and keeps running is a sidecar: an entry in `initContainers` with `restartPolicy: Always`. Without that policy, the pod waits forever for the script to end. Mount the same `emptyDir` in both containers, each at its own path."
-      ko: "먼저 시작해서 계속 실행되는 컨테이너는 사이드카이며, `initContainers`에 `restartPolicy: Always`와 함께 적습니다. 이 정책이 없으면 Pod는 스크립트가 끝나기를 계속 기다립니다. 같은 `emptyDir`를 두 컨테이너에 각자의 경로로 마운트하세요."
     checks:
       - id: added
         title: {en: The pod runs with the second container, ko: Pod가 두 번째 컨테이너와 함께 실행된다}

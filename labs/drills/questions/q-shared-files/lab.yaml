@@ -41,9 +41,6 @@ tasks:
   - id: question
     title: {en: Shared files, ko: 파일 공유}
     mayChange: ["deployments -n ${ns}"]
-    explanation:
-      en: "Only `${class}-2` is large enough and has `ReadWriteMany`, so the claim needs that mode and `storageClassName: ${class}`. Without the class, it stays `Pending`. An access mode does not protect the files from `site`: set `readOnly: true` on its mount."
-      ko: "크기가 충분하고 `ReadWriteMany`를 지원하는 볼륨은 `${class}-2`뿐이므로, 클레임에 이 접근 모드와 `storageClassName: ${class}` 설정이 필요합니다. 클래스를 빠뜨리면 `Pending` 상태로 남습니다. 접근 모드는 `site`의 쓰기를 막지 않으므로 마운트에 `readOnly: true`를 설정하세요."
     checks:
       - id: claim
         title: {en: The claim is bound to the suitable volume, ko: 클레임이 알맞은 볼륨에 바인딩되었다}

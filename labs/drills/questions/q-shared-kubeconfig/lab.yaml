@@ -41,9 +41,6 @@ setup:
 tasks:
   - id: question
     title: {en: A shared kubeconfig, ko: 함께 쓰는 kubeconfig}
-    explanation:
-      en: "`kubectl config view --raw` shows each `client-certificate-data`; decode it with `base64 -d`, and read it with `openssl x509 -noout -subject`. Compare the servers with `kubectl cluster-info`. Pass `--kubeconfig` to `set-context` and `use-context`, or they change your own kubeconfig instead."
-      ko: "`kubectl config view --raw`에 나오는 각 `client-certificate-data`를 `base64 -d`로 디코딩하고 `openssl x509 -noout -subject`로 읽습니다. 서버 주소는 `kubectl cluster-info`와 비교합니다. `set-context`와 `use-context`에 `--kubeconfig`를 지정하지 않으면 자신의 kubeconfig가 바뀝니다."
     checks:
       - id: user
         title: {en: The user entry with the certificate, ko: 인증서가 들어 있는 사용자 항목}

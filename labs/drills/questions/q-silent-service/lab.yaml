@@ -43,9 +43,6 @@ tasks:
   - id: question
     title: {en: A Service that does not answer, ko: 응답하지 않는 Service}
     mayChange: ["service/${app} -n ${ns}"]
-    explanation:
-      en: "The Service has two mistakes. Its selector must match the labels of the pods, `app=${app}` and `tier=api`, and its port 80 must lead over TCP to the container's port `web`, which is ${port}. Endpoints alone do not prove that a Service works, so test it from `client`."
-      ko: "Service에 잘못된 곳이 두 군데 있습니다. 셀렉터는 Pod의 레이블 `app=${app}`, `tier=api`와 일치해야 하고, 80번 포트는 TCP로 컨테이너의 `web` 포트(${port})에 연결되어야 합니다. 엔드포인트가 있다고 해서 Service가 동작하는 것은 아니므로 `client`에서 테스트하세요."
     checks:
       - id: selects
         title: {en: The Service selects the Deployment's pods, ko: Service가 Deployment의 Pod를 선택한다}

@@ -33,9 +33,6 @@ setup:
 tasks:
   - id: question
     title: {en: Static pods, ko: 정적 Pod}
-    explanation:
-      en: "`staticPodPath` in `/var/lib/kubelet/config.yaml` names the directory, which on this node is `${folder}` and not the usual one. Put the new manifest there, and remove the file that defines `${old}`. `kubectl delete` removes only the mirror pod, which the kubelet creates again."
-      ko: "디렉터리는 `/var/lib/kubelet/config.yaml`의 `staticPodPath`에 있으며, 이 노드에서는 기본 경로가 아니라 `${folder}`입니다. 새 매니페스트를 그곳에 두고 `${old}` Pod를 정의한 파일을 지웁니다. `kubectl delete`는 미러 Pod만 지우며, kubelet이 이를 다시 만듭니다."
     checks:
       - id: created
         title: {en: The new static pod runs, ko: 새 정적 Pod가 실행된다}

@@ -41,9 +41,6 @@ setup:
 tasks:
   - id: question
     title: {en: A rollout that does not finish, ko: 끝나지 않는 롤아웃}
-    explanation:
-      en: "`kubectl describe` of the new pod shows two mistakes, one after the other. First, the container cannot be created until its variable refers to the key `rate-limit` of the ConfigMap `settings`. Then it runs, but is not ready until the probe requests `/healthz` on port 8080."
-      ko: "새 Pod를 `kubectl describe`로 보면 잘못된 곳 두 군데가 차례로 드러납니다. 먼저 환경 변수가 ConfigMap `settings`의 `rate-limit` 키를 참조해야 컨테이너가 만들어집니다. 그다음에는 프로브가 8080번 포트의 `/healthz`를 요청해야 준비 상태가 됩니다."
     checks:
       - id: starts
         title: {en: The new version starts with its variable from a ConfigMap, ko: 새 버전이 ConfigMap에서 가져온 환경 변수로 시작된다}

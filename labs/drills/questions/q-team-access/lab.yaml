@@ -21,9 +21,6 @@ setup:
 tasks:
   - id: question
     title: {en: Access for a team, ko: 팀의 접근 권한}
-    explanation:
-      en: "Use a Role and a RoleBinding whose subject is a group, not a user. Logs are the subresource `pods/log`, which `pods` does not include. The Deployment needs a rule of its own, in the API group `apps` and with `resourceNames`."
-      ko: "Role을 만들고, 대상이 사용자가 아닌 그룹인 RoleBinding으로 연결합니다. 로그는 서브리소스 `pods/log`이며 `pods`에 포함되지 않습니다. Deployment에는 API 그룹이 `apps`이고 `resourceNames`가 있는 별도의 규칙이 필요합니다."
     checks:
       - id: reads
         title: {en: The group can read the two resources, ko: 그룹이 두 리소스를 읽을 수 있다}

@@ -41,9 +41,6 @@ tasks:
   - id: question
     title: {en: Split the traffic, ko: 트래픽 나누기}
     mayChange: ["HTTPRoute/${app} -n ${ns}"]
-    explanation:
-      en: "The route needs two rules. One matches the header and has only the new Service. The other has both Services in `backendRefs`, each with a `weight`. Weights are proportions, and one that you omit is 1. The new Service has the port 8080, not 80."
-      ko: "라우트에 규칙이 두 개 필요합니다. 하나는 헤더를 매치하고 새 Service만 가리킵니다. 다른 하나는 `backendRefs`에 두 Service를 넣고 각각 `weight`를 줍니다. 가중치는 비율이며 생략하면 1입니다. 새 Service의 포트는 80이 아니라 8080입니다."
     checks:
       - id: group
         title: {en: Requests with the header reach only the new version, ko: 헤더가 있는 요청은 새 버전으로만 간다}

@@ -60,9 +60,6 @@ setup:
 tasks:
   - id: question
     title: {en: A volume inventory, ko: 볼륨 현황}
-    explanation:
-      en: "`kubectl get pv` shows each volume's claim, reclaim policy, status and access modes, and `kubectl describe pvc` names the pod under \"Used By\". The policy `Delete` takes effect only for a volume whose claim is deleted. Of the access modes, only `RWX` allows writing from several nodes; `ROX` is read-only."
-      ko: "`kubectl get pv`에 각 볼륨의 클레임, 반환 정책, 상태, 접근 모드가 나오고, `kubectl describe pvc`의 \"Used By\"에 Pod가 나옵니다. `Delete` 정책은 클레임이 삭제된 볼륨에만 적용됩니다. 여러 노드에서 쓸 수 있는 접근 모드는 `RWX`뿐이며 `ROX`는 읽기 전용입니다."
     checks:
       - id: pod
         title: {en: The pod that uses the volume, ko: 볼륨을 사용하는 Pod}

@@ -41,9 +41,6 @@ setup:
 tasks:
   - id: question
     title: {en: Waiting pods, ko: 대기 중인 Pod}
-    explanation:
-      en: "The `FailedScheduling` event of each pod gives its reason. One pod has no event at all, because its `schedulerName` names a scheduler that does not run. The pod whose node selector matches no node starts after `kubectl label node node01 ${key}=${value}`."
-      ko: "이유는 각 Pod의 `FailedScheduling` 이벤트에 나옵니다. 이벤트가 전혀 없는 Pod는 `schedulerName`에 실행 중이 아닌 스케줄러를 지정한 것입니다. 노드 셀렉터에 맞는 노드가 없는 Pod는 `kubectl label node node01 ${key}=${value}` 명령을 실행하면 시작됩니다."
     checks:
       - id: large
         title: {en: The pod that fits on no node, ko: 어느 노드에도 들어가지 않는 Pod}

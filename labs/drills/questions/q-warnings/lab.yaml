@@ -50,9 +50,6 @@ setup:
 tasks:
   - id: question
     title: {en: Warnings, ko: 경고}
-    explanation:
-      en: "`kubectl events -n ${ns} --types=Warning` has all three answers. The pod that is not ready fails its readiness probe, which is a different one. A pod that was never created has no events, so the refusal by the quota `${quota}` is reported on the ReplicaSet."
-      ko: "세 답 모두 `kubectl events -n ${ns} --types=Warning`에 나옵니다. Ready 상태가 아닌 Pod에서 실패하는 것은 liveness 프로브가 아니라 readiness 프로브입니다. 만들어지지 못한 Pod에는 이벤트가 없으므로, `${quota}` 쿼터가 거부했다는 내용은 ReplicaSet의 이벤트에 나옵니다."
     checks:
       - id: pod
         title: {en: The pod whose liveness probe fails, ko: liveness 프로브가 실패하는 Pod}

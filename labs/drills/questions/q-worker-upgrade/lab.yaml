@@ -34,9 +34,6 @@ setup:
 tasks:
   - id: question
     title: {en: Upgrade a worker, ko: 워커 노드 업그레이드하기}
-    explanation:
-      en: "`kubectl version` shows `v1.36.${patch}`, which is not the newest package, so name the version when you install. On the worker, change the repository, install kubeadm and run `kubeadm upgrade node`. Then drain the node, install and restart the kubelet, and uncordon the node."
-      ko: "`kubectl version`에 나오는 버전은 `v1.36.${patch}`입니다. 최신 패키지가 아니므로 설치할 때 버전을 지정해야 합니다. 워커 노드에서 저장소를 바꾸고 kubeadm을 설치한 뒤 `kubeadm upgrade node`를 실행합니다. 이어서 노드를 드레인하고, kubelet을 설치해 재시작한 다음 cordon을 풉니다."
     checks:
       - id: upgraded
         title: {en: "Only this worker runs the new kubelet, and it is in service", ko: 이 워커 노드만 새 kubelet을 실행하며 정상 운영 중이다}

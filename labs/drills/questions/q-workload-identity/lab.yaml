@@ -22,9 +22,6 @@ setup:
 tasks:
   - id: question
     title: {en: An identity for a workload, ko: 워크로드의 신원}
-    explanation:
-      en: "The resource `${resource}` belongs to no namespace, so it needs a ClusterRole with a ClusterRoleBinding. For the pods, create a RoleBinding in `${other}`, where the access applies, and name the account with its own namespace: `${ns}:${app}-agent`. `kubectl set serviceaccount` changes the Deployment."
-      ko: "`${resource}` 리소스는 네임스페이스에 속하지 않으므로 ClusterRole과 ClusterRoleBinding이 필요합니다. Pod에 대한 RoleBinding은 권한이 적용될 `${other}`에 만들고, 어카운트는 `${ns}:${app}-agent`처럼 자기 네임스페이스와 함께 적습니다. Deployment는 `kubectl set serviceaccount`로 바꿉니다."
     checks:
       - id: identity
         title: {en: The pod runs as the service account, ko: Pod가 서비스 어카운트로 실행된다}

@@ -1,0 +1,11 @@
+- apiVersion: apps/v1
+  kind: Deployment
+  metadata: {name: checkout, namespace: shop}
+  spec:
+    strategy: {type: Recreate}
+    selector: {matchLabels: {app: checkout}}
+    template:
+      metadata: {labels: {app: checkout}}
+      spec:
+        nodeSelector: {kubernetes.io/hostname: worker3}
+        containers: [{name: checkout, image: "nginx:1.27", resources: {requests: {cpu: 200m, memory: 2Gi}}}]
