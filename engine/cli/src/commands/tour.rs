@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use include_dir::{Dir, include_dir};
-use labkit_commands::check::row;
+use labkit_commands::check::{finding_lines, row};
 use labkit_course::{LabFolder, load_lab};
 use labkit_course_files::EmbeddedFiles;
 use labkit_live::readme::{Part, Readme};
@@ -111,7 +111,9 @@ impl Tour<'_> {
                 format!("{} {title}  {}/{}", screen.paint(style, mark), check.points, check.points_max),
             );
             if !check.verdict.is_good() {
-                screen.print_lines(row(screen, text!("found"), check.actual_in(language)));
+                if let Some(finding) = &check.finding {
+                    screen.print_lines(finding_lines(screen, finding, "    "));
+                }
                 let hint = check.hint.as_ref().map(|hint| hint.for_language(language)).unwrap_or_default();
                 screen.print_lines(row(screen, text!("hint"), hint));
             }

@@ -9,16 +9,16 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared, join_all};
+use labkit_api::duration::format_duration;
 use labkit_run::rest::{REST_PERIOD, REST_WAIT_MAX, await_rest, stored_objects};
 use labkit_run::state::Run;
-use labkit_run::words;
 use labkit_text::text;
 use serde_json::Value;
 
 use crate::check::{Check, Timing};
-use crate::rest_sentences as sentences;
 use crate::task::Task;
 use crate::timing::{Judgement, Watches, evaluate_once};
+use crate::unrest::{restless_object, restless_pod};
 use crate::verdicts::{judge_now, judge_once};
 
 /// The time that a copy gets to reach the state of its original, once its pods are ready.
@@ -116,8 +116,7 @@ pub(crate) async fn judge_workloads(
         return judged;
     }
     for (check, judged) in task.checks.iter().zip(&mut judged) {
-        let has_workload = check.runs.is_some() || check.parts().iter().any(|part| part.runs.is_some());
-        if check.at_rest.unwrap_or(has_workload && check.must_last())
+        if check.at_rest.unwrap_or(check.verb().1.lasts_in_trial() && check.must_last())
             && let Some(failure) = lapse_within(run, check, REST_PERIOD).await
         {
             *judged = failure;
@@ -133,8 +132,11 @@ async fn lapse_within(run: &Arc<Run>, check: &Check, time: Duration) -> Option<J
     if failure.passed {
         return None;
     }
-    let sentence = sentences::lapse(run, check, &failure, run.now() - began).await;
-    Some(Judgement { sentence: Some(sentence), ..failure })
+    let seconds = (run.now() - began).as_secs_f64().round().max(1.0);
+    let time = format_duration(Duration::from_secs_f64(seconds));
+    let mut failure = check.explained(run, failure).await;
+    failure.result.finding.context.insert(0, text!("This holds for now, but not after {time}:"));
+    Some(failure)
 }
 
 /// Gives a check that fails the time to pass.
@@ -153,9 +155,9 @@ async fn arrive(run: &Arc<Run>, check: &Check, present: &Judgement, rest: RestRe
     if judged.passed {
         return judged;
     }
-    let found = sentences::found(run, check, &judged).await;
-    let unrest = rest.peek().and_then(|restless| sentences::unrest_of_pods(run, check, restless));
-    Judgement { sentence: Some(words::sentences([found].into_iter().chain(unrest))), ..judged }
+    let mut failure = check.explained(run, judged).await;
+    failure.result.finding.notes.extend(rest.peek().and_then(|restless| restless_pod(run, check, restless)));
+    failure
 }
 
 /// Returns the first failure of a check that has passed, unless it holds for its whole time sooner or later.
@@ -164,7 +166,7 @@ async fn stay(run: &Arc<Run>, check: &Check, arrived: Judgement, rest: RestReach
         return None;
     }
     let condition = check.without_trials();
-    let failure = lapse_within(run, check, check.holding_time()).await?;
+    let mut failure = lapse_within(run, check, check.holding_time()).await?;
     let mut has_returned = false;
     while rest.peek().is_none() {
         // A result can change with each evaluation, and time must pass even then.
@@ -177,13 +179,13 @@ async fn stay(run: &Arc<Run>, check: &Check, arrived: Judgement, rest: RestReach
         }
     }
     let restless = rest.await;
-    let mut parts = Vec::from_iter(failure.sentence);
+    let notes = &mut failure.result.finding.notes;
     if has_returned {
-        parts.extend(sentences::unrest(run, check, &restless));
+        notes.extend(restless_object(run, check, &restless));
     } else if check.is_revealed && check.at_rest.is_none() && check.must_last() {
-        parts.push(text!("if this state is meant to pass, add `atRest: false` to the check"));
+        notes.push(text!("If this state is meant to pass, add `atRest: false` to the check."));
     }
-    Some(Judgement { sentence: Some(words::sentences(parts)), ..failure })
+    Some(failure)
 }
 
 /// Evaluates rules, questions and trials at the moment at which a live lab would have ended the task.
@@ -204,10 +206,7 @@ async fn judge_others(
             has_waited && check.is_rule() && !check.is_undecided(was)
         };
         if is_outdated && !was.is_final {
-            *judged = judge_once(run, check, watches).await;
-            if !judged.passed && !judged.is_final {
-                judged.sentence = check.sentence(run, &judged.result).await;
-            }
+            *judged = check.explained(run, judge_once(run, check, watches).await).await;
         }
     }
     arrived

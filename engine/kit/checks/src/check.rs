@@ -34,7 +34,7 @@ verbs! {
         #[serde(default, skip_serializing_if = "String::is_empty")]
         #[schemars(regex(pattern = "^[a-z0-9]([a-z0-9-]*[a-z0-9])?$"))]
         pub id: String,
-        /// A short description of the goal. For most outcomes, labkit writes one.
+        /// A short description of the goal. The default is the check itself, such as `runs: deployment/web`.
         #[serde(default, skip_serializing_if = "is_blank")]
         pub title: Text,
         /// The object for `runs`, `pods`, `has` and `when`, in this check and its parts, if they name none.
@@ -87,10 +87,14 @@ verbs! {
         /// as self-reported.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub live: bool,
-        /// Sentences about what the check has found if it fails. The first one that applies replaces labkit's own. A
+        /// Sentences about what the check has found if it fails. The first one that applies precedes the facts. A
         /// sentence does not apply if one of its expressions fails.
         #[serde(default, deserialize_with = "says::deserialize", skip_serializing_if = "Vec::is_empty")]
         pub says: Vec<says::Sentence>,
+        /// If the check fails, the student sees only what the cluster has: no wanted value, no name of a missing object
+        /// or field, and no cause. Use this if finding the value is the task.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub hide_wanted: bool,
         /// Advice for a student whose check has failed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub hint: Option<Text>,
@@ -102,12 +106,14 @@ verbs! {
         pub is_revealed: bool,
         #[serde(skip)]
         pub is_in_trial: bool,
+        /// Whether the check's task is a puzzle.
+        #[serde(skip)]
+        pub hides_cause: bool,
         /// Whether the cluster gets time to react to the last step before the check's verdict.
         #[serde(skip)]
         pub settles: bool,
-        /// Whether a report would only repeat the title with what it expects.
         #[serde(skip)]
-        pub title_states_goal: bool,
+        pub has_generated_title: bool,
     }
     verbs {
         /// A workload has finished its rollout, and all its pods are ready.
@@ -274,12 +280,22 @@ impl Check {
 
     /// Whether the expected value is an expression or a command.
     pub fn expects_code(&self) -> bool {
-        self.verb().1.expects_code()
+        self.verb().1.code().is_some()
     }
 
-    /// Whether students see only the title, and not what a report expects.
-    pub(crate) fn hides_expected(&self) -> bool {
-        self.expects_code() || self.title_states_goal || self.verb().1.is_outcome()
+    /// Lets the findings of the check show everything, as they do after an exam.
+    pub fn hide_nothing(&mut self) {
+        self.secrets = Secrets::default();
+        self.hide_wanted = false;
+        self.hides_cause = false;
+        self.inner_mut().iter_mut().for_each(Check::hide_nothing);
+    }
+
+    /// Hides in the findings of an inner check what this one hides.
+    pub(crate) fn pass_on_hiding(&self, inner: &mut Check) {
+        inner.secrets = self.secrets.clone();
+        inner.hide_wanted |= self.hide_wanted;
+        inner.hides_cause = self.hides_cause;
     }
 
     /// Returns references to all Events that the check looks at. Most verbs can refer to objects of this kind.

@@ -7,10 +7,9 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_cluster::client::HttpRequest;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::Finding;
 use labkit_run::state::{FoldKey, Run};
-use labkit_run::words::Words;
-use labkit_run::{CheckResult, Secrets, Validator};
-use labkit_text::Text;
+use labkit_run::{CheckResult, Validator};
 use serde_json::Value;
 
 use super::message_pattern::MessagePattern;
@@ -36,14 +35,8 @@ pub enum Input {
 pub trait CheckVerb: Send + Sync {
     fn input(&self) -> Input;
 
-    /// `expected` and `actual` are sentences. Every name and value in `actual` must pass through `secrets`, which
-    /// [`Words`] does. The caller hides the rest of the result.
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult>;
-
-    /// States what the check asks for. That is its title, unless the author has written one.
-    fn goal(&self, _words: Words<'_>) -> Option<Text> {
-        None
-    }
+    /// The finding has names and values as they are. The caller hides what the student has to find.
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult>;
 
     /// Whether the check is an outcome, such as `runs`.
     fn is_outcome(&self) -> bool {
@@ -52,6 +45,11 @@ pub trait CheckVerb: Send + Sync {
 
     /// Whether the check is about a state of objects or pods, as opposed to something that happens. It then has to last.
     fn is_state(&self) -> bool {
+        false
+    }
+
+    /// Whether the state also has to last at the end of a trial, whose other checks are about the moment after its steps.
+    fn lasts_in_trial(&self) -> bool {
         false
     }
 
@@ -64,18 +62,18 @@ pub trait CheckVerb: Send + Sync {
         None
     }
 
-    /// Returns a more detailed `actual` for a result that fails the check. It is computed only for a report, whereas
-    /// `evaluate` runs after every change in the cluster. For a student, it also replaces the result's error.
-    fn explain(&self, _result: &CheckResult, _words: Words<'_>) -> Option<Text> {
+    /// Returns the facts about a result that fails the check, if they are too expensive for `evaluate`, which runs after
+    /// every change in the cluster. For a student, they also replace the result's error.
+    fn explain(&self, _result: &CheckResult) -> Option<Finding> {
         None
     }
 
     /// Reports mistakes in the check that the JSON schema cannot detect. `at` is the JSON pointer of the verb's value.
     fn validate(&self, _at: &str, _validator: &mut Validator<'_>) {}
 
-    /// Whether the expected value is an expression or a command. Students see the check's title instead.
-    fn expects_code(&self) -> bool {
-        false
+    /// The expression or the command that the check runs. Only the lab's author is shown it.
+    fn code(&self) -> Option<&str> {
+        None
     }
 
     /// Whether the check forbids something. A failure is then a mistake, not work that remains to be done.

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::Finding;
 use labkit_run::state::Run;
-use labkit_run::words::{Words, sentences};
-use labkit_run::{CheckResult, Secrets};
-use labkit_text::{Text, text};
+use labkit_run::{CheckResult, hide_wanted};
+use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +16,7 @@ use crate::check::Check;
 use crate::check_verb::{CheckVerb, Input};
 
 macro_rules! combination {
-    ($Name:ident, $evaluate:ident, $join:expr) => {
+    ($Name:ident, $evaluate:ident) => {
         #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
         #[schemars(inline)]
         pub struct $Name(#[schemars(length(min = 1))] pub Vec<Check>);
@@ -36,6 +36,10 @@ macro_rules! combination {
                 conditions.peek().is_some() && conditions.all(Check::must_last)
             }
 
+            fn lasts_in_trial(&self) -> bool {
+                self.0.iter().any(|part| part.verb().1.lasts_in_trial())
+            }
+
             fn is_outcome(&self) -> bool {
                 true
             }
@@ -52,13 +56,8 @@ macro_rules! combination {
                 self.0.iter().filter_map(|part| part.verb().1.place_in(manifest)).max_by_key(String::len)
             }
 
-            fn goal(&self, words: Words<'_>) -> Option<Text> {
-                let goals: Option<Vec<Text>> = self.0.iter().map(|part| part.goal(words)).collect();
-                goals?.into_iter().reduce($join)
-            }
-
-            fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
-                Box::pin($evaluate(&self.0, run, secrets))
+            fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+                Box::pin($evaluate(&self.0, run))
             }
 
             fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
@@ -70,45 +69,48 @@ macro_rules! combination {
     };
 }
 
-combination!(All, all, |sentence, next| text!("{sentence}; {next}"));
-combination!(Any, any, |sentence, next| text!("{sentence}, or {next}"));
+combination!(All, all);
+combination!(Any, any);
 
 /// Stops at the first failure, so a trial runs only if the parts before it hold.
-async fn all(parts: &[Check], run: &Arc<Run>, secrets: &Secrets) -> CheckResult {
+async fn all(parts: &[Check], run: &Arc<Run>) -> CheckResult {
     for part in parts {
-        let result = evaluate_part(part, run, secrets).await;
+        let result = evaluate_part(part, run).await;
         if !result.holds() {
             return result;
         }
     }
-    CheckResult::of_outcome(Ok(None))
+    CheckResult::passed()
 }
 
-async fn any(parts: &[Check], run: &Arc<Run>, secrets: &Secrets) -> CheckResult {
-    let mut failures = Vec::new();
+async fn any(parts: &[Check], run: &Arc<Run>) -> CheckResult {
+    let mut finding = Finding::default();
+    let mut error = None;
     for part in parts {
-        let result = evaluate_part(part, run, secrets).await;
+        let result = evaluate_part(part, run).await;
         if result.holds() {
             return result;
         }
-        failures.push(result);
+        finding = finding.and(result.finding);
+        error = error.or(result.error);
     }
-    let error = failures.iter().find_map(|failure| failure.error.clone());
-    CheckResult {
-        error,
-        ..CheckResult::one(false, "", sentences(failures.into_iter().map(|failure| failure.actual)))
-    }
+    CheckResult { error, ..CheckResult::one(false, finding.in_context(text!("One of these is enough:"))) }
 }
 
-async fn evaluate_part(part: &Check, run: &Arc<Run>, secrets: &Secrets) -> CheckResult {
+async fn evaluate_part(part: &Check, run: &Arc<Run>) -> CheckResult {
     let (_, verb) = part.verb();
-    let result = verb.evaluate(run, secrets).await;
+    let result = verb.evaluate(run).await;
     if result.holds() {
-        return CheckResult::one(true, "", result.actual);
+        return CheckResult::one(true, result.finding);
     }
-    let sentence = part.sentence(run, &result).await;
-    match sentence.or_else(|| verb.explain(&result, run.words(secrets))) {
-        Some(explanation) => CheckResult::one(false, "", explanation),
-        None => CheckResult { error: result.error, ..CheckResult::one(false, "", result.actual) },
+    let says = part.sentence(run, &result).await;
+    let mut failure = match verb.explain(&result) {
+        Some(facts) => CheckResult::one(false, facts),
+        None => CheckResult { error: result.error, ..CheckResult::one(false, result.finding) },
+    };
+    failure.finding.says = says.or(failure.finding.says);
+    if part.hide_wanted {
+        hide_wanted(&mut failure.finding);
     }
+    failure
 }

@@ -1,11 +1,10 @@
-//! Fills in what a check leaves to labkit: the object of its parts, its title, its time to settle, and the trial for
+//! Fills in what a check leaves to labkit: the object of its parts, its time to settle, and the trial for
 //! its `when`. The loader validates a check after the first of these, while it still has the shape of its file.
 
 use std::borrow::Cow;
 
 use labkit_notation::objects::ObjectRef;
-use labkit_run::words::{Words, as_title};
-use labkit_text::{Text, text};
+use labkit_text::Text;
 
 use crate::check::{Check, Timing};
 use crate::combined::All;
@@ -62,12 +61,7 @@ impl Check {
         }
         let parts = self.all.iter().flat_map(|all| &all.0).filter(|part| !part.has_trial());
         let all = Some(All(parts.cloned().collect()));
-        Cow::Owned(Check {
-            all,
-            eventually: self.eventually,
-            secrets: self.secrets.clone(),
-            ..Check::default()
-        })
+        Cow::Owned(Check { all, eventually: self.eventually, ..self.hiding() })
     }
 
     /// Passes `of` on to the verb, the parts and the steps that name no object.
@@ -88,46 +82,13 @@ impl Check {
         }
     }
 
-    /// Returns the author's title, or else labkit's, if it has words for this check.
-    pub fn goal(&self, words: Words<'_>) -> Option<Text> {
-        if self.title != Text::default() {
-            return Some(self.title.clone());
-        }
-        let goal = self.verb().1.goal(words)?;
-        let goal = match (self.timing(), &self.during) {
-            (_, Some(during)) => during.limit_goal(goal),
-            (Timing::Sometime, _) if let Some(down) = &self.down => down.deed_title(words),
-            (Timing::AtTheEnd | Timing::Eventually(_) | Timing::Sometime, _) => goal,
-            (Timing::Always(time), _) => text!("{goal}, for {time}"),
-            (Timing::Throughout, _) => text!("{goal}, all the time"),
-            (Timing::Never(_), _) => return None,
-        };
-        let objects = self.objects();
-        let occasions = self.when.iter().filter_map(|step| step.occasion(objects.first().copied(), words));
-        let goal = match occasions.reduce(|clause, next| text!("{clause} and {next}")) {
-            Some(occasion) => text!("{goal} after {occasion}"),
-            None => goal,
-        };
-        Some(goal.map(|goal| words.secrets.without_numbers(goal)))
-    }
-
-    /// The words for a title, which has no times.
-    pub fn title_words(&self) -> Words<'_> {
-        Words::without_run(&self.secrets)
-    }
-
-    /// The check must have its secrets, because the title must not show them.
+    /// The check must have its titles and its secrets.
     pub fn complete(&mut self, settling: Settling) {
-        if self.title == Text::default() {
-            let goal = self.goal(self.title_words()).unwrap_or_default();
-            self.title = as_title(&self.secrets.in_words(goal));
-            self.title_states_goal = true;
-        }
         let tries_program = self.trial.as_ref().is_some_and(|trial| trial.program.is_some());
         let inner_settling = if tries_program { Settling::None } else { settling };
-        let secrets = self.secrets.clone();
+        let hiding = self.hiding();
         for (number, inner) in (1..).zip(self.inner_mut()) {
-            inner.secrets = secrets.clone();
+            hiding.pass_on_hiding(inner);
             if inner.id.is_empty() {
                 inner.id = format!("part-{number}");
             }
@@ -153,10 +114,17 @@ impl Check {
         }
     }
 
-    fn account(&self, words: Words<'_>) -> Text {
+    fn account(&self) -> Text {
         let subject = self.objects().first().copied();
-        let accounts = self.when.iter().map(|step| step.0.verb().1.account(subject, words));
-        Text::joined(&Vec::from_iter(accounts), " ")
+        let accounts = self.when.iter().map(|step| step.0.verb().1.account(subject));
+        Text::joined(&Vec::from_iter(accounts), " ").map(|account| self.secrets.written(account))
+    }
+
+    /// An empty check that hides the same.
+    fn hiding(&self) -> Check {
+        let mut empty = Check::default();
+        self.pass_on_hiding(&mut empty);
+        empty
     }
 
     /// The verb and its time window move into the trial.
@@ -164,15 +132,15 @@ impl Check {
         let outer = Check {
             id: self.id.clone(),
             title: self.title.clone(),
-            title_states_goal: true,
-            secrets: self.secrets.clone(),
             points: std::mem::take(&mut self.points),
             after: std::mem::take(&mut self.after),
             waived_for: std::mem::take(&mut self.waived_for),
             hint: self.hint.take(),
-            ..Check::default()
+            ..self.hiding()
         };
-        let does = self.account(self.title_words());
+        // A finding does not repeat the title of the outer check.
+        self.has_generated_title = true;
+        let does = self.account();
         let steps = self.when.drain(..).map(|step| step.0).collect();
         Check {
             trial: Some(TrialCheck { does, steps, checks: vec![self], ..TrialCheck::default() }),

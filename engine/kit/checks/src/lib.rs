@@ -3,9 +3,10 @@
 //! - [`CheckVerb`]: the trait of the verbs. `message_pattern`: the messages that one looks for.
 //! - `check`: [`Check`], with the list of all verbs. `verbs` has a file for each, with its fields and its behaviour.
 //! - `combined`, `trial`: the verbs that contain other checks. `completion`, `when` and `may_change` expand short forms.
-//! - `says`: the sentences of a lab's author. `task`: [`Task`] and its hints.
+//! - `titles`: a title for a check without one. `says`, `explanation`: the author's sentence and the cause of a failure.
+//! - `task`: [`Task`] and its hints.
 //! - `timing`: evaluates a check over time. `work_ahead`: does so for the next task. `verdicts`: turns results into points.
-//! - `at_rest`: judges a task by what becomes of its cluster if nobody touches it. `rest_sentences`: what its failures say.
+//! - `at_rest`: judges a task by what becomes of its cluster if nobody touches it. `unrest`: names what keeps changing.
 //! - [`trial_run`]: carries out a trial in a second cluster. `program_trial` and `tested_program` do so for a program.
 //!
 //! Invariants: a live lab and grading use the same verdicts. A student's mistake fails a check, and is never an error.
@@ -15,16 +16,18 @@ mod check;
 mod check_verb;
 mod combined;
 mod completion;
+mod explanation;
 mod may_change;
 mod message_pattern;
 mod program_trial;
-mod rest_sentences;
 mod says;
 mod task;
 mod tested_program;
 mod timing;
+mod titles;
 mod trial;
 pub mod trial_run;
+mod unrest;
 mod verbs;
 mod verdicts;
 mod when;

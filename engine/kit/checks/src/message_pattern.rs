@@ -3,11 +3,8 @@
 
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::timeline::timeline_of;
-use labkit_notation::template::plain_text;
 use labkit_run::pattern::compare;
-use labkit_run::words::Words;
 use labkit_sim::Record;
-use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -63,30 +60,5 @@ impl MessagePattern {
     pub fn expects_watch_events(&self, client: &str) -> bool {
         let is_event = |kind: &str| matches!(kind, "ADDED" | "MODIFIED" | "DELETED" | "WatchResponse");
         self.to.as_deref() == Some(client) && self.kind.as_deref().is_none_or(is_event)
-    }
-
-    /// For example `POST request from scheduler/0 that mentions "/binding"`.
-    pub(crate) fn description(&self, words: Words<'_>) -> Text {
-        let written = |value: &Option<String>| value.as_deref().map(|value| words.written(value));
-        let mut message = match self.kind.as_deref() {
-            None => text!("message"),
-            Some(verb @ ("GET" | "POST" | "PUT" | "PATCH" | "DELETE")) => text!("{verb} request"),
-            Some(kind @ ("ADDED" | "MODIFIED" | "DELETED")) => text!("watch event {kind}"),
-            Some(kind) => text!("message of the type {kind}", kind = words.written(kind)),
-        };
-        if let Some(from) = written(&self.from) {
-            message = text!("{message} from {from}");
-        }
-        if let Some(to) = written(&self.to) {
-            message = text!("{message} to {to}");
-        }
-        if let Some(part) = written(&self.text) {
-            message = text!("{message} that mentions \"{part}\"");
-        }
-        for (field, value) in self.fields.iter().filter_map(Value::as_object).flatten() {
-            let clauses = text!("whose {field} is {value}", value = words.written(&plain_text(value)));
-            message = text!("{objects} {clauses}", objects = message);
-        }
-        message
     }
 }

@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use futures::FutureExt;
 use labkit_cluster::programs::Program;
+use labkit_run::CheckResult;
 use labkit_run::program_cases::{Baseline, Case};
 use labkit_run::state::Run;
 use labkit_run::state::trials::{Origin, TrialStart};
-use labkit_run::{CheckResult, Secrets};
 use labkit_sim::seed::fnv1a;
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
@@ -47,18 +47,17 @@ pub(super) async fn evaluate_versions(
     run: &Run,
     name: &str,
     trial: &TrialCheck,
-    secrets: &Secrets,
 ) -> Result<(Arc<TrialStart>, CheckResult), Text> {
     let own = start(run, name);
     let Some(last) = run.trials.last_version(name) else {
-        return Ok(evaluate(run, &own?, trial, secrets).await);
+        return Ok(evaluate(run, &own?, trial).await);
     };
-    let (last_start, last_result) = evaluate(run, &start_of(run, name, last), trial, secrets).await;
+    let (last_start, last_result) = evaluate(run, &start_of(run, name, last), trial).await;
     if !last_result.holds()
         && let Ok(own) = own
         && own.program() != last_start.program()
     {
-        let (start, result) = evaluate(run, &own, trial, secrets).await;
+        let (start, result) = evaluate(run, &own, trial).await;
         if result.holds() || start.grading_seed().is_none() {
             return Ok((start, result));
         }
@@ -86,15 +85,15 @@ pub(super) async fn evaluate(
     run: &Run,
     undisturbed: &Arc<TrialStart>,
     trial: &TrialCheck,
-    secrets: &Secrets,
 ) -> (Arc<TrialStart>, CheckResult) {
     let seeds = run.trials.seeds();
     let inputs = trial.inputs.as_ref().map(|inputs| fnv1a(inputs.description.as_bytes()));
-    let key = format!("{undisturbed:?} {} {secrets:?} {seeds} {inputs:?}", serde_json::json!(trial));
+    let hidden = trial.checks.first().map(|check| (&check.secrets, check.hides_cause));
+    let key = format!("{undisturbed:?} {} {hidden:?} {seeds} {inputs:?}", serde_json::json!(trial));
     let known = VERDICTS.lock().get(&key).cloned();
     let (case, result) = match known {
         Some(known) => known,
-        None => try_cases(run, undisturbed, trial, secrets, seeds).await,
+        None => try_cases(run, undisturbed, trial, seeds).await,
     };
     if VERDICTS.lock().len() >= VERDICTS_MAX {
         VERDICTS.lock().clear();
@@ -107,13 +106,12 @@ async fn try_cases(
     run: &Run,
     start: &Arc<TrialStart>,
     trial: &TrialCheck,
-    secrets: &Secrets,
     seeds: u64,
 ) -> (Case, CheckResult) {
-    let (result, baseline) = try_case(run, start.clone(), trial, secrets).await;
+    let (result, baseline) = try_case(run, start.clone(), trial).await;
     let cases = trial.cases(&baseline, seeds);
     for case in cases.into_iter().filter(|_| result.holds()) {
-        if let Some(failure) = simplest_failure(run, start, trial, secrets, case).await {
+        if let Some(failure) = simplest_failure(run, start, trial, case).await {
             return failure;
         }
     }
@@ -125,11 +123,10 @@ async fn simplest_failure(
     run: &Run,
     start: &TrialStart,
     trial: &TrialCheck,
-    secrets: &Secrets,
     case: Case,
 ) -> Option<(Case, CheckResult)> {
     let failure = async |case: Case| {
-        let (result, _) = try_case(run, with_case(start, case.clone()), trial, secrets).await;
+        let (result, _) = try_case(run, with_case(start, case.clone()), trial).await;
         (!result.holds()).then_some((case, result))
     };
     let simpler = case.without_faults().filter(|_| trial.inputs.is_some());
@@ -141,17 +138,12 @@ async fn simplest_failure(
 }
 
 /// Returns the start of the run with a seed.
-pub async fn start_with_seed(
-    run: &Run,
-    trial: &TrialCheck,
-    secrets: &Secrets,
-    seed: u64,
-) -> Result<Arc<TrialStart>, Text> {
+pub async fn start_with_seed(run: &Run, trial: &TrialCheck, seed: u64) -> Result<Arc<TrialStart>, Text> {
     let name = trial.program.as_ref().filter(|_| !trial.faults.is_empty() || trial.inputs.is_some());
     let undisturbed = start(run, name.ok_or_else(|| text!("this trial has no seeds"))?)?;
-    let (_, baseline) = try_case(run, undisturbed.clone(), trial, secrets).await;
+    let (_, baseline) = try_case(run, undisturbed.clone(), trial).await;
     let case = baseline.random_case(&trial.faults, seed);
-    let failure = simplest_failure(run, &undisturbed, trial, secrets, case.clone()).await;
+    let failure = simplest_failure(run, &undisturbed, trial, case.clone()).await;
     Ok(with_case(&undisturbed, failure.map_or(case, |(case, _)| case)))
 }
 
@@ -163,18 +155,11 @@ fn with_case(start: &TrialStart, case: Case) -> Arc<TrialStart> {
     Arc::new(start)
 }
 
-async fn try_case(
-    run: &Run,
-    start: Arc<TrialStart>,
-    trial: &TrialCheck,
-    secrets: &Secrets,
-) -> (CheckResult, Baseline) {
+async fn try_case(run: &Run, start: Arc<TrialStart>, trial: &TrialCheck) -> (CheckResult, Baseline) {
     let finish = |trial: TrialCheck, outcome: Outcome| {
         let baseline = outcome.run.as_ref().map(|run| baseline(run, &trial)).unwrap_or_default();
         std::future::ready((result_of(&trial, outcome), baseline)).boxed()
     };
-    let tried = carry_out(run, start, trial, secrets, finish).await;
-    tried.unwrap_or_else(|| {
-        (CheckResult::failed(Text::default(), stopped_unexpectedly()), Baseline::default())
-    })
+    let tried = carry_out(run, start, trial, finish).await;
+    tried.unwrap_or_else(|| (CheckResult::failed(stopped_unexpectedly()), Baseline::default()))
 }

@@ -44,6 +44,10 @@ pub struct Task {
     /// the student has created, and those that a controller manages, are always free.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub may_change: Option<Vec<Selection>>,
+    /// Whether finding the cause of a failure is the task. Failed checks then do not name it, and `labkit why` gives it in
+    /// steps that count as hints. That is the default for the task your-turn, and in a lab with `hidesFaults`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub puzzle: Option<bool>,
     /// The sentence that states `may_change`.
     #[serde(skip)]
     pub rule: Option<Text>,

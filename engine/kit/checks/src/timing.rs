@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use jiff::Timestamp;
 use labkit_run::CheckResult;
+use labkit_run::findings::Finding;
 use labkit_run::state::Run;
-use labkit_text::{Text, text};
+use labkit_text::text;
 use parking_lot::Mutex;
 use tokio::task::AbortHandle;
 use tokio::time::Instant;
@@ -32,11 +32,10 @@ pub struct Judgement {
     pub result: CheckResult,
     pub passed: bool,
     pub at: Duration,
-    pub task_began: Timestamp,
     /// The time since the start of the task, if a check that must hold for some time was violated.
     pub violated_after: Option<Duration>,
-    /// The author's sentence about a failure.
-    pub sentence: Option<Text>,
+    /// Whether the finding of a failure has its sentence and its cause.
+    pub is_explained: bool,
     /// Whether the verdict stays, whatever becomes of the cluster.
     pub is_final: bool,
 }
@@ -89,23 +88,23 @@ pub(crate) async fn evaluate_once(run: &Arc<Run>, check: &Check) -> Judgement {
 /// Evaluates the verb of a check. Outside the situation in `while`, `throughout` holds and `sometime` does not.
 async fn evaluate(run: &Arc<Run>, check: &Check) -> CheckResult {
     let verb = check.verb().1;
-    let evaluation = || run.gaps.of_work.collect(verb.evaluate(run, &check.secrets));
+    let evaluation = || run.gaps.of_work.collect(verb.evaluate(run));
     let Some(during) = &check.during else { return evaluation().await };
     let folds = run.trace_folds();
     let key = (&check.id, during);
     if during.holds(run) {
         let result = evaluation().await;
-        folds.update(&key, |last_found, _| *last_found = Some(result.actual.clone()));
+        folds.update(&key, |last_found, _| *last_found = Some(result.finding.clone()));
         return result;
     }
     if check.timing() == Timing::Throughout {
-        return CheckResult::one(true, "", text!("as expected"));
+        return CheckResult::passed();
     }
-    let actual = match folds.update(&key, |last_found: &mut Option<Text>, _| last_found.clone()) {
-        Some(found) => text!("the last result {situation}: {found}", situation = during.clause()),
-        None => during.absence(),
+    let finding = match folds.update(&key, |last_found: &mut Option<Finding>, _| last_found.clone()) {
+        Some(found) => found.in_context(text!("The last result {situation}:", situation = during.clause())),
+        None => Finding::of_note(during.absence()),
     };
-    CheckResult::one(false, "", actual)
+    CheckResult::one(false, Finding { stuck: None, ..finding })
 }
 
 /// Starts what the checks of the task that has just begun need in the background. Returns the watches by check id.
@@ -154,9 +153,9 @@ fn watch(run: &Arc<Run>, check: &Check) -> Watch {
     let ends_when_it_holds = check.timing() == Timing::Sometime;
     let task = component.spawn(async move {
         let judged = evaluate_until(&run, &check, Duration::MAX, ends_when_it_holds).await;
-        let judged = Judgement { violated_after: Some(time_in_task(&run, &judged)), ..judged };
         // The violation counts at once. Its sentence may have to wait for the API server.
-        *slot.lock() = Some(judged.clone());
+        let violated_after = Some(time_in_task(&run, &judged));
+        *slot.lock() = Some(Judgement { violated_after, is_explained: true, ..judged.clone() });
         let judged = lasting(&run, &check, judged).await;
         *slot.lock() = Some(judged);
     });
@@ -183,7 +182,7 @@ fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
                 (read, read_at) = (trace.last_id(), run.now());
                 // A check also reads outside the situation in its `while`, because it counts from the start of the task.
                 for check in &checks {
-                    check.verb().1.evaluate(&run, &check.secrets).await;
+                    check.verb().1.evaluate(&run).await;
                 }
             }
             tokio::time::sleep(FOLLOW_INTERVAL).await;
@@ -221,18 +220,17 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds:
 }
 
 pub(crate) fn judgement(run: &Run, result: CheckResult) -> Judgement {
-    let (passed, at, task_began) = (result.holds(), run.now(), run.task_start_date());
-    Judgement { result, passed, at, task_began, violated_after: None, sentence: None, is_final: false }
+    let passed = result.holds();
+    Judgement { result, passed, at: run.now(), violated_after: None, is_explained: false, is_final: false }
 }
 
-/// Adds the time and the author's sentence to the violation of a check that had to hold for some time.
+/// Adds the time and the explanation to the violation of a check that had to hold for some time.
 async fn lasting(run: &Run, check: &Check, judged: Judgement) -> Judgement {
     if judged.passed {
         return judged;
     }
     let violated_after = Some(time_in_task(run, &judged));
-    let sentence = check.sentence(run, &judged.result).await;
-    Judgement { violated_after, sentence, ..judged }
+    check.explained(run, Judgement { violated_after, ..judged }).await
 }
 
 fn time_in_task(run: &Run, judged: &Judgement) -> Duration {
@@ -252,10 +250,13 @@ impl Drop for AbortOnDrop {
     }
 }
 
-/// Inverts the verdict and the expected value of a `never` check, which must not hold.
-fn negated(judged: Judgement) -> Judgement {
-    let expected = &judged.result.expected;
-    let expected = text!("this is never true: {expected}");
-    let result = CheckResult { expected, ..judged.result };
-    Judgement { result, passed: !judged.passed, ..judged }
+/// Inverts the verdict of a `never` check, which must not hold.
+fn negated(mut judged: Judgement) -> Judgement {
+    judged.passed = !judged.passed;
+    let finding = &mut judged.result.finding;
+    finding.facts_mut().for_each(|fact| fact.wanted = None);
+    if !judged.passed {
+        finding.notes.push(text!("This must never be the case."));
+    }
+    judged
 }

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::CheckResult;
 use labkit_run::program_cases::{Baseline, Case, ProgramFault};
 use labkit_run::state::Run;
-use labkit_run::{CheckResult, Secrets};
 use labkit_steps::Step;
 use labkit_text::Text;
 use schemars::JsonSchema;
@@ -111,15 +111,16 @@ impl TrialCheck {
     }
 
     /// Returns the trial with the inputs of a case, ready to run.
-    pub fn prepared(&self, case: &Case, secrets: &Secrets) -> TrialCheck {
+    pub fn prepared(&self, case: &Case) -> TrialCheck {
         let mut trial = match &self.inputs {
             Some(inputs) if case.seed > 0 || case.combination > 0 => (inputs.draw)(case),
             _ => self.clone(),
         };
-        trial
-            .checks
-            .iter_mut()
-            .for_each(|check| (check.secrets, check.is_in_trial) = (secrets.clone(), true));
+        for (first, drawn) in self.checks.iter().zip(&mut trial.checks) {
+            drawn.hide_nothing();
+            first.pass_on_hiding(drawn);
+            drawn.is_in_trial = true;
+        }
         trial
     }
 
@@ -133,8 +134,8 @@ impl CheckVerb for TrialCheck {
         Input::Containers
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
-        Box::pin(trial_run::evaluate(run, self, secrets))
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(trial_run::evaluate(run, self))
     }
 
     /// A trial that creates objects may select those, which the student's cluster never has.

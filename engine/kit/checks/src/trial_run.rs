@@ -7,9 +7,10 @@ use std::time::Duration;
 use futures::FutureExt;
 use labkit_cluster::Cluster;
 use labkit_reports::report::{CheckReport, Verdict};
+use labkit_run::CheckResult;
+use labkit_run::findings::Finding;
 use labkit_run::state::Run;
 use labkit_run::state::trials::{Origin, TrialRun, TrialStart};
-use labkit_run::{CheckResult, Secrets};
 use labkit_sim::World;
 use labkit_sim::seed::fnv1a;
 use labkit_steps::{Step, await_reaction, run_step, run_unlisted};
@@ -48,7 +49,7 @@ pub struct Outcome {
 pub(crate) const PROGRAM_ERROR: &str = "programError";
 
 /// Returns the verdict of a trial for the cluster as it is now.
-pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck, secrets: &Secrets) -> CheckResult {
+pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck) -> CheckResult {
     let key = key_of(trial);
     let mut last = run.trials.last(&key);
     for _ in 0..RUNS_MAX {
@@ -68,11 +69,11 @@ pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck, secrets: &Secre
             break;
         }
         let (fingerprint, at) = (fingerprint(), run.now());
-        let (start, result) = match try_now(run, trial, secrets).await {
+        let (start, result) = match try_now(run, trial).await {
             Ok(tried) => tried,
             Err(why) => {
                 run.trials.forget(&key);
-                return CheckResult::one(false, Text::default(), why);
+                return CheckResult::one(false, Finding::of_note(why));
             }
         };
         let has_passed = result.holds();
@@ -86,30 +87,22 @@ pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck, secrets: &Secre
     last.result
 }
 
-async fn try_now(
-    run: &Run,
-    trial: &TrialCheck,
-    secrets: &Secrets,
-) -> Result<(Arc<TrialStart>, CheckResult), Text> {
+async fn try_now(run: &Run, trial: &TrialCheck) -> Result<(Arc<TrialStart>, CheckResult), Text> {
     if let Some(name) = &trial.program {
-        return program_trial::evaluate_versions(run, name, trial, secrets).await;
+        return program_trial::evaluate_versions(run, name, trial).await;
     }
     let start = start(run, trial)?;
     let finish = |trial: TrialCheck, outcome| async move { result_of(&trial, outcome) }.boxed();
-    let result = carry_out(run, start.clone(), trial, secrets, finish).await;
-    Ok((start, result.unwrap_or_else(|| CheckResult::failed(Text::default(), stopped_unexpectedly()))))
+    let result = carry_out(run, start.clone(), trial, finish).await;
+    Ok((start, result.unwrap_or_else(|| CheckResult::failed(stopped_unexpectedly()))))
 }
 
 /// Returns the start of the trial's last run, or else the cluster as it is now. A run that the loaded version of a
 /// program fails takes the place of one that has passed, because grading may report it.
-pub async fn start_to_open(
-    run: &Run,
-    trial: &TrialCheck,
-    secrets: &Secrets,
-) -> Result<Arc<TrialStart>, Text> {
+pub async fn start_to_open(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialStart>, Text> {
     let last = run.trials.last(&key_of(trial));
     if trial.program.is_some() && last.as_ref().is_none_or(|last| last.result.holds()) {
-        let (start, result) = try_now(run, trial, secrets).await?;
+        let (start, result) = try_now(run, trial).await?;
         if !result.holds() {
             return Ok(start);
         }
@@ -132,15 +125,14 @@ pub async fn carry_out<T: Send + 'static>(
     run: &Run,
     start: Arc<TrialStart>,
     trial: &TrialCheck,
-    secrets: &Secrets,
     finish: impl FnOnce(TrialCheck, Outcome) -> futures::future::BoxFuture<'static, T> + Send + 'static,
 ) -> Option<T> {
     let world = run.cluster.world();
     let (seed, trial) = match &start.origin {
         // With the same seed, the copy would generate the names and uids that its objects already have.
-        Origin::Cluster(_) => (world.seed().derive("trial").0, trial.prepared(&Default::default(), secrets)),
+        Origin::Cluster(_) => (world.seed().derive("trial").0, trial.prepared(&Default::default())),
         // A program has the same verdict for every student and in every run.
-        Origin::Program { case, .. } => (case.seed, trial.prepared(case, secrets)),
+        Origin::Program { case, .. } => (case.seed, trial.prepared(case)),
     };
     let body = |world| {
         async move {
@@ -309,37 +301,38 @@ async fn steps_and_checks(
 /// Says what was done and what followed.
 pub fn result_of(trial: &TrialCheck, Outcome { run, checks, does, lasting_error }: Outcome) -> CheckResult {
     let bug = run.as_ref().and_then(|run| run.cluster.world().bugs().pop());
-    let done = |followed: Text| match trial.is_fresh() {
-        true => text!("a trial in a new cluster: {does} Result: {followed}"),
-        false => text!("a trial in a copy of your cluster: {does} Result: {followed}"),
+    let trial_text = if trial.is_fresh() {
+        text!("A trial in a new cluster: {does}")
+    } else {
+        text!("A trial in a copy of your cluster: {does}")
     };
-    let secrets = trial.checks.first().map(|check| check.secrets.clone()).unwrap_or_default();
+    let failure = match checks {
+        Ok(reports) => trial.checks.iter().zip(reports).find_map(|(check, report)| failure_of(check, report)),
+        Err(why) => Some(Finding::of_note(why)),
+    };
+    let Some(mut finding) = failure else {
+        let passed = Finding::of_note(text!("Everything went as expected.")).in_context(trial_text);
+        return CheckResult { error: bug.map(Text::plain), ..CheckResult::one(true, passed) };
+    };
     let programs = run.as_ref().map(|run| run.cluster.programs()).zip(trial.program.as_ref());
     let has_error =
         lasting_error.is_some() || programs.is_some_and(|(programs, name)| programs.end(name).is_some());
-    let lasting_error = lasting_error.map(|error| error.map(|error| secrets.found(error)));
-    let last_error = programs.filter(|_| !has_error).and_then(|(programs, name)| programs.last_error(name));
-    let last_error = last_error.map(|error| {
-        text!(
-            "The program's last error, which may be unrelated: {error}",
-            error = error.map(|error| secrets.found(error))
-        )
-    });
-    let failed = |title, followed| {
-        let done = done(followed);
-        let actual = Text::joined(lasting_error.iter().chain([&done]).chain(&last_error), "\n");
-        let result = CheckResult::one(false, title, actual);
-        if has_error {
-            CheckResult { evidence: json!({PROGRAM_ERROR: true}).into(), ..result }
-        } else {
-            result
-        }
+    if !has_error && let Some(error) = programs.and_then(|(programs, name)| programs.last_error(name)) {
+        finding.notes.push(text!("The program's last error, which may be unrelated: {error}"));
+    }
+    finding.cause = lasting_error.or(finding.cause);
+    let result = CheckResult {
+        error: bug.map(Text::plain),
+        ..CheckResult::one(false, finding.in_context(trial_text))
     };
-    let result = match checks.map(|checks| checks.into_iter().find(|check| check.verdict == Verdict::Failed))
-    {
-        Ok(None) => CheckResult::one(true, Text::default(), done(text!("everything went as expected"))),
-        Ok(Some(check)) => failed(check.title.clone(), check.actual_text()),
-        Err(why) => failed(Text::default(), why.map(|why| secrets.found(why))),
-    };
-    CheckResult { error: bug.map(Text::plain), ..result }
+    if has_error { result.with_evidence(json!({PROGRAM_ERROR: true})) } else { result }
+}
+
+fn failure_of(check: &Check, report: CheckReport) -> Option<Finding> {
+    // The student's kubectl cannot reach the cluster of a trial.
+    let finding = Finding { command: None, ..report.finding? };
+    if check.has_generated_title {
+        return Some(finding);
+    }
+    Some(finding.in_context(text!("Not met: “{title}”", title = report.title)))
 }

@@ -2,14 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared, join_all};
+use labkit_api::duration::format_duration;
 use labkit_notation::duration::millis;
 use labkit_reports::report::{CheckReport, Verdict};
-use labkit_run::CheckResult;
+use labkit_run::findings::Finding;
 use labkit_run::state::Run;
-use labkit_run::words::{Words, violated};
+use labkit_run::{CheckResult, hide_wanted};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -30,19 +32,16 @@ pub async fn judge_once(run: &Arc<Run>, check: &Check, watches: &Watches) -> Jud
 /// Returns the verdict of a check that is waived, or that needs a failed check of an earlier task.
 fn foregone(run: &Run, check: &Check) -> Option<Judgement> {
     let result = if run.played_version().is_some_and(|version| check.waived_for.contains(&version)) {
-        CheckResult::one(
-            true,
-            "",
-            text!("waived: the work was done with a version of the lab that did not check this"),
-        )
+        let note = text!("waived: the work was done with a version of the lab that did not check this");
+        CheckResult::one(true, Finding::of_note(note))
     } else {
         let (task, title) = check.after.iter().find_map(|name| run.failed_earlier(name))?;
         let actual = text!(
             "this needs “{title}” from task {task}, which has not passed; to go back, run labkit reset --task {task}"
         );
-        CheckResult::one(false, "", actual)
+        CheckResult::one(false, Finding::of_note(actual))
     };
-    Some(Judgement { sentence: Some(result.actual.clone()), is_final: true, ..judgement(run, result) })
+    Some(Judgement { is_explained: true, is_final: true, ..judgement(run, result) })
 }
 
 /// Evaluates all checks of a task at this moment.
@@ -86,18 +85,16 @@ pub async fn judge_after_windows(run: &Arc<Run>, task: &Task, watches: &Watches)
     judge_rest(run, task, watches, known).await
 }
 
-/// Adds the author's sentences to the failed checks. They come last, so that their requests delay no check. A violation
-/// already has the sentence of its own moment.
-async fn with_sentences(run: &Run, task: &Task, mut all: Vec<Judgement>) -> Vec<Judgement> {
-    for (check, judged) in task.checks.iter().zip(&mut all) {
-        if let Some(version) = failed_version(run, check).filter(|_| !judged.passed) {
-            judged.result.actual = Text::joined([&judged.result.actual, &version], "\n");
+/// Explains the failed checks. That comes last, so that its requests delay no check.
+async fn explained(run: &Run, task: &Task, all: Vec<Judgement>) -> Vec<Judgement> {
+    let mut explained = Vec::new();
+    for (check, mut judged) in task.checks.iter().zip(all) {
+        if !judged.passed {
+            judged.result.finding.notes.extend(failed_version(run, check));
         }
-        if !judged.passed && judged.violated_after.is_none() && judged.sentence.is_none() {
-            judged.sentence = check.sentence(run, &judged.result).await;
-        }
+        explained.push(check.explained(run, judged).await);
     }
-    all
+    explained
 }
 
 /// Evaluates the checks that are not in `known`. A trial does not run if it will be skipped.
@@ -112,13 +109,15 @@ async fn judge_rest(
         let is_skipped = !check.after_in_task().all(|id| good.contains(id));
         let judged = match foregone(run, check).or_else(|| known.remove(&check.id)) {
             Some(judged) => judged,
-            None if is_skipped && check.has_trial() => judgement(run, CheckResult::one(false, "", "")),
+            None if is_skipped && check.has_trial() => {
+                judgement(run, CheckResult::one(false, Finding::default()))
+            }
             None => judge_once(run, check, watches).await,
         };
         good.extend((judged.passed && !is_skipped).then_some(&check.id));
         all.push(judged);
     }
-    with_sentences(run, task, all).await
+    explained(run, task, all).await
 }
 
 /// Turns results into verdicts and points. A check is skipped if a check listed in its `after` has not passed.
@@ -133,19 +132,20 @@ pub fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> {
             let awaited = task.checks.iter().filter(|other| skipped_for.contains(&&other.id));
             let titles = Vec::from_iter(awaited.map(|other| other.title.map(|title| format!("“{title}”"))));
             let titles = Text::joined(&titles, ", ");
+            let report = report_of(task, check, judged);
             let expected = match &check.answer {
                 // A skipped check must not give a verdict that costs no try.
                 Some(answer) if !check.is_revealed => answer.expected_without_verdict(),
-                _ => judged.result.clone().without_secrets(&check.secrets).expected,
+                _ => report.values().0,
             };
             let actual = text!("this check waits for {titles}");
             CheckReport {
                 verdict: Verdict::Skipped,
                 points: 0,
-                expects_code: !check.is_revealed && (check.hides_expected() || !check.says.is_empty()),
+                expects_code: check.answer.is_none(),
                 hint: None,
                 evidence: Value::Null,
-                ..report_of(task, check, judged)
+                ..report
             }
             .with_values(&expected, &actual, None)
         };
@@ -155,49 +155,86 @@ pub fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> {
 }
 
 fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
-    let Judgement { result, passed, at, task_began, violated_after, sentence, .. } = judged;
-    let has_program_error = check.trial.is_some() && result.evidence[PROGRAM_ERROR] == true;
-    let earned = check
-        .answer
-        .as_ref()
-        .map_or(check.points, |answer| answer.points_after_penalty(check.points, &result));
-    let words = Words { secrets: &check.secrets, task_began, is_in_trial: check.is_in_trial };
-    let explanation = if passed { None } else { check.verb().1.explain(&result, words) };
-    let error = result.error.filter(|_| explanation.is_none() || check.is_revealed);
+    let points = points_of(check, &judged);
+    let Judgement { mut result, passed, at, violated_after, .. } = judged;
+    if !passed && let Some(facts) = check.verb().1.explain(&result) {
+        let Finding { says, context, notes, .. } = result.finding;
+        result.finding = Finding { says, context, notes, ..Finding::default() }.and(facts);
+        result.error.take_if(|_| !check.is_revealed);
+    }
+    let CheckResult { mut finding, error, evidence, .. } = result;
     // What an `answer` check has found is the answer itself, so the sentence about it is advice.
-    let sentence = sentence.filter(|sentence| check.answer.is_none() || *sentence != result.actual);
-    let (sentence, advice) = if check.answer.is_some() { (None, sentence) } else { (sentence, None) };
-    // The title states the goal in the author's words, as the sentence states the result.
-    let hides_expected = check.hides_expected() || !check.says.is_empty() && check.answer.is_none();
-    let found = sentence.or(explanation).unwrap_or(result.actual);
-    let actual = match violated_after.filter(|_| !passed) {
-        Some(after) => violated(after, check.is_in_trial, &found),
-        None => found,
+    let advice = finding.says.take_if(|_| check.answer.is_some());
+    if let Some(after) = violated_after
+        && !passed
+    {
+        finding = finding.in_context(moment_of_violation(check, after));
+    }
+    let (finding, expected) = as_shown(check, finding, passed);
+    let actual = if passed && finding.is_empty() { text!("as expected") } else { finding.summary() };
+    let error = error.map(|error| error.map(|error| check.secrets.found(error)));
+    let has_program_error = check.trial.is_some() && evidence[PROGRAM_ERROR] == true;
+    let hides_evidence = !check.secrets.is_empty() || check.hide_wanted;
+    let report = CheckReport {
+        points,
+        verdict: if passed { Verdict::Passed } else { Verdict::Failed },
+        expects_code: !passed && check.answer.is_none(),
+        hint: if passed || has_program_error { None } else { hint_of(task, check, advice) },
+        at_ms: millis(at),
+        evidence: if hides_evidence { Value::Null } else { Arc::unwrap_or_clone(evidence) },
+        ..failed_check(check)
     };
-    let result = CheckResult { actual, error, ..result }.without_secrets(&check.secrets);
-    let points = match (passed, check.partial) {
-        (true, _) => earned,
-        (false, true) if result.total > 0 => check.points * result.held / result.total,
-        (false, _) => 0,
-    };
+    if passed {
+        return report.with_values(&expected, &actual, None);
+    }
+    CheckReport { finding: Some(finding), ..report.with_values(&expected, &actual, error) }
+}
+
+fn points_of(check: &Check, Judgement { result, passed, .. }: &Judgement) -> u32 {
+    if *passed {
+        return check
+            .answer
+            .as_ref()
+            .map_or(check.points, |answer| answer.points_after_penalty(check.points, result));
+    }
+    let partial =
+        if check.partial && result.total > 0 { check.points * result.held / result.total } else { 0 };
     // A failed check never gets full marks, even if partial credit adds up to them.
-    let points = if passed { points } else { points.min(check.points.saturating_sub(1)) };
+    partial.min(check.points.saturating_sub(1))
+}
+
+fn moment_of_violation(check: &Check, after: Duration) -> Text {
+    let time = format_duration(Duration::from_secs(after.as_secs()));
+    if check.is_in_trial {
+        text!("{time} into the trial:")
+    } else {
+        text!("This failed {time} into the task:")
+    }
+}
+
+/// Returns the finding without what the student has to find, and what the check has expected.
+fn as_shown(check: &Check, mut finding: Finding, passed: bool) -> (Finding, Text) {
+    if check.hide_wanted && check.answer.is_none() {
+        hide_wanted(&mut finding);
+    }
+    check.secrets.hide_in(&mut finding);
+    let mut finding = finding.finished();
+    let expected = match check.verb().1.code() {
+        Some(code) if !check.hide_wanted => Text::plain(check.secrets.written(code)),
+        _ => finding.summary_of_wanted(),
+    };
+    if passed {
+        finding.facts_mut().for_each(|fact| fact.wanted = None);
+    }
+    (finding, expected)
+}
+
+fn hint_of(task: &Task, check: &Check, advice: Option<Text>) -> Option<Text> {
     let hint = check.hint.clone().or_else(|| {
         let hint = task.hints.iter().find(|hint| hint.after_failed.as_deref() == Some(&check.id));
         hint.map(crate::task::Hint::text)
     });
-    let advice = advice.map(|advice| check.secrets.in_words(advice));
-    let hint = advice.into_iter().chain(hint).reduce(|advice, hint| Text::joined([&advice, &hint], " "));
-    let report = CheckReport {
-        points,
-        verdict: if passed { Verdict::Passed } else { Verdict::Failed },
-        expects_code: !passed && hides_expected && !check.is_revealed,
-        hint: hint.filter(|_| !passed && !has_program_error),
-        at_ms: millis(at),
-        evidence: Arc::unwrap_or_clone(result.evidence),
-        ..failed_check(check)
-    };
-    report.with_values(&result.expected, &result.actual, result.error.filter(|_| !passed))
+    advice.into_iter().chain(hint).reduce(|advice, hint| Text::joined([&advice, &hint], " "))
 }
 
 /// A failed check without any result.
@@ -213,6 +250,7 @@ pub fn failed_check(check: &Check) -> CheckReport {
         expects_code: false,
         actual: String::new(),
         translations: Default::default(),
+        finding: None,
         error: None,
         hint: None,
         at_ms: 0,

@@ -3,9 +3,7 @@
 use std::borrow::Cow;
 
 use labkit_notation::objects::ObjectRef;
-use labkit_run::words::Words;
 use labkit_steps::{DISRUPTIONS, Step};
-use labkit_text::{Text, text};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -15,22 +13,6 @@ use serde_json::{Value, json};
 pub struct WhenStep(pub Step);
 
 impl WhenStep {
-    /// Names the step in a title about `subject`, after the word "after". A wait needs no mention.
-    pub(super) fn occasion(&self, subject: Option<&ObjectRef>, words: Words<'_>) -> Option<Text> {
-        let (occasion, object) = match &self.0 {
-            Step { replace_pods: Some(step), .. } => (text!("a replacement of the pods"), &step.0),
-            Step { hang: Some(step), .. } => (text!("a hang"), &step.0),
-            Step { leak: Some(step), .. } => (text!("a memory leak"), &step.0),
-            Step { lose_node: Some(step), .. } => (text!("the loss of a node"), &step.0),
-            Step { wait: Some(_), .. } => return None,
-            step => return Some(words.written(&format!("`{}`", step.command().lines().next()?))),
-        };
-        if subject == Some(object) {
-            return Some(occasion);
-        }
-        Some(text!("{part} of {owner}", part = occasion, owner = words.selection(object, true)))
-    }
-
     pub(super) fn object_mut(&mut self) -> Option<&mut ObjectRef> {
         match &mut self.0 {
             Step { replace_pods: Some(step), .. } => Some(&mut step.0),

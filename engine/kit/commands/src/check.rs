@@ -1,8 +1,11 @@
 //! `labkit check`: checks the running lab and explains what is still missing.
 
 use labkit_live::nothing_to_submit;
-use labkit_live::protocol::replies::{CheckResults, CheckView, LostPoints, Question, SetbackView};
+use labkit_live::protocol::replies::{
+    CheckResults, CheckView, LostPoints, Question, SetbackView, ShownValues,
+};
 use labkit_live::protocol::{Client, requests};
+use labkit_reports::finding::{Finding, Role, label_columns};
 use labkit_reports::report::{Verdict, score};
 use labkit_screen::layout::{NO_BREAK, pad};
 use labkit_screen::{Localize, Outcome, Screen, Style};
@@ -254,15 +257,18 @@ pub(super) fn check_lines(
 /// Returns what a check has expected and found.
 pub(super) fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) -> Vec<String> {
     let (language, mut lines) = (screen.language, Vec::new());
-    let [expected, actual, error, advice] = row_labels();
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
-    let shows = check.shown_values();
+    let mut shows = check.shown_values();
+    if let Some(finding) = &check.finding {
+        lines = finding_lines(screen, finding, "    ");
+        shows = ShownValues { expected: false, actual: false };
+    }
     let rows = [
-        (expected, shows.expected.then(|| wanted.to_owned())),
-        (actual, shows.actual.then(|| found.to_owned())),
-        (error, check.translations.error_in(language, check.error.as_deref()).map(str::to_owned)),
-        (advice, hint.filter(|_| shows_hint)),
+        (text!("wanted"), shows.expected.then(|| wanted.to_owned())),
+        (text!("found"), shows.actual.then(|| found.to_owned())),
+        (text!("error"), check.translations.error_in(language, check.error.as_deref()).map(str::to_owned)),
+        (text!("hint"), hint.filter(|_| shows_hint)),
     ];
     for (label, text) in rows {
         if let Some(text) = text.filter(|text| !text.is_empty()) {
@@ -272,15 +278,23 @@ pub(super) fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) 
     lines
 }
 
-fn row_labels() -> [Text; 4] {
-    [text!("expected"), text!("found"), text!("error"), text!("hint")]
+/// Lays out and paints a finding.
+pub fn finding_lines(screen: &Screen, finding: &Finding, indent: &str) -> Vec<String> {
+    let paint = |(role, text): &(Role, String)| match role {
+        Role::Plain => text.clone(),
+        Role::Label => screen.paint(Style::Dim, text),
+        Role::Name => screen.paint(Style::Bold, text),
+        Role::Found => screen.paint(Style::Red, text),
+        Role::Wanted => screen.paint(Style::Green, text),
+        Role::Command => screen.paint(Style::Cyan, text),
+    };
+    let lines = finding.lines(screen.language, screen.prose_width().saturating_sub(indent.len()));
+    lines.iter().map(|line| format!("{indent}{}", line.0.iter().map(paint).collect::<String>())).collect()
 }
 
-/// Formats a label with its text, such as `expected  a text`. Further lines are aligned with the text.
+/// Formats a label with its text, such as `hint  a text`. Further lines are aligned with the text.
 pub fn row(screen: &Screen, label: Text, text: &str) -> Vec<String> {
-    let widths =
-        row_labels().map(|label| labkit_screen::layout::columns(label.for_language(screen.language)));
-    let columns = 1 + widths.into_iter().max().unwrap_or(0);
+    let columns = label_columns(screen.language);
     let label = screen.paint(Style::Dim, pad(&screen.localize(label), columns));
     hanging(screen, &format!("    {label}"), &" ".repeat(4 + columns), text)
 }

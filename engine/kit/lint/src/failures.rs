@@ -8,7 +8,7 @@ pub(crate) fn failure_summary(report: &Report) -> Text {
     let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
     let failed = failed.map(|(task, check)| {
         let (id, (expected, actual)) = (&check.id, check.values());
-        if expected.en.is_empty() {
+        if expected.en.is_empty() || check.expects_code {
             return actual.map(|actual| format!("{task}/{id} ({actual})"));
         }
         text!("{task}/{id} (expected {expected}; actual {actual})")

@@ -67,7 +67,8 @@ fn remove_prose(value: &mut Value) {
     match value {
         Value::Object(fields) => {
             fields.retain(|name, _| {
-                !["title", "hint", "minutes", "allowUndo", "en", "ko"].contains(&name.as_str())
+                !["title", "hint", "minutes", "allowUndo", "puzzle", "hideWanted", "en", "ko"]
+                    .contains(&name.as_str())
             });
             for (name, value) in fields {
                 if ["hints", "objectives", "explanation"].contains(&name.as_str()) {

@@ -1,12 +1,14 @@
 //! Names of objects as kubectl takes them: `deployment/web -n shop`, `pods -l app=web`. A lab file accepts one wherever
 //! it refers to objects.
 
+use std::fmt;
+
 use labkit_text::{Text, text};
 use schemars::Schema;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::objects::{ObjectRef, built_in_kind};
-use crate::shell_words;
+use crate::shell_words::{self, shell_quoted};
 
 /// Stands for every kind where a lab selects objects of several kinds.
 pub const ALL_KINDS: &str = "all";
@@ -98,6 +100,56 @@ impl ObjectName {
     }
 }
 
+impl ObjectRef {
+    /// Refers to an object of the cluster.
+    pub fn of(object: &Value) -> ObjectRef {
+        let text = |value: &Value| value.as_str().map(str::to_owned);
+        ObjectRef {
+            kind: text(&object["kind"]).unwrap_or_default(),
+            name: text(&object["metadata"]["name"]),
+            namespace: text(&object["metadata"]["namespace"]),
+            ..ObjectRef::default()
+        }
+    }
+
+    /// A command such as `kubectl get pod web -n shop`.
+    pub fn kubectl(&self, verb: &str) -> String {
+        let name = self.name.as_deref().map_or_else(String::new, |name| format!(" {}", shell_quoted(name)));
+        format!("kubectl {verb} {}{name}{}", shell_quoted(&self.resource_name()), self.flags(shell_quoted))
+    }
+
+    /// The kind as kubectl takes it: in the singular with a name, and otherwise in the plural.
+    fn resource_name(&self) -> String {
+        let singular = self.kind.to_lowercase();
+        match built_in_kind(&singular) {
+            Some(kind) if self.name.is_none() => kind.plural.to_owned(),
+            _ => singular,
+        }
+    }
+
+    fn flags(&self, quote: fn(&str) -> String) -> String {
+        let namespace = self.namespace.as_deref().filter(|namespace| *namespace != "default");
+        let values = [
+            ("-n", namespace),
+            ("-l", self.label_selector.as_deref()),
+            ("--field-selector", self.field_selector.as_deref()),
+        ];
+        let flags = values.into_iter().filter_map(|(flag, value)| Some(format!(" {flag} {}", quote(value?))));
+        self.all_namespaces.then(|| " -A".to_owned()).into_iter().chain(flags).collect()
+    }
+}
+
+/// Such as `deployment/web -n shop` or `pods -l app=web`.
+impl fmt::Display for ObjectRef {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.resource_name())?;
+        if let Some(name) = &self.name {
+            write!(f, "/{name}")?;
+        }
+        f.write_str(&self.flags(str::to_owned))
+    }
+}
+
 /// A custom kind stays as it is written. The loader reports one that the lab does not define.
 fn kind_of(resource: &str) -> String {
     built_in_kind(&resource.to_lowercase()).map_or(resource, |kind| kind.kind).to_owned()
@@ -143,8 +195,6 @@ macro_rules! string_or_mapping {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::Value;
-
     use super::*;
 
     #[track_caller]

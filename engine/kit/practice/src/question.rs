@@ -9,6 +9,7 @@ use labkit_live::{Snapshot, grading_digest};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_replay::{GradeOptions, grade};
 use labkit_reports::exam_attempt::ExamAttempt;
+use labkit_reports::finding::Finding;
 use labkit_reports::report::Verdict;
 use labkit_sim::Seed;
 use labkit_text::{Text, text};
@@ -42,6 +43,9 @@ pub struct QuestionResult {
 pub struct Miss {
     pub title: Text,
     pub found: Text,
+    /// A report of an earlier release has only `found`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finding: Option<Finding>,
 }
 
 /// Returns the files of the lab in `folder` without its checks, hints and solutions.
@@ -79,7 +83,11 @@ impl QuestionResult {
         let report = grade(lab, &submission, &GradeOptions { seed, ..GradeOptions::default() });
         let checks = report.checks().map(|(_, check)| check);
         let failed = checks.filter(|check| !check.verdict.is_good() && check.verdict != Verdict::Skipped);
-        let misses = failed.map(|check| Miss { title: check.title.clone(), found: check.actual_text() });
+        let misses = failed.map(|check| Miss {
+            title: check.title.clone(),
+            found: check.actual_text(),
+            finding: check.finding.clone(),
+        });
         let (drawn, _) = lab.draw_variants(Seed(seed));
         Ok(QuestionResult {
             points: report.points,

@@ -9,7 +9,6 @@ use jiff::Timestamp;
 use labkit_checks::{Judgement, Task, Watches, judge_after_windows, judge_at_rest, judge_now, verdicts};
 use labkit_course::{LabFolder, PlayedTask, Submission};
 use labkit_reports::report::Report;
-use labkit_run::Secrets;
 use labkit_run::state::Run;
 use labkit_sim::{Pace, Seed, World};
 use serde_json::{Value, json};
@@ -65,10 +64,11 @@ impl<'a> Grading<'a> {
     pub fn run(self, keep: Keep) -> GradedRun {
         let Grading { lab, submission, options, until, .. } = self;
         let (mut drawn, variants) = lab.draw_variants(Seed(options.seed));
-        if options.reveal_answers {
+        let was_exam = submission.played.as_ref().is_some_and(|played| played.exam.is_some());
+        if options.reveal_answers || was_exam {
             for check in drawn.tasks.iter_mut().flat_map(|task| &mut task.checks) {
-                check.secrets = Secrets::default();
-                check.is_revealed = true;
+                check.hide_nothing();
+                check.is_revealed = options.reveal_answers;
             }
         }
         let filled = if options.trusted { submission.with_variants(&variants) } else { submission.clone() };

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use labkit_course::{Lab, Submission};
-use labkit_reports::report::{Report, Verdict};
+use labkit_reports::finding::Finding;
+use labkit_reports::report::{CheckReport, Report, Verdict};
 use labkit_steps::Step;
-use labkit_text::{Text, text};
+use labkit_text::Text;
 
 /// Maximum number of places for one check.
 const PLACES_MAX: usize = 3;
@@ -17,15 +18,17 @@ pub(crate) fn add_places(report: &mut Report, lab: &Lab, submission: &Submission
         let places = objects
             .iter()
             .filter_map(|(object, origin)| Some(origin.place(&check.verb().1.place_in(object)?)));
-        let places = Vec::from_iter(BTreeSet::from_iter(places.take(PLACES_MAX))).join(", ");
-        if places.is_empty() {
-            continue;
-        }
-        let (expected, actual) = report.values();
-        let languages = expected.languages().chain(actual.languages());
+        let places = BTreeSet::from_iter(places.take(PLACES_MAX));
+        let Some(finding) = report.finding.take_if(|_| !places.is_empty()) else { continue };
+        let finding = Finding { places: places.into_iter().collect(), ..finding }.finished();
+        let (expected, _) = report.values();
+        let actual = finding.summary();
         let error = report.error.is_some().then(|| {
-            Text::from_fn(languages, |language| report.error_in(language).unwrap_or_default().to_owned())
+            Text::from_fn(actual.languages(), |language| {
+                report.error_in(language).unwrap_or_default().to_owned()
+            })
         });
-        *report = report.clone().with_values(&expected, &text!("{actual} (see {places})"), error);
+        *report =
+            CheckReport { finding: Some(finding), ..report.clone().with_values(&expected, &actual, error) };
     }
 }

@@ -1,10 +1,11 @@
-//! The results of a run: its `report`, its `picture`, and the detection of `copies`.
+//! The results of a run: its `report` with the `finding` of each failed check, its `picture`, and the detection of `copies`.
 //! `application` is the graph of its objects. The other modules answer questions about the trace and the store.
 
 pub mod application;
 pub mod clients;
 pub mod copies;
 pub mod exam_attempt;
+pub mod finding;
 pub mod key_history;
 pub mod picture;
 pub mod program_timeline;

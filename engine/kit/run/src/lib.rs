@@ -3,7 +3,7 @@
 //! - [`verbs!`]: declares the list of the verbs of steps, checks or faults. [`Validator`]: finds mistakes in their fields.
 //! - [`state`]: the [`Run`], which is a cluster with its faults, loads and answers. [`program_cases`]: the runs of a program's trial.
 //! - [`rest`]: observes when the cluster has come to rest.
-//! - `check_result`, `step_result`: what a verb returns. [`words`]: the vocabulary of results. `secrets`: hides variants in them.
+//! - `check_result`, `step_result`: what a verb returns. [`findings`]: the facts in a result. `secrets`: hides some of them.
 //! - [`pattern`]: compares an object with a pattern. `answer_key`: compares answers.
 //! - `content`, `file_edit`: what a student types and edits in a terminal.
 //!
@@ -13,6 +13,7 @@ mod answer_key;
 mod check_result;
 mod content;
 mod file_edit;
+pub mod findings;
 mod macros;
 pub mod pattern;
 pub mod program_cases;
@@ -21,12 +22,11 @@ mod secrets;
 pub mod state;
 mod step_result;
 mod validation;
-pub mod words;
 
 pub use answer_key::{answer_key, normalized};
 pub use check_result::CheckResult;
 pub use content::Content;
 pub use file_edit::FileEdit;
-pub use secrets::{MASK, Secrets, replace_word};
+pub use secrets::{MASK, Secrets, hide_wanted, replace_word};
 pub use step_result::{StepFailure, StepResult, set_outcome};
 pub use validation::{KnownNames, Validator, exclusive_fields, shape_of};

@@ -1,14 +1,12 @@
-//! Keeps the values of variants out of the results of checks. A student has to find them in the cluster, unless a title
-//! states them.
-//!
-//! A check masks each value where it reads it, before it builds a sentence. labkit's own words are never masked: in
-//! `*** key is missing`, a reader would recognize the variant `a`. [`Secrets::in_words`] replaces the mask before a
-//! student reads it.
+//! Keeps what a student has to find out of the findings of checks: the variants that the page does not print, and the
+//! wanted values of a check with `hideWanted`.
 
 use std::collections::BTreeMap;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_notation::template::{Piece, expressions, pieces, plain_text};
-use labkit_text::{Text, text};
+use labkit_reports::finding::{Datum, Finding};
+use labkit_text::Text;
 use serde_json::Value;
 
 pub const MASK: &str = "***";
@@ -21,17 +19,23 @@ pub struct Secrets {
 }
 
 impl Secrets {
-    /// Finds the variants in a check as it is written in lab.yaml. `titles` are those that the student sees with it.
-    pub fn of(check: &Value, titles: &[&Value], values: &BTreeMap<String, Value>) -> Secrets {
-        let (mut public, mut used) = (Vec::new(), Vec::new());
-        titles.iter().for_each(|title| expressions(title, "", &mut public));
+    /// Finds the templates of secret variants in a check as it is written in lab.yaml. `values` has their values.
+    pub fn of(check: &Value, values: &BTreeMap<String, Value>) -> Secrets {
+        let mut used = Vec::new();
         expressions(check, "", &mut used);
         // An answer's check hides the correct answer itself. Hints and sentences are meant to be read.
         used.retain(|(pointer, _)| !["/answer", "/hint"].iter().any(|field| pointer.starts_with(field)));
         used.retain(|(pointer, _)| !pointer.contains("/says/"));
-        let secret = |name: &str| values.get(name).filter(|_| public.iter().all(|(_, shown)| shown != name));
         let texts = used.iter().filter_map(|(pointer, _)| check.pointer(pointer)?.as_str());
-        Secrets { words: texts.flat_map(|text| words(&pieces(text).unwrap_or_default(), secret)).collect() }
+        let mut words: Vec<(String, String)> = texts
+            .flat_map(|text| words(&pieces(text).unwrap_or_default(), |name| values.get(name)))
+            .collect();
+        // A finding shows the data of a Secret decoded.
+        for (_, name) in used.iter().filter(|(_, name)| name.starts_with("base64(")) {
+            let bytes = values.get(name).and_then(|value| BASE64_STANDARD.decode(plain_text(value)).ok());
+            words.extend(bytes.map(|bytes| (String::from_utf8_lossy(&bytes).into_owned(), MASK.to_owned())));
+        }
+        Secrets { words }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -41,13 +45,6 @@ impl Secrets {
     /// Masks a text from the check, such as a name, a selector or a key.
     pub fn written(&self, text: &str) -> String {
         self.words.iter().fold(text.to_owned(), |text, (word, masked)| replace_word(&text, word, masked))
-    }
-
-    /// Masks the numbers in a generated title, which reach it as numbers and not as texts.
-    pub fn without_numbers(&self, title: &str) -> String {
-        let numbers =
-            self.words.iter().filter(|(word, _)| word.starts_with(|letter: char| letter.is_ascii_digit()));
-        numbers.fold(title.to_owned(), |title, (word, masked)| replace_word(&title, word, masked))
     }
 
     /// Masks a text from the cluster, such as a value or a log. A number by itself stays, because masking it would show
@@ -61,8 +58,39 @@ impl Secrets {
         })
     }
 
+    /// Masks names, values and sentences. A wanted value with a secret is hidden, and a command with one is left out.
+    pub fn hide_in(&self, finding: &mut Finding) {
+        if self.is_empty() {
+            return;
+        }
+        let has_secret = |text: &str| self.written(text) != text;
+        for subject in &mut finding.subjects {
+            subject.name = subject.name.map(|name| self.written(name));
+        }
+        for fact in finding.facts_mut() {
+            fact.label = fact.label.map(|label| self.written(label));
+            fact.found = match std::mem::replace(&mut fact.found, Datum::Nothing) {
+                Datum::Raw(value) => Datum::Raw(self.found_in(&value)),
+                Datum::Words(words) => Datum::Words(words.map(|words| self.found(words))),
+                other => other,
+            };
+            let is_secret = |wanted: &Datum| match wanted {
+                Datum::Raw(value) => has_secret(&plain_text(value)),
+                other => has_secret(&other.text().en),
+            };
+            if fact.wanted.as_ref().is_some_and(is_secret) {
+                fact.wanted = Some(Datum::Hidden);
+            }
+        }
+        // The author's own sentence may state a variant.
+        let says = finding.says.take();
+        finding.sentences_mut().for_each(|sentence| *sentence = sentence.map(|text| self.found(text)));
+        finding.says = says;
+        finding.command.take_if(|command| has_secret(command));
+    }
+
     /// Masks the strings and the keys of a value from the cluster.
-    pub(crate) fn found_in(&self, value: &Value) -> Value {
+    fn found_in(&self, value: &Value) -> Value {
         match value {
             Value::String(text) => self.found(text).into(),
             Value::Array(items) => items.iter().map(|item| self.found_in(item)).collect(),
@@ -72,17 +100,29 @@ impl Secrets {
             other => other.clone(),
         }
     }
+}
 
-    /// Replaces the masks in a text with words: `web-<your value>`.
-    pub fn in_words(&self, masked: Text) -> Text {
-        if self.words.is_empty() || !masked.en.contains(MASK) {
-            return masked;
+/// Leaves only what the cluster has: no wanted value, no name of a missing object or field, and no command.
+pub fn hide_wanted(finding: &mut Finding) {
+    finding.command = None;
+    for subject in &mut finding.subjects {
+        for fact in subject.facts.iter_mut().filter(|fact| fact.wanted.is_some()) {
+            fact.wanted = Some(Datum::Hidden);
+            if fact.found != Datum::Nothing {
+                continue;
+            }
+            if fact.label.en.is_empty() {
+                subject.name = subject.name.map(kind_only);
+            } else if fact.label.en.starts_with(['.', '$']) {
+                fact.label = Text::plain(MASK);
+            }
         }
-        let words = text!("<your value>");
-        Text::from_fn(masked.languages().chain(words.languages()), |language| {
-            masked.for_language(language).replace(MASK, words.for_language(language))
-        })
     }
+}
+
+/// `configmap/settings -n shop` becomes `configmap/***`.
+fn kind_only(name: &str) -> String {
+    name.find(['/', ' ']).map_or_else(|| name.to_owned(), |end| format!("{}{MASK}", &name[..=end]))
 }
 
 /// Returns the words of a text that contain a secret, each with its masked form.
@@ -119,6 +159,7 @@ pub fn replace_word(text: &str, word: &str, replacement: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use labkit_reports::finding::Fact;
     use serde_json::json;
 
     use super::*;
@@ -126,12 +167,30 @@ mod tests {
     #[test]
     fn a_number_is_masked_unless_it_was_found_by_itself() {
         let check = json!({"etcd": {"keys": [{"key": "/orders/${order}"}]}});
-        let secrets = Secrets::of(&check, &[], &BTreeMap::from([("order".to_owned(), json!(17))]));
+        let secrets = Secrets::of(&check, &BTreeMap::from([("order".to_owned(), json!(17))]));
         assert_eq!(
             secrets.written("17 /orders/17 ports[port=17] 170"),
             "*** /orders/*** ports[port=***] 170"
         );
         assert_eq!(secrets.found("17 /orders/17 app=17 /orders/170"), "17 /orders/*** app=*** /orders/170");
+    }
+
+    #[test]
+    fn a_wanted_secret_is_hidden_also_if_it_is_decoded() {
+        let check = json!({"has": {"of": "secret/db-${n}", "fields": {"data": {"word": "${base64(word)}"}}}});
+        let values =
+            [("n", json!(7)), ("base64(word)", json!("dGVh"))].map(|(name, value)| (name.to_owned(), value));
+        let facts =
+            vec![Fact::new(".data.word", "tea\n").wanting("tea"), Fact::new(".type", "a").wanting("b")];
+        let mut finding = Finding::about("secret/db-7", facts).with_command("kubectl get secret db-7".into());
+        Secrets::of(&check, &values.into()).hide_in(&mut finding);
+        assert_eq!(
+            (finding.summary().en.as_str(), finding.command),
+            (
+                r#"secret/db-***: .data.word: "***\n" (wanted (for you to find)), .type: "a" (wanted "b")"#,
+                None
+            )
+        );
     }
 
     #[test]

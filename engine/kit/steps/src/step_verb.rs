@@ -7,7 +7,6 @@ use labkit_cluster::client::Client;
 use labkit_notation::identity::Identity;
 use labkit_notation::objects::ObjectRef;
 use labkit_run::state::Run;
-use labkit_run::words::Words;
 use labkit_run::{StepResult, Validator};
 use labkit_text::{Text, text};
 
@@ -56,11 +55,8 @@ pub trait StepVerb: Send + Sync {
     fn command(&self) -> String;
 
     /// Tells a student what a trial has done with this step. The title of the check already names its `subject`.
-    fn account(&self, _subject: Option<&ObjectRef>, words: Words<'_>) -> Text {
-        text!(
-            "We ran `{command}`.",
-            command = words.written(self.command().lines().next().unwrap_or_default())
-        )
+    fn account(&self, _subject: Option<&ObjectRef>) -> Text {
+        text!("We ran `{command}`.", command = self.command().lines().next().unwrap_or_default().to_owned())
     }
 
     /// Reports mistakes in the step that the JSON schema cannot detect. `at` is the JSON pointer of the verb's value.

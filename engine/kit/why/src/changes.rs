@@ -91,13 +91,17 @@ pub struct Deletion {
 }
 
 impl ChangeLog {
+    /// A log for a question about the present alone.
+    pub(crate) fn without_past(cluster: &Cluster) -> ChangeLog {
+        let now = cluster.world().clock().elapsed();
+        ChangeLog(Arc::new(Mutex::new(State { started: now, last_write: now, ..State::default() })))
+    }
+
     /// Collects the writes from now on. The cluster must have its own etcd.
     pub fn follow(cluster: &Cluster) -> ChangeLog {
         let trace = cluster.world().trace().clone();
         let clock = cluster.world().clock().clone();
-        let now = clock.elapsed();
-        let log =
-            ChangeLog(Arc::new(Mutex::new(State { started: now, last_write: now, ..State::default() })));
+        let log = ChangeLog::without_past(cluster);
         let shared = log.clone();
         cluster.etcd().observe_writes("why", move |KeyWrite { before, after, cause }| {
             let mut state = shared.0.lock();

@@ -30,6 +30,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_api::ObjectKey;
 use labkit_cluster::{Cluster, ComponentInfo};
 use labkit_sim::RecordId;
 use labkit_text::{Text, text};
@@ -109,6 +110,17 @@ pub fn stuck_objects<'a>(
     namespace: Option<&'a str>,
 ) -> BoxFuture<'a, Vec<Link>> {
     Box::pin(async move { Inquiry::new(cluster, log, &Circumstances::default()).survey(namespace).await })
+}
+
+/// Returns the last link from an object to the reason why it is stuck. It needs no log, and tries no proof.
+pub fn cause<'a>(cluster: &'a Cluster, kind: &'a str, key: ObjectKey) -> BoxFuture<'a, Option<Link>> {
+    Box::pin(async move {
+        let circumstances = Circumstances::default();
+        let inquiry = Inquiry::new(cluster, &ChangeLog::without_past(cluster), &circumstances);
+        inquiry.objects.kinds.iter().find(|known| known.name == kind)?;
+        let object = inquiry.objects.get(&inquiry.objects.id(kind, &key.namespace, &key.name))?;
+        inquiry.symptoms(object).await.pop()
+    })
 }
 
 impl<'a> Inquiry<'a> {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use labkit_commands::check::finding_lines;
 use labkit_practice::{DomainScore, ExamScore, Paper, Question, mean_percent};
 use labkit_screen::{Exit, Screen, Style};
 use labkit_text::{Text, text};
@@ -97,7 +98,10 @@ fn explain(screen: &Screen, numbered @ (_, question): Numbered<'_>) {
     screen.print_indented("", line(screen, numbered));
     for miss in &question.misses {
         screen.print_indented("    ", screen.paint(Style::Bold, &miss.title));
-        screen.print_indented("      ", screen.localize(&miss.found));
+        match &miss.finding {
+            Some(finding) => screen.print_lines(finding_lines(screen, finding, "      ")),
+            None => screen.print_indented("      ", screen.localize(&miss.found)),
+        }
     }
     let lab = question.taught_in.as_ref().map(|lab| text!("The lab for this: labkit shell {lab}"));
     for text in question.explanation.iter().chain(&lab) {

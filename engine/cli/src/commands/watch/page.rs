@@ -230,6 +230,7 @@ pub(super) mod tests {
     pub fn update(verdict: Verdict) -> CheckUpdate {
         let text = |text: &str| Text::plain(text);
         let check = |id: &str| CheckView {
+            finding: None,
             id: id.to_owned(),
             title: text("A check with a title that takes some room"),
             points: 0,

@@ -167,8 +167,12 @@ fn lines(
             let title = check.title.for_language(language);
             let (expected, actual) = check.expected_and_actual(screen.language);
             let why = match check.verdict {
-                Verdict::NotYet | Verdict::Failed if check.unanswered.is_none() => {
+                Verdict::NotYet | Verdict::Failed if check.unanswered.is_some() => Text::default(),
+                Verdict::NotYet | Verdict::Failed if check.shown_values().expected => {
                     text!(" (expected {expected}; found {actual})")
+                }
+                Verdict::NotYet | Verdict::Failed => {
+                    Text::plain(format!(" ({})", actual.replace('\n', "; ")))
                 }
                 _ => Text::default(),
             };

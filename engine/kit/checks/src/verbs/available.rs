@@ -7,10 +7,10 @@ use futures::future::BoxFuture;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::image::is_ready;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::{Fact, Finding, missing, unready};
 use labkit_run::state::Run;
 use labkit_run::state::store::current;
-use labkit_run::words::sentences;
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -54,24 +54,21 @@ impl CheckVerb for AvailableCheck {
         vec![&self.of]
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let (words, count) = (run.words(secrets), self.at_least.unwrap_or(1));
-            let owner = words.selection(&self.of, false);
-            let expected =
-                text!("{owner} has at least {count} ready pod" | "{owner} has at least {count} ready pods");
             let pods = match self.pods(run) {
                 Ok(Some(pods)) => pods,
-                Ok(None) => return CheckResult::one(false, expected, words.fact(&owner, "", None)),
-                Err(error) => return CheckResult::failed(expected, error),
+                Ok(None) => return CheckResult::one(false, missing(run, &self.of)),
+                Err(error) => return CheckResult::failed(error),
             };
+            let least = self.at_least.unwrap_or(1);
             let ready = pods.iter().filter(|pod| is_ready(pod)).count();
-            let total = match ready {
-                0 => text!("{owner} has no ready pod"),
-                count => text!("{owner} has {count} ready pod" | "{owner} has {count} ready pods"),
-            };
-            let trouble = pods.iter().find_map(|pod| words.trouble(pod));
-            CheckResult::one(ready >= count, expected, sentences(trouble.into_iter().chain([total])))
+            let fact = Fact::new(text!("ready pods"), ready).wanting(text!("at least {least}"));
+            let tally = Finding::about(self.of.to_string(), vec![fact]);
+            match pods.iter().find(|pod| !is_ready(pod)) {
+                Some(pod) if ready < least => CheckResult::one(false, tally.and(unready(pod))),
+                _ => CheckResult::one(ready >= least, tally),
+            }
         })
     }
 

@@ -7,9 +7,10 @@ use futures::future::BoxFuture;
 use http::Method;
 use labkit_notation::identity::Identity;
 use labkit_notation::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
+use labkit_notation::shell_words::shell_quoted;
+use labkit_run::findings::{Fact, Finding, listed};
 use labkit_run::state::{Run, objects_of};
-use labkit_run::words::Words;
-use labkit_run::{CheckResult, Secrets, Validator, exclusive_fields};
+use labkit_run::{CheckResult, Validator, exclusive_fields};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -92,28 +93,23 @@ impl CheckVerb for CanCheck {
         true
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        Some(self.statement(&self.verb, self.name.as_deref(), self.is, words.secrets))
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let groups = if self.groups.is_empty() {
                 run.cluster.certified_groups(&self.user)
             } else {
                 self.groups.clone()
             };
-            let expected = self.statement(&self.verb, self.name.as_deref(), self.is, secrets);
             let names = match self.names(run).await {
                 Ok(names) => names,
-                Err(error) => return CheckResult::failed(expected, error),
+                Err(error) => return CheckResult::failed(error),
             };
             let (mut shown, mut status) = ((self.verb.as_str(), self.name.as_deref()), Value::Null);
             'reviews: for name in names.iter().map(Option::as_deref) {
                 for verb in self.verbs() {
                     status = match self.review(run, verb, name, groups.clone()).await {
                         Ok(status) => status,
-                        Err(error) => return CheckResult::failed(expected, error),
+                        Err(error) => return CheckResult::failed(error),
                     };
                     if (status["allowed"] == true) != self.is {
                         shown = (verb, name);
@@ -122,11 +118,8 @@ impl CheckVerb for CanCheck {
                 }
             }
             let may = status["allowed"] == true;
-            let (actual, listed) =
-                (self.statement(shown.0, shown.1, may, secrets), secrets.found(&groups.join(", ")));
-            let actual = if groups == self.groups { actual } else { text!("{actual} (groups: {listed})") };
-            CheckResult::one(may == self.is, expected, actual)
-                .with_evidence(json!({"reason": status["reason"]}))
+            let finding = self.finding(shown.0, shown.1, may, &groups);
+            CheckResult::one(may == self.is, finding).with_evidence(json!({"reason": status["reason"]}))
         })
     }
 
@@ -218,33 +211,33 @@ impl CanCheck {
         }
     }
 
-    /// For example `bob may delete pods in the namespace shop`.
-    fn statement(&self, verb: &str, name: Option<&str>, may: bool, secrets: &Secrets) -> Text {
-        let mut what = self.resource.clone();
-        what.extend(self.subresource.iter().map(|subresource| format!("/{subresource}")));
-        what.extend(name.map(|name| format!(" {name}")));
-        let [verb, what, except] = [verb, &what, &self.except.join(", ")].map(|text| secrets.written(text));
-        let user = user_in_words(&secrets.written(&self.user));
-        let what = if name.is_none() && !except.is_empty() {
-            text!("{what} other than {except}")
-        } else {
-            Text::plain(what)
+    fn finding(&self, verb: &str, name: Option<&str>, may: bool, groups: &[String]) -> Finding {
+        let namespace =
+            self.namespace.as_ref().map_or_else(String::new, |namespace| format!(" -n {namespace}"));
+        let resource = match &self.subresource {
+            Some(subresource) => format!("{}/{subresource}", self.resource),
+            None => self.resource.clone(),
         };
-        let objects = match &self.namespace {
-            Some(name) => text!(
-                "{objects} in the namespace {namespace}",
-                objects = what,
-                namespace = secrets.written(name)
-            ),
-            None => what,
-        };
-        match (may, verb.as_str()) {
-            (true, "*") => text!("{user} may do everything with {objects}"),
-            (false, "*") => text!("{user} may not do everything with {objects}"),
-            (true, _) => text!("{user} may {verb} {objects}", verb = verbs_in_words(&verb, may)),
-            (false, _) => text!("{user} may not {verb} {objects}", verb = verbs_in_words(&verb, may)),
+        let label = permission(verb, &resource, name) + &namespace;
+        let mut facts = vec![Fact::new(label, access(may)).wanting(access(self.is))];
+        if groups != self.groups {
+            facts.push(Fact::new(text!("groups in the certificate"), listed(groups)));
         }
+        let groups: String =
+            groups.iter().map(|group| format!(" --as-group {}", shell_quoted(group))).collect();
+        let command =
+            format!("kubectl auth can-i --list --as {}{groups}{namespace}", shell_quoted(&self.user));
+        Finding::about(text!("user {user}", user = self.user), facts).with_command(command)
     }
+}
+
+/// Such as `get secrets db`.
+pub(super) fn permission(verb: &str, resource: &str, name: Option<&str>) -> String {
+    [verb, resource].into_iter().chain(name).collect::<Vec<_>>().join(" ")
+}
+
+pub(super) fn access(is_allowed: bool) -> Text {
+    if is_allowed { text!("allowed", context = "request") } else { text!("forbidden", context = "request") }
 }
 
 /// The part of a role or a binding that decides about a permission.
@@ -253,27 +246,6 @@ pub(super) fn place_in_grant(manifest: &Value) -> Option<String> {
         "Role" | "ClusterRole" => Some("rules".to_owned()),
         "RoleBinding" | "ClusterRoleBinding" => Some("subjects".to_owned()),
         _ => None,
-    }
-}
-
-/// `system:serviceaccount:shop:robot` is `ServiceAccount shop/robot`.
-fn user_in_words(user: &str) -> String {
-    match user.strip_prefix("system:serviceaccount:").and_then(|account| account.split_once(':')) {
-        Some(("default", name)) => format!("ServiceAccount {name}"),
-        Some((namespace, name)) => format!("ServiceAccount {namespace}/{name}"),
-        None => user.to_owned(),
-    }
-}
-
-/// A user may `get, list and watch`, or may not `get, list or watch`.
-fn verbs_in_words(verbs: &str, may: bool) -> Text {
-    let Some((first, next)) = verbs.rsplit_once(',') else { return Text::plain(verbs) };
-    let value = Vec::from_iter(first.split(',').map(str::trim)).join(", ");
-    let next = next.trim();
-    if may {
-        text!("{value} and {next}", context = "verbs")
-    } else {
-        text!("{value} or {next}", context = "verbs")
     }
 }
 
@@ -289,13 +261,6 @@ fn applies_to(rule: &Value, plural: &str, subresource: Option<&str>) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn users_and_verbs_read_as_words() {
-        assert_eq!(user_in_words("system:serviceaccount:shop:robot"), "ServiceAccount shop/robot");
-        assert_eq!(verbs_in_words("get,list, watch", true).en, "get, list and watch");
-        assert_eq!(verbs_in_words("get,list", false).en, "get or list");
-    }
 
     #[test]
     fn only_the_rules_for_the_resource_supply_names() {

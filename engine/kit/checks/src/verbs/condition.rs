@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::{Datum, Fact, Finding, missing};
 use labkit_run::state::{Run, objects_of};
-use labkit_run::words::{Words, broken_first, sentences};
-use labkit_run::{CheckResult, Secrets, Validator};
-use labkit_text::{Text, text};
+use labkit_run::{CheckResult, Validator};
+use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::check_verb::{CheckVerb, Input};
 
@@ -69,27 +69,12 @@ impl CheckVerb for ConditionCheck {
         vec![&self.of]
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        self.of.name.as_ref()?;
-        let condition =
-            serde_json::json!({"type": self.condition_type, "status": self.status, "reason": self.reason});
-        Some(words.condition(&words.selection(&self.of, false), &condition))
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = run.words(secrets);
-            let mut owner = words.selection(&self.of, false);
-            if self.of.name.is_none() {
-                owner = text!("each {owner}");
-            }
-            let wanted =
-                json!({"type": self.condition_type, "status": self.status.name(), "reason": self.reason});
-            let expected = words.condition(&owner, &wanted);
             match run.read(&self.of).await.as_deref().map(objects_of) {
-                Err(error) => CheckResult::failed(expected, error.clone()),
-                Ok([]) => CheckResult::one(false, expected, words.census(&self.of, &[])),
-                Ok(objects) => self.judge(objects, expected, words),
+                Err(error) => CheckResult::failed(error.clone()),
+                Ok([]) => CheckResult::one(false, missing(run, &self.of)),
+                Ok(objects) => self.judge(objects),
             }
         })
     }
@@ -101,14 +86,13 @@ impl CheckVerb for ConditionCheck {
 
 impl ConditionCheck {
     /// There must be at least one object.
-    fn judge(&self, objects: &[Value], expected: Text, words: Words<'_>) -> CheckResult {
-        let broken = objects.iter().filter(|object| !self.holds(object));
-        let broken = Vec::from_iter(broken.map(|object| self.found(object, words)));
-        let healthy = objects.len() - broken.len();
-        let actual =
-            if broken.is_empty() { self.found(&objects[0], words) } else { broken_first(broken, healthy) };
-        let [held, total] = [healthy, objects.len()].map(|count| u32::try_from(count).unwrap_or(u32::MAX));
-        CheckResult { held, total, ..CheckResult::one(false, expected, actual) }
+    fn judge(&self, objects: &[Value]) -> CheckResult {
+        let broken: Vec<&Value> = objects.iter().filter(|object| !self.holds(object)).collect();
+        let mut finding = broken.first().map_or_else(Finding::default, |object| self.found(object));
+        finding.omitted = broken.len().saturating_sub(1);
+        let [held, total] = [objects.len() - broken.len(), objects.len()]
+            .map(|count| u32::try_from(count).unwrap_or(u32::MAX));
+        CheckResult { held, total, ..CheckResult::one(false, finding) }
     }
 
     fn condition_of<'a>(&self, object: &'a Value) -> Option<&'a Value> {
@@ -123,20 +107,24 @@ impl ConditionCheck {
         })
     }
 
-    fn found(&self, object: &Value, words: Words<'_>) -> Text {
-        let owner = words.object(object);
-        let trouble = words.trouble(object).filter(|_| self.condition_type == "Ready");
-        match (self.condition_of(object), trouble) {
-            (Some(condition), _) if is_outdated(object, condition) => sentences([
-                text!("the controller has not processed the last change to {owner}"),
-                text!("before that change, {state}", state = words.condition(&owner, condition)),
-            ]),
-            (_, Some(trouble)) => trouble,
-            (Some(condition), None) => words.condition(&owner, condition),
-            (None, None) => {
-                text!("{owner} has no condition {name}", name = words.written(&self.condition_type))
-            }
+    fn found(&self, object: &Value) -> Finding {
+        let condition = self.condition_of(object);
+        let field = |name: &str| condition.and_then(|condition| condition[name].as_str()).map(Datum::plain);
+        let label = text!("condition {name}", name = self.condition_type);
+        let mut facts = vec![Fact::new(label, field("status")).wanting(Datum::plain(self.status.name()))];
+        if field("reason").is_some() || self.reason.is_some() {
+            let wanted = self.reason.as_ref().map(Datum::plain);
+            facts.push(Fact {
+                wanted,
+                ..Fact::new(text!("reason", context = "of a condition"), field("reason"))
+            });
         }
+        if condition.is_some_and(|condition| is_outdated(object, condition)) {
+            facts = vec![Fact::new(text!("last change"), text!("not seen by its controller yet"))];
+        }
+        let name = ObjectRef::of(object);
+        let finding = Finding::about(name.to_string(), facts).with_command(name.kubectl("describe"));
+        Finding { stuck: self.status.is_true().then_some(name), ..finding }
     }
 }
 

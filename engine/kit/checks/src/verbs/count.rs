@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::bounds::{missing_number, wanted, within};
+use labkit_run::findings::{Fact, about_selection, names};
 use labkit_run::state::{Run, objects_of};
-use labkit_run::words::bounds::{missing_number, there_are, within};
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -44,28 +45,20 @@ impl CheckVerb for Count {
         vec![&self.of]
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = run.words(secrets);
-            let expected = there_are(self.is, self.at_least, self.at_most, |is_plural| {
-                words.selection(&self.of, is_plural)
-            });
-            match run.read(&self.of).await {
-                Err(error) => CheckResult::failed(expected, error),
-                Ok(objects) => {
-                    let objects = objects_of(&objects);
-                    let count = objects.len() as u64;
-                    let names =
-                        objects.iter().map(|object| object["metadata"]["name"].clone()).collect::<Vec<_>>();
-                    let holds = within(count, self.is, self.at_least, self.at_most);
-                    let actual = if self.is.or(self.at_most).is_some_and(|most| count > most) {
-                        words.roll(&self.of, objects)
-                    } else {
-                        words.census(&self.of, objects)
-                    };
-                    CheckResult::one(holds, expected, actual).with_evidence(json!({"names": names}))
-                }
-            }
+            let found = match run.read(&self.of).await {
+                Ok(found) => found,
+                Err(error) => return CheckResult::failed(error),
+            };
+            let objects = objects_of(&found);
+            let holds = within(objects.len() as u64, self.is, self.at_least, self.at_most);
+            let mut facts =
+                vec![Fact::new("", objects.len()).wanting(wanted(self.is, self.at_least, self.at_most))];
+            facts.extend((!objects.is_empty()).then(|| Fact::new(text!("names"), names(objects))));
+            let all_names: Vec<_> = objects.iter().map(|object| &object["metadata"]["name"]).collect();
+            CheckResult::one(holds, about_selection(&self.of, facts))
+                .with_evidence(json!({"names": all_names}))
         })
     }
 

@@ -31,7 +31,7 @@ pub struct During {
     pub on: Option<String>,
 }
 
-/// The situations that have words of their own, each with the words for its component.
+/// The situations that have words of their own, each with its component.
 enum Situation {
     Down(Text),
     ReplicasDown(Text, usize),
@@ -90,12 +90,7 @@ impl During {
         })
     }
 
-    /// Limits a sentence to this situation.
-    pub(crate) fn limit(&self, sentence: Text) -> Text {
-        text!("{sentence} {situation}", situation = self.clause())
-    }
-
-    /// For example `while the scheduler was down`.
+    /// For example `while scheduler was down`.
     pub(crate) fn clause(&self) -> Text {
         match self.situation() {
             Situation::Down(component) => text!("while {component} was down"),
@@ -108,15 +103,6 @@ impl During {
             Situation::Partition(Some(component)) => text!("during a partition of {component}"),
             Situation::Fault(None) => text!("while a fault was active"),
             Situation::Fault(Some(component)) => text!("while {component} had the task's fault"),
-        }
-    }
-
-    /// Like [`During::limit`], for a sentence in the present tense.
-    pub(crate) fn limit_goal(&self, goal: Text) -> Text {
-        match self.situation() {
-            Situation::Down(component) => text!("{goal} while {component} is down"),
-            Situation::Held => text!("{goal} while the Raft messages are held"),
-            _ => self.limit(goal),
         }
     }
 
@@ -138,13 +124,13 @@ impl During {
     }
 
     fn situation(&self) -> Situation {
-        if let Some(component) = self.down.as_deref().map(in_words) {
+        if let Some(component) = self.down.as_deref().map(Text::plain) {
             return match self.at_least {
                 Some(count @ 2..) => Situation::ReplicasDown(component, count),
                 _ => Situation::Down(component),
             };
         }
-        match (self.fault.as_deref(), self.on.as_deref().map(in_words)) {
+        match (self.fault.as_deref(), self.on.as_deref().map(Text::plain)) {
             (Some(HOLD), _) => Situation::Held,
             (Some("pause"), Some(component)) => Situation::Paused(component),
             (Some("partition"), component) => Situation::Partition(component),
@@ -168,21 +154,11 @@ impl During {
     }
 }
 
-pub(super) fn in_words(component: &str) -> Text {
-    match component.split_once('/').unwrap_or((component, "")) {
-        ("apiServer", "" | "0") => text!("the API server"),
-        ("controllerManager", "" | "0") => text!("the controller manager"),
-        ("scheduler", "" | "0") => text!("the scheduler"),
-        ("cloudControllerManager", _) => text!("the cloud controller manager"),
-        ("kubeProxy", "") => Text::plain("kube-proxy"),
-        ("kubeProxy", node) => text!("{part} of {owner}", part = "kube-proxy", owner = node),
-        ("cni", node) if !node.is_empty() => text!("the network plugin of {node}"),
-        ("kubelet", "") => text!("a kubelet"),
-        ("kubelet", node) => text!("the kubelet of {node}"),
-        ("node", "") => text!("a node"),
-        ("etcd", "") => text!("an etcd member"),
-        ("node" | "etcd", name) => Text::plain(name),
-        _ => Text::plain(component),
+/// Limits the name of a finding's subject to a situation.
+pub(super) fn limited(name: Text, during: Option<&During>) -> Text {
+    match during {
+        Some(during) => text!("{name}, {situation}", situation = during.clause()),
+        None => name,
     }
 }
 

@@ -5,14 +5,15 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_cluster::etcd::{MemberStatus, RangeRequest};
 use labkit_notation::document::did_you_mean;
+use labkit_notation::shell_words::shell_quoted;
 use labkit_reports::clients::GRADER;
+use labkit_run::CheckResult;
+use labkit_run::findings::bounds::{wanted, within};
+use labkit_run::findings::{Datum, Fact, Finding, listed};
 use labkit_run::state::Run;
 use labkit_run::state::store::REGISTRY;
-use labkit_run::words::bounds::{there_are, within};
-use labkit_run::words::{Words, sentences};
-use labkit_run::{CheckResult, Secrets};
 use labkit_sim::ComponentState;
-use labkit_text::{Text, text};
+use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -72,72 +73,43 @@ impl CheckVerb for EtcdCheck {
         Input::State
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        if self.leader_changed.or(self.term_grew).is_some() {
-            return None;
-        }
-        let goals = [
-            self.members.map(members_text),
-            self.in_sync.then(in_sync_text),
-            self.leader.map(has_leader_text),
-        ];
-        Some(sentences(goals.into_iter().flatten().chain(self.keys.iter().map(|keys| keys.goal(words)))))
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = run.words(secrets);
             let began = run.task_start();
             let members = run.cluster.etcd().members();
             let leader = run.cluster.etcd().leader();
-            let term =
-                members.iter().filter(|member| member.state == ComponentState::Running).map(|m| m.term).max();
-            let term = term.unwrap_or_default();
+            let running = || members.iter().filter(|member| member.state == ComponentState::Running);
+            let term = running().map(|member| member.term).max().unwrap_or(0);
+            let leader_fact =
+                || Fact::new(text!("leader", context = "of etcd"), leader.as_ref().map(Datum::plain));
             let mut conditions = Vec::new();
-            if let Some(expected) = self.members {
-                let running =
-                    members.iter().filter(|member| member.state == ComponentState::Running).count() as u64;
-                // `inSync` names them itself.
-                let down =
-                    members.iter().filter(|member| member.state != ComponentState::Running && !self.in_sync);
-                let down = down.map(|member| {
-                    text!("{owner} is not running", owner = text!("etcd member {name}", name = member.name))
-                });
-                let actual = sentences(down.chain([members_text(running)]));
-                conditions.push(CheckResult::one(running == expected, members_text(expected), actual));
+            if let Some(wanted) = self.members {
+                let count = running().count();
+                let fact = Fact::new(text!("running members"), count).wanting(json!(wanted));
+                conditions.push(condition(count as u64 == wanted, fact));
             }
             conditions.extend(self.in_sync.then(|| in_sync(&members)));
-            if let Some(expected) = self.leader {
-                let description = has_leader_text(expected);
-                conditions.push(CheckResult::one(
-                    leader.is_some() == expected,
-                    description,
-                    leader_text(leader.as_deref()),
-                ));
+            if let Some(has_leader) = self.leader {
+                let wanted = has_leader.then(|| text!("any member"));
+                conditions.push(condition(leader.is_some() == has_leader, leader_fact().wanting(wanted)));
             }
-            if let Some(expected) = self.leader_changed {
-                let changed = leader.is_some() && leader != began.leader;
-                let description = if expected {
-                    text!("etcd has another leader than when the task began")
+            if let Some(is_other) = self.leader_changed {
+                let shown = Datum::from(began.leader.as_ref().map(Datum::plain)).text();
+                let wanted = if is_other { text!("anything but {shown}") } else { shown };
+                let has_changed = leader.is_some() && leader != began.leader;
+                conditions.push(condition(has_changed == is_other, leader_fact().wanting(wanted)));
+            }
+            if let Some(is_higher) = self.term_grew {
+                let wanted = if is_higher {
+                    wanted(None, Some(began.term + 1), None)
                 } else {
-                    text!("etcd has the same leader as when the task began")
+                    json!(began.term).into()
                 };
-                let before = match &began.leader {
-                    Some(leader) => text!("when the task began, the leader was {leader}"),
-                    None => text!("when the task began, there was no leader"),
-                };
-                let actual = sentences([leader_text(leader.as_deref()), before]);
-                conditions.push(CheckResult::one(changed == expected, description, actual));
-            }
-            if let Some(expected) = self.term_grew {
-                let grew = term > began.term;
-                let before = began.term;
-                let description =
-                    if expected { text!("the term of etcd is above {before}") } else { term_text(before) };
-                conditions.push(CheckResult::one(grew == expected, description, term_text(term)));
+                let fact = Fact::new(text!("term", context = "of etcd"), json!(term)).wanting(wanted);
+                conditions.push(condition((term > began.term) == is_higher, fact));
             }
             for keys in &self.keys {
-                conditions.push(keys.evaluate(run, words).await);
+                conditions.push(keys.evaluate(run).await);
             }
             let evidence = json!({
                 "leader": leader, "term": term, "leaderBefore": began.leader, "termBefore": began.term,
@@ -150,50 +122,31 @@ impl CheckVerb for EtcdCheck {
     }
 }
 
+fn condition(holds: bool, fact: Fact) -> CheckResult {
+    CheckResult::one(holds, Finding::about("etcd", vec![fact]).with_command("labkit status".to_owned()))
+}
+
 fn in_sync(members: &[MemberStatus]) -> CheckResult {
     let latest = members.iter().map(|member| member.revision).max();
     let problem = members.iter().find_map(|member| {
-        let owner = text!("etcd member {name}", name = member.name);
-        match member.role {
-            _ if member.state != ComponentState::Running => Some(text!("{owner} is not running")),
-            "learner" => Some(text!("{owner} is still a learner")),
-            _ if member.leader.is_none() => Some(text!("{owner} knows no leader")),
-            _ => (Some(member.revision) < latest).then(|| text!("{owner} lacks the latest writes")),
-        }
+        let found = match member.role {
+            _ if member.state != ComponentState::Running => text!("not running"),
+            "learner" => text!("a learner"),
+            _ if member.leader.is_none() => text!("knows no leader"),
+            _ if Some(member.revision) < latest => text!("lacks the latest writes"),
+            _ => return None,
+        };
+        Some(Fact::new(&*member.name, found).wanting(text!("a voter with all data")))
     });
-    CheckResult::one(problem.is_none(), in_sync_text(), problem.unwrap_or_else(in_sync_text))
-}
-
-fn in_sync_text() -> Text {
-    text!("all etcd members vote and have the same data")
-}
-
-fn has_leader_text(has_leader: bool) -> Text {
-    if has_leader { text!("etcd has a leader") } else { leader_text(None) }
-}
-
-fn members_text(count: u64) -> Text {
-    text!("{count} etcd member is running" | "{count} etcd members are running")
-}
-
-fn term_text(term: u64) -> Text {
-    text!("the term of etcd is {term}")
-}
-
-fn leader_text(leader: Option<&str>) -> Text {
-    match leader {
-        Some(leader) => text!("the leader of etcd is {leader}"),
-        None => text!("etcd has no leader"),
-    }
+    problem.map_or_else(CheckResult::passed, |fact| condition(false, fact))
 }
 
 /// Names a key of the student that looks like a mistyped `wanted`.
-fn similar_key(run: &Run, wanted: &str, words: Words<'_>) -> Option<Text> {
+fn similar_key(run: &Run, wanted: &str) -> Option<Fact> {
     let stored = run.cluster.etcd().peek("")?;
     let own = stored.iter().filter(|kv| !run.store.is_given(kv) && !kv.key.starts_with(REGISTRY.as_bytes()));
     let keys = Vec::from_iter(own.map(|kv| String::from_utf8_lossy(&kv.key)));
-    let key = did_you_mean(wanted, keys.iter().map(AsRef::as_ref))?;
-    Some(text!("you have created the similar key {key}", key = words.quoted(key)))
+    Some(Fact::new(text!("similar"), did_you_mean(wanted, keys.iter().map(AsRef::as_ref))?))
 }
 
 impl KeysCheck {
@@ -205,59 +158,44 @@ impl KeysCheck {
         self.at_least.or(self.count.is_none().then_some(1))
     }
 
-    fn value_text(&self, value: &str, words: Words<'_>) -> Text {
-        let key = words.written(self.name());
-        let subject = match self.key {
-            Some(_) => text!("the value of the key {key}"),
-            None => text!("the value of the first key under {key}"),
-        };
-        words.statement(&subject, Some(&json!(value)))
-    }
-
-    fn goal(&self, words: Words<'_>) -> Text {
-        let key = words.written(self.name());
-        match &self.value {
-            Some(value) => self.value_text(value, words),
-            None if self.key.is_some() && self.count == Some(0) => text!("etcd has no key {key}"),
-            None if self.key.is_some() => text!("etcd has the key {key}"),
-            None => there_are(self.count, self.at_least(), None, |is_plural| {
-                if is_plural { text!("keys under {key}") } else { text!("key under {key}") }
-            }),
-        }
-    }
-
-    async fn evaluate(&self, run: &Arc<Run>, words: Words<'_>) -> CheckResult {
+    async fn evaluate(&self, run: &Arc<Run>) -> CheckResult {
         let name = self.name().to_owned();
         let request = if self.key.is_some() { RangeRequest::key(name) } else { RangeRequest::prefix(name) };
-        let description = self.goal(words);
-        match run.cluster.etcd_client(GRADER).range(request).await {
+        let found = match run.cluster.etcd_client(GRADER).range(request).await {
+            Ok(found) => found,
             Err(_) if run.cluster.etcd().leader().is_none() => {
-                CheckResult::one(false, description, text!("etcd has no leader, so its keys cannot be read"))
+                return CheckResult::one(
+                    false,
+                    Finding::of_note(text!("etcd has no leader, so its keys cannot be read")),
+                );
             }
-            Err(error) => CheckResult::failed(description, error.to_string()),
-            Ok(found) => {
-                let count = u64::try_from(found.count).unwrap_or_default();
-                let first = found.kvs.first().map(|kv| String::from_utf8_lossy(&kv.value).into_owned());
-                let holds = within(count, self.count, self.at_least(), None)
-                    && (self.value.is_none() || self.value == first);
-                let actual = match first.filter(|_| self.value.is_some()) {
-                    Some(value) => self.value_text(&value, words),
-                    None if holds => description.clone(),
-                    // No key is named: finding it may be the task, and the report then omits the expected value.
-                    None if self.key.is_some() && count == 0 => {
-                        let missing = text!("a key that the task asks for is not in etcd");
-                        sentences([missing].into_iter().chain(similar_key(run, self.name(), words)))
-                    }
-                    None if self.key.is_some() => text!("etcd has a key that must not exist"),
-                    None if count == 0 => text!("the keys that the task asks for are not in etcd"),
-                    None => {
-                        let keys = found.kvs.iter().map(|kv| String::from_utf8_lossy(&kv.key));
-                        let names = words.listed(keys);
-                        text!("etcd has {count} such key: {names}" | "etcd has {count} such keys: {names}")
-                    }
-                };
-                CheckResult::one(holds, description, actual)
-            }
+            Err(error) => return CheckResult::failed(error.to_string()),
+        };
+        let count = u64::try_from(found.count).unwrap_or_default();
+        let first = found.kvs.first().map(|kv| String::from_utf8_lossy(&kv.value).into_owned());
+        let is_count_right = within(count, self.count, self.at_least(), None);
+        let mut facts = Vec::new();
+        if self.key.is_some() {
+            let any_value = (self.count != Some(0)).then(|| text!("any value").into());
+            let wanted = self.value.as_deref().map(Datum::from).or(any_value);
+            facts.push(Fact::new("", first.as_deref()).wanting(wanted));
+            facts.extend(if is_count_right || count > 0 { None } else { similar_key(run, self.name()) });
+        } else {
+            facts.push(Fact::new("", json!(count)).wanting(wanted(self.count, self.at_least(), None)));
+            let keys = found.kvs.iter().map(|kv| String::from_utf8_lossy(&kv.key));
+            facts.extend((count > 0).then(|| Fact::new(text!("names"), listed(keys))));
+            let value = |wanted| Fact::new(text!("first value"), first.as_deref()).wanting(wanted);
+            facts.extend(self.value.as_deref().map(value));
+        }
+        CheckResult::one(is_count_right && (self.value.is_none() || self.value == first), self.finding(facts))
+    }
+
+    fn finding(&self, facts: Vec<Fact>) -> Finding {
+        let command = format!("etcdctl get {}", shell_quoted(self.name()));
+        match &self.key {
+            Some(key) => Finding::about(text!("key {key}"), facts).with_command(command),
+            None => Finding::about(text!("keys {prefix}*", prefix = self.name()), facts)
+                .with_command(format!("{command} --prefix --keys-only")),
         }
     }
 }

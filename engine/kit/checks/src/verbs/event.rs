@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use labkit_api::json::Json;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::bounds::{like, wanted};
+use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::{Run, objects_of};
-use labkit_run::words::{Words, sentences};
-use labkit_run::{CheckResult, Secrets, Validator};
-use labkit_text::{Text, text};
+use labkit_run::{CheckResult, Validator};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -40,34 +41,26 @@ impl CheckVerb for EventCheck {
         Some(ObjectRef { field_selector: Some(format!("reason={}", self.reason)), ..ObjectRef::all_events() })
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = run.words(secrets);
-            let event = self.description(words);
-            let expected = text!("the cluster has recorded an {event}");
-            match run.read(&ObjectRef::all_events()).await {
-                Err(error) => CheckResult::failed(expected, error),
-                Ok(events) => {
-                    let events = objects_of(&events);
-                    let matching: Vec<&Value> = events.iter().filter(|event| self.matches(event)).collect();
-                    let says = |event: &Value| {
-                        let message = words.quoted(event["message"].as_str().unwrap_or_default());
-                        text!("{event} says {message}", event = words.object(event))
-                    };
-                    let actual = match matching.first() {
-                        Some(first) => says(first),
-                        None => {
-                            let similar =
-                                events.iter().rfind(|other| other["reason"] == self.reason).map(says);
-                            sentences(
-                                [text!("the cluster has recorded no {event}")].into_iter().chain(similar),
-                            )
-                        }
-                    };
-                    let evidence = json!({"events": matching.iter().take(3).map(|event| event["message"].clone()).collect::<Vec<_>>()});
-                    CheckResult::one(!matching.is_empty(), expected, actual).with_evidence(evidence)
-                }
+            let events = match run.read(&ObjectRef::all_events()).await {
+                Ok(events) => events,
+                Err(error) => return CheckResult::failed(error),
+            };
+            let events = objects_of(&events);
+            let matching: Vec<&Value> = events.iter().filter(|event| self.matches(event)).collect();
+            let mut facts =
+                vec![Fact::new("", matching.len()).wanting(like(&wanted(None, None, None), &self.pattern()))];
+            let nearest =
+                matching.first().copied().or(events.iter().rfind(|event| event["reason"] == self.reason));
+            if let Some(event) = nearest {
+                let about = &event["involvedObject"];
+                let object = format!("{}/{}", about["kind"].text().to_lowercase(), about["name"].text());
+                facts.push(Fact::new(format!("{} {object}", self.reason), event["message"].clone()));
             }
+            let finding = Finding::about("events", facts).with_command("kubectl get events -A".to_owned());
+            let messages: Vec<&Value> = matching.iter().take(3).map(|event| &event["message"]).collect();
+            CheckResult::one(!matching.is_empty(), finding).with_evidence(json!({"events": messages}))
         })
     }
 
@@ -98,18 +91,12 @@ impl EventCheck {
             && self.source.as_ref().is_none_or(component)
     }
 
-    fn description(&self, words: Words<'_>) -> Text {
-        let mut event = text!("Event {reason}", reason = words.written(&self.reason));
+    /// The check as a lab file has it.
+    fn pattern(&self) -> Value {
+        let mut pattern = json!(self);
         if let Some(regarding) = &self.regarding {
-            let about = words.selection(regarding, regarding.name.is_none());
-            event = text!("{event} about {about}");
+            pattern["regarding"] = regarding.to_string().into();
         }
-        if let Some(source) = &self.source {
-            event = text!("{message} from {from}", message = event, from = words.written(source));
-        }
-        if let Some(part) = &self.message_contains {
-            event = text!("{message} that mentions \"{part}\"", message = event, part = words.written(part));
-        }
-        event
+        pattern
     }
 }

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::{CommandOutput, PreviewHost};
+use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
-use labkit_run::words::{Words, sentences};
-use labkit_run::{CheckResult, Secrets, Validator};
-use labkit_text::{Text, text};
+use labkit_run::{CheckResult, Validator};
+use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -54,17 +54,16 @@ impl CheckVerb for ExecCheck {
         true
     }
 
-    fn expects_code(&self) -> bool {
-        true
+    fn code(&self) -> Option<&str> {
+        Some(self.command.trim())
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         let preview = move |host: &PreviewHost| {
             run.cluster.preview_command(host, ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec())
         };
-        let words = run.words(secrets);
-        let judge = move |output: CommandOutput, place: &Text| self.judge(&output, place, words);
-        Box::pin(self.place.judge_each(run, words, self.expected(words), preview, judge))
+        let judge = move |output: CommandOutput, place: &PodOrNode| self.judge(&output, place);
+        Box::pin(self.place.judge_each(run, preview, judge))
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -76,33 +75,25 @@ impl CheckVerb for ExecCheck {
 }
 
 impl ExecCheck {
-    fn expected(&self, words: Words<'_>) -> Text {
-        let (place, command, code) = (self.place.description(words), self.command.trim(), self.exit_code);
-        let ends = text!("{place}: `{command}` exits with code {code}");
-        let output = self.output.as_ref().map(|output| output.expected(&text!("its output")));
-        sentences([ends].into_iter().chain(output))
-    }
-
     fn judge(
         &self,
         CommandOutput { code, stdout, stderr }: &CommandOutput,
-        place: &Text,
-        words: Words<'_>,
+        place: &PodOrNode,
     ) -> CheckResult {
-        let (conditions, is_code_right) =
-            (self.output.clone().unwrap_or_default(), *code == i32::from(self.exit_code));
-        let actual = if is_code_right && self.output.is_some() && stderr.is_empty() {
-            conditions.found(&text!("the output of labkit's test in {place}"), stdout, words)
-        } else {
-            let error = stderr.trim().lines().last().map(|line| words.quoted(line));
-            let parts = [
-                Some(text!("labkit's test in {place} ends with the exit code {code}")),
-                (!stdout.is_empty()).then(|| conditions.found(&text!("its output"), stdout, words)),
-                error.map(|error| text!("it reports the error {error}")),
-            ];
-            sentences(parts.into_iter().flatten())
-        };
-        CheckResult::one(is_code_right && conditions.holds(stdout), Text::default(), actual)
+        let conditions = self.output.clone().unwrap_or_default();
+        let is_code_right = *code == i32::from(self.exit_code);
+        let mut facts = Vec::new();
+        if !is_code_right {
+            facts.push(
+                Fact::new(text!("exit code of labkit's test"), json!(code)).wanting(json!(self.exit_code)),
+            );
+        }
+        if !stdout.trim().is_empty() || (is_code_right && self.output.is_some()) {
+            facts.extend(conditions.facts(&text!("output of labkit's test"), stdout));
+        }
+        facts.extend(stderr.trim().lines().last().map(|line| Fact::new(text!("error output"), line)));
+        let finding = Finding::about(place.name(), facts);
+        CheckResult::one(is_code_right && conditions.holds(stdout), finding)
             .with_evidence(json!({OUTPUT: stdout.trim()}))
     }
 }

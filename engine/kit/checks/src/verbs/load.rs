@@ -6,8 +6,10 @@ use futures::future::BoxFuture;
 use labkit_api::duration::format_duration;
 use labkit_notation::duration::LabDuration;
 use labkit_reports::clients::GRADER;
+use labkit_run::findings::bounds::wanted;
+use labkit_run::findings::{Datum, Fact, Finding};
 use labkit_run::state::Run;
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -39,60 +41,50 @@ impl CheckVerb for LoadCheck {
         Input::State
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let Some(load) = run.load(&self.id) else {
                 let id = &self.id;
-                return CheckResult::failed(
-                    text!("the load {id} has run"),
-                    text!("the load {id} was never started"),
-                );
+                return CheckResult::failed(text!("the load {id} was never started"));
+            };
+            let condition = |holds, fact| {
+                CheckResult::one(holds, Finding::about(text!("load {id}", id = self.id), vec![fact]))
             };
             let counts = load.counts(run.cluster.world().clock().elapsed());
             let mut conditions = Vec::new();
             let mut evidence = json!({
                 "acknowledged": counts.acknowledged, "failed": counts.failed, "unknown": counts.unknown, "outageMs": counts.outage_ms,
             });
-            if let Some(least) = self.acknowledged_at_least {
-                let holds = counts.acknowledged >= least;
-                let description = text!("etcd has acknowledged at least {least} writes");
-                let actual = text!(
-                    "etcd has acknowledged {count} write" | "etcd has acknowledged {count} writes",
-                    count = counts.acknowledged
-                );
-                conditions.push(CheckResult::one(holds, description, actual));
-            }
+            let acknowledged = |least: u64| {
+                let fact = Fact::new(text!("acknowledged writes"), json!(counts.acknowledged));
+                condition(counts.acknowledged >= least, fact.wanting(wanted(None, Some(least), None)))
+            };
+            conditions.extend(self.acknowledged_at_least.map(acknowledged));
             if let Some(most) = self.acknowledged_lost {
-                let description = match most {
-                    0 => text!("every write that etcd has acknowledged is still there"),
-                    _ => text!("at most {most} of the writes that etcd has acknowledged are lost"),
-                };
                 conditions.push(match load.lost(&run.cluster.etcd_client(GRADER)).await {
-                    Err(error) => CheckResult::failed(description, error),
+                    Err(error) => CheckResult::failed(error),
                     Ok(lost) => {
                         evidence["lost"] = json!(lost.iter().take(20).collect::<Vec<_>>());
-                        let (lost_count, all) = (lost.len(), counts.acknowledged);
-                        let actual = match all {
-                            0 => text!("etcd has not acknowledged any write"),
-                            _ => {
-                                text!("{lost_count} of the {all} writes that etcd has acknowledged are lost")
-                            }
-                        };
+                        let found =
+                            text!("{failed} of {all}", failed = lost.len(), all = counts.acknowledged);
+                        let fact = Fact::new(text!("acknowledged, but lost"), found).wanting(wanted(
+                            None,
+                            None,
+                            Some(most),
+                        ));
                         // A load without acknowledged writes proves nothing.
-                        CheckResult::one(
-                            lost.len() as u64 <= most && counts.acknowledged > 0,
-                            description,
-                            actual,
-                        )
+                        if counts.acknowledged == 0 {
+                            acknowledged(1)
+                        } else {
+                            condition(lost.len() as u64 <= most, fact)
+                        }
                     }
                 });
             }
             if let Some(most) = self.outage_at_most {
                 let outage = std::time::Duration::from_millis(counts.outage_ms);
-                let lasted = format_duration(outage);
-                let actual = text!("the longest pause between acknowledged writes is {lasted}");
-                let description = text!("no pause between acknowledged writes is longer than {most}");
-                conditions.push(CheckResult::one(outage <= most.0, description, actual));
+                let fact = Fact::new(text!("longest pause"), Datum::plain(format_duration(outage)));
+                conditions.push(condition(outage <= most.0, fact.wanting(text!("at most {most}"))));
             }
             CheckResult::all(conditions).with_evidence(evidence)
         })

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_cluster::node::PodContainer;
+use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
-use labkit_run::words::sentences;
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -41,33 +41,30 @@ impl CheckVerb for LogsCheck {
         Input::Containers
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = run.words(secrets);
-            let place = self.of.description_of_any(words);
-            let subject = if self.previous {
-                text!("the previous log of {place}")
-            } else {
-                text!("the log of {place}")
-            };
-            let expected = self.output.expected(&subject);
+            let containers = self.of.containers(run);
             let read = |container: &PodContainer| {
                 Some(run.cluster.machine(&container.node)?.log_text(container, self.previous))
             };
-            let logs: Vec<_> = self.of.containers(run).iter().filter_map(read).collect();
-            if !logs.iter().any(Result::is_ok) {
-                let error = logs.iter().find_map(|log| log.as_ref().err());
-                let actual = error.map_or_else(
-                    || self.of.not_running(run, words),
-                    |error| text!("{subject} cannot be read: {why}", why = words.found(&error.to_string())),
-                );
-                return CheckResult::one(false, expected, actual);
+            let logs: Vec<_> = containers.iter().filter_map(read).collect();
+            let label =
+                if self.previous { text!("previous log") } else { text!("log", context = "of a container") };
+            let flag = if self.previous { " --previous" } else { "" };
+            let arguments =
+                containers.first().and_then(|container| self.of.in_pod(&container.pod).arguments());
+            let command = arguments.map(|arguments| format!("kubectl logs {arguments}{flag}"));
+            let finding = |facts| Finding { command, ..Finding::about(self.of.name(), facts) };
+            if logs.iter().any(Result::is_ok) {
+                let log: String = logs.into_iter().flatten().collect();
+                return CheckResult::one(self.output.holds(&log), finding(self.output.facts(&label, &log)));
             }
-            let log: String = logs.into_iter().flatten().collect();
-            let last = log.trim().rsplit_once('\n').map(|(_, line)| words.quoted(line));
-            let last = last.map(|line| text!("its last line is {line}"));
-            let actual = sentences([self.output.found(&subject, &log, words)].into_iter().chain(last));
-            CheckResult::one(self.output.holds(&log), expected, actual)
+            match logs.iter().find_map(|log| log.as_ref().err()) {
+                Some(why) => {
+                    CheckResult::one(false, finding(vec![Fact::new(label, text!("cannot be read: {why}"))]))
+                }
+                None => CheckResult::one(false, self.of.not_running(run)),
+            }
         })
     }
 

@@ -3,15 +3,16 @@
 
 use std::collections::BTreeSet;
 
+use labkit_api::ObjectKey;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::node::PodContainer;
 use labkit_cluster::{PreviewError, PreviewHost};
 use labkit_notation::object_name::{ObjectName, or_name};
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::string_or_mapping;
+use labkit_run::findings::{Fact, Finding, missing, unready};
 use labkit_run::state::Run;
 use labkit_run::state::workloads::key_of;
-use labkit_run::words::Words;
 use labkit_run::{CheckResult, Validator, exclusive_fields};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
@@ -63,32 +64,30 @@ impl PodOrNode {
         })
     }
 
-    /// For example `Pod web` or `pod of Deployment web`.
-    fn singular(&self, words: Words<'_>) -> Text {
-        match &self.of {
-            Some(of) if of.kind != "Pod" => text!("pod of {owner}", owner = words.selection(of, true)),
-            Some(of) => words.selection(of, false),
-            None => words.selection(&self.objects(), false),
-        }
+    /// Such as `pod/web -c proxy`.
+    pub(super) fn name(&self) -> String {
+        let container = self.container.as_ref().map_or_else(String::new, |name| format!(" -c {name}"));
+        format!("{}{container}", self.selector())
     }
 
-    /// For example `container proxy in Pod web`.
-    pub(super) fn description(&self, words: Words<'_>) -> Text {
-        self.described(words, |owner| text!("each {owner}"))
+    /// The arguments with which `kubectl exec` and `kubectl logs` select the container, if this is one pod.
+    pub(super) fn arguments(&self) -> Option<String> {
+        let flags = [
+            ("-n", self.namespace.as_ref().filter(|name| *name != "default")),
+            ("-c", self.container.as_ref()),
+        ];
+        let flags = flags.into_iter().filter_map(|(flag, value)| Some(format!(" {flag} {}", value?)));
+        Some([self.pod.clone()?].into_iter().chain(flags).collect())
     }
 
-    /// Like [`Self::description`], for a check that one of the pods is enough for.
-    pub(super) fn description_of_any(&self, words: Words<'_>) -> Text {
-        self.described(words, |owner| text!("any {owner}"))
-    }
-
-    fn described(&self, words: Words<'_>, of_several: fn(Text) -> Text) -> Text {
-        let objects = self.singular(words);
-        let is_one = self.pod.is_some() || self.node.is_some();
-        let owner = if is_one { objects } else { of_several(objects) };
-        match &self.container {
-            Some(name) => words.field(&owner, &format!("containers[name={name}]")),
-            None => owner,
+    /// The same container in one of the pods.
+    pub(super) fn in_pod(&self, pod: &ObjectKey) -> PodOrNode {
+        let namespace = Some(pod.namespace.to_string());
+        PodOrNode {
+            pod: Some(pod.name.to_string()),
+            namespace,
+            container: self.container.clone(),
+            ..PodOrNode::default()
         }
     }
 
@@ -132,56 +131,59 @@ impl PodOrNode {
         found
     }
 
-    /// Runs a preview on the node or in each running container, of which there must be at least one. `judge` gets the
-    /// name of the place, and its result is returned with `expected`.
+    /// Runs a preview on the node or in each running container, of which there must be at least one. Returns the first
+    /// failure, or else the last result.
     pub(super) async fn judge_each<T, F: Future<Output = Result<T, PreviewError>>>(
         &self,
         run: &Run,
-        words: Words<'_>,
-        expected: Text,
         preview: impl Fn(&PreviewHost) -> F,
-        judge: impl Fn(T, &Text) -> CheckResult,
+        judge: impl Fn(T, &PodOrNode) -> CheckResult,
     ) -> CheckResult {
         let hosts = match &self.node {
             Some(node) => vec![PreviewHost::Node(node.clone())],
             None => self.containers(run).into_iter().map(PreviewHost::Container).collect(),
         };
-        let failure = |actual: Text| CheckResult::one(false, Text::default(), actual);
-        let mut last = failure(self.not_running(run, words));
+        let mut last = None;
         for host in hosts {
             let place = match &host {
-                PreviewHost::Container(PodContainer { pod, .. }) if self.pod.is_none() => {
-                    PodOrNode { pod: Some(pod.name.clone()), label_selector: None, of: None, ..self.clone() }
-                        .description(words)
-                }
-                _ => self.description(words),
+                PreviewHost::Container(PodContainer { pod, .. }) => self.in_pod(pod),
+                _ => self.clone(),
             };
-            last = match preview(&host).await {
+            let failure = |found: Text| {
+                CheckResult::one(
+                    false,
+                    Finding::about(place.name(), vec![Fact::new(text!("labkit's test"), found)]),
+                )
+            };
+            let result = match preview(&host).await {
                 Ok(result) => judge(result, &place),
                 Err(PreviewError::NotRunning) => continue,
-                Err(PreviewError::CannotStart(why)) => {
-                    failure(text!("labkit cannot run its test in {place}: {why}", why = words.found(&why)))
-                }
+                Err(PreviewError::CannotStart(why)) => failure(text!("cannot start: {why}")),
                 Err(PreviewError::DoesNotEnd) => {
-                    failure(text!("labkit's test in {place} does not end: it keeps waiting or is in a loop"))
+                    failure(text!("does not end, because it keeps waiting or is in a loop"))
                 }
             };
-            if !last.holds() {
-                break;
+            if !result.holds() {
+                return result;
             }
+            last = Some(result);
         }
-        CheckResult { expected, ..last }
+        last.unwrap_or_else(|| CheckResult::one(false, self.not_running(run)))
     }
 
-    pub(super) fn not_running(&self, run: &Run, words: Words<'_>) -> Text {
-        let pods = self.of.as_ref().and_then(|of| run.pods(of).ok()).unwrap_or_default();
-        if let Some(pod) = pods.iter().find(|pod| !run.is_running(pod)) {
-            return words.unready(pod);
+    pub(super) fn not_running(&self, run: &Run) -> Finding {
+        let of = self.selector();
+        let workloads = if self.node.is_some() { None } else { run.workloads(&of).ok() };
+        let mut pods = workloads.iter().flatten().flat_map(|workload| &workload.pods);
+        if let Some(pod) = pods.find(|pod| !run.is_running(pod)) {
+            return unready(pod);
         }
-        if self.pod.is_some() || self.node.is_some() {
-            return text!("{owner} is not running", owner = self.description(words));
+        if workloads.is_some_and(|workloads| workloads.is_empty()) {
+            return missing(run, &of);
         }
-        text!("no {pod} is running", pod = self.singular(words))
+        let fact =
+            Fact::new("", text!("not running")).wanting(text!("running", context = "state of a component"));
+        Finding { stuck: Some(of), ..Finding::about(self.name(), vec![fact]) }
     }
 
     pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {

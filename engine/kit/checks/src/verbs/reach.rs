@@ -4,14 +4,15 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
+use http::StatusCode;
 use http::header::{HOST, HeaderValue};
 use labkit_api::json::Json;
 use labkit_cluster::network::{ConnectError, Message, Reply};
 use labkit_cluster::{Call, CallEnd, PreviewError, PreviewHost, Probe, Unreachable};
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::{Datum, Fact, Finding};
 use labkit_run::state::Run;
-use labkit_run::words::{Words, sentences};
-use labkit_run::{CheckResult, Secrets, Validator, exclusive_fields};
+use labkit_run::{CheckResult, Validator, exclusive_fields};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -62,34 +63,36 @@ impl CheckVerb for ReachCheck {
         true
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        Some(self.expected(words).map(|goal| words.secrets.written(goal)))
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = run.words(secrets);
             let pods = self.server.iter().flat_map(|server| run.pods(server).unwrap_or_default());
             let addresses =
                 Vec::from_iter(pods.filter_map(|pod| pod["status"]["podIP"].as_str()?.parse().ok()));
-            let (targets, message) = match self.targets(&addresses, words) {
+            if let Some(server) = &self.server
+                && addresses.is_empty()
+            {
+                let server = PodOrNode { of: Some(server.clone()), ..PodOrNode::default() };
+                return CheckResult::one(false, server.not_running(run));
+            }
+            let (targets, message) = match self.targets(&addresses) {
                 Ok(found) => found,
-                Err(problem) => return CheckResult::failed(self.expected(words), problem),
+                Err(problem) => return CheckResult::failed(problem),
             };
             let preview = |host: &PreviewHost| {
                 let send =
                     |target: &Target| run.cluster.preview_message(host, target.clone(), message.clone());
                 one_after_another(targets.iter().map(send).collect())
             };
-            let judge = |probe: Probe, from: &Text| {
-                let (holds, actual) = self.judge_endpoints(&probe.replies, from, words);
-                if holds && let Some(detour) = self.missed_server(&probe, &addresses, words) {
-                    return CheckResult::one(false, Text::default(), sentences([actual, detour]));
+            let judge = |probe: Probe, from: &PodOrNode| {
+                let (mut holds, mut facts) = self.judge_endpoints(&probe.replies);
+                if holds && let Some(detour) = self.missed_server(&probe, &addresses) {
+                    holds = false;
+                    facts = vec![detour];
                 }
-                let detail = if holds { None } else { closed_target_port(run, &probe) };
-                CheckResult::one(holds, Text::default(), sentences([actual].into_iter().chain(detail)))
+                let finding = Finding::about(format!("{} → {}", from.name(), self.destination()), facts);
+                CheckResult::one(holds, if holds { finding } else { finding.and(service_of(run, &probe)) })
             };
-            self.from.judge_each(run, words, self.expected(words), preview, judge).await
+            self.from.judge_each(run, preview, judge).await
         })
     }
 
@@ -146,10 +149,7 @@ impl ReachCheck {
     }
 
     /// `addresses` are those of the server's pods.
-    fn targets(&self, addresses: &[Ipv4Addr], words: Words<'_>) -> Result<(Vec<Target>, Message), Text> {
-        if let Some(server) = self.server.as_ref().filter(|_| addresses.is_empty()) {
-            return Err(text!("{owner} is not running", owner = words.selection(server, false)));
-        }
+    fn targets(&self, addresses: &[Ipv4Addr]) -> Result<(Vec<Target>, Message), Text> {
         if let Some(port) = self.port_of_server() {
             return Ok((
                 addresses.iter().map(|address| (address.to_string(), port)).collect(),
@@ -165,18 +165,16 @@ impl ReachCheck {
         Ok((vec![target], message))
     }
 
-    fn destination(&self, words: Words<'_>) -> Text {
+    fn destination(&self) -> String {
         match (&self.server, self.port_of_server(), &self.host) {
-            (Some(server), Some(port), _) => {
-                text!("port {port} of {server}", server = words.selection(server, false))
-            }
-            (_, _, Some(host)) => words.written(&format!("{} (Host: {host})", self.to)),
-            _ => words.written(&self.to),
+            (Some(server), Some(port), _) => format!("{server} :{port}"),
+            (_, _, Some(host)) => format!("{} (Host: {host})", self.to),
+            _ => self.to.clone(),
         }
     }
 
-    fn missed_server(&self, probe: &Probe, addresses: &[Ipv4Addr], words: Words<'_>) -> Option<Text> {
-        let server = words.selection(self.server.as_ref()?, false);
+    fn missed_server(&self, probe: &Probe, addresses: &[Ipv4Addr]) -> Option<Fact> {
+        let server = self.server.as_ref()?;
         let is_served = |call: &Call| {
             addresses.contains(&call.route.packet.destination)
                 && !matches!(call.end, CallEnd::Failed(_) | CallEnd::Open)
@@ -185,71 +183,62 @@ impl ReachCheck {
             return None;
         }
         // A Service gives one reply for each endpoint.
-        match probe.calls.iter().filter(|call| is_served(call)).count() {
-            0 => Some(text!("the request does not arrive at {server}")),
-            served if served < probe.replies.len() => Some(text!("only some requests arrive at {server}")),
+        let found = match probe.calls.iter().filter(|call| is_served(call)).count() {
+            0 => text!("something else"),
+            served if served < probe.replies.len() => text!("other pods, too"),
+            _ => return None,
+        };
+        let status = probe.replies.iter().find_map(|reply| match reply {
+            Ok(Reply::Http(response)) if !response.status().is_success() => Some(response.status()),
             _ => None,
-        }
+        });
+        let found = status.map_or(found.clone(), |status| text!("{found}, with the status {status}"));
+        Some(Fact::new(text!("answered by"), found).wanting(Datum::plain(server)))
     }
 
-    fn expected(&self, words: Words<'_>) -> Text {
-        let from = self.from.description(words);
-        let to = if self.server.is_some() || self.host.is_some() {
-            self.destination(words)
-        } else {
-            Text::plain(&self.to)
-        };
-        let server = self.server.as_ref().filter(|_| !self.blocked && self.port_of_server().is_none());
-        let arrival = server
-            .map(|server| text!("the request arrives at {server}", server = words.selection(server, false)));
-        let first = match self.code {
-            _ if self.blocked => text!("connections from {from} to {to} are blocked"),
-            Some(status) => text!("{from} gets the status {status} from {to}"),
-            None => text!("{from} can reach {to}"),
-        };
-        sentences(
-            [first]
-                .into_iter()
-                .chain(arrival)
-                .chain(self.body.as_ref().map(|body| body.expected(&text!("the response")))),
-        )
-    }
-
-    fn judge_endpoints(
-        &self,
-        results: &[Result<Reply, Unreachable>],
-        from: &Text,
-        words: Words<'_>,
-    ) -> (bool, Text) {
+    /// Returns whether all endpoints are right, and the facts about the last one that is not.
+    fn judge_endpoints(&self, results: &[Result<Reply, Unreachable>]) -> (bool, Vec<Fact>) {
         let (mut right, mut wrong): (Vec<_>, Vec<_>) =
-            results.iter().map(|result| self.judge(result, from, words)).partition(|(holds, _)| *holds);
-        let (failed, all) = (wrong.len(), results.len());
-        match wrong.pop() {
-            Some((_, actual)) if failed < all => (false, text!("with {failed} of {all} endpoints, {actual}")),
-            one => one.or_else(|| right.pop()).unwrap_or_default(),
+            results.iter().map(|result| self.judge(result)).partition(|(holds, _)| *holds);
+        let failed = wrong.len();
+        let all = results.len();
+        let (holds, mut facts) = wrong.pop().or_else(|| right.pop()).unwrap_or_default();
+        if 0 < failed && failed < all {
+            facts.push(Fact::new(text!("endpoints with this result"), text!("{failed} of {all}")));
+        }
+        (holds, facts)
+    }
+
+    fn judge(&self, result: &Result<Reply, Unreachable>) -> (bool, Vec<Fact>) {
+        let connection = |found: Text| {
+            let wanted = if self.blocked { failure(Unreachable::Blocked) } else { accepted() };
+            vec![Fact::new(text!("connection"), found).wanting(wanted)]
+        };
+        match result {
+            Ok(Reply::Http(response)) if !self.blocked => {
+                self.judge_response(response.status(), response.body())
+            }
+            Ok(_) => (!self.blocked, connection(accepted())),
+            Err(why) => (self.blocked && *why == Unreachable::Blocked, connection(failure(*why))),
         }
     }
 
-    fn judge(&self, result: &Result<Reply, Unreachable>, from: &Text, words: Words<'_>) -> (bool, Text) {
-        let to = self.destination(words);
-        match result {
-            Ok(Reply::Http(response)) => {
-                let (status, body) = (response.status(), String::from_utf8_lossy(response.body()));
-                let conditions = self.body.clone().unwrap_or_default();
-                let holds = !self.blocked
-                    && self.code.map_or(status.as_u16() < 400 || self.server.is_some(), |code| {
-                        code == status.as_u16()
-                    })
-                    && conditions.holds(&body);
-                let got = text!("{from} gets the status {status} from {to}");
-                (holds, sentences([got, conditions.found(&text!("the response"), &body, words)]))
-            }
-            Ok(_) => (!self.blocked, text!("{from} can reach {to}")),
-            Err(why) => {
-                let holds = self.blocked && *why == Unreachable::Blocked;
-                (holds, text!("{from} cannot reach {to}: {why}", why = failure(*why)))
-            }
+    fn judge_response(&self, status: StatusCode, body: &[u8]) -> (bool, Vec<Fact>) {
+        let body = String::from_utf8_lossy(body);
+        let conditions = self.body.clone().unwrap_or_default();
+        let is_status_right = match self.code {
+            Some(code) => code == status.as_u16(),
+            None => status.as_u16() < 400 || self.server.is_some(),
+        };
+        let mut facts = conditions.facts(&text!("response"), &body);
+        if !is_status_right {
+            let wanted = self.code.map_or_else(|| text!("below 400").into(), Datum::plain);
+            facts.insert(
+                0,
+                Fact::new(text!("status", context = "of a response"), Datum::plain(status)).wanting(wanted),
+            );
         }
+        (is_status_right && conditions.holds(&body), facts)
     }
 }
 
@@ -265,34 +254,42 @@ async fn one_after_another(
     Ok(all)
 }
 
-/// Says where the student's own Service has sent a refused request. For one of the lab's, that would solve the puzzle.
-fn closed_target_port(run: &Run, probe: &Probe) -> Option<Text> {
-    let call = probe.calls.last().filter(|call| call.end == CallEnd::Failed(ConnectError::Refused))?;
+/// Says where a Service has sent a refused request. For one of the lab's, only the cause says that, which a puzzle hides.
+fn service_of(run: &Run, probe: &Probe) -> Finding {
+    let Some(call) = probe.calls.last() else { return Finding::default() };
     let address = call.sent.destination.to_string();
-    let services = run.cluster.etcd().peek("/registry/services/specs/")?;
-    let service =
-        services.iter().find(|service| run.store.decode(service)["spec"]["clusterIP"] == address)?;
-    if run.store.is_given(service) {
-        return None;
+    let mut services = run.cluster.etcd().peek("/registry/services/specs/").into_iter().flatten();
+    let Some(stored) = services.find(|service| run.store.decode(service)["spec"]["clusterIP"] == address)
+    else {
+        return Finding::default();
+    };
+    let service = ObjectRef::of(&run.store.decode(&stored));
+    let is_refused = call.end == CallEnd::Failed(ConnectError::Refused);
+    let mut facts = Vec::new();
+    if is_refused && !run.store.is_given(&stored) {
+        let target = if call.route.packet.destination == call.sent.destination {
+            text!("no pod")
+        } else {
+            text!("port {port} of a pod, on which nothing listens", port = call.route.packet.port)
+        };
+        facts.push(Fact::new(text!("port {port} leads to", port = call.sent.port), target));
     }
-    Some(if call.route.packet.destination == call.sent.destination {
-        text!("the Service forwards port {port} to no pod", port = call.sent.port)
-    } else {
-        text!(
-            "the Service forwards it to port {port} of a pod, on which nothing listens",
-            port = call.route.packet.port
-        )
-    })
+    let finding = Finding::about(service.to_string(), facts).with_command(service.kubectl("describe"));
+    Finding { stuck: is_refused.then_some(service), ..finding }
+}
+
+fn accepted() -> Text {
+    text!("accepted", context = "connection")
 }
 
 fn failure(why: Unreachable) -> Text {
     match why {
-        Unreachable::Blocked => text!("the connection or its DNS query is dropped on the way"),
-        Unreachable::UnknownHost => text!("the name cannot be resolved"),
-        Unreachable::Failed(ConnectError::Refused) => text!("the connection is refused"),
-        Unreachable::Failed(ConnectError::Reset) => text!("the server resets the connection"),
-        Unreachable::Failed(ConnectError::NoRoute) => text!("there is no route to the host"),
-        Unreachable::Failed(ConnectError::TimedOut) => text!("the connection times out"),
+        Unreachable::Blocked => text!("dropped (itself, or its DNS query)"),
+        Unreachable::UnknownHost => text!("unknown host name"),
+        Unreachable::Failed(ConnectError::Refused) => text!("refused", context = "connection"),
+        Unreachable::Failed(ConnectError::Reset) => text!("reset by the server"),
+        Unreachable::Failed(ConnectError::NoRoute) => text!("no route to the host"),
+        Unreachable::Failed(ConnectError::TimedOut) => text!("timed out", context = "connection"),
     }
 }
 

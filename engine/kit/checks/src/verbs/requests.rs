@@ -9,17 +9,17 @@ use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_notation::objects::RbacTarget;
 use labkit_reports::clients::{GRADER, is_external_user};
 use labkit_reports::request_info::{METHODS, RequestInfo, VERBS, is_client, is_dry_run};
+use labkit_run::findings::bounds::{like, wanted, within};
+use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::{FoldKey, Run};
-use labkit_run::words::Words;
-use labkit_run::words::bounds::{there_are, within};
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_sim::{Record, RecordId};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::during::During;
+use super::during::{During, limited};
 use crate::check_verb::{CheckVerb, Input};
 
 /// `requests: {by: bob, verb: delete, resource: pods, code: 403}`: counts the requests since the start of the task that
@@ -80,6 +80,8 @@ struct Exchanges {
     counted: Vec<Exchange>,
     /// Requests whose user and status code may not be known yet.
     recent: BTreeMap<RecordId, Exchange>,
+    /// The student's last request that would count, but for its user or its status code.
+    nearest: Option<Exchange>,
 }
 
 /// Time after which a request gets no response any more. The API server's own timeout is one minute.
@@ -102,18 +104,10 @@ impl CheckVerb for RequestsCheck {
         (self.is.is_none() && self.at_most.is_none()).then(|| FoldKey::of(self))
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let add = |exchanges: &mut Exchanges, record: &Record| self.add(run, exchanges, record);
-            let (count, shown) = run.trace_folds().fold(self, add, |exchanges| self.count(exchanges));
-            let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
-            let at_least = if is_any { Some(1) } else { self.at_least };
-            let what = |is_plural: bool| self.description(run.words(secrets), is_plural);
-            let description = there_are(self.is, at_least, self.at_most, what);
-            let holds = within(count, self.is, at_least, self.at_most);
-            let evidence = json!({"requests": shown});
-            CheckResult::one(holds, description, there_are(Some(count), None, None, what))
-                .with_evidence(evidence)
+            run.trace_folds().fold(self, add, |exchanges| self.judge(exchanges))
         })
     }
 
@@ -155,7 +149,7 @@ impl RequestsCheck {
     }
 
     fn add(&self, run: &Run, exchanges: &mut Exchanges, record: &Record) {
-        let Exchanges { counted, recent } = exchanges;
+        let Exchanges { counted, recent, nearest } = exchanges;
         if let Some(request) = record.payload_as::<HttpRequest>() {
             if &*record.from != GRADER
                 && self.selects(request)
@@ -172,54 +166,56 @@ impl RequestsCheck {
         while let Some(oldest) =
             recent.first_entry().filter(|old| old.get().at + RESPONSE_TIMEOUT < record.at)
         {
-            counted.extend(Some(oldest.remove()).filter(|sent| self.accepts(&sent.request, sent.code)));
+            let sent = oldest.remove();
+            if self.accepts(&sent.request, sent.code) {
+                counted.push(sent);
+            } else if is_external_user(sent.request.user_name()) {
+                *nearest = Some(sent);
+            }
         }
     }
 
-    /// Returns the number of matching requests, and the first of them as evidence.
-    fn count(&self, exchanges: &Exchanges) -> (u64, Vec<Value>) {
-        let recent = exchanges.recent.values().filter(|sent| self.accepts(&sent.request, sent.code));
-        let count = exchanges.counted.len() + recent.clone().count();
-        let shown = exchanges.counted.iter().chain(recent).take(SHOWN_MAX).map(|Exchange { request, code, .. }| {
-            let (method, target, user) = (request.method.as_str(), &*request.target, request.user_name());
-            json!({"method": method, "target": target, "user": user, "userAgent": *request.user_agent, "code": code})
-        });
-        (count as u64, shown.collect())
+    fn judge(&self, Exchanges { counted, recent, nearest }: &Exchanges) -> CheckResult {
+        let (recent, others): (Vec<_>, Vec<_>) =
+            recent.values().partition(|sent| self.accepts(&sent.request, sent.code));
+        let all: Vec<&Exchange> = counted.iter().chain(recent).collect();
+        let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
+        let at_least = if is_any { Some(1) } else { self.at_least };
+        let holds = within(all.len() as u64, self.is, at_least, self.at_most);
+        let filter = RequestsCheck { during: None, is: None, at_least: None, at_most: None, ..self.clone() };
+        let number = like(&wanted(self.is, at_least, self.at_most), &json!(filter));
+        let mut facts = vec![Fact::new(text!("matching requests"), all.len()).wanting(number)];
+        let other =
+            others.into_iter().rfind(|sent| is_external_user(sent.request.user_name())).or(nearest.as_ref());
+        match (all.last(), other) {
+            (Some(last), _) => facts.push(Fact::new(text!("the last one"), last.describe())),
+            (None, Some(other)) => facts.push(Fact::new(text!("the nearest one"), other.describe())),
+            (None, None) => {}
+        }
+        let finding =
+            Finding::about(limited(text!("API requests in this task"), self.during.as_ref()), facts);
+        let shown: Vec<Value> = all.iter().take(SHOWN_MAX).map(|sent| sent.evidence()).collect();
+        CheckResult::one(holds, finding).with_evidence(json!({"requests": shown}))
+    }
+}
+
+impl Exchange {
+    fn describe(&self) -> Text {
+        let Exchange { request, code, .. } = self;
+        let path = request.target.split('?').next().unwrap_or(&request.target);
+        text!(
+            "{method} {path} by {user}, answered with {code}",
+            method = request.method,
+            user = request.user_name()
+        )
     }
 
-    /// For example `delete requests for pods from bob since the task began`.
-    fn description(&self, words: Words<'_>, is_plural: bool) -> Text {
-        let written = |field: &Option<String>| field.as_deref().map(|text| words.written(text));
-        let mut message = match (written(&self.verb), is_plural) {
-            (Some(verb), true) => text!("{verb} requests"),
-            (Some(verb), false) => text!("{verb} request"),
-            (None, true) => text!("API requests"),
-            (None, false) => text!("API request"),
-        };
-        let mut target = match (written(&self.resource), written(&self.name)) {
-            (Some(resource), Some(name)) => Some(text!("{resource} named {name}")),
-            (resource, name) => resource.or(name),
-        };
-        if let Some(namespace) = written(&self.namespace) {
-            let objects = target.unwrap_or_else(|| text!("objects", context = "target of a request"));
-            target = Some(text!("{objects} in the namespace {namespace}"));
-        }
-        if let Some(target) = target {
-            message = text!("{message} for {target}");
-        }
-        if let Some(from) = written(&self.by) {
-            message = text!("{message} from {from}");
-        }
-        if let Some(client) = written(&self.client) {
-            message = text!("{message} sent with {client}");
-        }
-        if let Some(code) = self.code.and_then(|code| http::StatusCode::from_u16(code).ok()) {
-            message = text!("{message} with the response {code}");
-        }
-        match &self.during {
-            Some(during) => during.limit(message),
-            None => text!("{things} since the task began", things = message),
-        }
+    fn evidence(&self) -> Value {
+        let Exchange { request, code, .. } = self;
+        json!({
+            "method": request.method.as_str(), "target": &*request.target, "user": request.user_name(),
+            "userAgent": *request.user_agent, "code": code,
+        })
     }
 }
 

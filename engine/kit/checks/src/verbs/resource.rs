@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::{Datum, Fact, Finding, about, differences, missing};
 use labkit_run::pattern::{Difference, compare};
 use labkit_run::state::Run;
-use labkit_run::words::{Words, first_facts};
-use labkit_run::{CheckResult, Secrets, Validator, exclusive_fields};
-use labkit_text::{Text, text};
+use labkit_run::{CheckResult, Validator, exclusive_fields};
+use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -43,25 +43,21 @@ impl CheckVerb for ResourceCheck {
         vec![&self.of]
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let words = run.words(secrets);
-            let owner = words.selection(&self.of, false);
-            let exists =
-                |does: bool| if does { text!("{owner} exists") } else { text!("{owner} does not exist") };
-            let expected = match &self.object {
-                Some(object) => first_facts(words.facts(&owner, "", object)),
-                None => exists(!self.absent),
+            let found = match run.read(&self.of).await {
+                Ok(found) => found,
+                Err(error) => return CheckResult::failed(error),
             };
-            match (run.read(&self.of).await.as_deref(), &self.object) {
-                (Err(error), _) => CheckResult::failed(expected, error.clone()),
-                (Ok(Value::Null), _) => CheckResult::one(self.absent, expected, exists(false)),
-                (Ok(actual), None) => {
-                    let found =
-                        words.trouble(actual).filter(|_| actual["metadata"]["deletionTimestamp"].is_string());
-                    CheckResult::one(!self.absent, expected, found.unwrap_or_else(|| exists(true)))
-                }
-                (Ok(actual), Some(object)) => compare_object(words, &owner, (object, expected), actual),
+            match (&*found, &self.object) {
+                (Value::Null, _) if self.absent => CheckResult::passed(),
+                (Value::Null, _) => CheckResult::one(false, missing(run, &self.of)),
+                (object, Some(pattern)) => compare_object(pattern, object),
+                (object, None) if self.absent => CheckResult::one(
+                    false,
+                    about(object, vec![Fact::new("", text!("this object")).wanting(Datum::Nothing)]),
+                ),
+                (_, None) => CheckResult::passed(),
             }
         })
     }
@@ -80,30 +76,12 @@ impl CheckVerb for ResourceCheck {
     }
 }
 
-/// `whole` states all expected fields. If some differ, the result states only those.
-fn compare_object(
-    words: Words<'_>,
-    owner: &Text,
-    (object, whole): (&Value, Text),
-    actual: &Value,
-) -> CheckResult {
-    let (differences, leaves) = compare(object, actual);
-    let wanted = |difference: &Difference| match difference.list_path() {
-        Some(list) => vec![words.fact(owner, list, Some(&json!([difference.expected])))],
-        None => words.facts(owner, &difference.path, &difference.expected),
-    };
-    let evidence = json!({"differences": differences.iter().map(|difference| {
-        json!({"path": difference.path, "expected": difference.expected.to_string(), "actual": difference.actual_text()})
-    }).collect::<Vec<_>>()});
-    let (expected, actual) = if differences.is_empty() {
-        (whole, text!("{owner} is as expected"))
-    } else {
-        (
-            first_facts(differences.iter().flat_map(wanted).collect()),
-            words.differences(owner, actual, &differences),
-        )
-    };
+fn compare_object(pattern: &Value, object: &Value) -> CheckResult {
+    let (found, leaves) = compare(pattern, object);
+    let evidence = |difference: &Difference| json!({"path": difference.path, "expected": difference.expected.to_string(), "actual": difference.actual_text()});
+    let evidence = json!({"differences": found.iter().map(evidence).collect::<Vec<_>>()});
+    let finding = if found.is_empty() { Finding::default() } else { differences(object, &found) };
     let total = leaves.max(1);
-    let held = total - u32::try_from(differences.len()).unwrap_or(total).min(total);
-    CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }
+    let held = total - u32::try_from(found.len()).unwrap_or(total).min(total);
+    CheckResult { held, total, finding, error: None, evidence: evidence.into() }
 }

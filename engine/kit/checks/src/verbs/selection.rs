@@ -112,6 +112,25 @@ pub(super) fn differences(before: &Value, after: &Value) -> BTreeMap<String, Str
     found
 }
 
+/// Returns the value at a path that names its items. A key can contain dots.
+pub(super) fn value_at<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
+    if path.is_empty() {
+        return Some(value);
+    }
+    if let Some(inner) = path.strip_prefix('[') {
+        let (id, rest) = inner.split_once(']')?;
+        let item = match id.strip_prefix("name=") {
+            Some(name) => value.as_array()?.iter().find(|item| item["name"] == name),
+            None => value.get(id.parse::<usize>().ok()?),
+        };
+        return value_at(item?, rest.trim_start_matches('.'));
+    }
+    value.as_object()?.iter().find_map(|(key, field)| {
+        let rest = path.strip_prefix(key).filter(|rest| rest.is_empty() || rest.starts_with(['.', '[']))?;
+        value_at(field, rest.trim_start_matches('.'))
+    })
+}
+
 fn collect_differences(
     (path, exact): (&str, &str),
     before: &Value,
@@ -148,6 +167,15 @@ mod tests {
     #[track_caller]
     fn check(before: Value, after: Value, expected: &str) {
         assert_eq!(Vec::from_iter(differences(&before, &after).into_keys()).join(" "), expected);
+    }
+
+    #[test]
+    fn each_difference_leads_to_its_value() {
+        let object =
+            |value: i32| json!({"a": [{"name": "x", "b": [value]}], "labels": {"app.io/name": value}});
+        let after = object(2);
+        let paths = differences(&object(1), &after);
+        assert_eq!(Vec::from_iter(paths.values().map(|path| value_at(&after, path))), [Some(&json!(2)); 2]);
     }
 
     #[test]

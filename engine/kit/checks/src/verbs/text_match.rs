@@ -2,7 +2,7 @@
 
 use labkit_notation::template::plain_text;
 use labkit_run::Validator;
-use labkit_run::words::{Words, sentences};
+use labkit_run::findings::{Datum, Fact};
 use labkit_text::{Text, text};
 use regex::{Regex, RegexBuilder};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -48,40 +48,32 @@ impl TextMatch {
                 .is_none_or(|pattern| compile(pattern).is_ok_and(|regex| regex.is_match(found)))
     }
 
-    /// For example `the log contains "started"`.
-    pub(super) fn expected(&self, subject: &Text) -> Text {
-        let quote = |value: &Option<Value>| value.as_ref().map(|value| Value::from(plain_text(value)));
-        let conditions = [
-            quote(&self.equals).map(|shown| text!("{subject} is {shown}")),
-            quote(&self.contains).map(|shown| text!("{subject} contains {shown}")),
-            quote(&self.excludes).map(|shown| text!("{subject} does not contain {shown}")),
-            self.matches.as_ref().map(|pattern| text!("{subject} matches the regular expression {pattern}")),
-        ];
-        sentences(conditions.into_iter().flatten())
-    }
-
-    /// States what a text is like: a line that is not allowed, or its only line. A table or a longer text is not quoted.
-    pub(super) fn found(&self, subject: &Text, found: &str, words: Words<'_>) -> Text {
-        let lines = Vec::from_iter(found.trim().lines());
-        let excluded = self.excludes.as_ref().map(plain_text);
-        if let Some(line) = excluded.and_then(|part| lines.iter().find(|line| line.contains(&part))) {
-            let line = Vec::from_iter(line.split_whitespace()).join(" ");
-            return text!("{subject} contains {shown}", shown = words.quoted(&line));
+    /// States a text beside each condition that it does not meet, or else by itself. Of a long text, the part that matters
+    /// is shown.
+    pub(super) fn facts(&self, label: &Text, found: &str) -> Vec<Fact> {
+        let text = |value: &Option<Value>| value.as_ref().map(plain_text);
+        let fact = |found: &str| Fact::new(label.clone(), found);
+        let quoted = |part: &str| Datum::from(part).text();
+        let mut facts = Vec::new();
+        if let Some(whole) = text(&self.equals).filter(|whole| whole.trim() != found.trim()) {
+            facts.push(fact(found.trim()).wanting(whole.trim()));
         }
-        match lines[..] {
-            [] => text!("{subject} is empty"),
-            [line] if !line.contains("   ") && !line.contains('\t') => {
-                text!("{subject} is {shown}", shown = words.quoted(line))
-            }
-            _ if self.holds(found) => {
-                text!("{subject} has {count} line" | "{subject} has {count} lines", count = lines.len())
-            }
-            _ => text!(
-                "{subject} has {count} line, but not the expected text"
-                    | "{subject} has {count} lines, but not the expected text",
-                count = lines.len()
-            ),
+        if let Some(part) = text(&self.contains).filter(|part| !found.contains(part)) {
+            facts.push(fact(found.trim()).wanting(text!("a text with {shown}", shown = quoted(&part))));
         }
+        if let Some(part) = text(&self.excludes).filter(|part| found.contains(part)) {
+            let line = found.lines().find(|line| line.contains(&part)).unwrap_or(found);
+            facts.push(fact(line).wanting(text!("a text without {shown}", shown = quoted(&part))));
+        }
+        if let Some(pattern) = &self.matches
+            && !compile(pattern).is_ok_and(|regex| regex.is_match(found))
+        {
+            facts.push(fact(found.trim()).wanting(text!("a match of /{pattern}/")));
+        }
+        if facts.is_empty() {
+            facts.push(fact(found.trim()));
+        }
+        facts
     }
 
     pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -101,7 +93,7 @@ fn compile(pattern: &str) -> Result<Regex, regex::Error> {
 
 #[cfg(test)]
 mod tests {
-    use labkit_run::Secrets;
+    use labkit_run::findings::Finding;
 
     use super::*;
 
@@ -123,13 +115,12 @@ mod tests {
     }
 
     #[test]
-    fn a_table_is_not_quoted() {
+    fn each_unmet_condition_is_a_fact() {
         let conditions: TextMatch = serde_yaml::from_str("{contains: web, excludes: db}").unwrap();
-        let secrets = Secrets::default();
-        let found = |text: &str| conditions.found(&"it".into(), text, Words::without_run(&secrets)).en;
-        assert_eq!(found("NAME    STATE\n"), "it has 1 line, but not the expected text");
-        assert_eq!(found("NAME    STATE\ndb      Running\n"), r#"it contains "db Running""#);
-        assert_eq!(found("none\n"), r#"it is "none""#);
-        assert_eq!(found(" \n"), "it is empty");
+        let finding = Finding::about("pod/a", conditions.facts(&"log".into(), "start\ndb runs\n"));
+        assert_eq!(
+            finding.summary().en,
+            r#"pod/a: log: "start\ndb runs" (wanted a text with "web"), log: "db runs" (wanted a text without "db")"#
+        );
     }
 }

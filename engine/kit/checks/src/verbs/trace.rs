@@ -9,15 +9,16 @@ use labkit_cluster::TimelineEntry;
 use labkit_cluster::client::HttpRequest;
 use labkit_reports::clients::GRADER;
 use labkit_reports::request_info::is_dry_run;
+use labkit_run::findings::{Datum, Fact, Finding};
 use labkit_run::state::{FoldKey, Run};
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_sim::{Record, RecordId};
 use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::during::During;
+use super::during::{During, limited};
 use crate::check_verb::{CheckVerb, Input};
 use crate::message_pattern::MessagePattern;
 
@@ -98,7 +99,7 @@ impl CheckVerb for TraceCheck {
         Some(FoldKey::of(self))
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let add = |messages: &mut Messages, record: &Record| {
                 let is_outside = |during: &During| {
@@ -112,32 +113,21 @@ impl CheckVerb for TraceCheck {
             let matched = run.trace_folds().fold(self, add, |messages| self.matched(messages));
             let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
             let held = u32::try_from(matched.len()).unwrap_or(total);
-            let line = |entry: &TimelineEntry| {
-                secrets.found(&format!("{} → {}: {}", entry.from, entry.to, entry.text))
-            };
-            let words = run.words(secrets);
-            let expected = match &self.order[..] {
-                [only] => text!("there is a {message}", message = only.description(words)),
-                [first, last] => text!(
-                    "there is a {first}, and then a {last}",
-                    first = first.description(words),
-                    last = last.description(words)
-                ),
-                _ => text!("{total} messages are sent in the order of the task"),
-            };
-            let actual = match self.order.get(matched.len()).map(|pattern| pattern.description(words)) {
-                None => expected.clone(),
-                Some(missing) if held == 0 => text!("there is no {missing}"),
-                Some(missing) => {
-                    text!("the sequence stops after message {held} of {total}: no {missing} follows")
-                }
-            };
-            let [expected, actual] = [expected, actual].map(|text| match &self.during {
-                Some(during) => during.limit(text),
-                None => text,
-            });
+            let line = |entry: &TimelineEntry| format!("{} → {}: {}", entry.from, entry.to, entry.text);
+            let label = |number: usize| text!("message {number} of {total}");
+            let mut facts = Vec::from_iter(
+                matched.last().map(|entry| Fact::new(label(matched.len()), Datum::plain(line(entry)))),
+            );
+            let next = self.order.get(matched.len());
+            facts.extend(
+                next.map(|pattern| {
+                    Fact::new(label(matched.len() + 1), Datum::Nothing).wanting(json!(pattern))
+                }),
+            );
+            let finding =
+                Finding::about(limited(text!("messages in this task"), self.during.as_ref()), facts);
             let evidence = json!({"met": matched.iter().map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line(entry)})).collect::<Vec<_>>()});
-            CheckResult { held, total, expected, actual, error: None, evidence: evidence.into() }
+            CheckResult { held, total, finding, error: None, evidence: evidence.into() }
         })
     }
 }

@@ -5,16 +5,16 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::{Datum, Fact, Finding, about, field_fact};
 use labkit_run::state::Run;
 use labkit_run::state::store::NetChange;
-use labkit_run::words::{Words, first_facts};
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::selection::{Selection, covers, differences};
+use super::selection::{Selection, covers, differences, value_at};
 use crate::check_verb::{CheckVerb, Input};
 
 /// `unchanged: {except: [{kind: Deployment, name: web, fields: [spec.replicas]}]}`. A change that was taken back does
@@ -41,6 +41,9 @@ pub struct UnchangedCheck {
 const UID: &str = "metadata.uid";
 const DELETION: &str = "metadata.deletionTimestamp";
 
+/// The most objects in a finding.
+const SHOWN_MAX: usize = 3;
+
 /// The metadata that is compared.
 const METADATA: [&str; 5] =
     [UID, DELETION, "metadata.labels", "metadata.finalizers", "metadata.ownerReferences"];
@@ -60,17 +63,14 @@ impl CheckVerb for UnchangedCheck {
         Input::Store
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            // The title says what must stay.
-            match self.changes(run, run.words(secrets)) {
-                changes if changes.is_empty() => CheckResult::one(true, "", text!("nothing has changed")),
-                changes => CheckResult::one(
-                    false,
-                    "",
-                    first_facts(changes.into_iter().map(|(sentence, _)| sentence).collect()),
-                ),
-            }
+            let mut changes = self.changes(run).into_iter().map(|(finding, _)| finding);
+            let Some(mut finding) = changes.by_ref().take(SHOWN_MAX).reduce(Finding::and) else {
+                return CheckResult::one(true, Finding::of_note(text!("nothing has changed")));
+            };
+            finding.omitted = changes.count();
+            CheckResult::one(false, finding)
         })
     }
 
@@ -83,7 +83,7 @@ impl CheckVerb for UnchangedCheck {
     }
 
     fn broken_at(&self, run: &Run) -> Option<Duration> {
-        self.changes(run, run.words(&Secrets::default())).into_iter().filter_map(|(_, at)| at).min()
+        self.changes(run).into_iter().filter_map(|(_, at)| at).min()
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -97,8 +97,8 @@ impl CheckVerb for UnchangedCheck {
 }
 
 impl UnchangedCheck {
-    /// Describes each forbidden change in a sentence, with the time of the student's first write to its object.
-    fn changes(&self, run: &Run, words: Words<'_>) -> Vec<(Text, Option<Duration>)> {
+    /// Describes each forbidden change, with the time of the student's first write to its object.
+    fn changes(&self, run: &Run) -> Vec<(Finding, Option<Duration>)> {
         let writes = run.store.writes();
         let counted =
             writes.net_changes().filter(|change| change.students_write_at.is_some() || !self.of.is_empty());
@@ -108,12 +108,12 @@ impl UnchangedCheck {
         });
         let change = |NetChange { before, after, students_write_at }: &NetChange| {
             let [before, after] = [before, after].map(|kv| kv.as_ref().map(|kv| run.store.decode(kv)));
-            Some((self.change(before.as_deref(), after.as_deref(), words)?, *students_write_at))
+            Some((self.change(before.as_deref(), after.as_deref())?, *students_write_at))
         };
         counted.filter_map(change).collect()
     }
 
-    fn change(&self, before: Option<&Value>, after: Option<&Value>, words: Words<'_>) -> Option<Text> {
+    fn change(&self, before: Option<&Value>, after: Option<&Value>) -> Option<Finding> {
         // An encrypted object cannot be compared.
         let is_readable = [before, after].into_iter().flatten().all(|object| object["kind"].is_string());
         if !is_readable {
@@ -134,25 +134,39 @@ impl UnchangedCheck {
                     .iter()
                     .any(|of| of.matches(known) && of.fields.iter().any(|field| is_protected(field)))
         };
-        let object = words.object(known);
+        let whole = |found: Text, wanted: Datum| about(known, vec![Fact::new("", found).wanting(wanted)]);
+        let as_before = || Datum::from(text!("as it was"));
         let (before, after) = match (before, after) {
-            (None, _) => return (self.nothing_added && must_exist()).then(|| text!("{object} is new")),
+            (None, _) => {
+                return (self.nothing_added && must_exist())
+                    .then(|| whole(text!("a new object"), Datum::Nothing));
+            }
             (Some(before), None) => {
                 let was_leaving = !before["metadata"]["deletionTimestamp"].is_null();
-                return (!was_leaving && must_exist()).then(|| text!("{object} was deleted"));
+                return (!was_leaving && must_exist()).then(|| Finding {
+                    command: None,
+                    ..whole(text!("deleted", context = "object"), as_before())
+                });
             }
             (Some(before), Some(after)) => (without_state_taints(before), without_state_taints(after)),
         };
         let mut paths = differences(&before, &after);
         paths.retain(|path, _| is_compared(path) && is_protected(path));
         if paths.contains_key(UID) {
-            Some(text!("{object} was deleted and created again"))
-        } else if paths.contains_key(DELETION) {
-            Some(words.fact(&object, DELETION, after.pointer("/metadata/deletionTimestamp")))
-        } else {
-            let field = words.field(&object, paths.values().next()?);
-            Some(text!("{field} has changed"))
+            return Some(whole(text!("deleted and created again"), as_before()));
         }
+        if paths.contains_key(DELETION) {
+            return Some(whole(text!("being deleted"), as_before()));
+        }
+        let fact = |path: &String| {
+            field_fact(
+                known,
+                path,
+                value_at(&after, path),
+                Some(value_at(&before, path).unwrap_or(&Value::Null)),
+            )
+        };
+        (!paths.is_empty()).then(|| about(known, paths.values().map(fact).collect()))
     }
 }
 

@@ -7,10 +7,10 @@ use futures::future::BoxFuture;
 use labkit_cluster::client::HttpResponse;
 use labkit_reports::report::FaultReport;
 use labkit_reports::request_info::RequestInfo;
+use labkit_run::findings::bounds::{missing_number, wanted, within};
+use labkit_run::findings::{Datum, Fact, Finding};
 use labkit_run::state::Run;
-use labkit_run::words::Words;
-use labkit_run::words::bounds::{missing_number, there_are, within};
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_sim::Record;
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
@@ -71,21 +71,25 @@ impl CheckVerb for WroteCheck {
         Input::ComponentMessages
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let what = |is_plural: bool| self.description(run, run.words(secrets), is_plural);
-            let description = there_are(self.is, self.at_least, self.at_most, what);
             // The writer and the period may depend on a fault that has not been injected yet, so all writes are kept.
             let add = |writes: &mut Vec<Write>, record: &Record| writes.extend(accepted_write(record));
             let writes = match run.trace_folds().fold(self, add, |writes| self.select(run, writes)) {
                 Ok(writes) => writes,
-                Err(error) => return CheckResult::failed(description, error),
+                Err(error) => return CheckResult::failed(error),
             };
             let count = writes.len() as u64;
             let holds = within(count, self.is, self.at_least, self.at_most);
             let evidence = json!({"writes": writes.iter().take(SHOWN_MAX).collect::<Vec<_>>()});
-            CheckResult::one(holds, description, there_are(Some(count), None, None, what))
-                .with_evidence(evidence)
+            let mut facts = vec![Fact::new(self.period(), writes.len()).wanting(wanted(
+                self.is,
+                self.at_least,
+                self.at_most,
+            ))];
+            facts.extend(writes.last().map(|write| Fact::new(text!("the last one"), Datum::plain(write))));
+            let writer = self.writer(run).unwrap_or_else(|_| self.by.clone());
+            CheckResult::one(holds, Finding::about(writer, facts)).with_evidence(evidence)
         })
     }
 
@@ -107,17 +111,11 @@ impl CheckVerb for WroteCheck {
 }
 
 impl WroteCheck {
-    /// For example `API writes by scheduler/0 since the task began`.
-    fn description(&self, run: &Run, words: Words<'_>, is_plural: bool) -> Text {
-        let by = match self.writer(run) {
-            Ok(writer) => words.written(&writer),
-            Err(_) => text!("the target of the fault"),
-        };
-        let writes = if is_plural { text!("API writes by {by}") } else { text!("API write by {by}") };
+    fn period(&self) -> Text {
         match self.since.strip_prefix("faults.").map(|fault| fault.split_once('.').ok_or(fault)) {
-            None => text!("{things} since the task began", things = writes),
-            Some(Ok((id, _))) => text!("{writes} since the fault {id} was healed"),
-            Some(Err(id)) => text!("{writes} since the fault {id} was injected"),
+            None => text!("API writes in this task"),
+            Some(Ok((id, _))) => text!("API writes since the fault {id} was healed"),
+            Some(Err(id)) => text!("API writes since the fault {id} was injected"),
         }
     }
 

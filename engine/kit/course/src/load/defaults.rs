@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use labkit_checks::{Check, Settling, Task};
+use labkit_checks::{Check, Settling, Task, YOUR_TURN};
 use labkit_cluster::node::UnknownImages;
-use labkit_run::Secrets;
+use labkit_notation::template::{Pass, substitute};
+use labkit_run::{MASK, Secrets};
 use labkit_steps::{DISRUPTIONS, Step};
 use serde_json::Value;
 
@@ -33,25 +34,36 @@ impl Lab {
         self
     }
 
+    /// Whether the student has to find the cause of a failure in this task.
+    pub fn is_puzzle(&self, task: &Task) -> bool {
+        let is_drill = crate::drills::number_of(&self.metadata.name).is_some();
+        task.puzzle.unwrap_or(is_drill || self.hides_faults || task.id == YOUR_TURN)
+    }
+
     /// `document` is the lab before its `variants` were filled in.
     pub(super) fn completed(self, document: &Value, variants: &BTreeMap<String, Value>) -> Lab {
         let mut lab = self.with_defaults();
         let settling =
             if lab.api_version == ApiVersion::V1 { Settling::OutcomesAndPods } else { Settling::Outcomes };
+        let puzzles: Vec<bool> = lab.tasks.iter().map(|task| lab.is_puzzle(task)).collect();
         let has_programs = !lab.cluster.programs.is_empty();
         let mut definitions = inputs::definitions(lab.setup.iter().filter(|_| has_programs));
         for (index, task) in lab.tasks.iter_mut().enumerate() {
             definitions.extend(inputs::definitions(task.setup.iter().filter(|_| has_programs)));
             let written = &document["tasks"][index];
-            let secrets_of = |part: &Value| {
-                let titles = [&document["title"], &written["title"], &part["title"]];
-                // A title that shows a variant in one form discloses the others.
+            let hidden_in = |part: &Value| {
+                let titles = [&document["title"], &written["title"], &part["title"], &part["trial"]["does"]];
+                // A text that shows a variant in one form discloses the others.
                 let mut hidden = variants.clone();
                 hidden.retain(|name, _| !titles.iter().any(|title| uses_variant(title, name)));
-                Secrets::of(part, &titles, &template_values(&hidden))
+                template_values(&hidden)
             };
+            let is_puzzle = puzzles[index];
             for (index, check) in task.checks.iter_mut().enumerate() {
-                check.secrets = secrets_of(&written["checks"][index]);
+                let hidden = hidden_in(&written["checks"][index]);
+                check.secrets = Secrets::of(&written["checks"][index], &hidden);
+                check.hides_cause = is_puzzle;
+                check.add_titles(&as_shown(&written["checks"][index], variants, &hidden));
                 check.complete(settling);
                 if let Some(trial) = check.trial.as_mut().filter(|trial| trial.program.is_some()) {
                     inputs::inherit(trial, &definitions);
@@ -67,7 +79,9 @@ impl Lab {
                     }
                 }
             }
-            if let Some(rule) = task.rule_of_changes(secrets_of(&written["mayChange"])) {
+            if let Some(rule) =
+                task.rule_of_changes(Secrets::of(&written["mayChange"], &hidden_in(&Value::Null)))
+            {
                 task.rule = Some(rule.title.clone());
                 // A handout states the rule, but has no checks.
                 if lab.exam.is_none() {
@@ -86,6 +100,15 @@ impl Lab {
             keep_steps_of_checks(checks, variants);
         }
     }
+}
+
+/// Fills the variants into a check, and a mask in place of those that are `hidden`.
+fn as_shown(written: &Value, variants: &BTreeMap<String, Value>, hidden: &BTreeMap<String, Value>) -> Value {
+    let mut values = template_values(variants);
+    values.extend(hidden.keys().map(|template| (template.clone(), Value::from(MASK))));
+    let mut shown = written.clone();
+    substitute(&mut shown, &values, Pass::First);
+    shown
 }
 
 fn keep_steps_of_checks(checks: &mut [Check], variants: &BTreeMap<String, Value>) {

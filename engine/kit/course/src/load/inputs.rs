@@ -92,7 +92,9 @@ impl WrittenTrial {
         let inputs = self.inputs_of(case);
         substitute(&mut written, &template_values(&inputs), Pass::First);
         substitute(&mut written, &template_values(&self.variants), Pass::Only);
-        let mut check: Check = serde_json::from_value(written).expect("the loader has validated every input");
+        let mut check: Check =
+            serde_json::from_value(written.clone()).expect("the loader has validated every input");
+        check.add_titles(&written);
         check.pass_on_object(None);
         check.complete(Settling::None);
         let mut trial = check.trial.expect("the check has a trial");

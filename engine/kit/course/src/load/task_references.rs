@@ -76,9 +76,6 @@ pub(super) fn validate_task(validator: &mut Validator<'_>, at: &str, task: &Task
                 }
             }
         }
-        if check.goal(check.title_words()).is_none() {
-            validator.report(&at, text!("labkit has no words for this check; add a `title`"));
-        }
         validate_check(validator, &at, check, lab);
     }
 }

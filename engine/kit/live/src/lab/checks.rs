@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use labkit_checks::{Check, Task};
 use labkit_course::drills;
+use labkit_reports::finding::Finding;
 use labkit_reports::report::{CheckReport, Verdict};
 use labkit_screen::Failure;
 use labkit_screen::layout::millis;
@@ -203,13 +204,20 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
     // So may the messages that a check looks for. A hint or the author's sentence takes their place.
     let hides_messages =
         has_open_question && check.expects_messages() && (report.hint.is_some() || !check.says.is_empty());
+    let says = report.finding.as_ref().and_then(|finding| finding.says.as_ref());
     let shows = ShownValues {
         expected: !check.expects_code()
             && !report.expects_code
             && !hides_messages
             && report.verdict != Verdict::Skipped,
-        actual: !hides_messages || !check.says.is_empty() || report.verdict == Verdict::Skipped,
+        actual: !hides_messages || says.is_some() || report.verdict == Verdict::Skipped,
     };
+    let mut report = report.clone();
+    if hides_messages && let Some(finding) = report.finding.take() {
+        let finding = Finding { says: finding.says, ..Finding::default() };
+        let report_of_sentence = report.with_values(&Text::default(), &finding.summary(), None);
+        report = CheckReport { finding: Some(finding), ..report_of_sentence };
+    }
     CheckView {
         id: report.id.clone(),
         title: report.title.clone(),
@@ -228,6 +236,7 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
         expects_messages: check.expects_messages(),
         actual: if hides_value { String::new() } else { report.actual.clone() },
         translations: if hides_value { Default::default() } else { report.translations.clone() },
+        finding: report.finding.clone(),
         error: report.error.clone(),
         hint: report.hint.clone(),
         question: check.answer.as_ref().map(|answer| answer.id.clone()),

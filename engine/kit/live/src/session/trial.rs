@@ -62,11 +62,11 @@ impl Session {
                 open(outcome, query.map_or_else(|| View::of(&trial), View::Matching), hides_states).boxed()
             };
             let start = match seed {
-                Some(seed) => start_with_seed(run, trial, &check.secrets, seed).await?,
-                None => start_to_open(run, trial, &check.secrets).await?,
+                Some(seed) => start_with_seed(run, trial, seed).await?,
+                None => start_to_open(run, trial).await?,
             };
             let version = opened_version(run, trial, &start);
-            let opened = carry_out(run, start, trial, &check.secrets, finish).await;
+            let opened = carry_out(run, start, trial, finish).await;
             let mut opened = opened.ok_or_else(stopped_unexpectedly)?;
             opened.does = Text::joined([&opened.does].into_iter().chain(&version), " ");
             opened.mask(&check.secrets);
@@ -169,11 +169,11 @@ impl OpenedTrial {
 
     /// Masks the secret variants in the steps and their errors. The messages stay as the cluster has sent them.
     fn mask(&mut self, secrets: &Secrets) {
-        let found = |text: &Text| secrets.in_words(text.map(|text| secrets.found(text)));
+        let found = |text: &Text| text.map(|text| secrets.found(text));
         let found_plain = |text: &str| found(&Text::plain(text)).en;
         self.problem = self.problem.as_ref().map(found);
         for step in &mut self.report.steps {
-            step.command = secrets.in_words(Text::plain(secrets.written(&step.command))).en;
+            step.command = secrets.written(&step.command);
             step.output = found_plain(&step.output);
             step.error = step.error.as_deref().map(found_plain);
             step.localized_error = step.localized_error.as_ref().map(found);

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use labkit_checks::YOUR_TURN;
 use labkit_cluster::Cluster;
 use labkit_notation::document::{did_you_mean, list_of, suggestion};
 use labkit_text::{Text, text};
@@ -51,10 +50,7 @@ impl Session {
     }
 
     fn is_puzzle(&self) -> bool {
-        let is_drill = self.lab().metadata.name.starts_with("drill-");
-        self.mode().has_tasks()
-            && !self.is_complete()
-            && (is_drill || self.lab().hides_faults || self.task().id == YOUR_TURN)
+        self.mode().has_tasks() && !self.is_complete() && self.lab().is_puzzle(self.task())
     }
 
     fn ration(&self, explanation: &mut Explanation) {

@@ -30,7 +30,7 @@ fn write_block(mapping: &Value, indent: usize, yaml: &mut String) {
 fn write_value(start: &str, value: &Value, indent: usize, is_long_list: bool, yaml: &mut String) {
     let line = match value {
         Value::String(text) if is_plain(text) => format!("{start} {text}\n"),
-        _ => format!("{start} {}\n", flow(value)),
+        _ => format!("{start} {}\n", to_flow_yaml(value)),
     };
     let fits = line.chars().count() <= WIDTH && !line.contains("\\n");
     let inner = indent + 2;
@@ -57,7 +57,7 @@ fn write_value(start: &str, value: &Value, indent: usize, is_long_list: bool, ya
 
 fn write_item(item: &Value, indent: usize, is_long_list: bool, yaml: &mut String) {
     let start = format!("{:indent$}-", "");
-    let is_short = !is_long_list && indent + 2 + flow(item).chars().count() < WIDTH;
+    let is_short = !is_long_list && indent + 2 + to_flow_yaml(item).chars().count() < WIDTH;
     if is_short || item.as_object().is_none_or(|fields| fields.is_empty()) {
         return write_value(&start, item, indent, false, yaml);
     }
@@ -66,13 +66,15 @@ fn write_item(item: &Value, indent: usize, is_long_list: bool, yaml: &mut String
     *yaml += &format!("{start}{}", &block[indent + 1..]);
 }
 
-fn flow(value: &Value) -> String {
+/// Writes a value on one line, such as `{of: deployment/web, pods: 3}`.
+pub fn to_flow_yaml(value: &Value) -> String {
     match value {
         Value::Object(fields) => {
-            let entries = fields.iter().map(|(key, field)| format!("{}: {}", flow_text(key), flow(field)));
+            let entries =
+                fields.iter().map(|(key, field)| format!("{}: {}", flow_text(key), to_flow_yaml(field)));
             format!("{{{}}}", Vec::from_iter(entries).join(", "))
         }
-        Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(flow)).join(", ")),
+        Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(to_flow_yaml)).join(", ")),
         Value::String(text) => flow_text(text),
         scalar => scalar.to_string(),
     }

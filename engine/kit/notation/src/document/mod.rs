@@ -8,7 +8,7 @@ mod scalars;
 mod suggest;
 mod tree;
 
-pub use compact::to_compact_yaml;
+pub use compact::{to_compact_yaml, to_flow_yaml};
 pub use decode::{decode, decode_leniently};
 pub use lookalikes::{add_quote_help, with_plain_spaces};
 pub use manifest::parse_manifest;

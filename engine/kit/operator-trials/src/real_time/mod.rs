@@ -9,7 +9,6 @@ mod end_state;
 use std::sync::Arc;
 use std::time::Duration;
 
-use jiff::Timestamp;
 use labkit_checks::trial_run::{Outcome, play_in, result_of};
 use labkit_checks::{Check, Judgement, Task, Tested, TrialCheck, baseline, verdicts};
 use labkit_cluster::programs::{Program, ProgramSpec};
@@ -17,9 +16,9 @@ use labkit_cluster::{Cluster, TimelineEntry};
 use labkit_live::open_with_messages;
 use labkit_live::session::OpenedTrial;
 use labkit_reports::report::{CheckReport, TaskReport, Verdict};
-use labkit_run::CheckResult;
 use labkit_run::program_cases::{Baseline, Case};
 use labkit_run::state::Run;
+use labkit_run::{CheckResult, findings};
 use labkit_text::{Text, text};
 
 /// The program that a command stands for.
@@ -61,7 +60,7 @@ impl Subject {
 
     /// Runs one case of a check's trial.
     pub async fn attempt(&self, cluster: Cluster, check: &Check, case: &Case) -> Attempt {
-        let trial = check.trial.as_ref().expect("the check has a trial").prepared(case, &check.secrets);
+        let trial = check.trial.as_ref().expect("the check has a trial").prepared(case);
         let (run, program) = (Run::of_trial(cluster), self.program());
         let tested = Tested { run: &run, name: &self.name, program: &program, case };
         let skipping = run.component().spawn(skip_idle_time(run.cluster.clone(), self.patience));
@@ -118,26 +117,22 @@ impl Finding {
 /// Turns the findings for the checks of a task into verdicts and points.
 pub fn report_task(task: &Task, findings: &[&Finding]) -> TaskReport {
     let judgement = |finding: &&Finding| {
+        let failure = |note: Text| CheckResult::one(false, findings::Finding::of_note(note));
         let result = match finding {
             Finding::Decided(attempt) => attempt.result.clone(),
-            Finding::Undecided(why) => CheckResult::one(false, "", why.clone()),
-            Finding::NothingToTest => CheckResult::one(
-                false,
-                "",
-                text!(
-                    "This trial tested nothing, because the operator sends no request that its fault can hit."
-                ),
-            ),
-            Finding::NotTried => CheckResult::one(false, "", ""),
+            Finding::Undecided(why) => failure(why.clone()),
+            Finding::NothingToTest => failure(text!(
+                "This trial tested nothing, because the operator sends no request that its fault can hit."
+            )),
+            Finding::NotTried => failure(Text::default()),
         };
-        let (passed, task_began) = (result.holds(), Timestamp::UNIX_EPOCH);
+        let passed = result.holds();
         Judgement {
             result,
             passed,
             at: Duration::ZERO,
-            task_began,
             violated_after: None,
-            sentence: None,
+            is_explained: true,
             is_final: true,
         }
     };

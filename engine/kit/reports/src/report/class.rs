@@ -444,6 +444,7 @@ pub(super) mod tests {
     /// was refused.
     pub(in crate::report) fn class() -> ClassReport {
         let check = |id: &str, points, verdict| CheckReport {
+            finding: None,
             id: id.to_owned(),
             title: serde_json::from_value(serde_json::json!({"en": format!("The {id}"), "ko": id})).unwrap(),
             points,

@@ -113,10 +113,14 @@ impl ClassReport {
     }
 }
 
+const OUTPUT_COLUMNS: usize = 100;
+
 fn test(index: usize, task: &str, check: &CheckReport, language: Language, visibility: Visibility) -> Value {
     let passed = check.verdict == Verdict::Passed;
     let mut output = vec![check.verdict.word(language)];
     if !passed {
+        let lines = check.finding.iter().flat_map(|finding| finding.lines(language, OUTPUT_COLUMNS));
+        output.extend(lines.map(|line| line.text()));
         output.extend(check.details(language).map(|(label, value)| format!("{label}: {value}")));
         let hint = check.hint.as_ref().map(|hint| hint.for_language(language));
         output.extend(hint.map(|hint| format!("{}: {hint}", text!("hint").for_language(language))));

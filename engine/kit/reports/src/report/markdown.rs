@@ -36,6 +36,7 @@ impl Report {
         for (task, check) in self.checks().filter(|(_, check)| !check.verdict.is_good()) {
             let _ =
                 writeln!(out, "\n**{task}/{}**: {}\n", check.id, escaped(check.title.for_language(language)));
+            out.extend(check.finding.iter().map(|finding| finding.to_markdown(language)));
             for (label, value) in check.details(language) {
                 let _ = writeln!(out, "- {label}: {}", escaped(value));
             }
@@ -62,7 +63,7 @@ impl Report {
 }
 
 /// Escapes text for Markdown and HTML, also inside tables.
-pub(super) fn escaped(text: &str) -> String {
+pub(crate) fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {
@@ -78,7 +79,7 @@ pub(super) fn escaped(text: &str) -> String {
 }
 
 /// Formats text as a code span, even if it contains backticks.
-pub(super) fn code(text: &str) -> String {
+pub(crate) fn code(text: &str) -> String {
     let text = text.replace(['\n', '\r'], " ");
     let longest = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
     let fence = "`".repeat(longest + 1);

@@ -7,7 +7,7 @@ pub mod csv;
 mod divergence;
 mod gradescope;
 mod junit;
-mod markdown;
+pub(crate) mod markdown;
 mod pasted;
 mod source;
 mod text;

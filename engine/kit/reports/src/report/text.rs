@@ -8,6 +8,7 @@ use textwrap::{Options, WordSeparator, WordSplitter};
 use unicode_width::UnicodeWidthStr;
 
 use super::types::{CheckReport, FaultReport, Report};
+use crate::finding::label_columns;
 
 impl Report {
     /// Formats the report as text. Lines are wrapped at `width` columns.
@@ -20,7 +21,10 @@ impl Report {
             [text!("seed"), text!("virtual time"), text!("points")].map(|word| word.in_language(language));
         page.line(0, &format!("{} · {seed} {} · {time} {took}", self.submission, self.seed));
         for warning in self.all_warnings() {
-            page.labelled_at("", &text!("warning"), warning.for_language(language));
+            page.continued(
+                format!("{}: ", text!("warning").for_language(language)),
+                warning.for_language(language),
+            );
         }
         let column =
             self.checks().map(|(_, check)| check.title.for_language(language).width()).max().unwrap_or(0);
@@ -31,6 +35,9 @@ impl Report {
                     page.line(if index == 0 { 2 } else { 4 }, line);
                 }
                 if !check.verdict.is_good() {
+                    for line in check.finding.iter().flat_map(|finding| finding.lines(language, width - 4)) {
+                        page.line(4, &line.text());
+                    }
                     for (label, value) in check.details(language) {
                         page.labelled(&label.into(), value);
                     }
@@ -111,13 +118,15 @@ impl Page {
         self.line(0, title.for_language(self.language));
     }
 
-    /// Writes `label: text` below a check. Wrapped lines are aligned with the text.
+    /// Writes a label and its text below a check, in line with those of a finding.
     fn labelled(&mut self, label: &Text, text: &str) {
-        self.labelled_at("    ", label, text);
+        let label = label.for_language(self.language);
+        let blanks = " ".repeat(label_columns(self.language).saturating_sub(label.width()).max(1));
+        self.continued(format!("    {label}{blanks}"), text);
     }
 
-    fn labelled_at(&mut self, blanks: &str, label: &Text, text: &str) {
-        let mut label = format!("{blanks}{}: ", label.for_language(self.language));
+    /// Wrapped lines are aligned with the text.
+    fn continued(&mut self, mut label: String, text: &str) {
         let indent = label.width();
         for line in text.lines() {
             for part in wrapped(line, self.width.saturating_sub(indent).max(20)) {

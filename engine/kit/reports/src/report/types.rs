@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use super::divergence::Divergence;
 use super::translations::{Translations, error_text};
+use crate::finding::Finding;
 
 /// The result of grading a submission, or the current state of a live lab.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -92,12 +93,15 @@ pub struct CheckReport {
     pub verdict: Verdict,
     /// English text. `translations` has the other languages.
     pub expected: String,
-    /// Whether the check has failed and `expected` is an expression or a command. Readers see the title instead.
+    /// Whether the check has failed, and readers are not shown `expected`: it is code, or `actual` includes it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub expects_code: bool,
     pub actual: String,
     #[serde(flatten)]
     pub translations: Translations,
+    /// The facts about a failed check, which `expected` and `actual` summarize.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finding: Option<Finding>,
     /// The last error during the evaluation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
@@ -139,7 +143,7 @@ impl CheckReport {
         score(self.points, self.points_max, self.instructor_points).in_language(language)
     }
 
-    /// Returns the labels and the values that explain a failure, or the reason why the check was skipped.
+    /// Returns the labels and the values that explain a failure besides its finding, or the reason why the check was skipped.
     pub(super) fn details(&self, language: Language) -> impl Iterator<Item = (String, &str)> {
         let is_skipped = self.verdict == Verdict::Skipped;
         let expected =
@@ -152,7 +156,10 @@ impl CheckReport {
             ),
             (text!("error"), self.error_in(language)),
         ];
-        rows.into_iter().filter_map(move |(label, value)| Some((label.in_language(language), value?)))
+        let summarized = if self.finding.is_some() { 2 } else { 0 };
+        rows.into_iter()
+            .skip(summarized)
+            .filter_map(move |(label, value)| Some((label.in_language(language), value?)))
     }
 
     /// The expected and the actual value for the lab's author, who also sees code.
@@ -167,12 +174,13 @@ impl CheckReport {
         )
     }
 
-    /// Sets the expected value, the actual value and the error.
+    /// Sets the expected value, the actual value and the error. They replace the finding.
     pub fn with_values(self, expected: &Text, actual: &Text, error: Option<Text>) -> CheckReport {
         CheckReport {
             translations: Translations::of(expected, actual, error.as_ref()),
             expected: expected.en.clone(),
             actual: actual.en.clone(),
+            finding: None,
             error: error.map(String::from),
             ..self
         }

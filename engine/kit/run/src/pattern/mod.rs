@@ -135,15 +135,6 @@ fn has_operator(pattern: &Value) -> bool {
     fields.any(|(name, field)| Operator::named(name).is_some() || has_operator(field))
 }
 
-/// labkit has no words for such a pattern.
-pub fn has_operator_in_list(pattern: &Value) -> bool {
-    match pattern {
-        Value::Array(items) => items.iter().any(|item| has_operator(item) || has_operator_in_list(item)),
-        Value::Object(fields) => fields.values().any(has_operator_in_list),
-        _ => false,
-    }
-}
-
 fn below(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }

@@ -58,17 +58,17 @@ impl Operator {
         }
     }
 
-    /// States the condition. `shown` is its operand in words.
-    pub fn statement(self, subject: &Text, operand: &Value, shown: &Text) -> Text {
+    /// States the condition. `shown` is its operand.
+    pub fn describe(self, operand: &Value, shown: &Text) -> Text {
         match self {
-            Operator::Exactly => text!("{subject} is exactly {shown}"),
-            Operator::Contains => text!("{subject} contains {shown}"),
-            Operator::Each => text!("each entry in {subject} matches {shown}"),
-            Operator::AtLeast => text!("{subject} is at least {shown}"),
-            Operator::AtMost => text!("{subject} is at most {shown}"),
-            Operator::OneOf => text!("{subject} is one of {shown}"),
-            Operator::Not if operand.is_null() => text!("{subject} is set"),
-            Operator::Not => text!("{subject} does not match {shown}"),
+            Operator::Exactly => text!("exactly {shown}"),
+            Operator::Contains => text!("a text with {shown}"),
+            Operator::Each => text!("only items like {shown}"),
+            Operator::AtLeast => text!("at least {least}", least = shown),
+            Operator::AtMost => text!("at most {most}", most = shown),
+            Operator::OneOf => text!("one of {shown}"),
+            Operator::Not if operand.is_null() => text!("any value"),
+            Operator::Not => text!("anything but {shown}"),
         }
     }
 

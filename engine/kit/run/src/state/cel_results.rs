@@ -7,26 +7,24 @@ use parking_lot::Mutex;
 
 use super::variables::{SharedVariables, Variables};
 use crate::check_result::CheckResult;
-use crate::secrets::Secrets;
 
-/// Results with the variables that led to them, by the source of their expression and the values masked in them.
+/// Results with the variables that led to them, by the source of their expression.
 #[derive(Debug, Default)]
-pub struct CelResults(Mutex<BTreeMap<(String, Secrets), (SharedVariables, CheckResult)>>);
+pub struct CelResults(Mutex<BTreeMap<String, (SharedVariables, CheckResult)>>);
 
 impl CelResults {
     /// Returns the last result of an expression if its variables are unchanged. Otherwise calls `judge`.
     pub fn get_or_judge(
         &self,
-        (source, secrets): (&str, &Secrets),
+        source: &str,
         variables: SharedVariables,
         judge: impl FnOnce(Variables) -> CheckResult,
     ) -> CheckResult {
-        let key = (source.to_owned(), secrets.clone());
-        if let Some((_, result)) = self.0.lock().get(&key).filter(|(before, _)| *before == variables) {
+        if let Some((_, result)) = self.0.lock().get(source).filter(|(before, _)| *before == variables) {
             return result.clone();
         }
         let result = judge(variables.copied());
-        self.0.lock().insert(key, (variables, result.clone()));
+        self.0.lock().insert(source.to_owned(), (variables, result.clone()));
         result
     }
 }

@@ -36,9 +36,7 @@ use labkit_text::{Text, text};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 
-use crate::secrets::Secrets;
 use crate::step_result::{StepResult, set_outcome};
-use crate::words::Words;
 use cel_results::CelResults;
 use change_notifier::ChangeNotifier;
 use fault_state::FaultState;
@@ -164,11 +162,6 @@ impl Run {
         let run = Run::new(cluster, true, false, Duration::MAX);
         run.state.lock().is_trial = true;
         run
-    }
-
-    /// The context for the sentences of a check or a step with these secrets.
-    pub fn words<'a>(&self, secrets: &'a Secrets) -> Words<'a> {
-        Words { secrets, task_began: self.task_start_date(), is_in_trial: self.is_trial() }
     }
 
     pub fn is_trial(&self) -> bool {

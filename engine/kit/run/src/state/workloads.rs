@@ -7,6 +7,7 @@ use bytes::Bytes;
 use labkit_api::json::{Json, is_terminating};
 use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_api::{ObjectKey, Scope};
+use labkit_cluster::etcd::KeyValue;
 use labkit_cluster::image::is_ready;
 use labkit_cluster::node::Machine;
 use labkit_notation::objects::{ObjectRef, built_in_kind};
@@ -73,6 +74,30 @@ impl Run {
 
     pub fn machine_of(&self, pod: &Value) -> Option<&Machine> {
         self.cluster.machine(pod["spec"]["nodeName"].as_str()?)
+    }
+
+    /// Returns the objects of a kind in all namespaces that the lab has not created. Only their keys are read.
+    pub fn created_by_student(&self, kind: &str) -> Vec<ObjectRef> {
+        let folder = match built_in_kind(kind) {
+            Some(built_in) => Some(format!("/registry/{}/", built_in.prefix)),
+            None => self
+                .cluster
+                .custom_kinds()
+                .into_iter()
+                .find(|custom| custom.name == kind)
+                .map(|custom| custom.folder),
+        };
+        let Some(folder) = folder else { return Vec::new() };
+        let object = |stored: KeyValue| {
+            let key = String::from_utf8_lossy(&stored.key[folder.len()..]).into_owned();
+            let (namespace, name) = match key.split_once('/') {
+                Some((namespace, name)) => (Some(namespace.to_owned()), name.to_owned()),
+                None => (None, key),
+            };
+            ObjectRef { kind: kind.to_owned(), name: Some(name), namespace, ..ObjectRef::default() }
+        };
+        let stored = self.cluster.etcd().peek(&folder).into_iter().flatten();
+        stored.filter(|stored| !self.store.is_given(stored)).map(object).collect()
     }
 
     /// Returns the objects of a kind in the namespace of a name.

@@ -11,7 +11,6 @@ use labkit_cluster::client::DeleteOptions;
 use labkit_notation::objects::{ObjectRef, resource};
 use labkit_run::state::Run;
 use labkit_run::state::workloads::key_of;
-use labkit_run::words::Words;
 use labkit_run::{StepResult, Validator};
 use labkit_text::{Text, text};
 use serde_json::Value;
@@ -41,11 +40,13 @@ macro_rules! disruption {
                 format!("# {} {}", $verb, self.0.name.as_ref().unwrap_or(&self.0.kind))
             }
 
-            fn account(&self, subject: Option<&ObjectRef>, words: Words<'_>) -> Text {
+            fn account(&self, subject: Option<&ObjectRef>) -> Text {
                 let account: fn(Text) -> Text = $account;
-                let is_one_pod = self.0.kind == "Pod" && self.0.name.is_some();
-                let is_subject = subject == Some(&self.0) && !is_one_pod;
-                account(if is_subject { text!("the pods") } else { words.pods_of(&self.0) })
+                account(match &self.0 {
+                    pods if pods.kind == "Pod" => Text::plain(pods.to_string()),
+                    owner if subject == Some(owner) => text!("the pods"),
+                    owner => text!("the pods of {owner}"),
+                })
             }
 
             fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {

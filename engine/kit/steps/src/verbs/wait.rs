@@ -8,7 +8,6 @@ use labkit_notation::cel::Condition;
 use labkit_notation::duration::LabDuration;
 use labkit_notation::objects::ObjectRef;
 use labkit_run::state::Run;
-use labkit_run::words::Words;
 use labkit_run::{StepResult, Validator};
 use labkit_text::{Text, text};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -59,7 +58,7 @@ impl StepVerb for Wait {
         }
     }
 
-    fn account(&self, _: Option<&ObjectRef>, _: Words<'_>) -> Text {
+    fn account(&self, _: Option<&ObjectRef>) -> Text {
         match self {
             Wait::For(time) => text!("We waited {time}."),
             Wait::Until { .. } => text!("We waited for the cluster."),

@@ -11,8 +11,9 @@ use futures::future::BoxFuture;
 use labkit_api::duration::parse_duration;
 use labkit_notation::cel::{Cel, Condition};
 use labkit_notation::template::plain_text;
+use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
-use labkit_run::{CheckResult, Secrets, Validator, normalized};
+use labkit_run::{CheckResult, Validator, normalized};
 use labkit_text::{Text, text};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Deserializer, Serialize};
@@ -106,7 +107,7 @@ impl CheckVerb for AnswerCheck {
         Input::State
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, _: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let id = &self.id;
             if self.is_written() {
@@ -114,11 +115,7 @@ impl CheckVerb for AnswerCheck {
                 let found = answer
                     .as_ref()
                     .map_or_else(|| text!("no answer"), |answer| Text::plain(plain_text(answer)));
-                return CheckResult::one(
-                    answer.is_some(),
-                    text!("a written answer to the question `{id}`"),
-                    found,
-                );
+                return result(answer.is_some(), text!("a written answer to the question `{id}`"), found);
             }
             let hidden = self.expected_without_verdict();
             let wrong_tries = earlier_wrong_answers(run, id);
@@ -128,17 +125,17 @@ impl CheckVerb for AnswerCheck {
                     "no tries are left after {count} wrong answer"
                         | "no tries are left after {count} wrong answers"
                 );
-                return CheckResult::one(false, hidden, actual);
+                return result(false, hidden, actual);
             }
             let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
-                return CheckResult::one(false, hidden, text!("no answer"));
+                return result(false, hidden, text!("no answer"));
             };
             // The lab's own submissions must get by with the answers that a live lab takes.
             if run.trusted
                 && let Some(form) = &self.form
                 && let Err(refusal) = form.read(&answer, &form.candidates(run))
             {
-                return CheckResult::one(false, hidden, refusal.describe(&[]));
+                return result(false, hidden, refusal.describe(&[]));
             }
             let shown = self.correct_answers(run).await;
             let reported = run.observed(&self.id).filter(|reported| {
@@ -150,9 +147,10 @@ impl CheckVerb for AnswerCheck {
             let right = match reported.map_or(shown, |reported| Ok(vec![reported])) {
                 Ok(right) => right,
                 Err(error) => {
+                    let error = self.missing_object(run).await.unwrap_or(error);
                     return CheckResult {
-                        actual: Text::plain(plain_text(&answer)),
-                        ..CheckResult::failed(hidden, error)
+                        error: Some(error),
+                        ..result(false, hidden, plain_text(&answer).into())
                     };
                 }
             };
@@ -173,7 +171,7 @@ impl CheckVerb for AnswerCheck {
                 evidence[limit::WRONG_TRIES] = json!(wrong_tries);
             }
             let found = if self.form.is_some() { as_text_list(&answer) } else { plain_text(&answer) };
-            CheckResult::one(holds, expected, found).with_evidence(evidence)
+            result(holds, expected, found.into()).with_evidence(evidence)
         })
     }
 
@@ -210,6 +208,16 @@ impl AnswerCheck {
 
     fn expression(&self) -> Option<&Condition> {
         self.equals.as_ref().or(self.one_of.as_ref())
+    }
+
+    /// Names only the kind, because the name may be the answer.
+    async fn missing_object(&self, run: &Run) -> Option<Text> {
+        for of in self.expression()?.objects.values() {
+            if run.read(of).await.is_ok_and(|found| found.is_null()) {
+                return Some(text!("the {kind} that the question is about does not exist", kind = of.kind));
+            }
+        }
+        None
     }
 
     /// Whether the correct answer comes from the API server's reports about requests.
@@ -355,6 +363,11 @@ impl AnswerCheck {
             None => false,
         })
     }
+}
+
+/// The finding of a question has no subject, so that a report has the answer as its actual value.
+fn result(holds: bool, expected: Text, found: Text) -> CheckResult {
+    CheckResult::one(holds, Finding::about("", vec![Fact::new("", found).wanting(expected)]))
 }
 
 /// Whether an answer is not blank. A blank answer must not match an empty result.

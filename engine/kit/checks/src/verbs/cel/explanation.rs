@@ -2,48 +2,41 @@
 //! what they are compared with.
 
 use labkit_notation::cel::Condition;
+use labkit_notation::objects::ObjectRef;
 use labkit_notation::template::plain_text;
+use labkit_run::findings::{Datum, Fact, Finding, about, about_selection, field_fact, names};
 use labkit_run::state::Variables;
-use labkit_run::words::{FACTS_MAX, Words, first_facts, is_condition, is_event};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
-use super::findings::{Finding, Scope};
+use super::reads::{Read, Scope};
+
+/// The most values that are examined.
+const READS_MAX: usize = 20;
 
 /// Returns the values because of which a condition is not `wanted`, or `None` if it reads none.
-pub(super) fn explain(
-    condition: &Condition,
-    variables: &Variables,
-    wanted: bool,
-    words: Words<'_>,
-) -> Option<Text> {
+pub(super) fn explain(condition: &Condition, variables: &Variables, wanted: bool) -> Option<Finding> {
     let evaluation = condition.cel.expression().trace(variables)?;
-    let reader = Reader { condition, variables, words };
+    let reader = Reader { condition, variables };
     let is_name = |path: &[Value]| reader.is_name(path);
-    let findings = Scope::new(&is_name).why(&evaluation, wanted);
-    let mut stated: Vec<Text> = Vec::new();
-    for finding in findings {
-        let statement = match finding {
-            Finding::Read(path) => reader.state(path).filter(|statement| !stated.contains(statement)),
-            Finding::Kept(0) => Some(text!("none of them is as the task requires")),
-            Finding::Kept(count) => Some(text!(
-                "{count} of them is as the task requires" | "{count} of them are as the task requires"
-            )),
-        };
-        // A count needs the list that it refers to.
-        stated.extend(statement.filter(|_| matches!(finding, Finding::Read(_)) || !stated.is_empty()));
-        if stated.len() > FACTS_MAX {
-            break;
+    let mut finding = Finding::default();
+    for read in Scope::new(&is_name).why(&evaluation, wanted).into_iter().take(READS_MAX) {
+        match read {
+            Read::Path(path) => finding = finding.and(reader.state(path).unwrap_or_default()),
+            Read::Kept(count) => {
+                if let Some(list) = finding.subjects.last_mut() {
+                    list.facts.push(Fact::new(text!("as the task requires"), count));
+                }
+            }
         }
     }
-    (!stated.is_empty()).then(|| first_facts(stated))
+    (!finding.is_empty()).then_some(finding)
 }
 
 /// Reads the values at paths.
 struct Reader<'a> {
     condition: &'a Condition,
     variables: &'a Variables,
-    words: Words<'a>,
 }
 
 impl Reader<'_> {
@@ -67,64 +60,37 @@ impl Reader<'_> {
         }
     }
 
-    /// States the value at a path: `the image of container web in Pod shop is "nginx"`.
-    fn state(&self, path: &[Value]) -> Option<Text> {
-        let (words, variable) = (self.words, path.first()?.as_str()?);
+    fn state(&self, path: &[Value]) -> Option<Finding> {
+        let variable = path.first()?.as_str()?;
         let root = self.variables.get(variable)?;
+        let whole = |name: Text, found: Datum| Finding::about(name, vec![Fact::new("", found)]);
         if let Some(of) = self.condition.objects.get(variable) {
             return Some(match root {
-                Value::Null => words.census(of, &[]),
-                Value::Array(items) if items.is_empty() || path.len() == 1 => words.census(of, items),
-                _ => self.state_field(words.selection(of, false), path, 1),
+                Value::Null => whole(of.to_string().into(), Datum::Nothing),
+                Value::Array(items) if items.is_empty() || path.len() == 1 => {
+                    about_selection(of, vec![Fact::new("", names(items))])
+                }
+                _ if path.len() == 1 => about(root, vec![Fact::new("", text!("this object"))]),
+                _ => self.state_field(of.to_string().into(), path, 1),
             });
         }
         // The key is not named: finding it may be the task.
-        let (count, is_history) =
-            (root.as_array().map_or(0, Vec::len), self.condition.history.contains_key(variable));
-        if is_history || variable == "requests" {
-            let Some(number) = path.get(1).and_then(Value::as_u64).map(|index| index + 1) else {
-                return Some(if is_history {
-                    text!("the key in etcd has {count} write" | "the key in etcd has {count} writes")
-                } else {
-                    text!("the audit log has {count} request" | "the audit log has {count} requests")
-                });
-            };
-            let owner = if is_history {
-                text!("write {number} to the key in etcd")
-            } else {
-                text!("request {number} in the audit log")
-            };
-            return Some(self.state_field(owner, path, 2));
-        }
-        let id = path.get(1).and_then(Value::as_str);
-        let is_set = id.is_some_and(|id| !root[id].is_null());
-        Some(match (variable, id) {
-            ("etcd", Some("leader")) if root["leader"]["name"] == "" => text!("etcd has no leader"),
-            ("etcd", Some("leader")) => {
-                text!(
-                    "the leader of etcd is {leader}",
-                    leader = words.found(&plain_text(&root["leader"]["name"]))
-                )
-            }
-            ("etcd", _) => self.state_field("etcd".into(), path, 1),
-            ("answers", Some(id)) if is_set => words.statement(&text!("your answer to `{id}`"), root.get(id)),
-            ("answers", Some(id)) => text!("the question `{id}` has no answer"),
-            ("faults", Some(id)) if is_set => self.state_field(text!("the fault {id}"), path, 2),
-            ("faults", Some(id)) => text!("the fault {id} has not been injected"),
-            ("load", Some(id)) if is_set => self.state_field(text!("the load {id}"), path, 2),
-            ("load", Some(id)) => text!("the load {id} was never started"),
-            ("elapsed", _) => {
-                words.statement(&text!("the number of seconds since the task began"), Some(root))
-            }
-            _ => return None,
+        let name = match variable {
+            _ if self.condition.history.contains_key(variable) => text!("writes to the key in etcd"),
+            "requests" => text!("requests in the audit log"),
+            other => Text::plain(other),
+        };
+        Some(match root {
+            Value::Array(items) if path.len() == 1 => whole(name, items.len().into()),
+            _ => self.state_field(name, path, 1),
         })
     }
 
-    /// States the value at a path whose first `start` keys lead to `owner`. An object or a member on the way becomes the
-    /// owner, because a reader knows it without its list.
-    fn state_field(&self, mut owner: Text, path: &[Value], start: usize) -> Text {
-        let (words, mut field) = (self.words, String::new());
+    /// States the value at a path whose first `start` keys lead to `name`. An object on the way becomes the subject, because
+    /// a reader knows it without its list.
+    fn state_field(&self, name: Text, path: &[Value], start: usize) -> Finding {
         let mut object = self.value(&path[..start]).unwrap_or(&Value::Null);
+        let mut field = String::new();
         for (end, key) in path.iter().enumerate().skip(start) {
             let Some(index) = key.as_u64() else {
                 field.extend((!field.is_empty()).then_some('.'));
@@ -132,40 +98,48 @@ impl Reader<'_> {
                 continue;
             };
             let item = self.value(&path[..=end]).unwrap_or(&Value::Null);
-            let (next, name) = (path.get(end + 1).and_then(Value::as_str), item["name"].as_str());
-            if item["kind"].is_string() && item["metadata"]["name"].is_string() {
-                (owner, object, field) = (words.object(item), item, String::new());
-            } else if let Some(name) = name.filter(|_| path[0] == "etcd" && field == "members") {
-                (owner, field) = (text!("etcd member {name}", name = words.found(name)), String::new());
-            } else if is_condition(item) && matches!(next, Some("type" | "status" | "reason")) {
-                let trouble = words.trouble(object).filter(|_| item["type"] == "Ready");
-                return trouble.unwrap_or_else(|| words.condition(&owner, item));
-            } else if let Some(name) = name.filter(|_| next != Some("name")) {
-                field += &format!("[name={name}]");
+            if is_object(item) {
+                object = item;
+                field.clear();
+            } else if let Some(id) =
+                if is_condition(item) { Some("type") } else { item.get("name").map(|_| "name") }
+            {
+                field += &format!("[{id}={}]", plain_text(&item[id]));
             } else {
                 field += &format!("[{index}]");
             }
         }
-        // For these fields, the health of the object says more than their value.
-        let is_health = match field.as_str() {
-            "status.phase" => object["status"]["phase"] != "Running",
-            "metadata.deletionTimestamp" => object["metadata"]["deletionTimestamp"].is_string(),
-            _ => false,
-        };
-        let trouble = words.trouble(object).filter(|_| is_health);
-        trouble.unwrap_or_else(|| words.fact(&owner, &field, self.value(path)))
+        let facts = vec![field_fact(object, &field, self.value(path), None)];
+        if is_event(object) {
+            let about = &object["involvedObject"];
+            let about = ObjectRef {
+                kind: plain_text(&about["kind"]),
+                name: Some(plain_text(&about["name"])),
+                ..ObjectRef::default()
+            };
+            return Finding::about(format!("event {} {about}", plain_text(&object["reason"])), facts);
+        }
+        if is_object(object) { about(object, facts) } else { Finding::about(name, facts) }
     }
+}
+
+fn is_object(value: &Value) -> bool {
+    value["kind"].is_string() && value["metadata"]["name"].is_string()
+}
+
+fn is_event(value: &Value) -> bool {
+    value["reason"].is_string() && value["involvedObject"]["name"].is_string()
+}
+
+fn is_condition(value: &Value) -> bool {
+    value["type"].is_string() && value["status"].is_string()
 }
 
 #[cfg(test)]
 mod tests {
-    use labkit_run::Secrets;
     use serde_json::json;
 
     use super::*;
-
-    const PODS: &str = "Pod a is not ready, with the reason ContainersNotReady; \
-        Pod b is not ready, with the status Pending; in all, there are 2 Pods";
 
     #[track_caller]
     fn check(source: &str, expected: &str) {
@@ -201,72 +175,65 @@ mod tests {
         }});
         let (condition, variables) =
             (serde_json::from_value(condition).unwrap(), serde_json::from_value(variables).unwrap());
-        let secrets = Secrets::default();
-        assert_eq!(
-            explain(&condition, &variables, true, Words::without_run(&secrets)).unwrap_or_default().en,
-            expected
-        );
+        assert_eq!(explain(&condition, &variables, true).unwrap_or_default().summary().en, expected);
     }
 
     #[test]
     fn only_the_values_of_the_failing_condition_are_stated() {
         check(
             "web != null && web.spec.containers[1].image == 'web.x' && etcd.term > 5",
-            r#"the image of container web in Pod a is "nginx:1.19""#,
+            r#"pod/a: .spec.containers[name=web].image: "nginx:1.19""#,
         );
+        check("etcd.term > 5 || has(web.spec.nodeName)", "etcd: .term: 2; pod/a: .spec.nodeName: nothing");
+        check("!(etcd.term == 2 || etcd.term == 3)", "etcd: .term: 2");
         check(
-            "etcd.term > 5 || has(web.spec.nodeName)",
-            "the term of etcd is 2; Pod a is not assigned to a node",
+            "web.metadata.?labels['tier'].orValue('') == 'back'",
+            r#"pod/a: .metadata.labels.tier: "front""#,
         );
-        check("!(etcd.term == 2 || etcd.term == 3)", "the term of etcd is 2");
-        check("web.metadata.?labels['tier'].orValue('') == 'back'", r#"the label tier of Pod a is "front""#);
         check(
             "size(web.metadata.labels) == 1",
-            r#"the list of labels of Pod a contains app.kubernetes.io/name: "web", tier: "front""#,
+            "pod/a: .metadata.labels: {app.kubernetes.io/name: web, tier: front}",
         );
         check("1 == 2", "");
     }
 
     #[test]
     fn missing_objects_are_named() {
-        check("gone.spec.replicas == 3", "Pod c does not exist");
-        check("web == null", "Pod a exists");
-        check("none.exists(p, p.status.phase == 'Running')", "there are no Pods with the label app=db");
+        check("gone.spec.replicas == 3", "pod/c: nothing");
+        check("web == null", "pod/a: this object");
+        check("none.exists(p, p.status.phase == 'Running')", "pods -l app=db: nothing");
     }
 
     #[test]
     fn events_are_named_by_their_reason_and_object() {
-        check(
-            "events.exists(e, e.reason == 'Started' && e.count > 7)",
-            "the field count of the Event Started about Pod a is 1",
-        );
+        check("events.exists(e, e.reason == 'Started' && e.count > 7)", "event Started pod/a: .count: 1");
         check(
             "events.exists(e, e.involvedObject.name == 'c')",
-            "there are 2 Events: Started (Pod a), Pulling (Pod b)",
+            "events: a.188672524d58100e, b.188672524d58100e",
         );
     }
 
     #[test]
     fn loops_are_explained_by_their_items() {
-        check("[web.status].all(s, s.phase == 'Failed')", "Pod a is in the phase Running");
-        check("pods.all(p, p.status.phase == 'Running')", "Pod b is not ready, with the status Pending");
-        check("!pods.exists(p, p.status.phase == 'Running')", "Pod a is in the phase Running");
+        check("[web.status].all(s, s.phase == 'Failed')", r#"pod/a: .status.phase: "Running""#);
+        check("pods.all(p, p.status.phase == 'Running')", r#"pod/b: .status.phase: "Pending""#);
+        check("!pods.exists(p, p.status.phase == 'Running')", r#"pod/a: .status.phase: "Running""#);
         check(
             "pods.exists(p, p.status.phase == 'Running' && p.spec.containers.exists(c, c.name == 'web' && c.image == 'x'))",
-            r#"the image of container web in Pod a is "nginx:1.19""#,
+            r#"pod/a: .spec.containers[name=web].image: "nginx:1.19""#,
         );
         check(
             "web.status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')",
-            "Pod a is not ready, with the reason ContainersNotReady",
+            r#"pod/a: .status.conditions[type=Ready].status: "False""#,
         );
         check(
             "pods.filter(p, p.status.phase == 'Running').size() == 2",
-            &format!("{PODS}; 1 of them is as the task requires"),
+            "pods: a, b, as the task requires: 1",
         );
-        check("pods.exists(p, p.metadata.name == 'c')", PODS);
+        check("pods.exists(p, p.metadata.name == 'c')", "pods: a, b");
         check(
             "pods.map(p, p.status.phase) == []",
-            "Pod a is in the phase Running; Pod b is not ready, with the status Pending",
+            r#"pod/a: .status.phase: "Running"; pod/b: .status.phase: "Pending""#,
         );
     }
 
@@ -276,26 +243,26 @@ mod tests {
             "[web.spec.antiAffinity.filter(r, r.topologyKey == 'hostname'),
               web.spec.?topologySpreadConstraints.orValue([]).filter(r, r.topologyKey == 'zone' && r.maxSkew == 1)
              ].all(rules, rules.exists(r, has(r.labelSelector)))",
-            "the field maxSkew of entry 1 under topologySpreadConstraints in Pod a is 2",
+            "pod/a: .spec.topologySpreadConstraints[0].maxSkew: 2",
         );
         check(
             "(1 == 2 ? none : pods).all(p, p.status.phase == 'Running')",
-            "Pod b is not ready, with the status Pending",
+            r#"pod/b: .status.phase: "Pending""#,
         );
         check(
             "1 == 2 ? gone != null : pods.filter(p, true)[1].status.phase == ''",
-            "Pod b is not ready, with the status Pending",
+            r#"pod/b: .status.phase: "Pending""#,
         );
     }
 
     #[test]
-    fn the_state_of_etcd_is_put_into_words() {
-        check("etcd.leader.name != ''", "etcd has no leader");
-        check("etcd.members.all(m, m.running)", "etcd member etcd1 is not running");
+    fn the_state_of_etcd_is_stated() {
+        check("etcd.leader.name != ''", r#"etcd: .leader.name: """#);
+        check("etcd.members.all(m, m.running)", "etcd: .members[name=etcd1].running: false");
         check(
             "color.exists(write, write.value == 'red')",
-            r#"the value of write 1 to the key in etcd is "blue""#,
+            r#"writes to the key in etcd: .[0].value: "blue""#,
         );
-        check("color.size() == 2", "the key in etcd has 1 write");
+        check("color.size() == 2", "writes to the key in etcd: 1");
     }
 }

@@ -1,9 +1,9 @@
 //! `cel`: evaluates a CEL expression, which must be true.
 //!
-//! - `findings`: finds the values that made an expression fail. `explanation`: puts them into words.
+//! - `reads`: finds the values that made an expression fail. `explanation`: turns them into facts.
 
 mod explanation;
-mod findings;
+mod reads;
 
 use std::sync::Arc;
 
@@ -11,9 +11,9 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_notation::cel::{Condition, not_a_boolean};
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::Finding;
 use labkit_run::state::{Run, Variables};
-use labkit_run::words::Words;
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -36,22 +36,21 @@ impl CheckVerb for CelCheck {
         !variables.is_empty() && variables.iter().all(|name| self.0.objects.contains_key(name))
     }
 
-    fn expects_code(&self) -> bool {
-        true
+    fn code(&self) -> Option<&str> {
+        Some(self.0.cel.source())
     }
 
     fn objects(&self) -> Vec<&ObjectRef> {
         self.0.objects.values().collect()
     }
 
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let expected = self.0.cel.source();
             let variables = match run.variables(&self.0).await {
                 Ok(variables) => variables,
-                Err(error) => return CheckResult::failed(expected, error),
+                Err(error) => return CheckResult::failed(error),
             };
-            run.cel_results.get_or_judge((expected, secrets), variables, |variables| self.judge(variables))
+            run.cel_results.get_or_judge(self.0.cel.source(), variables, |variables| self.judge(variables))
         })
     }
 
@@ -59,10 +58,10 @@ impl CheckVerb for CelCheck {
         run.deciding_state(&self.0)
     }
 
-    fn explain(&self, result: &CheckResult, words: Words<'_>) -> Option<Text> {
+    fn explain(&self, result: &CheckResult) -> Option<Finding> {
         let variables = result.evidence.as_object()?.clone().into_iter().collect();
-        let explanation = explanation::explain(&self.0, &variables, !result.holds(), words);
-        Some(explanation.unwrap_or_else(|| result.actual.clone()))
+        let facts = explanation::explain(&self.0, &variables, !result.holds());
+        Some(facts.unwrap_or_else(|| Finding::of_note(text!("the condition is not met"))))
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -72,14 +71,12 @@ impl CheckVerb for CelCheck {
 
 impl CelCheck {
     fn judge(&self, variables: Variables) -> CheckResult {
-        let expected = self.0.cel.source();
         let (holds, error) = match self.0.cel.eval(&variables) {
             Ok(Value::Bool(holds)) => (holds, None),
-            Ok(other) => return CheckResult::failed(expected, not_a_boolean(&other)),
+            Ok(other) => return CheckResult::failed(not_a_boolean(&other)),
             Err(error) => (false, Some(Text::plain(error.to_string()))),
         };
-        let actual = if holds { text!("the condition is met") } else { text!("the condition is not met") };
-        CheckResult { error, ..CheckResult::one(holds, expected, actual) }
+        CheckResult { error, ..CheckResult::one(holds, Finding::default()) }
             .with_evidence(variables.into_iter().collect())
     }
 }

@@ -1,19 +1,18 @@
 //! `changed`: counts the writes that etcd has committed since the start of the task.
 
-mod sentences;
+mod nearest;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_reports::request_info::is_client;
+use labkit_run::findings::bounds::within;
 use labkit_run::pattern::compare;
 use labkit_run::state::store::{Through, Write};
 use labkit_run::state::{FoldKey, Run};
-use labkit_run::words::Words;
-use labkit_run::words::bounds::within;
-use labkit_run::{CheckResult, Secrets, Validator};
-use labkit_text::{Text, text};
+use labkit_run::{CheckResult, Validator};
+use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -21,6 +20,7 @@ use serde_json::Value;
 use super::during::During;
 use super::selection::{Selection, covers, differences};
 use crate::check_verb::{CheckVerb, Input};
+use nearest::{Mismatch, Sighting};
 
 /// `changed: {of: {kind: ConfigMap, name: prices}, field: data.coffee, through: api}`. Reads, dry runs, refused
 /// requests and requests that change nothing store no write, so they are not counted.
@@ -94,21 +94,8 @@ struct Seen {
     exceeded_at: Option<Duration>,
     /// The last write that counts.
     last: Option<Sighting>,
-    /// The last write that would count, but for its way or its moment.
-    near: Option<Sighting>,
-    /// The student's last write that would count, but for its content.
-    other: Option<Sighting>,
-    /// The student's last write that has changed only other fields, with the path of one of them.
-    elsewhere: Option<(Sighting, String)>,
-}
-
-#[derive(Debug, Clone)]
-struct Sighting {
-    key: String,
-    object: Arc<Value>,
-    how: How,
-    through: Through,
-    client: Option<Arc<str>>,
+    /// The write that does not count, but is nearest to one that does.
+    nearest: Option<Sighting>,
 }
 
 impl CheckVerb for ChangedCheck {
@@ -124,17 +111,12 @@ impl CheckVerb for ChangedCheck {
         (self.is.is_none() && self.at_most.is_none()).then(|| FoldKey::of(self))
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        self.title(words)
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let seen = self.seen(run);
             let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let holds = within(seen.count, self.is, self.at_least.or(is_any.then_some(1)), self.at_most);
-            // The title says what was wanted.
-            CheckResult::one(holds, Text::default(), self.describe(&seen, run.words(secrets)))
+            CheckResult::one(holds, self.finding(&seen))
         })
     }
 
@@ -202,43 +184,48 @@ impl ChangedCheck {
             _ => How::Updated,
         };
         let is_selected = self.of.as_ref().is_none_or(|of| of.matches(&before) || of.matches(&after));
-        if !is_selected || self.how.is_some_and(|wanted| wanted != how) {
+        if !is_selected {
             return;
         }
+        let conditions = [
+            (Mismatch::How, self.how.is_none_or(|wanted| wanted == how)),
+            (Mismatch::Through, self.through.is_none_or(|wanted| wanted == write.through)),
+            (Mismatch::Client, self.accepts_client(write.client.as_deref())),
+            (Mismatch::Field, self.changes_field(&before, &after)),
+            (Mismatch::From, has_fields(self.from.as_ref(), &before)),
+            (Mismatch::To, has_fields(self.to.as_ref(), &after)),
+            (
+                Mismatch::Situation,
+                self.during.as_ref().is_none_or(|during| during.held_at(run, write.record + 1)),
+            ),
+        ];
+        let mismatches =
+            conditions.into_iter().filter(|(_, holds)| !holds).map(|(mismatch, _)| mismatch).collect();
         let sighting = Sighting {
             key: key.into_owned(),
-            object: if after.is_null() { before.clone() } else { after.clone() },
+            before,
+            after,
             how,
             through: write.through,
             client: write.client.clone(),
+            mismatches,
         };
-        let is_students = write.through != Through::Component;
-        if !self.changes_field(&before, &after) {
-            if is_students && how == How::Updated {
-                seen.elsewhere = changed_path(&before, &after).map(|path| (sighting, path));
-            }
-            return;
-        }
-        if !has_fields(self.from.as_ref(), &before) {
-            return;
-        }
-        let sighting = Some(sighting);
-        if !has_fields(self.to.as_ref(), &after) {
-            if is_students && how != How::Deleted {
-                seen.other = sighting;
-            }
-        } else if self.through.is_none_or(|own| own == write.through)
-            && self.accepts_client(write.client.as_deref())
-            && self.during.as_ref().is_none_or(|during| during.held_at(run, write.record + 1))
-        {
+        if sighting.mismatches.is_empty() {
             if self.is.or(self.at_most) == Some(seen.count) {
                 seen.exceeded_at = Some(write.at);
             }
             seen.count += 1;
-            seen.last = sighting;
-        } else if is_students || seen.near.is_none() {
-            seen.near = sighting;
+            seen.last = Some(sighting);
+        } else if sighting.nearness().is_some()
+            && sighting.nearness() >= seen.nearest.as_ref().and_then(Sighting::nearness)
+        {
+            seen.nearest = Some(sighting);
         }
+    }
+
+    /// The fields of which a write must change one.
+    fn fields(&self) -> impl Iterator<Item = &String> {
+        self.field.iter().chain(self.of.iter().flat_map(|of| &of.fields))
     }
 
     fn accepts_client(&self, user_agent: Option<&str>) -> bool {
@@ -248,7 +235,7 @@ impl ChangedCheck {
 
     /// Whether a write changes one of the check's fields, if it names any.
     fn changes_field(&self, before: &Value, after: &Value) -> bool {
-        let mut fields = self.field.iter().chain(self.of.iter().flat_map(|of| &of.fields)).peekable();
+        let mut fields = self.fields().peekable();
         if fields.peek().is_none() {
             return true;
         }
@@ -259,10 +246,4 @@ impl ChangedCheck {
 
 fn has_fields(pattern: Option<&Value>, object: &Value) -> bool {
     pattern.is_none_or(|pattern| !object.is_null() && compare(pattern, object).0.is_empty())
-}
-
-/// Returns a field that the author of a write has changed. The API server changes some of the metadata itself.
-fn changed_path(before: &Value, after: &Value) -> Option<String> {
-    let is_authors = |path: &String| !covers("metadata", path) || covers("metadata.labels", path);
-    differences(before, after).into_values().find(is_authors)
 }

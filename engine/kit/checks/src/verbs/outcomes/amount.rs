@@ -1,7 +1,7 @@
 //! A number of things: `3`, or a range.
 
-use labkit_run::words::bounds::within;
-use labkit_text::{Text, text};
+use labkit_run::findings::Datum;
+use labkit_run::findings::bounds::{wanted, within};
 use schemars::{JsonSchema, Schema};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -21,6 +21,9 @@ pub struct Amount {
 }
 
 impl Amount {
+    /// At least one.
+    pub(super) const SOME: Amount = Amount { at_least: Some(1), at_most: None };
+
     pub(super) fn includes(self, count: usize) -> bool {
         within(count as u64, None, self.at_least, self.at_most)
     }
@@ -29,30 +32,12 @@ impl Amount {
         self.at_least > Some(count as u64)
     }
 
-    /// Adds to a sentence about a wrong number in which direction it is wrong. The right one can be a puzzle's answer.
-    pub(super) fn judge(self, count: usize, sentence: &Text) -> Text {
-        if self.exceeds(count) {
-            text!("{sentence}, which is too few")
-        } else {
-            text!("{sentence}, which is too many")
-        }
-    }
-
     pub(super) fn is_zero(self) -> bool {
         self.at_most == Some(0)
     }
 
-    /// For example `at least 2 pods`.
-    pub(super) fn of_pods(self) -> Text {
-        match (self.at_least, self.at_most) {
-            (Some(least), Some(most)) if least != most => text!("{least} to {most} pods"),
-            (Some(count), Some(_)) => text!("{count} pod" | "{count} pods"),
-            (None, Some(count)) => text!("at most {count} pod" | "at most {count} pods"),
-            (Some(1), None) => text!("a pod"),
-            (least, None) => {
-                text!("at least {count} pod" | "at least {count} pods", count = least.unwrap_or(0))
-            }
-        }
+    pub(super) fn wanted(self) -> Datum {
+        wanted(None, self.at_least, self.at_most)
     }
 }
 

@@ -3,18 +3,19 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_api::json::Json;
+use k8s_openapi::api::rbac::v1::{PolicyRule, RoleRef, Subject};
 use labkit_notation::identity::Identity;
 use labkit_notation::objects::{ObjectRef, RbacTarget};
+use labkit_run::findings::{Datum, Fact, Finding};
 use labkit_run::state::{Run, objects_of};
-use labkit_run::words::Words;
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::check_verb::{CheckVerb, Input};
+use crate::verbs::can::{access, permission};
 
 /// `canOnly: {as: jane, rules: [{verb: "get,list", resource: pods, namespace: dev}]}`. What Kubernetes grants every
 /// user, such as discovery, does not count.
@@ -74,13 +75,8 @@ impl CheckVerb for CanOnly {
         true
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        let user = words.written(self.user.rsplit(':').next()?);
-        Some(text!("{user} has no permissions beyond those that the task names"))
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
-        Box::pin(async move { CheckResult::of_outcome(self.problem(run, run.words(secrets)).await) })
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
+        Box::pin(async move { CheckResult::of_outcome(self.problem(run).await) })
     }
 
     fn place_in(&self, manifest: &Value) -> Option<String> {
@@ -97,8 +93,28 @@ impl CheckVerb for CanOnly {
     }
 }
 
+/// A RoleBinding or a ClusterRoleBinding.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Binding {
+    metadata: BindingMetadata,
+    role_ref: RoleRef,
+    subjects: Option<Vec<Subject>>,
+}
+
+#[derive(Deserialize)]
+struct BindingMetadata {
+    namespace: Option<String>,
+}
+
+/// A Role or a ClusterRole.
+#[derive(Deserialize)]
+struct Role {
+    rules: Option<Vec<PolicyRule>>,
+}
+
 impl CanOnly {
-    async fn problem(&self, run: &Run, words: Words<'_>) -> Result<Option<Text>, Text> {
+    async fn problem(&self, run: &Run) -> Result<Option<Finding>, Text> {
         let groups = if self.groups.is_empty() {
             run.cluster.certified_groups(&self.user)
         } else {
@@ -106,80 +122,92 @@ impl CanOnly {
         };
         let groups = Identity::new(&self.user, groups).user_info().groups.clone();
         for kind in ["RoleBinding", "ClusterRoleBinding"] {
-            let bindings = run
-                .read(&ObjectRef { kind: kind.into(), all_namespaces: true, ..ObjectRef::default() })
-                .await?;
-            for binding in objects_of(&bindings).iter().filter(|binding| self.is_bound(binding, &groups)) {
-                let namespace = binding["metadata"]["namespace"].as_str();
-                let role = ObjectRef {
-                    kind: binding["roleRef"]["kind"].text().to_owned(),
-                    name: Some(binding["roleRef"]["name"].text().to_owned()),
-                    namespace: namespace.map(str::to_owned),
-                    ..ObjectRef::default()
-                };
-                let role = run.read(&role).await?;
-                if let Some(excess) =
-                    role["rules"].items().iter().find_map(|rule| self.excess(rule, namespace, words))
+            let all = ObjectRef { kind: kind.into(), all_namespaces: true, ..ObjectRef::default() };
+            for object in objects_of(&*run.read(&all).await?) {
+                let binding = Binding::deserialize(object).map_err(|error| error.to_string())?;
+                if self.is_bound(&binding, &groups)
+                    && let Some(finding) = self.excess_of(&binding, ObjectRef::of(object), run).await?
                 {
-                    return Ok(Some(excess));
+                    return Ok(Some(finding));
                 }
             }
         }
         Ok(None)
     }
 
-    fn is_bound(&self, binding: &Value, groups: &[String]) -> bool {
-        let is_user = |subject: &Value| {
-            let name = subject["name"].text();
-            let namespace = subject["namespace"].as_str().unwrap_or(binding["metadata"]["namespace"].text());
-            match subject["kind"].text() {
-                "Group" => groups.iter().any(|group| group == name),
-                "ServiceAccount" => self.user == format!("system:serviceaccount:{namespace}:{name}"),
-                _ => self.user == name,
+    fn is_bound(&self, binding: &Binding, groups: &[String]) -> bool {
+        let is_user = |Subject { kind, name, namespace, .. }: &Subject| match kind.as_str() {
+            "Group" => groups.contains(name),
+            "ServiceAccount" => {
+                let namespace = namespace.as_ref().or(binding.metadata.namespace.as_ref());
+                namespace
+                    .is_some_and(|namespace| self.user == format!("system:serviceaccount:{namespace}:{name}"))
             }
+            _ => self.user == *name,
         };
-        let role = &binding["roleRef"];
-        let is_public = role["kind"] == "ClusterRole" && PUBLIC_ROLES.contains(&role["name"].text());
-        !is_public && binding["subjects"].items().iter().any(is_user)
+        let RoleRef { kind, name, .. } = &binding.role_ref;
+        let is_public = kind == "ClusterRole" && PUBLIC_ROLES.contains(&name.as_str());
+        !is_public && binding.subjects.iter().flatten().any(is_user)
+    }
+
+    async fn excess_of(
+        &self,
+        binding: &Binding,
+        name: ObjectRef,
+        run: &Run,
+    ) -> Result<Option<Finding>, Text> {
+        let namespace = binding.metadata.namespace.as_deref();
+        let RoleRef { kind, name: role_name, .. } = binding.role_ref.clone();
+        let role_namespace = if kind == "Role" { namespace.map(str::to_owned) } else { None };
+        let role =
+            ObjectRef { kind, name: Some(role_name), namespace: role_namespace, ..ObjectRef::default() };
+        // A role that does not exist grants nothing.
+        let Ok(Role { rules }) = Role::deserialize(&*run.read(&role).await?) else { return Ok(None) };
+        let mut facts: Vec<Fact> =
+            rules.iter().flatten().filter_map(|rule| self.excess(rule, namespace)).collect();
+        if facts.is_empty() {
+            return Ok(None);
+        }
+        facts.insert(0, Fact::new(text!("granted by"), Datum::plain(format!("{name} → {role}"))));
+        Ok(Some(
+            Finding::about(text!("user {user}", user = self.user), facts)
+                .with_command(role.kubectl("describe")),
+        ))
     }
 
     /// States the first permission of a role's rule that the list does not have.
-    fn excess(&self, rule: &Value, namespace: Option<&str>, words: Words<'_>) -> Option<Text> {
-        let values = |field: &str| rule[field].items().iter().map(Json::text);
-        let mut names: Vec<Option<&str>> = values("resourceNames").map(Some).collect();
+    fn excess(&self, rule: &PolicyRule, namespace: Option<&str>) -> Option<Fact> {
+        let mut names: Vec<Option<&str>> =
+            rule.resource_names.iter().flatten().map(|name| Some(&**name)).collect();
         if names.is_empty() {
             names.push(None);
         }
-        let resources = values("resources").chain(values("nonResourceURLs"));
-        let targets =
-            Vec::from_iter(resources.flat_map(|resource| names.iter().map(move |name| (resource, *name))));
-        let mut grants = values("verbs")
-            .flat_map(|verb| targets.iter().map(move |(resource, name)| (verb, *resource, *name)));
-        let (verb, resource, name) = grants.find(|(verb, resource, name)| {
-            !self.rules.iter().any(|allowed| {
+        let groups = rule.api_groups.as_deref().unwrap_or(&[]);
+        let is_allowed = |verb: &str, resource: &str, name: Option<&str>| {
+            self.rules.iter().any(|allowed| {
                 lists(&allowed.verb, Some(verb))
-                    && allowed.has_resource(resource, rule["apiGroups"].items())
+                    && allowed.has_resource(resource, groups)
                     && lists(&allowed.namespace, namespace)
-                    && lists(&allowed.name, *name)
+                    && lists(&allowed.name, name)
             })
-        })?;
-        let objects = words.found(&name.map_or(resource.to_owned(), |name| format!("{resource} {name}")));
-        let objects = match namespace {
-            Some(name) => text!("{objects} in the namespace {namespace}", namespace = words.found(name)),
-            None => text!("{objects} in the whole cluster"),
         };
-        let user = words.written(&self.user);
-        Some(if verb == "*" {
-            text!("{user} may do everything with {objects}")
-        } else {
-            text!("{user} may {verb} {objects}")
-        })
+        for verb in &rule.verbs {
+            for resource in rule.resources.iter().chain(&rule.non_resource_urls).flatten() {
+                if let Some(name) = names.iter().find(|name| !is_allowed(verb, resource, **name)) {
+                    let scope =
+                        namespace.map_or_else(|| " -A".to_owned(), |namespace| format!(" -n {namespace}"));
+                    let label = permission(verb, resource, *name) + &scope;
+                    return Some(Fact::new(label, access(true)).wanting(access(false)));
+                }
+            }
+        }
+        None
     }
 }
 
 impl Permission {
     /// `granted` and `groups` are as in a role's rule.
-    fn has_resource(&self, granted: &str, groups: &[Value]) -> bool {
+    fn has_resource(&self, granted: &str, groups: &[String]) -> bool {
         let is_granted = |allowed: &str| match RbacTarget::of(allowed) {
             RbacTarget::Resource { plural, group: Some(group), subresource } => {
                 RbacTarget::of(granted) == RbacTarget::Resource { plural, group: None, subresource }

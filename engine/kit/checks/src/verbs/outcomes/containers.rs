@@ -1,66 +1,79 @@
 //! A container as its kubelet runs it, so that a pattern matches each way to write the same.
 
-use labkit_api::json::Json;
-use serde_json::Value;
-
-/// The security settings that a container takes from its pod, unless it has its own.
-const INHERITED: [&str; 6] =
-    ["appArmorProfile", "runAsGroup", "runAsNonRoot", "runAsUser", "seLinuxOptions", "seccompProfile"];
-
-const PROBES: [&str; 3] = ["livenessProbe", "readinessProbe", "startupProbe"];
+use k8s_openapi::api::core::v1::{Container, PodSecurityContext, PodSpec, Volume, VolumeMount};
+use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
 /// Returns the forms in which a container may match a pattern. Both have what it inherits.
-pub(super) fn forms(container: &Value, pod_spec: &Value) -> [Value; 2] {
+pub(super) fn forms(container: &Container, pod_spec: &PodSpec) -> [Container; 2] {
     let mut whole = container.clone();
-    for name in INHERITED {
-        if let Some(setting) = pod_spec["securityContext"].get(name)
-            && container["securityContext"][name].is_null()
-        {
-            whole["securityContext"][name] = setting.clone();
-        }
+    if let Some(of_pod) = &pod_spec.security_context {
+        inherit(&mut whole, of_pod.clone());
     }
-    [resolved(&whole), whole]
+    [resolved(whole.clone()), whole]
+}
+
+/// Adds the security settings that a container takes from its pod, unless it has its own.
+fn inherit(container: &mut Container, of_pod: PodSecurityContext) {
+    let mut context = container.security_context.clone().unwrap_or_default();
+    context.app_armor_profile = context.app_armor_profile.or(of_pod.app_armor_profile);
+    context.run_as_group = context.run_as_group.or(of_pod.run_as_group);
+    context.run_as_non_root = context.run_as_non_root.or(of_pod.run_as_non_root);
+    context.run_as_user = context.run_as_user.or(of_pod.run_as_user);
+    context.se_linux_options = context.se_linux_options.or(of_pod.se_linux_options);
+    context.seccomp_profile = context.seccomp_profile.or(of_pod.seccomp_profile);
+    if context != Default::default() {
+        container.security_context = Some(context);
+    }
 }
 
 /// Gives the probes the numbers of named ports, and ends no mount path with a slash.
-fn resolved(container: &Value) -> Value {
-    let mut resolved = container.clone();
-    for probe in PROBES {
-        for handler in ["httpGet", "tcpSocket"] {
-            let name = container[probe][handler].get("port");
-            if let Some(port) = container["ports"].items().iter().find(|port| name == Some(&port["name"])) {
-                resolved[probe][handler]["port"] = port["containerPort"].clone();
+fn resolved(mut container: Container) -> Container {
+    let probes =
+        [&mut container.liveness_probe, &mut container.readiness_probe, &mut container.startup_probe];
+    for probe in probes.into_iter().flatten() {
+        let of_request = probe.http_get.as_mut().map(|action| &mut action.port);
+        for port in of_request.into_iter().chain(probe.tcp_socket.as_mut().map(|action| &mut action.port)) {
+            let IntOrString::String(name) = &*port else { continue };
+            if let Some(named) =
+                container.ports.iter().flatten().find(|named| named.name.as_ref() == Some(name))
+            {
+                *port = IntOrString::Int(named.container_port);
             }
         }
     }
-    for (index, mount) in container["volumeMounts"].items().iter().enumerate() {
-        if let Some(path) = mount["mountPath"].text().strip_suffix('/').filter(|path| !path.is_empty()) {
-            resolved["volumeMounts"][index]["mountPath"] = path.into();
+    for mount in container.volume_mounts.iter_mut().flatten() {
+        if mount.mount_path.len() > 1 && mount.mount_path.ends_with('/') {
+            mount.mount_path.pop();
         }
     }
-    resolved
+    container
 }
 
-/// Whether a container has a volume at a path that another container of its pod also mounts.
-pub(super) fn shares(container: &Value, path: &str, pod_spec: &Value) -> bool {
-    let is_at_path =
-        |mount: &&Value| mount["mountPath"].text().trim_end_matches('/') == path.trim_end_matches('/');
-    let Some(own) = container["volumeMounts"].items().iter().find(is_at_path) else { return false };
-    let all = pod_spec["containers"].items().iter().chain(pod_spec["initContainers"].items());
-    let others = all.filter(|other| other["name"] != container["name"]);
-    others.flat_map(|other| other["volumeMounts"].items()).any(|mount| mount["name"] == own["name"])
+/// The volumes of a container, each with its path. No path ends with a slash.
+pub(super) fn mounts<'a>(
+    container: &'a Container,
+    pod_spec: &'a PodSpec,
+) -> impl Iterator<Item = (&'a str, &'a Volume)> {
+    container.volume_mounts.iter().flatten().filter_map(|VolumeMount { name, mount_path, .. }| {
+        let volume = pod_spec.volumes.iter().flatten().find(|volume| volume.name == *name)?;
+        Some((mount_path.trim_end_matches('/'), volume))
+    })
 }
 
-/// Returns the entry of `env` or `envFrom` that gives a variable its value. `keys_of` returns the keys of a source.
-pub(super) fn source_of<'a>(
-    container: &'a Value,
-    name: &str,
-    keys_of: impl Fn(&Value) -> Vec<String>,
-) -> Option<&'a Value> {
-    let has_it = |source: &&Value| {
-        let key = name.strip_prefix(source["prefix"].text());
-        key.is_some_and(|key| keys_of(source).iter().any(|own| own == key))
+/// The paths at which a container has a volume that another container of its pod also mounts.
+pub(super) fn shared_paths<'a>(
+    container: &'a Container,
+    pod_spec: &'a PodSpec,
+) -> impl Iterator<Item = &'a str> {
+    let is_shared = move |mount: &&VolumeMount| {
+        let all = pod_spec.containers.iter().chain(pod_spec.init_containers.iter().flatten());
+        let others = all.filter(|other| other.name != container.name);
+        others.flat_map(|other| other.volume_mounts.iter().flatten()).any(|other| other.name == mount.name)
     };
-    let variable = container["env"].items().iter().rfind(|variable| variable["name"] == name);
-    variable.or_else(|| container["envFrom"].items().iter().rfind(has_it))
+    container
+        .volume_mounts
+        .iter()
+        .flatten()
+        .filter(is_shared)
+        .map(|mount| mount.mount_path.trim_end_matches('/'))
 }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_api::json::is_terminating;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::{Datum, Fact, Finding, about, about_selection, names};
 use labkit_run::state::{Run, objects_of};
-use labkit_run::words::Words;
-use labkit_run::{CheckResult, Secrets, Validator};
-use labkit_text::{Text, text};
+use labkit_run::{CheckResult, Validator};
+use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -36,30 +36,30 @@ impl CheckVerb for Gone {
         vec![&self.0]
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        Some(match self.0.name {
-            Some(_) => text!("{owner} is gone", owner = words.selection(&self.0, false)),
-            None => words.census(&self.0, &[]),
-        })
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let remains = |object: &Value| {
-                let owner = run.words(secrets).object(object);
-                if is_terminating(object) {
-                    text!("{owner} is being deleted, but still exists")
-                } else {
-                    text!("{owner} still exists")
-                }
-            };
-            CheckResult::of_outcome(
-                run.read(&self.0).await.map(|found| objects_of(&found).first().map(remains)),
-            )
+            let found = run.read(&self.0).await;
+            CheckResult::of_outcome(found.map(|found| self.remains(objects_of(&found))))
         })
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.object(at, &self.0);
+    }
+}
+
+impl Gone {
+    fn remains(&self, objects: &[Value]) -> Option<Finding> {
+        let first = objects.first()?;
+        let finding = match objects {
+            [only] if is_terminating(only) => {
+                about(only, vec![Fact::new("", text!("being deleted")).wanting(Datum::Nothing)])
+            }
+            _ if self.0.name.is_some() => {
+                about(first, vec![Fact::new("", text!("this object")).wanting(Datum::Nothing)])
+            }
+            _ => about_selection(&self.0, vec![Fact::new("", names(objects)).wanting(Datum::Nothing)]),
+        };
+        Some(Finding { stuck: is_terminating(first).then(|| ObjectRef::of(first)), ..finding })
     }
 }

@@ -8,10 +8,11 @@ use labkit_api::json::Json;
 use labkit_notation::object_name::or_name;
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::string_or_mapping;
-use labkit_run::pattern::{Difference, compare, has_operator_in_list};
+use labkit_run::findings::bounds::like;
+use labkit_run::findings::{Fact, Finding, about_selection, differences, missing, names};
+use labkit_run::pattern::{Difference, compare};
 use labkit_run::state::{Run, objects_of};
-use labkit_run::words::{Words, first_facts, sentences};
-use labkit_run::{CheckResult, Secrets, Validator, shape_of};
+use labkit_run::{CheckResult, Validator, shape_of};
 use labkit_steps::{Manifest, documents};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
@@ -57,27 +58,15 @@ impl CheckVerb for Has {
         vec![&self.of]
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        if self.of.name.is_none()
-            || self.count.is_some()
-            || self.fields.as_ref().is_some_and(has_operator_in_list)
-        {
-            return None;
-        }
-        let owner = words.selection(&self.of, false);
-        Some(first_facts(words.facts(&owner, "", self.fields.as_ref().unwrap_or(&json!({})))))
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let found = run.read(&self.of).await;
-            CheckResult::of_outcome(found.map(|found| self.problem(objects_of(&found), run.words(secrets))))
+            CheckResult::of_outcome(found.map(|found| self.problem(objects_of(&found), run)))
         })
     }
 
     fn place_in(&self, manifest: &Value) -> Option<String> {
-        let differences = self.fields.iter().flat_map(|fields| compare(fields, manifest).0);
-        let mut paths = differences.map(|difference| difference.path);
+        let mut paths = self.differences(manifest).into_iter().map(|difference| difference.path);
         self.of.names(manifest).then(|| paths.next().unwrap_or_default())
     }
 
@@ -96,29 +85,39 @@ impl Has {
         Ok(Has { of: ObjectRef::parse(name)?, ..Has::default() })
     }
 
-    fn problem(&self, objects: &[Value], words: Words<'_>) -> Option<Text> {
-        let differences = |object| -> Vec<Difference> {
-            self.fields.iter().flat_map(|fields| compare(fields, object).0).collect()
-        };
-        let compared = objects.iter().map(|object| (object, differences(object)));
-        let (matching, others): (Vec<_>, Vec<_>) =
-            compared.partition(|(_, differences)| differences.is_empty());
+    fn problem(&self, objects: &[Value], run: &Run) -> Option<Finding> {
+        let compared = objects.iter().map(|object| (object, self.differences(object)));
+        let (matching, others): (Vec<_>, Vec<_>) = compared.partition(|(_, found)| found.is_empty());
         let count = matching.len();
         if self.count.map_or(count > 0 && others.is_empty(), |amount| amount.includes(count)) {
             return None;
         }
-        if let Some(fields) = &self.fields
-            && self.count.is_some_and(|amount| !amount.exceeds(count))
-        {
-            let facts =
-                matching.iter().flat_map(|(object, _)| words.facts(&words.object(object), "", fields));
-            return Some(first_facts(facts.collect()));
+        if objects.is_empty() {
+            return Some(missing(run, &self.of));
         }
         // The closest object is probably the student's attempt.
-        Some(match others.iter().min_by_key(|(_, differences)| differences.len()) {
-            Some((object, differences)) => words.differences(&words.object(object), object, differences),
-            None => words.census(&self.of, objects),
+        let closest = others
+            .iter()
+            .min_by_key(|(_, found)| found.len())
+            .map(|(object, found)| differences(object, found));
+        let Some(amount) = self.count else { return closest };
+        let wanted = match &self.fields {
+            Some(pattern) if !amount.exceeds(count) => like(&amount.wanted(), pattern),
+            _ => amount.wanted(),
+        };
+        let mut facts = vec![Fact::new(text!("matching objects"), count).wanting(wanted)];
+        if count > 0 {
+            facts.push(Fact::new(text!("names"), names(matching.iter().map(|(object, _)| *object))));
+        }
+        let tally = about_selection(&self.of, facts);
+        Some(match closest {
+            Some(closest) if amount.exceeds(count) => tally.and(closest),
+            _ => tally,
         })
+    }
+
+    fn differences(&self, object: &Value) -> Vec<Difference> {
+        self.fields.iter().flat_map(|fields| compare(fields, object).0).collect()
     }
 }
 
@@ -175,16 +174,11 @@ impl CheckVerb for Matches {
         true
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        let owners = self.parts().into_iter().map(|part| words.selection(&part.of, false));
-        Some(sentences(owners.map(|owner| text!("{owner} is as the task describes"))))
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let mut results = Vec::new();
             for part in self.parts() {
-                results.push(part.evaluate(run, secrets).await);
+                results.push(part.evaluate(run).await);
             }
             CheckResult::all(results)
         })

@@ -1,8 +1,6 @@
-//! Outcomes: checks that name what a student has to achieve, such as `runs: deployment/web`. Each writes its own title,
-//! and gets time to settle.
+//! Outcomes: checks that name what a student has to achieve, such as `runs: deployment/web`. Each gets time to settle.
 //!
-//! Invariant: a failure states only what was found. The title states the goal, so an author can keep a puzzle's answer
-//! out of both.
+//! `amount` and `pod_traits` are fields that several have. `stored`, `containers` and `references` read pods and workloads.
 
 mod amount;
 mod can_only;
@@ -12,7 +10,9 @@ mod gone;
 mod has;
 mod pod_traits;
 mod pods;
+mod references;
 mod runs;
+mod stored;
 
 use labkit_notation::duration::LabDuration;
 

@@ -2,29 +2,23 @@
 
 use std::collections::BTreeMap;
 
+use k8s_openapi::api::core::v1::{Container, EnvFromSource, PodSpec, PodTemplateSpec};
 use labkit_api::json::Json;
+use labkit_cluster::client::{Decode, Encode};
 use labkit_cluster::node::ImageName;
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::template::plain_text;
-use labkit_run::pattern::compare;
+use labkit_run::findings::{Datum, Fact, Finding, about, facts_of_differences, listed, unready};
+use labkit_run::pattern::{Difference, compare};
 use labkit_run::state::Run;
 use labkit_run::state::workloads::key_of;
-use labkit_run::words::{Words, sentences};
 use labkit_run::{Validator, shape_of};
-use labkit_text::{Text, text};
+use labkit_text::text;
 use serde_json::{Value, json};
 
-use super::containers::{forms, shares, source_of};
-
-/// For each kind that a pod can use, the fields that refer to it, each with the field that has the name.
-const REFERENCES: [(&str, &[(&str, &str)]); 3] = [
-    ("ConfigMap", &[("configMap", "name"), ("configMapRef", "name"), ("configMapKeyRef", "name")]),
-    (
-        "Secret",
-        &[("secret", "secretName"), ("secret", "name"), ("secretRef", "name"), ("secretKeyRef", "name")],
-    ),
-    ("PersistentVolumeClaim", &[("persistentVolumeClaim", "claimName")]),
-];
+use super::containers::{forms, mounts, shared_paths};
+use super::references::{CLAIM, CONFIG_MAP, Reference, SECRET, secret};
+use super::stored::StoredPod;
 
 /// Adds the fields of [`PodTraits`] to a struct. With `flatten`, serde could not refuse unknown fields.
 macro_rules! with_pod_traits {
@@ -103,148 +97,147 @@ pub(super) struct PodTraits<'a> {
 }
 
 impl PodTraits<'_> {
-    /// Adds the traits to words for pods: `3 pods of nginx on worker1`. A pattern needs the author's title.
-    pub fn describe(&self, mut pods: Text, words: Words<'_>) -> Option<Text> {
-        if let Some(image) = self.image {
-            pods = text!("{pods} of {image}", image = words.written(image));
+    /// States the traits that a pod lacks.
+    pub fn difference(&self, pod: &StoredPod, run: &Run) -> Option<Finding> {
+        let mut facts = self.facts_of_spec(&pod.spec);
+        facts.extend(self.owner_fact(pod, run));
+        let node = pod.spec.node_name.as_deref();
+        if self.on.is_some() && !self.nodes().any(|wanted| node == Some(wanted)) {
+            facts.push(Fact::new(".spec.nodeName", node.map(Datum::plain)).wanting(listed(self.nodes())));
         }
-        if let Some(workload) = self.owned_by {
-            pods = text!("{pods} of {workload}", workload = words.selection(workload, false));
-        }
-        if let Some(object) = self.uses {
-            pods = text!("{pods} with {object}", object = words.selection(object, false));
-        }
-        for (path, object) in self.mounts {
-            pods = text!(
-                "{pods} with {object} at {path}",
-                object = words.selection(object, false),
-                path = words.written(path)
+        // Without the right container, all that is asked of it would differ.
+        if self.containers(&pod.spec).next().is_some() {
+            facts.extend(facts_of_differences(&pod.json, &self.differences_from_patterns(pod)));
+            facts.extend(
+                self.env_from.iter().filter_map(|(name, object)| self.source_fact(pod, name, object, run)),
             );
         }
-        if let Some(path) = self.shares {
-            pods = text!("{pods} with a shared volume at {path}", path = words.written(path));
+        if facts.is_empty() && !self.env.is_empty() && !run.is_running(&pod.json) {
+            return Some(unready(&pod.json));
         }
-        for (name, object) in self.env_from {
-            pods = text!("{pods} with {name} from {object}", object = words.selection(object, false));
+        if facts.is_empty() {
+            facts.extend(
+                self.env.iter().filter_map(|(name, wanted)| self.variable_fact(pod, name, wanted, run)),
+            );
         }
-        for (name, value) in self.env {
-            pods = text!("{pods} with {name}={value}", value = words.written(&plain_text(value)));
-        }
-        if let Some(node) =
-            self.nodes().map(|node| words.written(node)).reduce(|value, next| text!("{value} or {next}"))
-        {
-            pods = text!("{pods} on {node}");
-        }
-        (self.container.is_none() && self.fields.is_none()).then_some(pods)
+        (!facts.is_empty()).then(|| about(&pod.json, facts))
     }
 
-    /// States the first trait that a pod lacks.
-    pub fn difference(&self, pod: &Value, run: &Run, words: Words<'_>) -> Option<Text> {
-        let owner = || words.object(pod);
-        let spec = &pod["spec"];
-        if let Some(difference) = self.difference_in_spec(spec, &owner, words) {
-            return Some(difference);
+    /// The traits that a pod template already lacks.
+    pub fn facts_of_spec(&self, spec: &PodSpec) -> Vec<Fact> {
+        if self.containers(spec).next().is_none() {
+            let images: Vec<Value> = spec.containers.iter().map(|container| json!(container.image)).collect();
+            let found = if let [only] = &images[..] { only.clone() } else { images.into() };
+            return vec![Fact::new("image", found).wanting(self.image)];
         }
-        if let Some(workload) = self.owned_by
-            && !run.pods(workload).iter().flatten().any(|owned| key_of(owned) == key_of(pod))
+        let mut facts = Vec::new();
+        let used = self.used(spec);
+        if let Some(object) = self.uses
+            && !used.iter().any(|reference| reference.is(object))
         {
-            let workload = words.selection(workload, false);
-            return Some(text!("{owner} does not belong to {workload}", owner = owner()));
+            let of_kind = used.iter().filter(|reference| reference.kind == object.kind);
+            facts.push(
+                Fact::new(text!("uses"), listed(of_kind.map(Reference::to_string)))
+                    .wanting(Datum::plain(object)),
+            );
         }
-        if self.on.is_some() && !self.nodes().any(|node| spec["nodeName"] == node) {
-            return Some(words.fact(&owner(), "spec.nodeName", spec.get("nodeName")));
+        let shared = || self.containers(spec).flat_map(|container| shared_paths(container, spec));
+        if let Some(wanted) = self.shares
+            && !shared().any(|path| path == wanted.trim_end_matches('/'))
+        {
+            facts.push(Fact::new(text!("volume shared at"), listed(shared())).wanting(Datum::plain(wanted)));
         }
-        let containers = Vec::from_iter(self.containers(spec).flat_map(|container| forms(container, spec)));
-        let listed = |containers: Value| json!({"spec": {"containers": containers}});
-        let of_container =
-            self.container.map(|pattern| compare(&listed(json!([pattern])), &listed(json!(containers))));
-        let of_pod = self.fields.map(|pattern| compare(pattern, pod));
-        let differences =
-            Vec::from_iter(of_container.into_iter().chain(of_pod).flat_map(|(differences, _)| differences));
-        if differences.is_empty() {
-            return self
-                .difference_in_environment(pod, run, words)
-                .or_else(|| self.difference_in_sources(pod, run, words));
+        facts.extend(self.mounts.iter().filter_map(|(path, object)| self.mount_fact(spec, path, object)));
+        facts
+    }
+
+    fn mount_fact(&self, spec: &PodSpec, wanted: &str, object: &ObjectRef) -> Option<Fact> {
+        let path = wanted.trim_end_matches('/');
+        let all = || self.containers(spec).flat_map(|container| mounts(container, spec));
+        let of_object =
+            all().filter(|(_, volume)| Reference::of_volume(volume).iter().any(|source| source.is(object)));
+        let paths: Vec<&str> = of_object.map(|(path, _)| path).collect();
+        if paths.contains(&path) {
+            return None;
         }
-        Some(words.differences(&owner(), pod, &differences))
+        if !paths.is_empty() {
+            return Some(
+                Fact::new(text!("{object} mounted at"), listed(paths)).wanting(Datum::plain(wanted)),
+            );
+        }
+        let found = all().find(|(found, _)| *found == path).map(|(_, volume)| {
+            match Reference::of_volume(volume).first() {
+                Some(source) => Datum::plain(source),
+                None => text!("the volume {name}, of another type", name = volume.name).into(),
+            }
+        });
+        Some(Fact::new(text!("mounted at {path}", path = wanted), found).wanting(Datum::plain(object)))
+    }
+
+    fn owner_fact(&self, pod: &StoredPod, run: &Run) -> Option<Fact> {
+        let workload = self.owned_by?;
+        if run.pods(workload).iter().flatten().any(|owned| key_of(owned) == key_of(&pod.json)) {
+            return None;
+        }
+        let owners = pod.metadata.owner_references.iter().flatten();
+        let found = listed(owners.map(|owner| format!("{}/{}", owner.kind.to_lowercase(), owner.name)));
+        Some(Fact::new(text!("owner", context = "of a pod"), found).wanting(Datum::plain(workload)))
+    }
+
+    fn differences_from_patterns(&self, pod: &StoredPod) -> Vec<Difference> {
+        let mut differences = Vec::new();
+        if let Some(pattern) = self.container {
+            let containers =
+                self.containers(&pod.spec).flat_map(|container| forms(container, &pod.spec)).collect();
+            let found =
+                PodTemplateSpec { metadata: None, spec: Some(PodSpec { containers, ..PodSpec::default() }) };
+            differences = compare(&json!({"spec": {"containers": [pattern]}}), &found.to_value()).0;
+        }
+        differences.extend(self.fields.iter().flat_map(|pattern| compare(pattern, &pod.json).0));
+        differences
     }
 
     /// A container keeps the values that its ConfigMaps and Secrets had when it started.
-    fn difference_in_environment(&self, pod: &Value, run: &Run, words: Words<'_>) -> Option<Text> {
-        self.env.iter().find_map(|(name, wanted)| {
-            let value_in = |container: &Value| {
-                run.machine_of(pod)?.variable(&key_of(pod), container["name"].text(), name)
-            };
-            let values = Vec::from_iter(self.containers(&pod["spec"]).filter_map(value_in));
-            if values.contains(&plain_text(wanted)) {
-                return None;
-            }
-            let owner = words.object(pod);
-            Some(match values.first() {
-                Some(value) => text!("{name} is {shown} in {owner}", shown = words.quoted(value)),
-                None if run.is_running(pod) => text!("{name} is not set in {owner}"),
-                None => words.unready(pod),
-            })
-        })
+    fn variable_fact(&self, pod: &StoredPod, name: &str, wanted: &Value, run: &Run) -> Option<Fact> {
+        let value_in = |container: &Container| {
+            run.machine_of(&pod.json)?.variable(&key_of(&pod.json), &container.name, name)
+        };
+        let values: Vec<String> = self.containers(&pod.spec).filter_map(value_in).collect();
+        let wanted = plain_text(wanted);
+        if values.contains(&wanted) {
+            return None;
+        }
+        Some(
+            Fact::new(text!("${name} in the container"), values.first().map(String::as_str))
+                .wanting(&*wanted),
+        )
     }
 
-    fn difference_in_sources(&self, pod: &Value, run: &Run, words: Words<'_>) -> Option<Text> {
-        let has_it = |container: &Value, name: &str, object: &ObjectRef| {
-            let source = source_of(container, name, |source| keys_of(source, pod, run));
-            source.is_some_and(|source| refers_to(source, object))
-        };
-        let (name, object) = self.env_from.iter().find(|(name, object)| {
-            !self.containers(&pod["spec"]).any(|container| has_it(container, name, object))
-        })?;
-        Some(text!(
-            "{owner} does not take {name} from {object}",
-            owner = words.object(pod),
-            object = words.selection(object, false)
-        ))
+    fn source_fact(&self, pod: &StoredPod, name: &str, object: &ObjectRef, run: &Run) -> Option<Fact> {
+        let sources: Vec<Option<Reference<'_>>> =
+            self.containers(&pod.spec).filter_map(|container| source_of(container, name, pod, run)).collect();
+        if sources.iter().flatten().any(|source| source.is(object)) {
+            return None;
+        }
+        let found = sources.first().map(|source| match source {
+            Some(source) => Datum::plain(source),
+            None => text!("the pod's own spec").into(),
+        });
+        Some(Fact::new(text!("${name} comes from"), found).wanting(Datum::plain(object)))
     }
 
-    /// Like [`PodTraits::difference`], for the traits that a pod template already shows.
-    pub fn difference_in_spec(
-        &self,
-        spec: &Value,
-        owner: &dyn Fn() -> Text,
-        words: Words<'_>,
-    ) -> Option<Text> {
-        if self.containers(spec).next().is_none() {
-            let images = spec["containers"].items().iter().map(|container| container["image"].text());
-            let image = words.found(&Vec::from_iter(images).join(", "));
-            return Some(text!("{owner} has the image {image}", owner = owner()));
-        }
-        let unused = |object| {
-            text!("{owner} does not use {object}", owner = owner(), object = words.selection(object, false))
-        };
-        if let Some(object) = self.uses.filter(|object| !self.is_used(spec, object)) {
-            return Some(unused(object));
-        }
-        if let Some(path) = self.shares
-            && !self.containers(spec).any(|container| shares(container, path, spec))
-        {
-            return Some(text!(
-                "{owner} has no shared volume at {path}",
-                owner = owner(),
-                path = words.written(path)
-            ));
-        }
-        self.mounts.iter().find_map(|(wanted, object)| {
-            let paths = self.paths_of(spec, object);
-            if paths.contains(&wanted.trim_end_matches('/')) {
-                return None;
+    /// Writes the objects among a check's fields as a lab file does.
+    pub fn write_names(&self, fields: &mut Value) {
+        for (field, object) in [("ownedBy", self.owned_by), ("uses", self.uses)] {
+            if let Some(object) = object {
+                fields[field] = object.to_string().into();
             }
-            let object = words.selection(object, false);
-            let mounted = |path: &&str| {
-                text!("{owner} mounts {object} at {path}", owner = owner(), path = words.found(path))
-            };
-            Some(if paths.is_empty() {
-                text!("{owner} does not mount {object}", owner = owner())
-            } else {
-                sentences(paths.iter().map(mounted))
-            })
-        })
+        }
+        for (field, objects) in [("mounts", self.mounts), ("envFrom", self.env_from)] {
+            for (key, object) in objects {
+                fields[field][key] = object.to_string().into();
+            }
+        }
     }
 
     /// Returns the path of the first field of a pod's or a workload's manifest that lacks a trait.
@@ -257,7 +250,7 @@ impl PodTraits<'_> {
             }
             _ => ("spec.template.", &manifest["spec"]["template"]),
         };
-        if self.containers(&pod["spec"]).next().is_none() {
+        if self.containers(&PodTemplateSpec::from_value(pod).ok()?.spec?).next().is_none() {
             return Some(format!("{prefix}spec.containers[0].image"));
         }
         let of_container = self.container.map(|pattern| json!({"spec": {"containers": [pattern]}}));
@@ -293,7 +286,7 @@ impl PodTraits<'_> {
                 &format!("{at}/{field}"),
                 &text!("kind"),
                 &object.kind,
-                &REFERENCES.map(|(kind, _)| kind),
+                &[CONFIG_MAP, SECRET, CLAIM],
             );
         }
         let pod = shape_of(&ObjectRef { kind: "Pod".to_owned(), ..ObjectRef::default() });
@@ -309,77 +302,64 @@ impl PodTraits<'_> {
         }
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.image.or(self.on).or(self.shares).is_none()
-            && self.container.or(self.fields).is_none()
-            && self.uses.or(self.owned_by).is_none()
-            && self.mounts.is_empty()
-            && self.env.is_empty()
-            && self.env_from.is_empty()
-    }
-
     fn nodes(&self) -> impl Iterator<Item = &str> {
         self.on.into_iter().flat_map(|nodes| nodes.split(',')).map(str::trim)
     }
 
     /// The containers and sidecars with the image.
-    fn containers<'a>(&self, spec: &'a Value) -> impl Iterator<Item = &'a Value> {
+    fn containers<'a>(&self, spec: &'a PodSpec) -> impl Iterator<Item = &'a Container> {
+        let init_containers = spec.init_containers.iter().flatten();
         let sidecars =
-            spec["initContainers"].items().iter().filter(|container| container["restartPolicy"] == "Always");
-        let containers = spec["containers"].items().iter().chain(sidecars);
-        containers
-            .filter(|container| self.image.is_none_or(|image| is_image(image, container["image"].text())))
+            init_containers.filter(|container| container.restart_policy.as_deref() == Some("Always"));
+        spec.containers.iter().chain(sidecars).filter(|container| {
+            self.image
+                .is_none_or(|wanted| container.image.as_deref().is_some_and(|found| is_image(wanted, found)))
+        })
     }
 
-    fn is_used(&self, spec: &Value, object: &ObjectRef) -> bool {
-        let mut pull_secrets = spec["imagePullSecrets"].items().iter();
-        self.containers(spec).any(|container| refers_to(container, object))
-            || !self.paths_of(spec, object).is_empty()
-            || pull_secrets.any(|secret| refers_to(&json!({"secretRef": secret}), object))
-    }
-
-    /// The paths at which an object is mounted.
-    fn paths_of<'a>(&self, spec: &'a Value, object: &ObjectRef) -> Vec<&'a str> {
-        let is_of_object = |mount: &&Value| {
-            spec["volumes"]
-                .items()
-                .iter()
-                .any(|volume| volume["name"] == mount["name"] && refers_to(volume, object))
-        };
-        let mounts = self.containers(spec).flat_map(|container| container["volumeMounts"].items());
-        mounts.filter(is_of_object).map(|mount| mount["mountPath"].text().trim_end_matches('/')).collect()
+    /// The objects that the containers take their variables, their volumes and their images from.
+    fn used<'a>(&self, spec: &'a PodSpec) -> Vec<Reference<'a>> {
+        let mut used: Vec<Reference<'a>> =
+            spec.image_pull_secrets.iter().flatten().map(|pull| secret(&pull.name)).collect();
+        for container in self.containers(spec) {
+            used.extend(container.env.iter().flatten().filter_map(Reference::of_variable));
+            used.extend(container.env_from.iter().flatten().filter_map(Reference::of_source));
+            used.extend(mounts(container, spec).flat_map(|(_, volume)| Reference::of_volume(volume)));
+        }
+        used.dedup();
+        used
     }
 }
 
-/// The keys of the ConfigMap or the Secret in an entry of a pod's `envFrom`.
-fn keys_of(source: &Value, pod: &Value, run: &Run) -> Vec<String> {
-    let (kind, field) = if source.get("secretRef").is_some() {
-        ("Secret", "secretRef")
-    } else {
-        ("ConfigMap", "configMapRef")
+/// Returns `None` if a container lacks the variable, and otherwise the object that gives it its value, if one does.
+fn source_of<'a>(
+    container: &'a Container,
+    name: &str,
+    pod: &StoredPod,
+    run: &Run,
+) -> Option<Option<Reference<'a>>> {
+    if let Some(variable) = container.env.iter().flatten().rfind(|variable| variable.name == name) {
+        return Some(Reference::of_variable(variable));
+    }
+    let has_variable = |source: &&EnvFromSource| {
+        let key = name.strip_prefix(source.prefix.as_deref().unwrap_or(""));
+        key.zip(Reference::of_source(source)).is_some_and(|(key, object)| has_key(object, key, pod, run))
     };
+    container.env_from.iter().flatten().rfind(has_variable).map(Reference::of_source)
+}
+
+fn has_key(object: Reference<'_>, key: &str, pod: &StoredPod, run: &Run) -> bool {
     let of = ObjectRef {
-        kind: kind.to_owned(),
-        name: Some(source[field]["name"].text().to_owned()),
-        namespace: Some(pod.namespace().to_owned()),
+        kind: object.kind.to_owned(),
+        name: Some(object.name.to_owned()),
+        namespace: pod.metadata.namespace.clone(),
         ..ObjectRef::default()
     };
-    let found = run.workloads(&of).unwrap_or_default();
-    found.iter().flat_map(|found| found.object["data"].entries()).map(|(key, _)| key.to_owned()).collect()
+    run.workloads(&of).iter().flatten().any(|found| found.object["data"].get(key).is_some())
 }
 
 fn is_image(wanted: &str, found: &str) -> bool {
     let has_tag = wanted.rsplit('/').next().is_some_and(|name| name.contains([':', '@']));
     let (Ok(wanted), Ok(found)) = (ImageName::parse(wanted), ImageName::parse(found)) else { return false };
     if has_tag { wanted == found } else { wanted.repository == found.repository }
-}
-
-/// Whether a part of a pod's spec refers to an object, or to any object of a kind.
-fn refers_to(part: &Value, object: &ObjectRef) -> bool {
-    let mut fields =
-        REFERENCES.iter().filter(|(kind, _)| *kind == object.kind).flat_map(|(_, fields)| *fields);
-    let is_wanted = |name: &str| object.name.as_deref().is_none_or(|wanted| wanted == name);
-    fields.any(|(reference, name)| part[reference][name].as_str().is_some_and(is_wanted))
-        || part.items().iter().any(|item| refers_to(item, object))
-        || part.entries().iter().any(|(_, field)| refers_to(field, object))
 }

@@ -2,23 +2,24 @@
 
 use std::sync::Arc;
 
-use super::pod_traits::with_pod_traits;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
-use labkit_api::json::{Json, is_terminating};
+use k8s_openapi::api::core::v1::ContainerStatus;
 use labkit_notation::objects::ObjectRef;
+use labkit_run::findings::bounds::like;
+use labkit_run::findings::{Datum, Fact, Finding, about, missing, names, pod_status, unready};
 use labkit_run::state::Run;
 use labkit_run::state::workloads::Workload;
-use labkit_run::words::{Words, sentences};
-use labkit_run::{CheckResult, Secrets, Validator};
-use labkit_text::{Text, text};
+use labkit_run::{CheckResult, Validator};
+use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::amount::Amount;
-use super::pod_traits::PodTraits;
+use super::pod_traits::with_pod_traits;
+use super::stored::StoredPod;
 use crate::check_verb::{CheckVerb, Input};
 
 with_pod_traits! {
@@ -53,64 +54,45 @@ pub enum PodState {
 }
 
 impl PodState {
-    fn applies_to(self, pod: &Value, run: &Run) -> bool {
-        let status = &pod["status"];
+    fn applies_to(self, pod: &StoredPod, run: &Run) -> bool {
         match self {
-            PodState::Unscheduled => pod["spec"]["nodeName"].is_null(),
-            PodState::Scheduled => !pod["spec"]["nodeName"].is_null(),
-            PodState::Pending => status["phase"] == "Pending",
-            PodState::Running => status["phase"] == "Running" && run.is_running(pod),
-            PodState::Ready => run.is_ready(pod),
-            PodState::Restarted => status["containerStatuses"]
-                .items()
-                .iter()
-                .any(|container| has_restarted(container, run.task_start_date())),
-            PodState::Succeeded => status["phase"] == "Succeeded",
-            PodState::Failed => status["phase"] == "Failed",
-            PodState::Terminating => is_terminating(pod),
-        }
-    }
-
-    fn describe(self, pods: &Text) -> Text {
-        match self {
-            PodState::Unscheduled => text!("{pods} without a node"),
-            PodState::Scheduled => text!("{pods} with a node"),
-            PodState::Restarted => text!("{pods} with a restarted container"),
-            PodState::Ready => text!("{pods} ready"),
-            PodState::Running => text!("{pods} running"),
-            _ => text!("{pods} in the state {state}", state = format!("{self:?}")),
-        }
-    }
-
-    /// States that one pod is in this state.
-    fn goal(self, pod: &Text) -> Text {
-        match self {
-            PodState::Unscheduled => text!("{pod} has no node"),
-            PodState::Scheduled => text!("{pod} gets a node"),
-            PodState::Restarted => text!("{pod} restarts"),
-            _ => text!("{pod} is {state}", state = format!("{self:?}")),
-        }
-    }
-
-    /// Says why a pod is not in this state.
-    fn difference(self, pod: &Value, words: Words<'_>) -> Text {
-        let owner = words.object(pod);
-        match self {
-            PodState::Unscheduled | PodState::Scheduled => {
-                words.fact(&owner, "spec.nodeName", pod["spec"].get("nodeName"))
+            PodState::Unscheduled => pod.spec.node_name.is_none(),
+            PodState::Scheduled => pod.spec.node_name.is_some(),
+            PodState::Pending => pod.is_in_phase("Pending"),
+            PodState::Running => pod.is_in_phase("Running") && run.is_running(&pod.json),
+            PodState::Ready => run.is_ready(&pod.json),
+            PodState::Restarted => {
+                let mut containers = pod.status.container_statuses.iter().flatten();
+                containers.any(|container| has_restarted(container, run.task_start_date()))
             }
-            PodState::Running | PodState::Ready => words.unready(pod),
-            PodState::Restarted if pod["status"]["reason"] != "Evicted" => {
-                text!("no container of {owner} was restarted")
-            }
-            _ => words.pod_state(pod),
+            PodState::Succeeded => pod.is_in_phase("Succeeded"),
+            PodState::Failed => pod.is_in_phase("Failed"),
+            PodState::Terminating => pod.is_terminating(),
         }
+    }
+
+    /// Says what a pod does instead.
+    fn difference(self, pod: &StoredPod) -> Finding {
+        let node = || Fact::new(".spec.nodeName", pod.spec.node_name.as_deref());
+        let status = || Fact::new(text!("status", context = "of a pod"), pod_status(&pod.json));
+        let facts = match self {
+            PodState::Running | PodState::Ready => return unready(&pod.json),
+            PodState::Unscheduled => vec![node().wanting(Datum::Nothing)],
+            PodState::Scheduled => vec![node().wanting(text!("any value"))],
+            PodState::Restarted => {
+                vec![Fact::new(text!("new restarts"), 0).wanting(Amount::SOME.wanted()), status()]
+            }
+            _ => vec![status().wanting(Datum::plain(format!("{self:?}")))],
+        };
+        let is_stuck = matches!(self, PodState::Scheduled | PodState::Succeeded);
+        Finding { stuck: is_stuck.then(|| ObjectRef::of(&pod.json)), ..about(&pod.json, facts) }
     }
 }
 
-fn has_restarted(container: &Value, since: Timestamp) -> bool {
-    let ended = container["lastState"]["terminated"]["finishedAt"].text().parse::<Timestamp>();
-    container["restartCount"].integer() > 0 && ended.is_ok_and(|ended| ended.as_second() >= since.as_second())
+fn has_restarted(container: &ContainerStatus, since: Timestamp) -> bool {
+    let ended =
+        container.last_state.as_ref().and_then(|state| state.terminated.as_ref()?.finished_at.as_ref());
+    container.restart_count > 0 && ended.is_some_and(|ended| ended.0.as_second() >= since.as_second())
 }
 
 impl CheckVerb for Pods {
@@ -131,43 +113,10 @@ impl CheckVerb for Pods {
         vec![&self.of]
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        let owner = words.selection(&self.of, false);
-        let is_pod = self.of.kind == "Pod";
-        let is_named = self.of.name.is_some();
-        let with_traits = |pods: Text| self.traits().describe(pods, words);
-        let in_state = |pods: Text| self.are.iter().fold(pods, |pods, state| state.describe(&pods));
-        Some(match (self.count, self.are) {
-            (None, Some(state)) if is_pod && is_named => state.goal(&with_traits(owner)?),
-            (None, None) if is_pod && is_named => text!("there is a {pod}", pod = with_traits(owner)?),
-            (None, Some(state)) if self.traits().is_empty() => state.goal(&words.each_pod_of(&self.of)),
-            _ if is_pod || !is_named => return None,
-            (None, _) => {
-                let pods = in_state(with_traits(text!("pods", context = "in a goal"))?);
-                text!("{owner} has only {pods}")
-            }
-            (Some(amount), _) if amount.is_zero() => {
-                text!(
-                    "{owner} has no {pods}",
-                    pods = in_state(with_traits(text!("pods", context = "in a goal"))?)
-                )
-            }
-            (Some(amount), _) => {
-                text!(
-                    "{owner} has {pods}",
-                    context = "in a goal",
-                    pods = in_state(with_traits(amount.of_pods())?)
-                )
-            }
-        })
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let workloads = run.workloads(&self.of);
-            CheckResult::of_outcome(
-                workloads.map(|workloads| self.problem(&workloads, run, run.words(secrets))),
-            )
+            CheckResult::of_outcome(workloads.map(|workloads| self.problem(&workloads, run)))
         })
     }
 
@@ -186,61 +135,69 @@ impl CheckVerb for Pods {
 }
 
 impl Pods {
-    fn problem(&self, workloads: &[Workload], run: &Run, words: Words<'_>) -> Option<Text> {
-        let pods = workloads.iter().flat_map(|workload| &workload.pods);
-        let pods = pods.filter(|pod| self.are == Some(PodState::Terminating) || !is_terminating(pod));
-        let (matching, others): (Vec<_>, Vec<_>) = pods.partition(|pod| self.matches(pod, run, words));
+    fn problem(&self, workloads: &[Workload], run: &Run) -> Option<Finding> {
+        let pods = workloads.iter().flat_map(|workload| &workload.pods).map(StoredPod::of);
+        let pods = pods.filter(|pod| self.are == Some(PodState::Terminating) || !pod.is_terminating());
+        let (matching, others): (Vec<_>, Vec<_>) = pods.partition(|pod| self.matches(pod, run));
         let count = matching.len();
         if self.count.map_or(count > 0 && others.is_empty(), |amount| amount.includes(count)) {
             return None;
         }
-        let tally = || self.count.map(|amount| amount.judge(count, &self.tally(count, words)));
-        match self.count {
-            Some(amount) if amount.is_zero() => return Some(self.unwanted(matching[0], words)),
-            Some(amount) if !amount.exceeds(count) => return tally(),
-            _ => {}
+        if workloads.is_empty() {
+            return Some(missing(run, &self.of));
         }
-        let Some(first) = workloads.first() else { return Some(words.census(&self.of, &[])) };
-        let Some(other) = others.first() else {
-            return Some(match words.creation_failure(&first.object) {
-                Some(failure) => failure,
-                None if count == 0 => words.no_pods(&self.of),
-                None => tally()?,
-            });
+        let Some(amount) = self.count else {
+            let Some(other) = others.first() else {
+                return Some(Finding { stuck: Some(self.of.clone()), ..self.tally(Amount::SOME, &[]) });
+            };
+            return self.traits().difference(other, run).or_else(|| Some(self.are?.difference(other)));
         };
-        // The difference in a trait says more than the number of pods that have it, but some pods may belong on other nodes.
-        let traits =
-            if self.count.is_some() { PodTraits { on: None, ..self.traits() } } else { self.traits() };
-        if let Some(difference) = traits.difference(other, run, words) {
-            return Some(difference);
+        let tally = self.tally(amount, &matching);
+        if !amount.exceeds(count) {
+            return Some(tally);
         }
-        if self.are.is_none_or(|state| state.applies_to(other, run)) {
-            return tally();
-        }
-        let difference = self.are?.difference(other, words);
-        Some(if count == 0 { difference } else { sentences(tally().into_iter().chain([difference])) })
+        // Other pods may be right as they are, so only one that lacks nothing but the state is blamed.
+        let late = others.iter().find(|pod| self.traits().difference(pod, run).is_none());
+        Some(match (late.zip(self.are), others.is_empty()) {
+            (Some((pod, state)), _) => Finding { command: None, ..tally }.and(state.difference(pod)),
+            (None, true) => Finding { stuck: Some(self.of.clone()), ..tally },
+            (None, false) => tally.and(self.other_pods(&others, run)),
+        })
     }
 
-    fn matches(&self, pod: &Value, run: &Run, words: Words<'_>) -> bool {
+    fn matches(&self, pod: &StoredPod, run: &Run) -> bool {
         self.are.is_none_or(|state| state.applies_to(pod, run))
-            && self.traits().difference(pod, run, words).is_none()
+            && self.traits().difference(pod, run).is_none()
     }
 
-    /// States what a pod does, where no pod may match.
-    fn unwanted(&self, pod: &Value, words: Words<'_>) -> Text {
-        let owner = words.object(pod);
-        match (self.are, &self.uses) {
-            (Some(PodState::Restarted), _) => text!("a container of {owner} was restarted"),
-            (_, Some(object)) => text!("{owner} uses {object}", object = words.selection(object, false)),
-            _ => words.pod_state(pod),
+    /// Says how many pods match, and names them.
+    fn tally(&self, amount: Amount, matching: &[StoredPod]) -> Finding {
+        let mut conditions = json!(Pods { of: ObjectRef::default(), count: None, ..self.clone() });
+        self.traits().write_names(&mut conditions);
+        let wanted =
+            if conditions == json!({}) { amount.wanted() } else { like(&amount.wanted(), &conditions) };
+        let count = text!("{count} pod" | "{count} pods", count = matching.len());
+        let mut facts = vec![Fact::new(text!("matching pods"), count).wanting(wanted)];
+        if !matching.is_empty() {
+            facts.push(Fact::new(text!("names"), names(matching.iter().map(|pod| &*pod.json))));
         }
+        let pods = ObjectRef {
+            kind: "Pod".to_owned(),
+            namespace: self.of.namespace.clone(),
+            ..ObjectRef::default()
+        };
+        Finding::about(self.of.to_string(), facts)
+            .with_command(format!("{} -o wide --show-labels", pods.kubectl("get")))
     }
 
-    /// Says how many pods match.
-    fn tally(&self, count: usize, words: Words<'_>) -> Text {
-        let in_state = |pods: Text| self.are.iter().fold(pods, |pods, state| state.describe(&pods));
-        let pods = self.traits().describe(in_state(text!("{count} pod" | "{count} pods")), words);
-        let pods = pods.unwrap_or_else(|| in_state(text!("{count} matching pod" | "{count} matching pods")));
-        words.has_pods(&self.of, &pods)
+    /// Shows what the first pod that does not match has, without asking to change it.
+    fn other_pods(&self, others: &[StoredPod], run: &Run) -> Finding {
+        let mut finding =
+            others.iter().find_map(|pod| self.traits().difference(pod, run)).unwrap_or_default();
+        finding.facts_mut().for_each(|fact| fact.wanted = None);
+        for subject in &mut finding.subjects {
+            subject.name = text!("another pod: {name}", name = subject.name);
+        }
+        finding
     }
 }

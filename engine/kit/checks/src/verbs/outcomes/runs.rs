@@ -2,23 +2,24 @@
 
 use std::sync::Arc;
 
-use super::pod_traits::with_pod_traits;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_api::json::{Json, is_terminating};
 use labkit_notation::object_name::or_name;
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::string_or_mapping;
+use labkit_run::findings::{Datum, Fact, Finding, about, about_selection, missing, pod_status, unready};
 use labkit_run::state::Run;
 use labkit_run::state::workloads::Workload;
-use labkit_run::words::Words;
-use labkit_run::{CheckResult, Secrets, Validator};
+use labkit_run::{CheckResult, Validator};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::amount::Amount;
+use super::pod_traits::with_pod_traits;
+use super::stored::{Desired, Rollout, StoredPod};
 use crate::check_verb::{CheckVerb, Input};
 
 with_pod_traits! {
@@ -48,6 +49,10 @@ impl CheckVerb for Runs {
         true
     }
 
+    fn lasts_in_trial(&self) -> bool {
+        true
+    }
+
     fn is_outcome(&self) -> bool {
         true
     }
@@ -56,42 +61,10 @@ impl CheckVerb for Runs {
         vec![&self.of]
     }
 
-    fn goal(&self, words: Words<'_>) -> Option<Text> {
-        let owner = words.selection(&self.of, true);
-        if self.of.kind == "Pod" && self.of.name.is_some() {
-            let Some(image) = &self.image else {
-                return Some(text!(
-                    "{owner} is running and ready",
-                    owner = self.traits().describe(owner, words)?
-                ));
-            };
-            let others = super::pod_traits::PodTraits { image: None, ..self.traits() };
-            return Some(text!(
-                "{owner} runs {what}",
-                owner = others.describe(owner, words)?,
-                what = words.written(image)
-            ));
-        }
-        if self.of.name.is_none() {
-            let is_plain = self.pods.is_none() && self.traits().is_empty();
-            return is_plain
-                .then(|| text!("{owner} is running and ready", owner = words.each_pod_of(&self.of)));
-        }
-        let what =
-            self.traits().describe(self.pods.map_or_else(|| text!("ready pods"), Amount::of_pods), words)?;
-        Some(if self.of.kind == "Service" {
-            text!("{owner} selects {what}")
-        } else {
-            text!("{owner} runs {what}")
-        })
-    }
-
-    fn evaluate<'a>(&'a self, run: &'a Arc<Run>, secrets: &'a Secrets) -> BoxFuture<'a, CheckResult> {
+    fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let workloads = run.workloads(&self.of);
-            CheckResult::of_outcome(
-                workloads.map(|workloads| self.problem(&workloads, run, run.words(secrets))),
-            )
+            CheckResult::of_outcome(workloads.map(|workloads| self.problem(&workloads, run)))
         })
     }
 
@@ -123,95 +96,105 @@ impl Runs {
     }
 
     /// States the problem that is closest to its cause: the spec, then the pods, then the rollout.
-    fn problem(&self, workloads: &[Workload], run: &Run, words: Words<'_>) -> Option<Text> {
+    fn problem(&self, workloads: &[Workload], run: &Run) -> Option<Finding> {
         if workloads.is_empty() {
-            return Some(words.census(&self.of, &[]));
+            return Some(missing(run, &self.of));
         }
-        let pods: Vec<&Value> = workloads.iter().flat_map(active_pods).collect();
-        // During a rollout, the newest pod shows what the last change has done.
-        let unready = || {
-            let unready = pods.iter().rev().filter(|pod| !run.is_ready(pod));
-            unready
-                .max_by_key(|pod| pod["metadata"]["creationTimestamp"].text())
-                .map(|pod| words.unready(pod))
+        let read = |workload: &Workload| Running {
+            object: workload.object.clone(),
+            desired: Desired::of(&self.of.kind, &workload.object),
+            pods: workload.pods.iter().map(StoredPod::of).filter(StoredPod::is_active).collect(),
         };
-        (workloads.iter().find_map(|workload| self.problem_in_spec(&workload.object, words)))
-            .or_else(unready)
-            .or_else(|| workloads.iter().find_map(|workload| rollout_problem(workload, words)))
-            .or_else(|| pods.iter().find_map(|pod| self.traits().difference(pod, run, words)))
-            .or_else(|| self.problem_in_number(pods.len(), words))
+        let workloads: Vec<Running> = workloads.iter().map(read).collect();
+        let pods: Vec<&StoredPod> = workloads.iter().flat_map(|workload| &workload.pods).collect();
+        (workloads.iter().find_map(|workload| self.problem_in_spec(workload)))
+            .or_else(|| self.unready_pod(&workloads, &pods, run))
+            .or_else(|| workloads.iter().find_map(Running::rollout_problem))
+            .or_else(|| pods.iter().find_map(|pod| self.traits().difference(pod, run)))
+            .or_else(|| self.problem_in_number(pods.len()))
     }
 
-    fn problem_in_number(&self, count: usize, words: Words<'_>) -> Option<Text> {
-        match self.pods {
-            Some(amount) if amount.includes(count) => None,
-            _ if count == 0 => Some(words.no_pods(&self.of)),
-            Some(amount) => {
-                Some(amount.judge(count, &words.has_pods(&self.of, &text!("{count} pod" | "{count} pods"))))
-            }
-            None => None,
-        }
-    }
-
-    fn problem_in_spec(&self, object: &Value, words: Words<'_>) -> Option<Text> {
-        let owner = || words.object(object);
+    fn problem_in_spec(&self, Running { object, desired, pods }: &Running) -> Option<Finding> {
         let is_named = self.of.name.is_some();
-        if is_terminating(object) || has_ended(object) {
-            return is_named.then(|| words.pod_state(object));
+        let is_pod = self.of.kind == "Pod";
+        if is_terminating(object) || (is_pod && pods.is_empty()) {
+            let found = if is_pod { pod_status(object) } else { text!("being deleted").into() };
+            let finding = about(object, vec![Fact::new("", found).wanting(Datum::plain("Running"))]);
+            return is_named.then(|| Finding { stuck: Some(ObjectRef::of(object)), ..finding });
         }
-        let spec = &object["spec"];
-        let pod_spec = if self.of.kind == "Pod" { Some(spec) } else { spec.pointer("/template/spec") };
-        if let Some(difference) =
-            pod_spec.and_then(|spec| self.traits().difference_in_spec(spec, &owner, words))
-        {
-            return Some(difference);
+        let mut facts =
+            desired.pod_spec.as_ref().map_or_else(Vec::new, |spec| self.traits().facts_of_spec(spec));
+        if let Some(replicas) = desired.replicas.and_then(|replicas| usize::try_from(replicas).ok()) {
+            let amount = if is_named { self.pods.unwrap_or(Amount::SOME) } else { Amount::SOME };
+            if !amount.includes(replicas) {
+                facts.push(Fact::new(".spec.replicas", replicas).wanting(amount.wanted()));
+            }
         }
-        let replicas = usize::try_from(spec["replicas"].as_u64()?).ok()?;
-        let is_right = match self.pods {
-            Some(amount) if is_named => amount.includes(replicas),
-            _ => replicas > 0,
+        (!facts.is_empty()).then(|| about(object, facts))
+    }
+
+    fn unready_pod(&self, workloads: &[Running], pods: &[&StoredPod], run: &Run) -> Option<Finding> {
+        let waiting: Vec<&&StoredPod> = pods.iter().filter(|pod| !run.is_ready(&pod.json)).collect();
+        // During a rollout, the newest pod shows what the last change has done.
+        let newest = waiting.iter().rev().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
+        if self.of.kind == "Pod" && self.of.name.is_some() {
+            return Some(unready(&newest.json));
+        }
+        let ready = pods.len() - waiting.len();
+        let desired: Option<i32> =
+            workloads.iter().map(|workload| Some(workload.desired.rollout.as_ref()?.desired)).sum();
+        let fact = match desired.and_then(|desired| usize::try_from(desired).ok()) {
+            Some(desired) if ready < desired => Fact::new(text!("ready pods"), ready).wanting(desired),
+            _ => Fact::new(text!("pods that are not ready"), waiting.len()).wanting(0),
         };
-        (!is_right).then(|| words.fact(&owner(), "spec.replicas", spec.get("replicas")))
+        Some(Finding::about(self.of.to_string(), vec![fact]).and(unready(&newest.json)))
+    }
+
+    fn problem_in_number(&self, count: usize) -> Option<Finding> {
+        let amount = self.pods.unwrap_or(Amount::SOME);
+        if amount.includes(count) {
+            return None;
+        }
+        let finding =
+            about_selection(&self.of, vec![Fact::new(text!("ready pods"), count).wanting(amount.wanted())]);
+        Some(Finding { stuck: (count == 0).then(|| self.of.clone()), ..finding })
     }
 }
 
-fn has_ended(pod: &Value) -> bool {
-    matches!(pod["status"]["phase"].text(), "Succeeded" | "Failed")
+/// A workload with its pods that have not ended and are not being deleted.
+struct Running {
+    object: Arc<Value>,
+    desired: Desired,
+    pods: Vec<StoredPod>,
 }
 
-fn active_pods(workload: &Workload) -> impl Iterator<Item = &Value> {
-    workload.pods.iter().map(|pod| &**pod).filter(|pod| !is_terminating(pod) && !has_ended(pod))
-}
-
-fn rollout_problem(workload: &Workload, words: Words<'_>) -> Option<Text> {
-    let object = &*workload.object;
-    let status = &object["status"];
-    let (desired, updated) = match object["kind"].text() {
-        "Deployment" | "StatefulSet" => (&object["spec"]["replicas"], &status["updatedReplicas"]),
-        "DaemonSet" => (&status["desiredNumberScheduled"], &status["updatedNumberScheduled"]),
-        "ReplicaSet" => (&object["spec"]["replicas"], &status["replicas"]),
-        _ => return None,
-    };
-    let desired = desired.integer();
-    let updated = updated.integer();
-    let count = active_pods(workload).count();
-    let is_observed = status["observedGeneration"].integer() >= object["metadata"]["generation"].integer();
-    let strategy = &object["spec"]["updateStrategy"];
-    let is_updated = strategy["type"] == "OnDelete"
-        || updated >= desired - strategy["rollingUpdate"]["partition"].integer();
-    if is_observed && is_updated && usize::try_from(desired) == Ok(count) {
-        return None;
+impl Running {
+    fn rollout_problem(&self) -> Option<Finding> {
+        let Rollout { desired, updated, to_update, is_observed, is_paused } =
+            *self.desired.rollout.as_ref()?;
+        let mut facts = Vec::new();
+        if usize::try_from(desired) != Ok(self.pods.len()) {
+            facts.push(
+                Fact::new(text!("pods", context = "number of"), self.pods.len())
+                    .wanting(Value::from(desired)),
+            );
+        }
+        if updated < to_update {
+            facts.push(
+                Fact::new(text!("up-to-date pods"), Value::from(updated)).wanting(Value::from(to_update)),
+            );
+        }
+        if !is_observed {
+            facts = vec![Fact::new(text!("last change"), text!("not seen by its controller yet"))];
+        }
+        if facts.is_empty() {
+            return None;
+        }
+        if is_paused {
+            facts.push(Fact::new(".spec.paused", Value::Bool(true)));
+        }
+        let object = ObjectRef::of(&self.object);
+        let finding = Finding::about(object.to_string(), facts).with_command(object.kubectl("describe"));
+        Some(Finding { stuck: Some(object), ..finding })
     }
-    let owner = words.object(object);
-    Some(if !is_observed {
-        text!("its controller has not yet acted on the last change of {owner}")
-    } else if object["spec"]["paused"] == true {
-        text!("the rollout of {owner} is paused")
-    } else if let Some(failure) = words.creation_failure(object) {
-        failure
-    } else {
-        text!(
-            "the rollout of {owner} is not finished (pods: {desired} desired, {count} current, {updated} up to date)"
-        )
-    })
 }

@@ -2,6 +2,7 @@
 
 use labkit_checks::QuestionForm;
 use labkit_cluster::TimelineEntry;
+use labkit_reports::finding::Finding;
 use labkit_reports::report::{FaultReport, StepReport, TimelineGap, Translations, Verdict};
 use labkit_screen::Exit;
 use labkit_text::{Language, Text};
@@ -165,6 +166,9 @@ pub struct CheckView {
     pub actual: String,
     #[serde(flatten)]
     pub translations: Translations,
+    /// The facts about a failure. A lab of an earlier version sends only `expected` and `actual`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finding: Option<Finding>,
     pub error: Option<String>,
     pub hint: Option<Text>,
     /// Id of the question whose answer this check evaluates.

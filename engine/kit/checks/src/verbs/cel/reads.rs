@@ -7,10 +7,10 @@ use serde_json::Value;
 const ITEMS_MAX: usize = 50;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) enum Finding<'a> {
+pub(super) enum Read<'a> {
     /// The value at a path.
-    Read(&'a [Value]),
-    /// The number of items that a filter kept from the list before this finding.
+    Path(&'a [Value]),
+    /// The number of items that a filter kept from the list that was read before.
     Kept(usize),
 }
 
@@ -29,7 +29,7 @@ impl<'s, 'a> Scope<'s, 'a> {
     }
 
     /// Explains a step whose result is not `wanted`.
-    pub fn why(&self, step: &'a Step, wanted: bool) -> Vec<Finding<'a>> {
+    pub fn why(&self, step: &'a Step, wanted: bool) -> Vec<Read<'a>> {
         match (&step.operation, step.parts.as_slice()) {
             (Operation::Not, [operand]) => self.why(operand, !wanted),
             (Operation::And | Operation::Or, operands) => {
@@ -60,12 +60,12 @@ impl<'s, 'a> Scope<'s, 'a> {
         range: &'a Step,
         bodies: &'a [Step],
         wanted: bool,
-    ) -> Vec<Finding<'a>> {
+    ) -> Vec<Read<'a>> {
         let wrong = || bodies.iter().enumerate().filter(|(_, body)| body.truth != Some(wanted));
         let most = wrong().map(|(_, body)| conditions_met(body)).max();
         let closest = wrong().filter(|(_, body)| Some(conditions_met(body)) == most).take(ITEMS_MAX);
         let found = closest.flat_map(|(index, body)| self.in_loop(variable, range, index).why(body, wanted));
-        let found = found.filter(|finding| !matches!(finding, Finding::Read(path) if (self.is_name)(path)));
+        let found = found.filter(|read| !matches!(read, Read::Path(path) if (self.is_name)(path)));
         or_else(found.collect(), || {
             let (scope, range) = self.origin(range);
             match (&range.operation, range.parts.as_slice()) {
@@ -80,16 +80,16 @@ impl<'s, 'a> Scope<'s, 'a> {
 
     /// Returns the values that a step reads. A filter is only counted, so that an author can keep its fields out of a
     /// report.
-    fn reads(&self, step: &'a Step) -> Vec<Finding<'a>> {
+    fn reads(&self, step: &'a Step) -> Vec<Read<'a>> {
         let (scope, step) = self.origin(step);
         match (&step.operation, step.parts.as_slice()) {
-            _ if !step.path.is_empty() => vec![Finding::Read(&step.path)],
+            _ if !step.path.is_empty() => vec![Read::Path(&step.path)],
             (Operation::Filter(_), [range, bodies @ ..]) => {
                 let kept = bodies.iter().filter(|body| body.truth == Some(true)).count();
                 scope
                     .reads(range)
                     .into_iter()
-                    .chain((!bodies.is_empty()).then_some(Finding::Kept(kept)))
+                    .chain((!bodies.is_empty()).then_some(Read::Kept(kept)))
                     .collect()
             }
             (Operation::Test(variable) | Operation::Transform(variable), [range, bodies @ ..]) => {
@@ -129,6 +129,6 @@ fn conditions_met(step: &Step) -> usize {
     }
 }
 
-fn or_else<'a>(findings: Vec<Finding<'a>>, other: impl FnOnce() -> Vec<Finding<'a>>) -> Vec<Finding<'a>> {
-    if findings.is_empty() { other() } else { findings }
+fn or_else<'a>(reads: Vec<Read<'a>>, other: impl FnOnce() -> Vec<Read<'a>>) -> Vec<Read<'a>> {
+    if reads.is_empty() { other() } else { reads }
 }

@@ -1,0 +1,49 @@
+//! A finding as Markdown: its sentences, a table of its facts, and a list with the rest.
+
+use labkit_text::{Language, Text, text};
+
+use super::terminal::{cause, file, look, more};
+use super::{Datum, Finding};
+use crate::report::markdown::{code, escaped};
+
+impl Finding {
+    /// Ends within a list, which the caller may continue.
+    pub(crate) fn to_markdown(&self, language: Language) -> String {
+        let prose = |text: &Text| escaped(text.for_language(language));
+        let mut blocks: Vec<String> = self.says.iter().chain(&self.context).map(prose).collect();
+        if !self.subjects.is_empty() {
+            blocks.push(self.table(language));
+        }
+        blocks.extend((self.omitted > 0).then(|| prose(&more(self.omitted))));
+        blocks.extend(self.notes.iter().map(prose));
+        let mut markdown: String = blocks.iter().map(|block| format!("{block}\n\n")).collect();
+        let places = self.places.iter().map(|place| (file(), code(place)));
+        let rows = self.cause.iter().map(|text| (cause(), prose(text))).chain(places);
+        for (label, value) in rows.chain(self.command.iter().map(|command| (look(), code(command)))) {
+            markdown += &format!("- {}: {value}\n", prose(&label));
+        }
+        markdown
+    }
+
+    fn table(&self, language: Language) -> String {
+        let prose = |text: &Text| escaped(text.for_language(language));
+        let cell = |datum: &Datum| match datum {
+            // A bar ends a cell even within code.
+            Datum::Literal(literal) => code(&literal.text).replace('|', "\\|"),
+            other => prose(&other.text()),
+        };
+        let mut rows = vec![
+            format!("| | | {} | {} |", prose(&text!("found")), prose(&text!("wanted"))),
+            "|---|---|---|---|".to_owned(),
+        ];
+        for subject in &self.subjects {
+            let mut name = prose(&subject.name);
+            for fact in &subject.facts {
+                let wanted = fact.wanted.as_ref().map_or_else(String::new, cell);
+                rows.push(format!("| {name} | {} | {} | {wanted} |", prose(&fact.label), cell(&fact.found)));
+                name.clear();
+            }
+        }
+        rows.join("\n")
+    }
+}

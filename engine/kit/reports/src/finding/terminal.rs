@@ -1,0 +1,241 @@
+//! Lays out a finding for a terminal. A fact takes one line if it fits, and otherwise has its values below each other:
+//!
+//! ```text
+//! configmap/settings -n shop
+//!   .data.TIMEOUT  found "30"     wanted "30s"
+//!   .data.REGION   found nothing  wanted "eu"
+//!   .metadata.annotations.example.com/documentation
+//!     found   "https://example.com/doc"
+//!     wanted  "https://example.com/docs"
+//!                                     ^
+//! look     kubectl get configmap settings -n shop -o yaml
+//! ```
+
+use labkit_text::{Language, Text, text};
+use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
+use unicode_width::UnicodeWidthStr;
+
+use super::{Datum, Fact, Finding, Subject};
+
+/// What a part of a line is, so that a terminal with colors can paint it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Role {
+    Plain,
+    Label,
+    Name,
+    /// A value that was found, or the part of it that differs.
+    Found,
+    Wanted,
+    Command,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Line(pub Vec<(Role, String)>);
+
+/// The width of the labels below a check, such as `cause` and `hint`, with the space after them.
+pub fn label_columns(language: Language) -> usize {
+    let labels = [text!("wanted"), text!("found"), text!("error"), text!("hint"), cause(), file(), look()];
+    2 + labels.iter().map(|label| label.for_language(language).width()).max().unwrap_or(0)
+}
+
+pub(super) fn cause() -> Text {
+    text!("cause", context = "of a failed check")
+}
+
+pub(super) fn file() -> Text {
+    text!("file", context = "of a failed check")
+}
+
+pub(super) fn look() -> Text {
+    text!("look", context = "a command that shows a failure")
+}
+
+pub(super) fn more(count: usize) -> Text {
+    text!("and {count} more difference" | "and {count} more differences")
+}
+
+impl Line {
+    pub fn text(&self) -> String {
+        self.0.iter().map(|(_, text)| text.as_str()).collect()
+    }
+
+    fn of(indent: usize, role: Role, text: &str) -> Line {
+        Line(vec![(Role::Plain, " ".repeat(indent)), (role, text.to_owned())])
+    }
+
+    fn width(&self) -> usize {
+        self.0.iter().map(|(_, text)| text.width()).sum()
+    }
+
+    fn pad_to(&mut self, column: usize) {
+        self.0.push((Role::Plain, " ".repeat(column.saturating_sub(self.width()))));
+    }
+
+    fn push_datum(&mut self, role: Role, datum: &Datum, language: Language) {
+        match datum {
+            Datum::Literal(literal) if literal.mark.is_some() => {
+                let parts = [Role::Plain, role, Role::Plain].into_iter().zip(literal.parts());
+                self.0.extend(parts.map(|(role, text)| (role, text.to_owned())));
+            }
+            _ => self.0.push((role, datum.text().in_language(language))),
+        }
+    }
+}
+
+struct Page {
+    lines: Vec<Line>,
+    language: Language,
+    width: usize,
+}
+
+impl Finding {
+    /// Returns lines of at most `width` columns. Only a command and a marked value are never wrapped.
+    pub fn lines(&self, language: Language, width: usize) -> Vec<Line> {
+        let mut page = Page { lines: Vec::new(), language, width };
+        for sentence in self.says.iter().chain(&self.context) {
+            page.wrap(Line::default(), Role::Plain, sentence);
+        }
+        self.subjects.iter().for_each(|subject| page.subject(subject));
+        if self.omitted > 0 {
+            page.wrap(Line::default(), Role::Label, &more(self.omitted));
+        }
+        for note in &self.notes {
+            page.wrap(Line::default(), Role::Plain, note);
+        }
+        if let Some(text) = &self.cause {
+            page.wrap(page.label(0, &cause()), Role::Plain, text);
+        }
+        if !self.places.is_empty() {
+            page.wrap(page.label(0, &file()), Role::Plain, &self.places.join(", ").into());
+        }
+        if let Some(command) = &self.command {
+            let mut line = page.label(0, &look());
+            line.0.push((Role::Command, command.clone()));
+            page.lines.push(line);
+        }
+        page.lines
+    }
+}
+
+impl Page {
+    fn subject(&mut self, Subject { name, facts }: &Subject) {
+        if name.en.is_empty() {
+            return facts.iter().for_each(|fact| self.stacked(0, fact));
+        }
+        let mut head = Line::of(0, Role::Name, name.for_language(self.language));
+        let mut facts = facts.as_slice();
+        match facts.split_first() {
+            Some((whole, others)) if whole.label.en.is_empty() => {
+                let column = head.width();
+                self.fact(head, whole, [column, 0], 2);
+                facts = others;
+            }
+            _ if head.width() > self.width => self.wrap(Line::default(), Role::Name, name),
+            _ => self.lines.push(std::mem::take(&mut head)),
+        }
+        let columns = self.columns(facts);
+        for fact in facts {
+            self.fact(self.head(fact), fact, columns, 4);
+        }
+    }
+
+    fn head(&self, fact: &Fact) -> Line {
+        Line::of(2, Role::Plain, fact.label.for_language(self.language))
+    }
+
+    /// The widths of the labels and of the found values, if the facts that fit on a line also fit as a table.
+    fn columns(&self, facts: &[Fact]) -> [usize; 2] {
+        let fits = |fact: &Fact, columns| self.inline(self.head(fact), fact, columns).is_some();
+        let short: Vec<&Fact> = facts.iter().filter(|fact| fits(fact, [0, 0])).collect();
+        let compared = short.iter().filter(|fact| fact.wanted.is_some());
+        let columns = [
+            short.iter().map(|fact| self.head(fact).width()).max().unwrap_or(0),
+            compared.map(|fact| fact.found.text().for_language(self.language).width()).max().unwrap_or(0),
+        ];
+        if short.iter().all(|fact| fits(fact, columns)) { columns } else { [0, 0] }
+    }
+
+    fn fact(&mut self, mut head: Line, fact: &Fact, columns: [usize; 2], indent: usize) {
+        if let Some(line) = self.inline(head.clone(), fact, columns) {
+            return self.lines.push(line);
+        }
+        if let Some((role, label)) = head.0.pop() {
+            self.wrap(head, role, &label.into());
+        }
+        self.stacked(indent, fact);
+    }
+
+    fn inline(&self, mut line: Line, fact: &Fact, [label_width, found_width]: [usize; 2]) -> Option<Line> {
+        let label = |label: Text| (Role::Label, format!("  {} ", label.for_language(self.language)));
+        line.pad_to(label_width);
+        line.0.push(label(text!("found")));
+        let start = line.width();
+        line.push_datum(role_of_found(fact), &fact.found, self.language);
+        if let Some(wanted) = &fact.wanted {
+            line.pad_to(start + found_width);
+            line.0.push(label(text!("wanted")));
+            line.push_datum(role_of_wanted(fact), wanted, self.language);
+        }
+        (line.width() <= self.width && !line.text().contains('\n')).then_some(line)
+    }
+
+    fn stacked(&mut self, indent: usize, fact: &Fact) {
+        self.value(self.label(indent, &text!("found")), role_of_found(fact), &fact.found);
+        if let Some(wanted) = &fact.wanted {
+            self.value(self.label(indent, &text!("wanted")), role_of_wanted(fact), wanted);
+        }
+    }
+
+    fn value(&mut self, mut line: Line, role: Role, datum: &Datum) {
+        let Datum::Literal(literal @ super::Literal { mark: Some(_), .. }) = datum else {
+            return self.wrap(line, role, &datum.text());
+        };
+        let [before, marked, _] = literal.parts();
+        let carets = Line::of(line.width() + before.width(), role, &"^".repeat(marked.width()));
+        line.push_datum(role, datum, self.language);
+        self.lines.extend([line, carets]);
+    }
+
+    fn label(&self, indent: usize, label: &Text) -> Line {
+        let mut line = Line::of(indent, Role::Label, label.for_language(self.language));
+        line.pad_to(indent + label_columns(self.language));
+        line
+    }
+
+    /// Continues `line` with a text, whose further lines are aligned with its first.
+    fn wrap(&mut self, mut line: Line, role: Role, text: &Text) {
+        let indent = line.width();
+        let options = Options::new(self.width.saturating_sub(indent).max(20))
+            .word_separator(WordSeparator::AsciiSpace)
+            .word_splitter(WordSplitter::NoHyphenation)
+            .wrap_algorithm(WrapAlgorithm::FirstFit);
+        for part in textwrap::wrap(text.for_language(self.language), options) {
+            line.0.push((role, part.into_owned()));
+            self.lines.push(std::mem::replace(&mut line, Line::of(indent, Role::Plain, "")));
+        }
+    }
+}
+
+fn role_of_found(fact: &Fact) -> Role {
+    if fact.wanted.is_some() && !fact.is_same_but_for_other_mark(&fact.found) {
+        Role::Found
+    } else {
+        Role::Plain
+    }
+}
+
+fn role_of_wanted(fact: &Fact) -> Role {
+    match &fact.wanted {
+        Some(Datum::Hidden) => Role::Label,
+        Some(wanted) if !fact.is_same_but_for_other_mark(wanted) => Role::Wanted,
+        _ => Role::Plain,
+    }
+}
+
+impl Fact {
+    /// Whether only the other value has a marked part, as `"30s"` has beside `"30"`.
+    fn is_same_but_for_other_mark(&self, datum: &Datum) -> bool {
+        let is_marked = |datum: &Datum| matches!(datum, Datum::Literal(literal) if literal.mark.is_some());
+        !is_marked(datum) && self.wanted.iter().chain([&self.found]).any(is_marked)
+    }
+}

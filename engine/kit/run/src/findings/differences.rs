@@ -1,0 +1,152 @@
+//! Turns the differences between an object and a pattern into facts.
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use labkit_notation::objects::ObjectRef;
+use labkit_reports::finding::{Datum, Fact, Finding};
+use labkit_text::{Text, text};
+use serde_json::{Map, Value};
+
+use super::objects::about;
+use crate::pattern::{Difference, Operator};
+
+/// States where an object differs. If that is in its status, the finding asks for the cause.
+pub fn differences(object: &Value, differences: &[Difference]) -> Finding {
+    let is_waiting = differences.iter().all(|difference| difference.path.starts_with("status"));
+    let finding = about(object, facts_of_differences(object, differences));
+    Finding { stuck: is_waiting.then(|| ObjectRef::of(object)), ..finding }
+}
+
+pub fn facts_of_differences(object: &Value, differences: &[Difference]) -> Vec<Fact> {
+    differences.iter().flat_map(|difference| facts(object, difference)).collect()
+}
+
+/// States a field beside its wanted value, if that is known. The data of a Secret is decoded.
+pub fn field_fact(object: &Value, path: &str, found: Option<&Value>, wanted: Option<&Value>) -> Fact {
+    let label = if path.is_empty() { String::new() } else { format!(".{path}") };
+    if object["kind"] == "Secret" && path.starts_with("data.") {
+        let label = text!("{label} (decoded)");
+        return Fact { label, found: found.map(decoded).into(), wanted: wanted.map(decoded) };
+    }
+    Fact { label: label.into(), found: found.cloned().into(), wanted: wanted.map(datum_of_pattern) }
+}
+
+fn facts(object: &Value, difference: &Difference) -> Vec<Fact> {
+    let Difference { path, expected, actual } = difference;
+    if let Some(list) = difference.list_path() {
+        let found = actual.as_ref().map(|items| narrowed(items, expected));
+        let wanted = text!("an item {item}", item = datum_of_pattern(expected).text());
+        return vec![field_fact(object, list, found.as_ref(), None).wanting(wanted)];
+    }
+    // A Secret without any data has a fact for each key, so that each is decoded.
+    if let (None, "data", Some(keys)) = (actual, path.as_str(), plain_fields(expected)) {
+        let missing =
+            |(key, wanted): (&String, _)| field_fact(object, &format!("data.{key}"), None, Some(wanted));
+        return keys.iter().map(missing).collect();
+    }
+    vec![field_fact(object, path, actual.as_ref(), Some(expected))]
+}
+
+/// The fields of a pattern that has some, and no operator.
+fn plain_fields(pattern: &Value) -> Option<&Map<String, Value>> {
+    pattern
+        .as_object()
+        .filter(|fields| !fields.is_empty() && fields.keys().all(|name| Operator::named(name).is_none()))
+}
+
+/// Leaves out the fields that a pattern does not mention, so that those that matter fit into the finding.
+fn narrowed(found: &Value, pattern: &Value) -> Value {
+    match (found, plain_fields(pattern)) {
+        (Value::Array(items), _) => {
+            let of_item = pattern.get(0).unwrap_or(pattern);
+            items.iter().map(|item| narrowed(item, of_item)).collect()
+        }
+        (Value::Object(fields), Some(wanted)) if fields.keys().any(|name| wanted.contains_key(name)) => {
+            let kept = |(name, field): (&String, &Value)| match wanted.get(name) {
+                Some(pattern) => Some((name.clone(), narrowed(field, pattern))),
+                None => (name == "name").then(|| (name.clone(), field.clone())),
+            };
+            fields.iter().filter_map(kept).collect()
+        }
+        _ => found.clone(),
+    }
+}
+
+/// A pattern that consists of operators is put into words, such as `at least 64Mi`.
+fn datum_of_pattern(pattern: &Value) -> Datum {
+    let conditions = pattern.as_object().into_iter().flatten().map(|(name, operand)| {
+        Operator::named(name).map(|operator| operator.describe(operand, &datum_of_pattern(operand).text()))
+    });
+    match conditions.collect::<Option<Vec<Text>>>() {
+        Some(conditions) if !conditions.is_empty() => Text::joined(&conditions, ", ").into(),
+        _ => pattern.clone().into(),
+    }
+}
+
+fn decoded(value: &Value) -> Datum {
+    let Some(bytes) = value.as_str().and_then(|text| BASE64_STANDARD.decode(text).ok()) else {
+        return datum_of_pattern(value);
+    };
+    match std::str::from_utf8(&bytes) {
+        Ok(text) => text.into(),
+        Err(_) => {
+            text!("{count} byte of binary data" | "{count} bytes of binary data", count = bytes.len()).into()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::pattern::compare;
+
+    #[track_caller]
+    fn check(kind: &str, pattern: Value, mut object: Value, expected: &str) {
+        object["kind"] = json!(kind);
+        let facts = facts_of_differences(&object, &compare(&pattern, &object).0);
+        assert_eq!(Finding::about("it", facts).finished().summary().en, format!("it: {expected}"));
+    }
+
+    #[test]
+    fn a_secret_is_decoded() {
+        let wanted = || json!({"data": {"word": "dGVh"}});
+        check(
+            "Secret",
+            wanted(),
+            json!({"data": {"word": "dGVhCg=="}}),
+            r#".data.word (decoded): "tea\n" (wanted "tea")"#,
+        );
+        check("Secret", wanted(), json!({}), r#".data.word (decoded): nothing (wanted "tea")"#);
+        check(
+            "Secret",
+            wanted(),
+            json!({"data": {"word": "/w=="}}),
+            r#".data.word (decoded): 1 byte of binary data (wanted "tea")"#,
+        );
+    }
+
+    #[test]
+    fn operators_are_put_into_words() {
+        let limits = |memory: Value| json!({"limits": {"memory": memory}});
+        let range = json!({"$atLeast": "64Mi", "$atMost": "1Gi"});
+        check(
+            "Pod",
+            limits(range),
+            limits(json!("16Mi")),
+            r#".limits.memory: "16Mi" (wanted at least "64Mi", at most "1Gi")"#,
+        );
+        check("Pod", json!({"a": {"$not": null}}), json!({}), ".a: nothing (wanted any value)");
+    }
+
+    #[test]
+    fn a_list_that_lacks_an_item_shows_the_fields_of_that_item() {
+        let ports = json!({"ports": [{"port": 80, "protocol": "TCP", "targetPort": 8080}]});
+        check(
+            "Service",
+            json!({"ports": [{"port": 443}]}),
+            ports,
+            ".ports: [{port: 80}] (wanted an item {port: 443})",
+        );
+    }
+}
