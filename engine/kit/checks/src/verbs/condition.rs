@@ -120,7 +120,7 @@ impl ConditionCheck {
             });
         }
         if condition.is_some_and(|condition| is_outdated(object, condition)) {
-            facts = vec![Fact::new(text!("last change"), text!("not seen by its controller yet"))];
+            facts = vec![Fact::new("", text!("a change that its controller has not seen yet"))];
         }
         let name = ObjectRef::of(object);
         let finding = Finding::about(name.to_string(), facts).with_command(name.kubectl("describe"));

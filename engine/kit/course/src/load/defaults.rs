@@ -7,9 +7,11 @@ use labkit_cluster::node::UnknownImages;
 use labkit_notation::template::{Pass, substitute};
 use labkit_run::{MASK, Secrets};
 use labkit_steps::{DISRUPTIONS, Step};
+use labkit_text::Language;
 use serde_json::Value;
 
 use super::inputs::{self, WrittenTrial};
+use super::instructions::printed_texts;
 use crate::lab::{ApiVersion, Lab};
 use crate::variants::{template_values, uses_variant};
 
@@ -41,7 +43,16 @@ impl Lab {
     }
 
     /// `document` is the lab before its `variants` were filled in.
-    pub(super) fn completed(self, document: &Value, variants: &BTreeMap<String, Value>) -> Lab {
+    pub(super) fn completed(
+        self,
+        document: &Value,
+        variants: &BTreeMap<String, Value>,
+        readme: &BTreeMap<Language, String>,
+    ) -> Lab {
+        let printed = match readme.get(&Language::En).or(readme.values().next()) {
+            Some(page) if !variants.is_empty() => printed_texts(page),
+            _ => BTreeMap::new(),
+        };
         let mut lab = self.with_defaults();
         let settling =
             if lab.api_version == ApiVersion::V1 { Settling::OutcomesAndPods } else { Settling::Outcomes };
@@ -51,11 +62,13 @@ impl Lab {
         for (index, task) in lab.tasks.iter_mut().enumerate() {
             definitions.extend(inputs::definitions(task.setup.iter().filter(|_| has_programs)));
             let written = &document["tasks"][index];
+            let on_page = printed.get(&task.id);
             let hidden_in = |part: &Value| {
-                let titles = [&document["title"], &written["title"], &part["title"], &part["trial"]["does"]];
+                let texts = [&document["title"], &written["title"], &part["title"], &part["trial"]["does"]];
+                let texts: Vec<&Value> = texts.into_iter().chain(on_page).collect();
                 // A text that shows a variant in one form discloses the others.
                 let mut hidden = variants.clone();
-                hidden.retain(|name, _| !titles.iter().any(|title| uses_variant(title, name)));
+                hidden.retain(|name, _| !texts.iter().any(|text| uses_variant(text, name)));
                 template_values(&hidden)
             };
             let is_puzzle = puzzles[index];

@@ -1,12 +1,15 @@
 //! What the instructions of a task mean for the rest of the lab: advice must not show the commands that they fold away,
 //! and a task that sends the student to the timeline needs all of it.
 
+use std::collections::BTreeMap;
+
 use labkit_checks::{Hint, Task};
 use labkit_text::{Language, Text, text};
+use serde_json::Value;
 
 use super::LabFolder;
 use crate::lab::Lab;
-use crate::page::{Block, Directive, Kind, Page, by_task, up_to_next_section};
+use crate::page::{Block, Directive, Kind, Page, Reader, by_task, up_to_next_section};
 
 /// Commands that only look or wait. They are no secret if a folded block has others, too.
 const ACCOMPANYING: [&str; 3] = ["kubectl get ", "labkit check", "labkit clock "];
@@ -48,6 +51,20 @@ pub(super) fn with_folded_advice(mut lab: Lab, readme: &str) -> Lab {
         }
     }
     lab
+}
+
+/// Returns for each task what the page has shown a student by then, with its templates.
+pub(super) fn printed_texts(readme: &str) -> BTreeMap<String, Value> {
+    let page = Page::parse(readme);
+    let blocks = page.blocks_for(Reader::Terminal { commands: false });
+    let mut shown = String::new();
+    let mut texts = BTreeMap::new();
+    for (task, blocks) in by_task(&blocks) {
+        let blocks = if task.is_some() { up_to_next_section(blocks) } else { blocks };
+        shown.extend(blocks.iter().map(|block| &*block.source));
+        texts.extend(task.map(|id| (id.to_owned(), Value::from(shown.as_str()))));
+    }
+    texts
 }
 
 fn section<'a, 'b>(page: &'b Page<'a>, task: &str) -> &'b [Block<'a>] {

@@ -238,7 +238,7 @@ impl LabFolder {
         let lab = with_variants(&self.document, &values);
         let mut lab: Lab = serde_json::from_value(lab).expect("the loader has validated every variant");
         lab.keep_steps_for(&values);
-        let lab = lab.completed(&self.document, &values);
+        let lab = lab.completed(&self.document, &values, &self.readme);
         (instructions::with_folded_advice(lab, &readme), values)
     }
 
@@ -256,7 +256,7 @@ impl LabFolder {
         edit(&mut document);
         let low = variants::samples(&self.lab.variants).remove(0);
         let lab: Lab = serde_json::from_value(with_variants(&document, &low)).ok()?;
-        Some(lab.completed(&document, &low))
+        Some(lab.completed(&document, &low, &self.readme))
     }
 
     /// The lab for a page that all students read. In its texts, the variant `port` appears as `PORT`.
@@ -476,7 +476,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     if !problems.is_empty() {
         return Err(problems);
     }
-    let lab = lab.completed(&document, &low);
+    let lab = lab.completed(&document, &low, &readme.pages);
     let CourseSubmissions { start, solution, is_students_copy, right, wrong, invalid } =
         submissions::load_own(files, folder, &lab);
     document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());
@@ -534,12 +534,15 @@ fn version_of(mut played: Value) -> String {
         Some(&mut played),
         &["metadata", "title", "minutes", "objectives", "anyOrder", "allowUndo", "picture"],
     );
+    for pointer in scalars::check_pointers(&played) {
+        remove(played.pointer_mut(&pointer), &["hideWanted"]);
+    }
     for task in items(&mut played, "tasks") {
         for check in items(task, "checks") {
             remove(check.get_mut("answer"), &["equals", "oneOf", "measuredWhen", "form"]);
             remove(Some(check), &["title", "points", "says"]);
         }
-        remove(Some(task), &["title", "hints", "explanation"]);
+        remove(Some(task), &["title", "hints", "explanation", "puzzle"]);
     }
     format!("{:016x}", labkit_sim::seed::fnv1a(played.to_string().as_bytes()))
 }

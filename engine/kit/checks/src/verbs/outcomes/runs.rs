@@ -185,7 +185,7 @@ impl Running {
             );
         }
         if !is_observed {
-            facts = vec![Fact::new(text!("last change"), text!("not seen by its controller yet"))];
+            facts = vec![Fact::new("", text!("a change that its controller has not seen yet"))];
         }
         if facts.is_empty() {
             return None;
