@@ -23,6 +23,7 @@ tasks:
     title: {en: Application settings, ko: 애플리케이션 설정}
     checks:
       - id: config-map
+        title: {en: The ConfigMap has both entries, ko: ConfigMap에 두 항목이 모두 있다}
         points: 1
         has: {of: "configmap/settings -n ${ns}", fields: {data: {REGION: "${region}", TIMEOUT: "${timeout}s"}}}
       - id: secret
