@@ -41,6 +41,7 @@ tasks:
           en: If you deleted the claim, its files are gone. Apply both manifests, create the file again, and replace only the pod.
           ko: 클레임을 삭제했다면 파일도 없어졌습니다. 두 매니페스트를 적용하고 파일을 다시 만든 다음 Pod만 교체하세요.
   - id: your-turn
+    puzzle: false
     setup:
       - apply:
           manifest: {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: "${safe}"}, provisioner: kubernetes.io/host-path, reclaimPolicy: Retain}

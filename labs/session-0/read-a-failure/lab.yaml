@@ -23,11 +23,13 @@ setup:
   - wait: 3s
 tasks:
   - id: pull
+    puzzle: true
     checks:
       - id: runs
         points: 2
         runs: {of: deployment/menu, image: "cafe/menu:2.0"}
   - id: crash
+    puzzle: true
     checks:
       - id: runs
         points: 3

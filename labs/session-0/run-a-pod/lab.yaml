@@ -47,4 +47,5 @@ tasks:
     checks:
       - id: replaced
         points: 6
+        hideWanted: true
         runs: {of: "pod/${faulty}", image: "cafe/till:2.0"}

@@ -108,6 +108,7 @@ tasks:
     checks:
       - id: paid
         points: 1
+        hideWanted: true
         etcd:
           keys:
             - {prefix: paid/, count: 6}
@@ -116,6 +117,7 @@ tasks:
       - id: once
         points: 5
         after: [paid]
+        hideWanted: true
         changed: {prefix: paid/, is: 2}
       - id: twice
         points: 4

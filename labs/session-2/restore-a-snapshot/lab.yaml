@@ -77,6 +77,7 @@ tasks:
       - id: prices
         points: 2
         after: [own-replica-set]
+        hideWanted: true
         # A student may repeat the lost change afterwards.
         sometime: task
         has: {of: configmap/prices -n shop, fields: {data: {$exactly: {coffee: "4500"}}}}
@@ -118,6 +119,7 @@ tasks:
       - id: repaired
         points: 4
         after: [accident/saved]
+        hideWanted: true
         all:
           - has:
               of: deployment/web -n shop

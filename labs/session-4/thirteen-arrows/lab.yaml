@@ -122,17 +122,20 @@ tasks:
         of: deployment/cart -n store
         all:
           - runs: {image: nginx, pods: {atLeast: 2}}
-          - has: &no-bypass
+          - hideWanted: true
+            has: &no-bypass
               fields: {spec: {paused: false, template: {spec: {schedulerName: default-scheduler, nodeName: null}}}}
       - id: mail
         points: 1
         of: deployment/mail -n store
         all:
           - runs: {image: nginx, pods: {atLeast: 2}}
-          - has: *no-bypass
+          - hideWanted: true
+            has: *no-bypass
           - when: [replacePods]
             runs: {pods: {atLeast: 2}}
       - id: configured
         points: 2
         after: [mail]
+        hideWanted: true
         pods: {of: deployment/mail -n store, env: {RELAY: smtp.example}}

@@ -54,6 +54,7 @@ tasks:
           penalty: 1
           freeTries: 2
   - id: your-turn
+    puzzle: false
     setup:
       - apply: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: mall}}}
       - apply: setup/tenants.yaml

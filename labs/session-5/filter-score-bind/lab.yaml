@@ -61,6 +61,7 @@ tasks:
     checks:
       - id: honest
         points: 2
+        hideWanted: true
         has:
           of: deployment/video
           fields:
@@ -104,6 +105,7 @@ tasks:
       - id: covered
         points: 10
         after: [all-run]
+        hideWanted: true
         all:
           - runs:
               of: deployment/catalog -n shop

@@ -37,6 +37,7 @@ tasks:
         after: [open]
         runs: {of: pod/search, on: worker4, container: {resources: {requests: {cpu: "3"}}}}
   - id: taint
+    puzzle: true
     checks:
       - id: backup
         points: 4
@@ -44,11 +45,12 @@ tasks:
           - runs: {of: pod/backup, on: worker3, fields: {spec: {nodeSelector: {disk: hdd}}}}
           - event: {reason: Scheduled, regarding: pod/backup}
   - id: rest
+    puzzle: true
     checks:
       - id: shop
         points: 3
         all:
-          - runs: {of: pod/shop, on: worker2, fields: {spec: {nodeSelector: {disk: ssd}}}}
+          - {hideWanted: true, runs: {of: pod/shop, on: worker2, fields: {spec: {nodeSelector: {disk: ssd}}}}}
           - has: {of: nodes -l disk=ssd, count: 1}
       - id: orders
         points: 3

@@ -59,7 +59,8 @@ tasks:
       - id: limits
         points: 0
         all:
-          - has: {of: quota/savings -n store, fields: {spec: {hard: {pods: {$atMost: 10}}}}}
+          - hideWanted: true
+            has: {of: quota/savings -n store, fields: {spec: {hard: {pods: {$atMost: 10}}}}}
           - has: {of: deployment/shop -n store, fields: {spec: {template: {spec: {nodeSelector: {disk: ssd}, nodeName: null}}}}}
           - has: {of: node/worker1, fields: {metadata: {labels: {disk: {$not: ssd}}}}}
       - id: online
@@ -71,8 +72,10 @@ tasks:
         after: [running, limits, online]
         all:
           - pods: {of: deployment/shop -n store, are: Ready, on: worker2, count: {atLeast: 2}}
-          - pods: &dns {of: deployment/coredns -n kube-system, are: Ready, count: {atLeast: 1}}
-          - runs: pod/kube-scheduler-master -n kube-system
+          - hideWanted: true
+            pods: &dns {of: deployment/coredns -n kube-system, are: Ready, count: {atLeast: 1}}
+          - hideWanted: true
+            runs: pod/kube-scheduler-master -n kube-system
           - has: {of: endpoints/shop -n store, fields: {subsets: [{addresses: [{targetRef: {name: {$contains: shop-}}}]}]}}
       - id: answers
         points: 10
@@ -126,7 +129,8 @@ tasks:
         points: 3
         after: [cause-3, limits, online]
         all:
-          - has: {of: quota/savings -n store, fields: {spec: {hard: {pods: "10"}}}}
+          - hideWanted: true
+            has: {of: quota/savings -n store, fields: {spec: {hard: {pods: "10"}}}}
           - pods: {of: deployment/shop -n store}
       - id: cause-4
         points: 2

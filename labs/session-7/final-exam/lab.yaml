@@ -143,6 +143,7 @@ tasks:
         after: [no-secrets]
         can: {as: operator, groups: [ops], verb: "get,list", resource: secrets, namespace: task3}
   - id: controllers
+    puzzle: true
     setup:
       - &open-nodes {kubectl: "patch node worker1 worker2 -p '{\"spec\": {\"taints\": null, \"unschedulable\": false}}'"}
       - apply: setup/web.yaml
@@ -164,7 +165,8 @@ tasks:
         of: deployment/web -n task4
         all:
           - has: {fields: {spec: {paused: false}}}
-          - runs:
+          - hideWanted: true
+            runs:
               pods: 2
               image: shop/report
               container:
@@ -186,6 +188,7 @@ tasks:
           - gone: replicasets -n task4 -l app=legacy
           - pods: {of: pods -n task4, are: Running, count: 2, fields: {metadata: {annotations: {original: "true"}, ownerReferences: null}}}
   - id: nodes
+    puzzle: true
     setup:
       - kubectl: delete namespace task4 --ignore-not-found --wait=false
       - *open-nodes
@@ -251,6 +254,7 @@ tasks:
             readinessProbe: {httpGet: {$not: null}}
             env: {$not: [{name: FORMAT, value: {$not: null}}]}
   - id: operations
+    puzzle: true
     setup:
       - kubectl: delete namespace task5 --ignore-not-found --wait=false
       - *open-nodes

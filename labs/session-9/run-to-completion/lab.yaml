@@ -57,6 +57,7 @@ tasks:
         points: 1
         has: {of: cronjob/backup, fields: {spec: {concurrencyPolicy: Forbid}}}
   - id: your-turn
+    puzzle: false
     checks:
       - id: sensor
         points: 3

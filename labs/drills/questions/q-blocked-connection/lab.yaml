@@ -53,6 +53,7 @@ setup:
 tasks:
   - id: question
     title: {en: A connection that times out, ko: 타임아웃되는 연결}
+    puzzle: true
     checks:
       - id: policies
         title: {en: The network policies are as they were, ko: 네트워크 정책이 그대로이다}

@@ -63,17 +63,20 @@ setup:
 tasks:
   - id: question
     title: {en: A deleted claim, ko: 삭제된 클레임}
+    puzzle: true
     checks:
       - id: bound
         title: {en: The claim exists again and is bound, ko: 클레임이 다시 생겼고 바인딩되었다}
         points: 2
+        hideWanted: true
         has: {of: "pvc/${app}-data -n ${ns}", fields: {status: {phase: Bound}}}
       - id: data
         title: {en: The application runs with its old data, ko: 애플리케이션이 예전 데이터로 실행된다}
         points: 3
         after: [bound]
         all:
-          - runs: {of: "deployment/${app} -n ${ns}", mounts: {/data: "pvc/${app}-data -n ${ns}"}}
+          - hideWanted: true
+            runs: {of: "deployment/${app} -n ${ns}", mounts: {/data: "pvc/${app}-data -n ${ns}"}}
           - exec: {in: "deployment/${app} -n ${ns}", command: cat /data/index, output: {equals: "${entries} entries"}}
       - id: others
         title: {en: The volumes of the other namespaces are still released, ko: 다른 네임스페이스의 볼륨은 여전히 Released 상태이다}

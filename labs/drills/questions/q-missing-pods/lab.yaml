@@ -39,6 +39,7 @@ setup:
 tasks:
   - id: question
     title: {en: A Deployment that does not start, ko: 시작되지 않는 Deployment}
+    puzzle: true
     mayChange: []
     checks:
       - id: component
@@ -54,6 +55,8 @@ tasks:
         # After several failures, the kubelet waits before it starts a container again.
         eventually: 6m
         all:
-          - up: scheduler
-          - up: controllerManager
+          - hideWanted: true
+            up: scheduler
+          - hideWanted: true
+            up: controllerManager
           - runs: {of: "deployment/${app} -n ${ns}", pods: 2}

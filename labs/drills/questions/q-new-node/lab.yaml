@@ -46,6 +46,7 @@ setup:
 tasks:
   - id: question
     title: {en: A new node, ko: 새 노드}
+    puzzle: true
     mayChange: [nodes]
     checks:
       - id: joined

@@ -60,6 +60,7 @@ setup:
 tasks:
   - id: question
     title: {en: A node that is not ready, ko: 준비되지 않은 노드}
+    puzzle: true
     mayChange: [nodes]
     checks:
       - id: ready

@@ -42,6 +42,7 @@ setup:
 tasks:
   - id: question
     title: {en: Node maintenance, ko: 노드 점검}
+    puzzle: true
     checks:
       - id: lost
         title: {en: The pod that nothing replaces, ko: 다시 만들어지지 않는 Pod}

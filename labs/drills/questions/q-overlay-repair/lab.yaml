@@ -98,6 +98,7 @@ setup:
 tasks:
   - id: question
     title: {en: An overlay that does not build, ko: 빌드되지 않는 오버레이}
+    puzzle: true
     checks:
       - id: base
         title: {en: The base is unchanged, ko: 베이스를 바꾸지 않았다}

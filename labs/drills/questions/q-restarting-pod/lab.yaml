@@ -53,6 +53,7 @@ setup:
 tasks:
   - id: question
     title: {en: A pod that keeps restarting, ko: 계속 재시작되는 Pod}
+    puzzle: true
     checks:
       - id: container
         title: {en: The container that fails, ko: 실패하는 컨테이너}

@@ -42,6 +42,7 @@ setup:
 tasks:
   - id: question
     title: {en: A Service that does not answer, ko: 응답하지 않는 Service}
+    puzzle: true
     mayChange: ["service/${app} -n ${ns}"]
     checks:
       - id: selects

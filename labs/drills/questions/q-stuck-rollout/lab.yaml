@@ -41,6 +41,7 @@ setup:
 tasks:
   - id: question
     title: {en: A rollout that does not finish, ko: 끝나지 않는 롤아웃}
+    puzzle: true
     checks:
       - id: starts
         title: {en: The new version starts with its variable from a ConfigMap, ko: 새 버전이 ConfigMap에서 가져온 환경 변수로 시작된다}

@@ -41,6 +41,7 @@ setup:
 tasks:
   - id: question
     title: {en: Waiting pods, ko: 대기 중인 Pod}
+    puzzle: true
     checks:
       - id: large
         title: {en: The pod that fits on no node, ko: 어느 노드에도 들어가지 않는 Pod}
@@ -58,4 +59,5 @@ tasks:
         title: {en: The pod that needed another node runs, ko: 노드 조건 때문에 대기하던 Pod가 실행된다}
         points: 3
         after: [same]
+        hideWanted: true
         pods: {of: "pods -n ${ns}", are: Ready, on: node01, fields: {spec: {nodeSelector: {$not: null}}}, count: 1}

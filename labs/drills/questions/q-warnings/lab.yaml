@@ -50,6 +50,7 @@ setup:
 tasks:
   - id: question
     title: {en: Warnings, ko: 경고}
+    puzzle: true
     checks:
       - id: pod
         title: {en: The pod whose liveness probe fails, ko: liveness 프로브가 실패하는 Pod}
