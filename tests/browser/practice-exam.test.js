@@ -70,6 +70,8 @@ test("a practice exam keeps the work in each question, explains a miss, and reop
   await student.press("Show the report");
   await student.sees(".practice-verdict", "You did not pass: 1%");
   await student.sees(".practice-result", /Application settings1 \/ 6.*The Secret has the key token.*envFrom/s);
+  await student.sees(".practice-result .finding", /secret\/access.*found\s*nothing/s);
+  assert.equal(await page.locator(".finding button").count(), 0, "the report has no terminal");
 
   await student.press("Reopen your cluster");
   await student.sees(".lab-points", "1 / 6");

@@ -64,7 +64,7 @@ test("errors appear beside the code, and the mended program passes its trial", a
 test("a trial opens at the program's error, and leaves the code visible", THOROUGH, async (context) => {
   const student = await start(context);
   await save(student, 'async function reconcile() { throw new Error("broken"); }');
-  await student.sees(".lab-panel .detail", "broken");
+  await student.sees(".lab-panel .finding", "broken");
   await student.pressInTask("Open the trial");
   await student.sees(".lab-trial .caption", "broken");
   await student.sees(".lab-trial-events [aria-current]", "broken");

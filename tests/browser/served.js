@@ -48,8 +48,12 @@ async function markupStaysText() {
   await student.run(`echo 'a: ${markup}' | tee '${markup}.yaml'`);
   await student.reads(/^a: <img src=x>/);
   await student.run(`kubectl set image deployment/web nginx='${markup}'`);
-  await student.sees(".lab-panel .detail", markup);
+  await student.sees(".lab-panel .finding .found", markup);
   assert.equal(await page.locator(":is(.lab-panel, .lab-bench) img").count(), 0);
+  await student.click(page.locator(".lab-panel .finding .lab-command").first());
+  await student.reads(/# kubectl (get|describe|logs) /);
+  await page.keyboard.press("Control+c");
+  await student.waitForPrompt();
   await student.restart(() => student.press(/^Undo: kubectl set image/));
   await page.getByRole("tab", { name: "Files" }).click();
   await student.sees(".cm-line", markup);

@@ -41,7 +41,7 @@ test("the task says what labkit found, and waits when it is done", async () => {
   await page.locator(".xterm").click();
   await student.run("kubectl run web --image=httpd");
   await student.sees(".lab-finding", "httpd");
-  await student.sees(".lab-panel .detail", "httpd");
+  await student.sees(".lab-panel .finding .found", "httpd");
   await student.pressInTask("Hint");
   await student.sees(".lab-hints .hint", "typing error");
   await student.run("kubectl delete pod web --now; kubectl run web --image=nginx");

@@ -1,8 +1,10 @@
 // Draws checks, with what labkit found. Like `labkit watch`, a list shows the advice of the first check that does not pass.
 
+import { wholeWords } from "../book/code.js";
 import { localized, localizedValues, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { button, icon, prose, proseWithLines } from "./controls.js";
+import { findingLine, findingView } from "./finding.js";
 import { isMissing, passes, verdictOf } from "./step.js";
 
 /** @import { CheckView } from "./protocol" */
@@ -26,7 +28,7 @@ export function checkList(checks, actions) {
       "li",
       { "data-verdict": verdictOf(check) },
       verdictMark(verdictOf(check)),
-      element("span", { class: "title" }, ...prose(localized(check.title))),
+      element("span", { class: "title" }, ...checkTitle(check.title)),
       element("span", { class: "points" }, score(check)),
       ...(check.verdict !== "skipped" || isBlocked ? details(check) : []),
       check === first && check.hint ? element("p", { class: "advice" }, ...prose(localized(check.hint))) : "",
@@ -34,6 +36,12 @@ export function checkList(checks, actions) {
     ),
   );
   return element("ul", { class: "lab-check-list" }, ...rows);
+}
+
+/** A check without a title of its own has its goal in YAML, which may take several lines. @param {CheckView["title"]} title */
+export function checkTitle(title) {
+  const [, goal] = localized(title).match(/^`([^`]+)`$/) ?? [];
+  return goal ? [element("code", { class: "lab-goal" }, ...wholeWords(goal))] : prose(localized(title));
 }
 
 /** @param {CheckView["verdict"]} verdict */
@@ -46,12 +54,21 @@ export function verdictMark(verdict) {
 }
 
 /** @param {CheckView} check */
-export const labelOfFinding = ({ question }) => (question ? t("Your answer", { context: "field" }) : t("Found"));
+const labelOfFinding = ({ question }) => (question ? t("Your answer", { context: "field" }) : t("Found"));
 
-/** Returns what labkit found instead of the expected state. @param {CheckView} check */
-export function findingOf(check) {
-  if (!isMissing(check) || check.shows?.actual === false) return "";
-  return localizedValues(check).actual;
+/** Returns what labkit found instead of the expected state, as text. @param {CheckView} check */
+const actualOf = (check) => (check.shows?.actual === false ? "" : localizedValues(check).actual);
+
+/** A lab of an earlier version sends no finding, and an answer needs none. @param {CheckView} check */
+const findingOf = ({ finding, question }) => (question ? undefined : finding);
+
+/** Returns one line about an open check. @param {CheckView} check */
+export function shortFinding(check) {
+  if (!isMissing(check)) return [];
+  const finding = findingOf(check);
+  if (finding) return findingLine(finding).filter(Boolean);
+  const [line] = actualOf(check).split("\n");
+  return line ? prose(`${labelOfFinding(check)}: ${line}`) : [];
 }
 
 /** Returns the button that leads to the question or the trial of an open check. @param {CheckView} check @param {CheckActions} actions */
@@ -77,12 +94,16 @@ function details(check) {
   const { expected = "", actual, error } = localizedValues(check);
   if (check.verdict === "skipped") return [element("p", { class: "detail" }, ...prose(actual))];
   if (!isMissing(check)) return [];
-  const rows = [
-    [t("Expected"), check.shows?.expected && !check.question ? expected : ""],
-    [labelOfFinding(check), findingOf(check)],
-    [t("Error"), error ?? check.error ?? ""],
+  const failure = detail(t("Error"), error ?? check.error ?? "");
+  const finding = findingOf(check);
+  if (finding) return [findingView(finding, { hasTerminal: true }), failure];
+  return [
+    detail(t("Expected"), check.shows?.expected && !check.question ? expected : ""),
+    detail(labelOfFinding(check), actualOf(check)),
+    failure,
   ];
-  return rows
-    .filter(([, text]) => text)
-    .map(([label, text]) => element("p", { class: "detail" }, element("b", {}, `${label}: `), ...proseWithLines(text)));
 }
+
+/** @param {string} label @param {string} text */
+const detail = (label, text) =>
+  text && element("p", { class: "detail" }, element("b", {}, `${label}: `), ...proseWithLines(text));

@@ -43,13 +43,15 @@ function insertButton(command) {
   });
 }
 
+/** A click on it has an effect after `enableCommands`. @param {string} command */
+export const clickableCommand = (command) =>
+  element("span", { class: "lab-command" }, insertButton(command), ...wholeWords(command));
+
 /** @param {(command: string) => void} insert */
 export function enableCommands(insert) {
   for (const code of document.querySelectorAll(SCRIPT)) {
     const rows = splitCommands(code.textContent ?? "").map((command) =>
-      /^\s*(#|$)/.test(command)
-        ? command
-        : element("span", { class: "lab-command" }, insertButton(command), ...wholeWords(command)),
+      /^\s*(#|$)/.test(command) ? command : clickableCommand(command),
     );
     code.replaceChildren(...rows);
   }
@@ -57,8 +59,8 @@ export function enableCommands(insert) {
     command.classList.add("lab-command");
     command.prepend(insertButton(command.textContent ?? ""));
   }
-  // The highlighter replaces the elements of a block, so the listener is outside them.
-  document.querySelector("main")?.addEventListener("click", ({ target }) => {
+  // The highlighter replaces the elements of a block, and findings are redrawn, so the listener is outside them.
+  document.addEventListener("click", ({ target }) => {
     // The commands of a task that has not begun are only for reading.
     if (!(target instanceof Element) || target.closest(".workbench .lab-later")) return;
     const button = target.closest(".lab-command")?.querySelector("button");

@@ -12,8 +12,9 @@ import { beginExam, changePaper, earlierResults, isTimeUp, readPaper } from "./p
 /** @import { Host } from "./connection" */
 /** @import { Paper, Plan } from "./practice-paper.js" */
 
-const loadStyles = () =>
-  Promise.all(["workbench.css", "task.css", "practice.css"].map((file) => loadStyle(new URL(file, import.meta.url))));
+const STYLES = ["workbench.css", "task.css", "finding.css", "practice.css"];
+
+const loadStyles = () => Promise.all(STYLES.map((file) => loadStyle(new URL(file, import.meta.url))));
 
 /** @param {string} label @param {string | number} view */
 const linkTo = (label, view, classes = "") =>

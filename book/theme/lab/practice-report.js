@@ -3,8 +3,9 @@
 import { language, localized, t } from "../book/messages.js";
 import { bookUrl, element } from "../book/page.js";
 import { recordProgress } from "../book/progress.js";
-import { verdictMark } from "./check-list.js";
+import { checkTitle, verdictMark } from "./check-list.js";
 import { button, messageOf, prose, proseWithLines } from "./controls.js";
+import { findingView } from "./finding.js";
 import { linkToExport } from "./link.js";
 import { askOnce } from "./practice-engine.js";
 import { changePaper, noteSeen, workNameOfQuestion } from "./practice-paper.js";
@@ -105,9 +106,10 @@ function row(host, plan, question, number) {
     element("span", {}, `${number}. `, ...prose(drill?.title ?? localized(result.title))),
     element("span", { class: "muted" }, `${result.points} / ${result.pointsMax}`),
   );
-  const misses = result.misses.map(({ title, found }) =>
-    element("li", {}, element("strong", {}, ...prose(localized(title))), " ", ...proseWithLines(localized(found))),
-  );
+  const misses = result.misses.map(({ title, found, finding }) => {
+    const details = finding ? [findingView(finding, { hasTerminal: false })] : proseWithLines(localized(found));
+    return element("li", {}, element("strong", {}, ...checkTitle(title)), " ", ...details);
+  });
   // In the text, an indented line is a command.
   const explanation = localized(result.explanation).replace(/^ {4}(.+)$/gm, "`$1`");
   const lesson = plan.taughtIn[drill?.topic ?? lab];

@@ -3,7 +3,7 @@
 
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
-import { checkButton, findingOf, labelOfFinding, verdictMark } from "./check-list.js";
+import { checkButton, checkTitle, shortFinding, verdictMark } from "./check-list.js";
 import { prose, redraw } from "./controls.js";
 import { passes, verdictOf } from "./step.js";
 import { doneTitle, mainAction, undoButton } from "./task-actions.js";
@@ -93,11 +93,11 @@ function firstOpenCheck({ results, task }) {
 
 /** @param {CheckView} check */
 function summaryOf(check) {
-  const [finding] = findingOf(check).split("\n");
+  const finding = shortFinding(check);
   return [
     verdictMark(verdictOf(check)),
-    element("span", { class: "title" }, ...prose(localized(check.title))),
-    finding ? element("span", { class: "found" }, ...prose(`${labelOfFinding(check)}: ${finding}`)) : "",
+    element("span", { class: "title" }, ...checkTitle(check.title)),
+    finding.length > 0 ? element("span", { class: "found" }, ...finding) : "",
   ];
 }
 

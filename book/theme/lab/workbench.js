@@ -44,6 +44,7 @@ export async function createWorkbench(options) {
     loadStyle(new URL("vendor/xterm.css", import.meta.url)),
     loadStyle(new URL("workbench.css", import.meta.url)),
     loadStyle(new URL("task.css", import.meta.url)),
+    loadStyle(new URL("finding.css", import.meta.url)),
     // xterm.js measures the font once. If it cannot be loaded, the next font in the list is measured.
     document.fonts.load("13px 'JetBrains Mono'").catch(() => {}),
   ]);
