@@ -47,5 +47,5 @@ tasks:
     checks:
       - id: replaced
         points: 6
-        hideWanted: true
+        hide: wanted
         runs: {of: "pod/${faulty}", image: "cafe/till:2.0"}

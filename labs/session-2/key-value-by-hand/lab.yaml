@@ -59,7 +59,7 @@ tasks:
     checks:
       - id: others
         points: 3
-        hideWanted: true
+        hide: wanted
         etcd:
           keys:
             - {key: "/customers/${customer}3", value: gold}
@@ -69,7 +69,7 @@ tasks:
       - id: latest
         points: 2
         after: [others]
-        hideWanted: true
+        hide: wanted
         etcd: {keys: [{key: "/customers/${customer}3/points", value: "${newPoints}0"}]}
       - id: erased
         points: 2

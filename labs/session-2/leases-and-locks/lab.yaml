@@ -76,7 +76,7 @@ tasks:
       - id: dead
         points: 0
         after: [places]
-        hideWanted: true
+        hide: facts
         etcd:
           keys:
             - {key: "invoices/${holder}d9b3c51e07a4", count: 0}

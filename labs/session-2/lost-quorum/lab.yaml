@@ -108,7 +108,7 @@ tasks:
     checks:
       - id: paid
         points: 1
-        hideWanted: true
+        hide: facts
         etcd:
           keys:
             - {prefix: paid/, count: 6}
@@ -117,7 +117,7 @@ tasks:
       - id: once
         points: 5
         after: [paid]
-        hideWanted: true
+        hide: wanted
         changed: {prefix: paid/, is: 2}
       - id: twice
         points: 4

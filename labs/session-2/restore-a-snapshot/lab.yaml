@@ -77,7 +77,7 @@ tasks:
       - id: prices
         points: 2
         after: [own-replica-set]
-        hideWanted: true
+        hide: wanted
         # A student may repeat the lost change afterwards.
         sometime: task
         has: {of: configmap/prices -n shop, fields: {data: {$exactly: {coffee: "4500"}}}}
@@ -119,7 +119,7 @@ tasks:
       - id: repaired
         points: 4
         after: [accident/saved]
-        hideWanted: true
+        hide: facts
         all:
           - has:
               of: deployment/web -n shop

@@ -35,7 +35,7 @@ tasks:
       - id: restored
         points: 5
         after: [looked]
-        hideWanted: true
+        hide: wanted
         has: {of: configmap/prices, fields: {data: {$exactly: {coffee: "4500", tea: "4000", cake: "6000"}}}}
   - id: too-late
     checks:
@@ -73,7 +73,7 @@ tasks:
       - id: values
         points: 5
         after: [started]
-        hideWanted: true
+        hide: wanted
         all:
           - has: {of: configmap/menu -n cafe, fields: {data: {$exactly: {latte: "${price}00"}}}}
           - has: {of: configmap/hours -n cafe, fields: {data: {$exactly: {closes: "${closes}:30"}}}}

@@ -122,7 +122,7 @@ tasks:
         of: deployment/cart -n store
         all:
           - runs: {image: nginx, pods: {atLeast: 2}}
-          - hideWanted: true
+          - hide: wanted
             has: &no-bypass
               fields: {spec: {paused: false, template: {spec: {schedulerName: default-scheduler, nodeName: null}}}}
       - id: mail
@@ -130,12 +130,12 @@ tasks:
         of: deployment/mail -n store
         all:
           - runs: {image: nginx, pods: {atLeast: 2}}
-          - hideWanted: true
+          - hide: wanted
             has: *no-bypass
           - when: [replacePods]
             runs: {pods: {atLeast: 2}}
       - id: configured
         points: 2
         after: [mail]
-        hideWanted: true
+        hide: wanted
         pods: {of: deployment/mail -n store, env: {RELAY: smtp.example}}

@@ -61,7 +61,7 @@ tasks:
     checks:
       - id: honest
         points: 2
-        hideWanted: true
+        hide: wanted
         has:
           of: deployment/video
           fields:
@@ -105,7 +105,7 @@ tasks:
       - id: covered
         points: 10
         after: [all-run]
-        hideWanted: true
+        hide: wanted
         all:
           - runs:
               of: deployment/catalog -n shop

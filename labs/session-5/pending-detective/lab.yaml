@@ -50,7 +50,7 @@ tasks:
       - id: shop
         points: 3
         all:
-          - {hideWanted: true, runs: {of: pod/shop, on: worker2, fields: {spec: {nodeSelector: {disk: ssd}}}}}
+          - {hide: wanted, runs: {of: pod/shop, on: worker2, fields: {spec: {nodeSelector: {disk: ssd}}}}}
           - has: {of: nodes -l disk=ssd, count: 1}
       - id: orders
         points: 3

@@ -59,7 +59,7 @@ tasks:
       - id: limits
         points: 0
         all:
-          - hideWanted: true
+          - hide: wanted
             has: {of: quota/savings -n store, fields: {spec: {hard: {pods: {$atMost: 10}}}}}
           - has: {of: deployment/shop -n store, fields: {spec: {template: {spec: {nodeSelector: {disk: ssd}, nodeName: null}}}}}
           - has: {of: node/worker1, fields: {metadata: {labels: {disk: {$not: ssd}}}}}
@@ -72,9 +72,9 @@ tasks:
         after: [running, limits, online]
         all:
           - pods: {of: deployment/shop -n store, are: Ready, on: worker2, count: {atLeast: 2}}
-          - hideWanted: true
+          - hide: facts
             pods: &dns {of: deployment/coredns -n kube-system, are: Ready, count: {atLeast: 1}}
-          - hideWanted: true
+          - hide: facts
             runs: pod/kube-scheduler-master -n kube-system
           - has: {of: endpoints/shop -n store, fields: {subsets: [{addresses: [{targetRef: {name: {$contains: shop-}}}]}]}}
       - id: answers
@@ -129,7 +129,7 @@ tasks:
         points: 3
         after: [cause-3, limits, online]
         all:
-          - hideWanted: true
+          - hide: wanted
             has: {of: quota/savings -n store, fields: {spec: {hard: {pods: "10"}}}}
           - pods: {of: deployment/shop -n store}
       - id: cause-4

@@ -101,6 +101,6 @@ tasks:
       - id: budget
         points: 2
         after: [available]
-        hideWanted: true
+        hide: wanted
         has: {of: pdb -n payments, fields: {status: {currentHealthy: {$atLeast: 1}}}, count: 1}
         says: [{en: "The pods of pay match two budgets, so they cannot be evicted.", ko: pay의 Pod에 PDB가 둘 걸려 있어 축출할 수 없습니다.}]

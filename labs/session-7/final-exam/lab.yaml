@@ -165,7 +165,7 @@ tasks:
         of: deployment/web -n task4
         all:
           - has: {fields: {spec: {paused: false}}}
-          - hideWanted: true
+          - hide: wanted
             runs:
               pods: 2
               image: shop/report

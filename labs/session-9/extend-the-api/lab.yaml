@@ -20,7 +20,7 @@ tasks:
     checks:
       - id: ordered
         points: 3
-        hideWanted: true
+        hide: wanted
         has: {of: Delivery/beans, fields: {spec: {product: coffee, kilograms: 5, speed: Express}}}
   - id: define
     checks:

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use labkit_notation::duration::LabDuration;
 use labkit_notation::objects::{ObjectRef, collect_events};
 use labkit_run::state::Run;
-use labkit_run::{Secrets, verbs};
+use labkit_run::{Hide, Secrets, verbs};
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -91,10 +91,9 @@ verbs! {
         /// sentence does not apply if one of its expressions fails.
         #[serde(default, deserialize_with = "says::deserialize", skip_serializing_if = "Vec::is_empty")]
         pub says: Vec<says::Sentence>,
-        /// If the check fails, the student sees only what the cluster has: no wanted value, no name of a missing object
-        /// or field, and no cause. Use this if finding the value is the task.
-        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-        pub hide_wanted: bool,
+        /// What a student does not see if the check fails, because finding it is the task. The cause is hidden, too.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub hide: Option<Hide>,
         /// Advice for a student whose check has failed.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub hint: Option<Text>,
@@ -286,7 +285,7 @@ impl Check {
     /// Lets the findings of the check show everything, as they do after an exam.
     pub fn hide_nothing(&mut self) {
         self.secrets = Secrets::default();
-        self.hide_wanted = false;
+        self.hide = None;
         self.hides_cause = false;
         self.inner_mut().iter_mut().for_each(Check::hide_nothing);
     }
@@ -294,7 +293,7 @@ impl Check {
     /// Hides in the findings of an inner check what this one hides.
     pub(crate) fn pass_on_hiding(&self, inner: &mut Check) {
         inner.secrets = self.secrets.clone();
-        inner.hide_wanted |= self.hide_wanted;
+        inner.hide = inner.hide.max(self.hide);
         inner.hides_cause = self.hides_cause;
     }
 

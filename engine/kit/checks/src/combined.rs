@@ -7,7 +7,7 @@ use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
 use labkit_run::findings::Finding;
 use labkit_run::state::Run;
-use labkit_run::{CheckResult, hide_wanted};
+use labkit_run::CheckResult;
 use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -109,8 +109,8 @@ async fn evaluate_part(part: &Check, run: &Arc<Run>) -> CheckResult {
         None => CheckResult { error: result.error, ..CheckResult::one(false, result.finding) },
     };
     failure.finding.says = says.or(failure.finding.says);
-    if part.hide_wanted {
-        hide_wanted(&mut failure.finding);
+    if let Some(hide) = part.hide {
+        hide.apply(&mut failure.finding);
     }
     failure
 }

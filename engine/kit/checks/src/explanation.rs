@@ -3,6 +3,7 @@
 use labkit_api::ObjectKey;
 use labkit_run::findings::Finding;
 use labkit_run::state::Run;
+use labkit_text::Text;
 
 use crate::check::Check;
 use crate::timing::Judgement;
@@ -16,7 +17,7 @@ impl Check {
         let says = self.sentence(run, &judged.result).await;
         let finding = &mut judged.result.finding;
         finding.says = says.or(finding.says.take());
-        if !self.hides_cause && !self.hide_wanted {
+        if !self.hides_cause && self.hide.is_none() {
             add_cause(run, finding).await;
         }
         judged
@@ -27,10 +28,11 @@ async fn add_cause(run: &Run, finding: &mut Finding) {
     let Some(stuck) = &finding.stuck else { return };
     let Some(name) = &stuck.name else { return };
     let key = ObjectKey::new(stuck.namespace.as_deref().unwrap_or("default"), name);
-    let Some(link) = labkit_why::cause(&run.cluster, &stuck.kind, key).await else { return };
-    finding.cause = Some(link.text);
+    let links = labkit_why::cause(&run.cluster, &stuck.kind, key).await;
+    let Some(last) = links.last() else { return };
+    finding.cause = Some(Text::joined(links.iter().map(|link| &link.text), " "));
     // A command for the shell of a node would not work on the workstation.
-    if link.command.starts_with("kubectl ") {
-        finding.command = Some(link.command);
+    if last.command.starts_with("kubectl ") {
+        finding.command = Some(last.command.clone());
     }
 }

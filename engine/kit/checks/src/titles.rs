@@ -8,16 +8,16 @@ use crate::check::Check;
 
 /// The fields of a check that say nothing about its goal.
 const NOT_OF_GOAL: [&str; 10] =
-    ["id", "title", "points", "after", "waivedFor", "partial", "live", "says", "hint", "hideWanted"];
+    ["id", "title", "points", "after", "waivedFor", "partial", "live", "says", "hint", "hide"];
 
-const TITLE_MAX: usize = 140;
+const TITLE_MAX: usize = 72;
 
 impl Check {
     /// `written` is the check as its file has it, with the variants that a student may see.
     pub fn add_titles(&mut self, written: &Value) {
         if self.title == Text::default() {
             // The goal of these would give the answer away.
-            let is_secret = self.hide_wanted || self.answer.is_some() || self.trial.is_some();
+            let is_secret = self.hide.is_some() || self.answer.is_some() || self.trial.is_some();
             self.title = Text::plain(if is_secret { self.id.clone() } else { notation(written) });
             self.has_generated_title = true;
         }
@@ -43,7 +43,7 @@ fn goal(check: &Value) -> Value {
     for (name, value) in check.as_object().into_iter().flatten() {
         let shown = match (name.as_str(), value) {
             (name, _) if NOT_OF_GOAL.contains(&name) => continue,
-            _ if check["hideWanted"] == true => labkit_run::MASK.into(),
+            _ if check["hide"].is_string() => labkit_run::MASK.into(),
             ("all" | "any", Value::Array(parts)) => parts.iter().map(goal).collect(),
             // The loader has added the content of the file.
             (_, verb) if verb["file"].is_string() => verb["file"].clone(),
@@ -71,7 +71,7 @@ mod tests {
         check("{id: a, points: 1, runs: deployment/web, always: 30s}", "`runs: deployment/web, always: 30s`");
         check("{all: [{gone: pod/a, says: [It is there.]}]}", "`all: [{gone: pod/a}]`");
         check("{id: a, title: Mine, gone: pod/a}", "Mine");
-        check("{id: a, hideWanted: true, gone: pod/a}", "a");
+        check("{id: a, hide: wanted, gone: pod/a}", "a");
         check("{id: a, answer: {equals: '1'}}", "a");
     }
 }

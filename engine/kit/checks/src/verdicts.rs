@@ -11,7 +11,7 @@ use labkit_notation::duration::millis;
 use labkit_reports::report::{CheckReport, Verdict};
 use labkit_run::findings::Finding;
 use labkit_run::state::Run;
-use labkit_run::{CheckResult, hide_wanted};
+use labkit_run::CheckResult;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -174,11 +174,11 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let actual = if passed && finding.is_empty() { text!("as expected") } else { finding.summary() };
     let error = error.map(|error| error.map(|error| check.secrets.found(error)));
     let has_program_error = check.trial.is_some() && evidence[PROGRAM_ERROR] == true;
-    let hides_evidence = !check.secrets.is_empty() || check.hide_wanted;
+    let hides_evidence = !check.secrets.is_empty() || check.hide.is_some();
     let report = CheckReport {
         points,
         verdict: if passed { Verdict::Passed } else { Verdict::Failed },
-        expects_code: !passed && check.answer.is_none(),
+        expects_code: !passed && check.answer.is_none() && !check.is_revealed,
         hint: if passed || has_program_error { None } else { hint_of(task, check, advice) },
         at_ms: millis(at),
         evidence: if hides_evidence { Value::Null } else { Arc::unwrap_or_clone(evidence) },
@@ -214,13 +214,13 @@ fn moment_of_violation(check: &Check, after: Duration) -> Text {
 
 /// Returns the finding without what the student has to find, and what the check has expected.
 fn as_shown(check: &Check, mut finding: Finding, passed: bool) -> (Finding, Text) {
-    if check.hide_wanted && check.answer.is_none() {
-        hide_wanted(&mut finding);
+    if let Some(hide) = check.hide.filter(|_| check.answer.is_none()) {
+        hide.apply(&mut finding);
     }
     check.secrets.hide_in(&mut finding);
     let mut finding = finding.finished();
     let expected = match check.verb().1.code() {
-        Some(code) if !check.hide_wanted => Text::plain(check.secrets.written(code)),
+        Some(code) if check.hide.is_none() => Text::plain(check.secrets.written(code)),
         _ => finding.summary_of_wanted(),
     };
     if passed {

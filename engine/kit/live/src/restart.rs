@@ -67,7 +67,7 @@ fn remove_prose(value: &mut Value) {
     match value {
         Value::Object(fields) => {
             fields.retain(|name, _| {
-                !["title", "hint", "minutes", "allowUndo", "puzzle", "hideWanted", "en", "ko"]
+                !["title", "hint", "minutes", "allowUndo", "puzzle", "hide", "en", "ko"]
                     .contains(&name.as_str())
             });
             for (name, value) in fields {

@@ -1,12 +1,14 @@
-//! Keeps what a student has to find out of the findings of checks: the variants that the page does not print, and the
-//! wanted values of a check with `hideWanted`.
+//! Keeps what a student has to find out of the findings of checks: the variants that the page does not print, and what
+//! a check declares with `hide`.
 
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_notation::template::{Piece, expressions, pieces, plain_text};
 use labkit_reports::finding::{Datum, Finding};
-use labkit_text::Text;
+use labkit_text::{Text, text};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 pub const MASK: &str = "***";
@@ -102,9 +104,32 @@ impl Secrets {
     }
 }
 
-/// Leaves only what the cluster has: no wanted value, no name of a missing object or field, and no command.
-pub fn hide_wanted(finding: &mut Finding) {
-    finding.command = None;
+/// The part of a finding that a check keeps to itself. The later one hides more.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Hide {
+    /// The wanted values, and the names of missing objects and fields. The student sees what the cluster has.
+    Wanted,
+    /// All objects and values. The student sees only the title and `says`.
+    Facts,
+}
+
+impl Hide {
+    pub fn apply(self, finding: &mut Finding) {
+        finding.command = None;
+        finding.stuck = None;
+        match self {
+            Hide::Wanted => hide_wanted(finding),
+            Hide::Facts => {
+                let says = finding.says.take();
+                let says = says.unwrap_or_else(|| text!("What is still wrong is for you to find."));
+                *finding = Finding { says: Some(says), ..Finding::default() };
+            }
+        }
+    }
+}
+
+fn hide_wanted(finding: &mut Finding) {
     for subject in &mut finding.subjects {
         for fact in subject.facts.iter_mut().filter(|fact| fact.wanted.is_some()) {
             fact.wanted = Some(Datum::Hidden);

@@ -112,14 +112,21 @@ pub fn stuck_objects<'a>(
     Box::pin(async move { Inquiry::new(cluster, log, &Circumstances::default()).survey(namespace).await })
 }
 
-/// Returns the last link from an object to the reason why it is stuck. It needs no log, and tries no proof.
-pub fn cause<'a>(cluster: &'a Cluster, kind: &'a str, key: ObjectKey) -> BoxFuture<'a, Option<Link>> {
+/// Returns the last links from an object to the reason why it is stuck: two, because a sentence may refer to the one before
+/// it. There are none for a state that a timer will end. It needs no log, and tries no proof.
+pub fn cause<'a>(cluster: &'a Cluster, kind: &'a str, key: ObjectKey) -> BoxFuture<'a, Vec<Link>> {
     Box::pin(async move {
         let circumstances = Circumstances::default();
         let inquiry = Inquiry::new(cluster, &ChangeLog::without_past(cluster), &circumstances);
-        inquiry.objects.kinds.iter().find(|known| known.name == kind)?;
-        let object = inquiry.objects.get(&inquiry.objects.id(kind, &key.namespace, &key.name))?;
-        inquiry.symptoms(object).await.pop()
+        let is_known = inquiry.objects.kinds.iter().any(|known| known.name == kind);
+        let id = is_known.then(|| inquiry.objects.id(kind, &key.namespace, &key.name));
+        let Some(object) = id.and_then(|id| inquiry.objects.get(&id)) else { return Vec::new() };
+        let mut links = inquiry.symptoms(object).await;
+        if links.last().is_some_and(|last| last.is_passing) {
+            return Vec::new();
+        }
+        links.retain(|link| !link.is_open && !link.is_neutral);
+        links.split_off(links.len().saturating_sub(2))
     })
 }
 

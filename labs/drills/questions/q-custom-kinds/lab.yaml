@@ -83,7 +83,7 @@ tasks:
       - id: retention
         title: {en: It keeps the required number of archives, ko: 요구한 개수만큼 아카이브를 유지한다}
         points: 2
-        hideWanted: true
+        hide: wanted
         has:
           of: *plan
           # The schema has only one of these fields.

@@ -68,14 +68,14 @@ tasks:
       - id: bound
         title: {en: The claim exists again and is bound, ko: 클레임이 다시 생겼고 바인딩되었다}
         points: 2
-        hideWanted: true
+        hide: wanted
         has: {of: "pvc/${app}-data -n ${ns}", fields: {status: {phase: Bound}}}
       - id: data
         title: {en: The application runs with its old data, ko: 애플리케이션이 예전 데이터로 실행된다}
         points: 3
         after: [bound]
         all:
-          - hideWanted: true
+          - hide: wanted
             runs: {of: "deployment/${app} -n ${ns}", mounts: {/data: "pvc/${app}-data -n ${ns}"}}
           - exec: {in: "deployment/${app} -n ${ns}", command: cat /data/index, output: {equals: "${entries} entries"}}
       - id: others

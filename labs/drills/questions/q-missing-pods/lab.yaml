@@ -55,8 +55,8 @@ tasks:
         # After several failures, the kubelet waits before it starts a container again.
         eventually: 6m
         all:
-          - hideWanted: true
+          - hide: facts
             up: scheduler
-          - hideWanted: true
+          - hide: facts
             up: controllerManager
           - runs: {of: "deployment/${app} -n ${ns}", pods: 2}

@@ -44,11 +44,11 @@ tasks:
       - id: allowed
         title: {en: The application may make its request, ko: 애플리케이션의 요청이 허용된다}
         points: 3
-        hideWanted: true
+        hide: wanted
         can: {as: &account "system:serviceaccount:${ns}:${account}", verb: list, resource: "${resource}", namespace: "${other}"}
       - id: minimal
         title: {en: It may do nothing else, ko: 그 밖의 권한은 없다}
         points: 3
         after: [allowed]
-        hideWanted: true
+        hide: wanted
         canOnly: {as: *account, rules: [{verb: list, resource: "${resource}", namespace: "${other}"}]}

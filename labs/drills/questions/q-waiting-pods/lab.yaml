@@ -59,5 +59,5 @@ tasks:
         title: {en: The pod that needed another node runs, ko: 노드 조건 때문에 대기하던 Pod가 실행된다}
         points: 3
         after: [same]
-        hideWanted: true
+        hide: wanted
         pods: {of: "pods -n ${ns}", are: Ready, on: node01, fields: {spec: {nodeSelector: {$not: null}}}, count: 1}

@@ -535,7 +535,7 @@ fn version_of(mut played: Value) -> String {
         &["metadata", "title", "minutes", "objectives", "anyOrder", "allowUndo", "picture"],
     );
     for pointer in scalars::check_pointers(&played) {
-        remove(played.pointer_mut(&pointer), &["hideWanted"]);
+        remove(played.pointer_mut(&pointer), &["hide"]);
     }
     for task in items(&mut played, "tasks") {
         for check in items(task, "checks") {

@@ -1,6 +1,7 @@
 //! Lists the trials of the tasks that have begun, and opens the run of one.
 
 use labkit_checks::{Check, TrialCheck};
+use labkit_reports::finding::Finding;
 use labkit_reports::report::{CheckReport, Verdict};
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
@@ -84,9 +85,11 @@ pub fn trial_view(
     has_open_question: bool,
 ) -> TrialView {
     let OpenedTrial { report, problem, does, .. } = opened;
-    let final_view = |(check, report): (&Check, &CheckReport)| CheckView {
-        can_still_pass: false,
-        ..checks::check_view(check, report, has_open_question)
+    let final_view = |(check, report): (&Check, &CheckReport)| {
+        let view = checks::check_view(check, report, has_open_question);
+        // A command would look at the student's cluster, and not at that of the trial.
+        let finding = view.finding.map(|finding| Finding { command: None, ..finding });
+        CheckView { can_still_pass: false, finding, ..view }
     };
     let checks = trial.checks.iter().zip(report.checks().map(|(_, check)| check)).map(final_view).collect();
     TrialView {

@@ -103,6 +103,7 @@ impl StepVerb for Delete {
         for (flag, selector) in flags {
             command.extend(selector.iter().map(|selector| format!(" {flag} {selector}")));
         }
+        command.extend(self.namespace.iter().map(|namespace| format!(" -n {namespace}")));
         command.push_str(if self.all { " --all" } else { "" });
         if let Some(propagation) = self.propagation {
             command.push_str(&format!(" --cascade={}", propagation.name().to_lowercase()));

@@ -69,14 +69,19 @@ impl ChangedCheck {
         let mut facts =
             vec![Fact::new(label, count).wanting(bounds::wanted(self.is, self.at_least, self.at_most))];
         let is_too_few = Some(seen.count) < self.is.or(self.at_least).or(self.at_most.is_none().then_some(1));
+        // With none of one, the count says nothing that the other facts do not say better.
+        let lacks_one = is_too_few && self.is.or(self.at_least).unwrap_or(1) == 1;
         let write = match (&seen.nearest, &seen.last) {
+            (Some(nearest), _) if lacks_one => return self.nearest_write(nearest),
             (Some(nearest), _) if is_too_few => Some(self.nearest_write(nearest)),
             (None, _) if is_too_few => {
-                facts.extend(self.requirements());
+                let requirements = self.requirements();
+                facts.retain(|_| !lacks_one || requirements.is_empty());
+                facts.extend(requirements);
                 None
             }
             (_, last) => last.as_ref().map(|last| {
-                let name = text!("the last one: {write}", write = self.describe(last));
+                let name = text!("last write: {write}", write = self.describe(last));
                 Finding::about(name, vec![Fact::new(text!("sent"), way(last.through))])
             }),
         };
@@ -103,7 +108,7 @@ impl ChangedCheck {
 
     fn nearest_write(&self, write: &Sighting) -> Finding {
         let facts = write.mismatches.iter().flat_map(|mismatch| self.facts_of(write, *mismatch)).collect();
-        Finding::about(text!("the nearest one: {write}", write = self.describe(write)), facts)
+        Finding::about(text!("nearest write: {write}", write = self.describe(write)), facts)
     }
 
     fn describe(&self, write: &Sighting) -> Text {
