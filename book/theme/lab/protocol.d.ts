@@ -366,6 +366,8 @@ export type CheckView = {
   actual: string;
   inKorean?: Values | null;
   inOtherLanguages?: Record<string, Values>;
+  /** The facts about a failure. A lab of an earlier version sends only `expected` and `actual`. */
+  finding?: Finding | null;
   error: string | null;
   hint: Text | null;
   /** Id of the question whose answer this check evaluates. */
@@ -381,6 +383,47 @@ export type Verdict = "passed" | "failed" | "skipped" | "notYet" | "soFar";
 
 /** The expected and the actual value of a check, and its error, in one language. */
 export type Values = { expected: string; actual: string; error?: string | null };
+
+export type Finding = {
+  /** The sentence of the lab's author. */
+  says?: Text | null;
+  /** When and where the facts were found, if not in the student's cluster at this moment. */
+  context?: Array<Text>;
+  subjects?: Array<FindingSubject>;
+  /** The number of further facts. */
+  omitted?: number;
+  /** Sentences that follow the facts. */
+  notes?: Array<Text>;
+  cause?: Text | null;
+  /** Lines in the student's files, such as `web.yaml:12`. */
+  places?: Array<string>;
+  /** A command that shows the facts or their cause. It changes nothing. */
+  command?: string | null;
+};
+
+/** An object, or anything else that a check has looked at. */
+export type FindingSubject = {
+  /** Such as `configmap/settings -n shop`. It is empty for the answer to a question. */
+  name: Text;
+  facts: Array<Fact>;
+};
+
+export type Fact = {
+  /** A path such as `.data.TIMEOUT`, or a few words. It is empty for the subject as a whole. */
+  label: Text;
+  found: Datum;
+  /** Absent if the fact only helps to understand the others. */
+  wanted?: Datum | null;
+};
+
+export type Datum = { type: "nothing" } | { type: "hidden" } | { type: "literal"; value: Literal } | { type: "words"; value: Text };
+
+/** A value in the notation of YAML, on one line. */
+export type Literal = {
+  text: string;
+  /** The start and the end of the part that differs from the other value, in characters. */
+  mark?: Array<number> | null;
+};
 
 export type ShownValues = { expected: boolean; actual: boolean };
 
@@ -933,7 +976,12 @@ export type QuestionResult = {
 };
 
 /** A check that has failed. */
-export type Miss = { title: Text; found: Text };
+export type Miss = {
+  title: Text;
+  found: Text;
+  /** A report of an earlier release has only `found`. */
+  finding?: Finding | null;
+};
 
 export type ExamReply = { type: "drawExam"; attempt: ExamAttempt; questions: Array<DrawnQuestion> } | { type: "scoreExam"; score: ExamScore };
 

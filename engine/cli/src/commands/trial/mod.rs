@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use labkit_commands::check::finding_lines;
 use labkit_commands::trial::{self, CommandArguments, TrialArguments};
 use labkit_course::{LabFolder, manifest_files};
 use labkit_course_files::FolderFiles;
@@ -153,15 +154,18 @@ fn print(screen: &Screen, Findings { report, trials }: &Findings, shows_points: 
             continue;
         }
         // A command that does not start fails all trials with the same output, which is indented.
-        let actual = screen.localize(check.actual_text());
-        let (output, sentences): (Vec<&str>, Vec<&str>) =
-            actual.lines().partition(|line| line.starts_with("  "));
-        let output = output.join("\n");
-        screen.print_indented(
-            "      ",
-            if reported.contains(&output) && !output.is_empty() { sentences[0] } else { &actual },
-        );
-        reported.push(output);
+        let mut finding = check.finding.clone().unwrap_or_default();
+        for note in &mut finding.notes {
+            let output: String = note.en.lines().filter(|line| line.starts_with("  ")).collect();
+            if !output.is_empty() && reported.contains(&output) {
+                *note = note.map(|note| note.lines().next().unwrap_or(note).to_owned());
+            }
+            reported.push(output);
+        }
+        match &check.finding {
+            Some(_) => screen.print_lines(finding_lines(screen, &finding, "      ")),
+            None => screen.print_indented("      ", screen.localize(check.actual_text())),
+        }
         if mark == "✗" {
             let command = format!("labkit trial --last {}", shell_quoted(&check.id));
             screen.print(format!("      {}", screen.paint(Style::Cyan, command)));

@@ -57,6 +57,8 @@ pub struct CheckFeedback {
     pub points: String,
     expected: String,
     pub found: String,
+    /// The finding as a terminal shows it. It takes the place of the two values.
+    lines: Vec<String>,
     hint: Option<String>,
 }
 
@@ -169,14 +171,18 @@ impl Feedback {
     }
 }
 
+const FINDING_COLUMNS: usize = 76;
+
 impl CheckFeedback {
     fn of(check: &CheckReport, language: Language) -> CheckFeedback {
         let expected = if check.verdict == Verdict::Skipped { "" } else { check.expected_in(language) };
+        let lines = check.finding.iter().flat_map(|finding| finding.lines(language, FINDING_COLUMNS));
         CheckFeedback {
             title: check.title.in_language(language),
             points: check.score(language),
             expected: expected.to_owned(),
             found: check.actual_in(language).to_owned(),
+            lines: lines.map(|line| line.text()).collect(),
             hint: check.hint.as_ref().map(|hint| hint.in_language(language)),
         }
     }

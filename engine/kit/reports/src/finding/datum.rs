@@ -115,9 +115,11 @@ impl Literal {
     fn between(letters: &[char], same_start: usize, same_end: usize) -> Literal {
         let (before, rest) = letters.split_at(same_start);
         let (marked, after) = rest.split_at(rest.len() - same_end);
-        let before = match before.len().saturating_sub(MARGIN_MAX + 1) {
+        // What is not needed after the mark is available before it.
+        let room = 2 * MARGIN_MAX - after.len().min(MARGIN_MAX);
+        let before = match before.len().saturating_sub(room + 1) {
             0 => String::from_iter(before),
-            _ => String::from_iter(['…'].iter().chain(&before[before.len() - MARGIN_MAX..])),
+            _ => String::from_iter(['…'].iter().chain(&before[before.len() - room..])),
         };
         let before = format!("\"{}", escaped(&before));
         let marked = escaped(&beginning(marked, MARKED_MAX));

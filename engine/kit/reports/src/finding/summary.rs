@@ -16,10 +16,7 @@ impl Finding {
         };
         let omitted = (self.omitted > 0).then(|| more(self.omitted));
         let facts = joined(self.listed(fact).into_iter().chain(omitted), "; ");
-        let mut first = joined(
-            self.says.iter().cloned().chain([joined(self.context.iter().cloned().chain([facts]), " ")]),
-            "; ",
-        );
+        let mut first = joined(self.says.iter().chain(&self.context).cloned().chain([facts]), " ");
         if !self.places.is_empty() {
             first = text!("{actual} (see {places})", actual = first, places = self.places.join(", "));
         }

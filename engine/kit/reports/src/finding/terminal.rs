@@ -168,7 +168,9 @@ impl Page {
     fn inline(&self, mut line: Line, fact: &Fact, [label_width, found_width]: [usize; 2]) -> Option<Line> {
         let label = |label: Text| (Role::Label, format!("  {} ", label.for_language(self.language)));
         line.pad_to(label_width);
-        line.0.push(label(text!("found")));
+        // A label says enough about a value that is compared with nothing.
+        let is_plain = fact.wanted.is_none() && !fact.label.en.is_empty();
+        line.0.push(if is_plain { (Role::Plain, "  ".to_owned()) } else { label(text!("found")) });
         let start = line.width();
         line.push_datum(role_of_found(fact), &fact.found, self.language);
         if let Some(wanted) = &fact.wanted {
