@@ -10,6 +10,7 @@ mod course;
 mod deeds;
 mod drills;
 mod exact_replay;
+mod files_and_scripts;
 mod goals;
 mod going_back;
 mod identities;

@@ -138,3 +138,16 @@ token:
         - run: kubectl create token NAME
         - node: 'curl -sk https://10.96.0.1/api/v1/namespaces/default/configmaps -H "Authorization: Bearer COPIED" -H "Content-Type: application/json" -d ''{"metadata": {"name": "NAME"}}'''
     - {points: 2, does: [run: kubectl create rolebinding NAME --clusterrole=edit --serviceaccount=default:NAME]}
+file:
+  checks:
+    - file: {in: node/worker1, path: /root/NAME, lines: COUNT}
+    # The script is `test -s "$FILE"`.
+    - script: {file: verify.sh, env: {FILE: /root/NAME}, base64: dGVzdCAtcyAiJEZJTEUi}
+  ways:
+    - {points: 2, does: [node: seq COUNT > /root/NAME]}
+    - {points: 1, does: [node: seq 9 > /root/NAME]}
+release:
+  checks: [release: {name: NAME, chart: nginx, values: {replicaCount: COUNT}}]
+  ways:
+    - {points: 1, does: [run: helm install NAME nginx --repo https://charts.example.com --set replicaCount=COUNT]}
+    - {points: 0, does: [run: helm install NAME nginx --repo https://charts.example.com --set replicaCount=0]}

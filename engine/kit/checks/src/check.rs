@@ -125,6 +125,10 @@ verbs! {
         "matches" matches: outcomes::Matches,
         /// Objects no longer exist.
         "gone" gone: outcomes::Gone,
+        /// A file on a node or in a container exists, and has certain lines, a text, a certificate or manifests.
+        "file" file: outcomes::FileCheck,
+        /// A Helm release is installed with a chart, a version and values.
+        "release" release: outcomes::ReleaseCheck,
         /// A user has no permissions beyond a list.
         "canOnly" can_only: outcomes::CanOnly,
         /// A component is stopped, killed, paused or without power. A name such as etcd stands for any of its replicas.
@@ -157,6 +161,9 @@ verbs! {
         "reach" reach: reach::ReachCheck,
         /// Runs a command in a container or on a node, and checks its exit code and output.
         "exec" exec: exec::ExecCheck,
+        /// Runs a shell script from the lab's folder in a copy of the cluster. It must exit with 0 within a minute of
+        /// tries. Otherwise the student sees its last line.
+        "script" script: labkit_steps::Script,
         /// Checks the members, leader, term and keys of etcd.
         "etcd" etcd: etcd::EtcdCheck,
         /// Checks that the cluster recorded an Event.

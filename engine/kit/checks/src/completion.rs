@@ -1,10 +1,10 @@
 //! Fills in what a check leaves to labkit: the object of its parts, its time to settle, and the trial for
-//! its `when`. The loader validates a check after the first of these, while it still has the shape of its file.
+//! its `when` or its script. The loader validates a check after the first of these, while it has the shape of its file.
 
 use std::borrow::Cow;
 
 use labkit_notation::objects::ObjectRef;
-use labkit_text::Text;
+use labkit_text::{Text, text};
 
 use crate::check::{Check, Timing};
 use crate::combined::All;
@@ -87,18 +87,21 @@ impl Check {
         let tries_program = self.trial.as_ref().is_some_and(|trial| trial.program.is_some());
         let inner_settling = if tries_program { Settling::None } else { settling };
         let hiding = self.hiding();
+        let is_trial = self.trial.is_some();
         for (number, inner) in (1..).zip(self.inner_mut()) {
             hiding.pass_on_hiding(inner);
             if inner.id.is_empty() {
                 inner.id = format!("part-{number}");
             }
+            inner.is_in_trial |= is_trial && inner.script.is_some();
             inner.complete(inner_settling);
         }
         self.settles = self.needs_time(settling);
         if self.settles && self.timing() == Timing::AtTheEnd {
             self.eventually = Some(SETTLING_TIME);
         }
-        if !self.when.is_empty() {
+        // A script could change the student's cluster.
+        if !self.when.is_empty() || (self.script.is_some() && !self.is_in_trial) {
             *self = std::mem::take(self).into_trial();
         }
     }
@@ -117,7 +120,10 @@ impl Check {
     fn account(&self) -> Text {
         let subject = self.objects().first().copied();
         let accounts = self.when.iter().map(|step| step.0.verb().1.account(subject));
-        Text::joined(&Vec::from_iter(accounts), " ").map(|account| self.secrets.written(account))
+        let of_script = self.script.iter().map(|script| text!("We ran `{command}`.", command = script.file));
+        let account = Text::joined(&Vec::from_iter(accounts.chain(of_script)), " ");
+        // A step keeps its escapes until it runs.
+        account.map(|account| self.secrets.written(&account.replace("$${", "${")))
     }
 
     /// An empty check that hides the same.

@@ -48,12 +48,13 @@ pub(crate) fn collect(
     texts.extend(own.iter().filter(|(name, _)| name.ends_with(".md")).map(|(_, page)| page.clone()));
     let mut files: BTreeMap<String, Vec<u8>> =
         own.into_iter().map(|(name, text)| (path_of(&name), text.into_bytes())).collect();
+    let withheld = if matches!(reader, Reader::Exam) { lab.scripts_of_checks() } else { Vec::new() };
     while let Some(text) = texts.pop() {
         let linked: Vec<String> =
             Page::parse(&text).links.iter().filter_map(|link| target("", link)).collect();
         let is_needed = |name: &mut String| {
             let is_used = name.starts_with("start/") || linked.contains(name) || mentions(&text, name);
-            is_used && !is_leftover(name)
+            is_used && !is_leftover(name) && !withheld.contains(name)
         };
         for name in unused.extract_if(.., is_needed).collect::<Vec<_>>() {
             let path = path_of(&name);

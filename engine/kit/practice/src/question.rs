@@ -52,7 +52,8 @@ pub struct Miss {
 pub fn handout(course: &dyn Files, folder: &str, place: Place) -> Result<MemoryFiles, Vec<Diagnostic>> {
     let (lab, drill) = (load_lab(course, folder)?, drill_files(course, folder)?);
     let MemoryFiles(mut files) = files_below(drill.as_ref().map_or(course, |drill| drill), folder);
-    files.retain(|path, _| !is_of_solutions(path) && path != LabLock::FILE);
+    let withheld = lab.scripts_of_checks();
+    files.retain(|path, _| !is_of_solutions(path) && path != LabLock::FILE && !withheld.contains(path));
     for (language, page) in &lab.readme {
         files.insert(
             language.markdown_file("README"),

@@ -23,6 +23,6 @@ pub use step_effects::StepEffects;
 pub use step_verb::RequestTarget;
 pub use verbs::{
     Apply, DISRUPTIONS, Delete, EtcdRequest, Etcdctl, ExecStep, Heal, InputStep, Kubectl, Manifest,
-    NodeCommand, ProgramStep, Raft, Request, RequestMethod, RequestPatch, SessionPart, SourceEdit, Start,
-    Step, Stop, Wait, documents, with_tasks,
+    NodeCommand, ProgramStep, Raft, Request, RequestMethod, RequestPatch, Script, SessionPart, SourceEdit,
+    Start, Step, Stop, Wait, documents, last_line, with_tasks,
 };

@@ -19,6 +19,7 @@ mod pod_or_node;
 pub(crate) mod reach;
 pub(crate) mod requests;
 pub(crate) mod resource;
+mod script;
 pub(crate) mod selection;
 mod text_match;
 pub(crate) mod trace;

@@ -19,7 +19,7 @@ impl Lab {
     /// Leaves the lab in the shape of its file, so that the loader can point at its mistakes.
     pub(super) fn with_defaults(mut self) -> Lab {
         if self.api_version == ApiVersion::V1 {
-            let allowed = Step::VERBS.iter().filter(|verb| !DISRUPTIONS.contains(verb));
+            let allowed = Step::VERBS.iter().filter(|verb| !DISRUPTIONS.contains(verb) && **verb != "script");
             let allowed = allowed.filter(|verb| !self.submission.forbids(verb));
             self.submission.allow = allowed.map(|verb| (*verb).to_owned()).collect();
             if self.cluster.programs.is_empty() {

@@ -12,6 +12,7 @@ use super::program_edits::{self, Originals};
 use super::programs::read_source;
 use super::reader::LoadedFile;
 use super::scalars::{check_pointers, step_lists};
+use super::scripts;
 use crate::source::{Files, join, read_within};
 
 /// Returns the document with the content of all files, and the problems found in the files. Without `originals`, a
@@ -24,7 +25,7 @@ pub(super) fn embed_files<T>(
 ) -> (Value, Vec<Diagnostic>) {
     let document = &loaded.document;
     let mut value = loaded.value.clone();
-    let mut problems = Vec::new();
+    let mut problems = scripts::embed(files, folder, document, &mut value);
     let mut objects = 0;
     for pointer in check_pointers(&value).iter().map(|check| format!("{check}/matches")) {
         if let Some(manifest) = value.pointer_mut(&pointer) {
@@ -52,7 +53,7 @@ pub(super) fn embed_files<T>(
                     )),
                 }
             }
-            for verb in Step::VERBS {
+            for verb in Step::VERBS.iter().filter(|verb| **verb != "script") {
                 let pointer = format!("{list}/{index}/{verb}");
                 if let Some(value) = step.get_mut(verb).filter(|value| is_manifest(value)) {
                     objects += embed_file(files, folder, document, &pointer, value, &mut problems);

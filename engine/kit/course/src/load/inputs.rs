@@ -10,6 +10,7 @@ use labkit_steps::{Apply, Manifest, Step, documents};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
+use super::fill_in_check;
 use crate::variants::{Variant, draw_inputs, template_values, uses_variant};
 
 const DEFINITION: &str = "CustomResourceDefinition";
@@ -91,7 +92,7 @@ impl WrittenTrial {
         let mut written = self.check.clone();
         let inputs = self.inputs_of(case);
         substitute(&mut written, &template_values(&inputs), Pass::First);
-        substitute(&mut written, &template_values(&self.variants), Pass::Only);
+        fill_in_check(&mut written, &template_values(&self.variants));
         let mut check: Check =
             serde_json::from_value(written.clone()).expect("the loader has validated every input");
         check.add_titles(&written);

@@ -20,6 +20,7 @@ mod reader;
 mod readme;
 mod references;
 mod scalars;
+mod scripts;
 mod submissions;
 mod task_references;
 
@@ -562,8 +563,32 @@ fn with_variants(document: &Value, values: &BTreeMap<String, Value>) -> Value {
             ("tasks", Value::Array(tasks)) => {
                 tasks.iter_mut().for_each(|task| *task = with_variants(task, values))
             }
+            ("checks", Value::Array(checks)) => {
+                checks.iter_mut().for_each(|check| fill_in_check(check, &templates))
+            }
             (_, field) => template::substitute(field, &templates, Pass::Only),
         }
     }
     value
+}
+
+/// Fills variant values into a check. Its steps keep their escapes, because their expressions are evaluated when they run.
+fn fill_in_check(check: &mut Value, templates: &BTreeMap<String, Value>) {
+    const STEPS: [&str; 3] = ["/when", "/trial/setup", "/trial/steps"];
+    const PARTS: [&str; 2] = ["/all", "/any"];
+    let lists = STEPS.into_iter().chain(PARTS);
+    let taken = Vec::from_iter(lists.filter_map(|list| Some((list, check.pointer_mut(list)?.take()))));
+    template::substitute(check, templates, Pass::Only);
+    for (list, mut entries) in taken {
+        for entry in entries.as_array_mut().into_iter().flatten() {
+            if PARTS.contains(&list) {
+                fill_in_check(entry, templates);
+            } else {
+                // A step that loads a program has no expressions.
+                let pass = if entry.get("program").is_some() { Pass::Only } else { Pass::First };
+                template::substitute(entry, templates, pass);
+            }
+        }
+        *check.pointer_mut(list).expect("the list was taken from there") = entries;
+    }
 }

@@ -384,7 +384,10 @@ fn validate_submission_step(validator: &mut Validator<'_>, at: &str, step: &Step
     let (verb, _) = step.verb();
     let allowed = lab.submission.allow.iter().map(String::as_str);
     let allowed: Vec<&str> = allowed.filter(|verb| *verb != ANSWER).chain([ANSWER]).collect();
-    if lab.submission.forbids(verb) || !step.is_allowed(&allowed) {
+    if step.script.is_some() {
+        let message = text!("a submission cannot use the step `script`; use `node` or `kubectl`");
+        validator.problems.push(validator.document.problem(&format!("{at}/{verb}"), Part::Key, message));
+    } else if lab.submission.forbids(verb) || !step.is_allowed(&allowed) {
         let allowed = list_of(allowed);
         let message = text!("this lab does not allow `{verb}` in a submission; it allows {allowed}");
         validator.problems.push(validator.document.problem(&format!("{at}/{verb}"), Part::Key, message));

@@ -45,6 +45,11 @@ fn read_patterns(check: &mut Value, spellings: &Value, outer: Option<&'static Gr
             read_fields_as_kubectl(kind, fields, &spellings[verb][field]);
         }
     }
+    for (wanted, spellings) in items(check, spellings, "/file/manifests") {
+        if let Some(fields) = wanted.get_mut("fields") {
+            read_manifest_as_kubectl(fields, &spellings["fields"]);
+        }
+    }
     for verb in ["runs", "pods"] {
         if let Some(traits) = check.get_mut(verb) {
             read_pod_traits(traits, &spellings[verb]);

@@ -2,7 +2,7 @@
 
 use labkit_checks::{Check, Ground, Input, MAY_CHANGE, Task, Timing, TrialCheck};
 use labkit_notation::document::{Part, list_of};
-use labkit_run::Validator;
+use labkit_run::{Validator, exclusive_fields};
 use labkit_text::text;
 
 use super::references::{validate_steps, validate_unique};
@@ -140,7 +140,7 @@ fn validate_check(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &
     ];
     let set: Vec<&str> = timings.iter().filter(|(_, set)| *set).map(|(name, _)| *name).collect();
     if set.len() > 1 {
-        let set = list_of(set);
+        let set = list_of(set.iter().copied());
         validator.report(at, text!("{set} are mutually exclusive"));
     }
     let is_about_moments = matches!(check.timing(), Timing::Never(_) | Timing::Throughout | Timing::Sometime);
@@ -149,6 +149,9 @@ fn validate_check(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &
             &format!("{at}/atRest"),
             text!("`atRest` cannot be used with `answer`, `trial`, `never`, `sometime` or `throughout`"),
         );
+    }
+    if let Some(timing) = set.first().filter(|_| check.script.is_some()) {
+        validator.report(&format!("{at}/{timing}"), exclusive_fields("script", timing));
     }
     if let Some(during) = &check.during {
         during.validate(&format!("{at}/while"), validator);
@@ -204,5 +207,6 @@ fn validate_when(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &L
 }
 
 fn has_tried_part(check: &Check) -> bool {
-    check.parts().iter().any(|part| part.trial.is_some() || !part.when.is_empty() || has_tried_part(part))
+    let is_tried = |part: &Check| part.trial.is_some() || part.script.is_some() || !part.when.is_empty();
+    check.parts().iter().any(|part| is_tried(part) || has_tried_part(part))
 }

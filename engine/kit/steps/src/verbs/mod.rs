@@ -22,6 +22,7 @@ mod raft;
 mod replace;
 mod request;
 mod scale;
+mod script;
 mod start;
 mod stop;
 mod versions;
@@ -62,6 +63,7 @@ pub use program::{ProgramStep, SourceEdit};
 pub use raft::Raft;
 pub use request::{Request, RequestMethod, RequestPatch};
 pub use scale::Scale;
+pub use script::{Script, last_line};
 pub use start::Start;
 pub use stop::Stop;
 pub use wait::Wait;
@@ -128,6 +130,8 @@ verbs! {
         "etcdctl" etcdctl: etcdctl::Etcdctl,
         /// Runs a command on a node, like `labkit node`. `labkit submit` writes these steps.
         "node" node: node::NodeCommand,
+        /// Runs a shell script from the lab's folder, with the variants in its environment. A submission cannot use it.
+        "script" script: Script,
         /// Starts a program, or replaces its running version, like `labkit load`.
         "program" program: ProgramStep,
         /// Injects a fault.
@@ -237,7 +241,7 @@ impl Step {
     pub fn is_allowed<T: AsRef<str>>(&self, allowed: &[T]) -> bool {
         let allowed: Vec<&str> = allowed.iter().map(AsRef::as_ref).collect();
         let (name, verb) = self.verb();
-        allowed.contains(&name) || verb.is_equivalent_to(&allowed)
+        self.script.is_none() && (allowed.contains(&name) || verb.is_equivalent_to(&allowed))
     }
 }
 

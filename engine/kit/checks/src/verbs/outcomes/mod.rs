@@ -6,11 +6,13 @@ mod amount;
 mod can_only;
 mod components;
 mod containers;
+mod file;
 mod gone;
 mod has;
 mod pod_traits;
 mod pods;
 mod references;
+mod release;
 mod runs;
 mod stored;
 
@@ -18,9 +20,11 @@ use labkit_notation::duration::LabDuration;
 
 pub use can_only::CanOnly;
 pub use components::{Down, Up};
+pub use file::FileCheck;
 pub use gone::Gone;
 pub use has::{Has, Matches};
 pub use pods::Pods;
+pub use release::ReleaseCheck;
 pub use runs::Runs;
 
 /// Enough for a rollout of a few pods, or for a pod's default grace period.
