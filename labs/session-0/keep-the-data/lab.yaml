@@ -27,7 +27,7 @@ tasks:
         points: 1
         all: &has-the-file
           - runs: {of: pod/notes, mounts: {/data: pvc/notes}}
-          - exec: {in: pod/notes, command: cat /data/todo}
+          - file: {in: pod/notes, path: /data/todo}
   - id: replace
     checks:
       - id: new

@@ -166,16 +166,16 @@ tasks:
       - id: installed
         points: 3
         all:
-          - has: "secrets -l owner=helm,name=web,status=deployed"
+          - release: {name: web, chart: nginx, version: 1.0.0, values: {replicaCount: 2}}
           - runs: {of: deployment/web-nginx, image: "nginx:1.27.0", pods: 2}
   - id: upgrade
     checks:
       - id: upgraded
         points: 3
-        all: &upgraded
-          - has: {of: deployment/web-nginx, fields: {metadata: {labels: {helm.sh/chart: nginx-1.1.0}}}}
-          - runs: {of: deployment/web-nginx, image: "nginx:1.28.0", pods: 2}
-          - has: {of: service/web-nginx, fields: {spec: {type: NodePort}}}
+        all:
+          - release: {name: web, version: 1.1.0, values: {replicaCount: 2, service: {type: NodePort}}}
+          - &pods {runs: {of: deployment/web-nginx, image: "nginx:1.28.0", pods: 2}}
+          - &service {has: {of: service/web-nginx, fields: {spec: {type: NodePort}}}}
   - id: rollback
     checks:
       - id: broken
@@ -184,23 +184,17 @@ tasks:
       - id: back
         points: 1
         after: [broken]
-        all: *upgraded
+        all: [*pods, *service]
       - id: recorded
         points: 2
         after: [back]
-        trial:
-          does: {en: We asked Helm for the manifest of the release., ko: Helm에서 릴리스의 매니페스트를 조회해 보았습니다.}
-          steps:
-            - node: {name: controlplane, command: ["helm get manifest web > /tmp/manifest"]}
-          checks:
-            - title: {en: "The manifest has the image nginx:1.28.0", ko: "매니페스트의 이미지가 nginx:1.28.0이다"}
-              exec: {in: node/controlplane, command: "grep image: /tmp/manifest", output: {contains: "nginx:1.28.0"}}
+        release: {name: web, version: 1.1.0, values: {replicaCount: 2, service: {type: NodePort}, image: {tag: {$oneOf: ["", "1.28.0"]}}}}
   - id: operator
     checks:
       - id: runs
         points: 2
         all:
-          - has: "secrets -n operators -l owner=helm,name=boards,status=deployed"
+          - release: {name: boards, namespace: operators, chart: board-operator}
           - has: crd/boards.cafe.example.com
           - runs: deployment/boards -n operators
       - id: board
@@ -236,10 +230,7 @@ tasks:
       - id: recorded
         points: 2
         after: [restored]
-        trial:
-          does: {en: We asked Helm for the values of the release., ko: Helm에서 릴리스의 값을 조회해 보았습니다.}
-          steps:
-            - node: {name: controlplane, command: ["helm get values guests -n ${namespace} > /tmp/values"]}
-          checks:
-            - title: {en: "They have the earlier settings, and three replicas", ko: 예전 설정과 레플리카 세 개가 들어 있다}
-              exec: {in: node/controlplane, command: cat /tmp/values, output: {matches: "(?s)${greeting}.*enabled: false.*replicaCount: \"?3"}}
+        release:
+          name: guests
+          namespace: ${namespace}
+          values: {greeting: {$contains: "${greeting}"}, redis: {enabled: false}, replicaCount: 3}

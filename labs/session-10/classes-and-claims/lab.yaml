@@ -33,7 +33,7 @@ tasks:
         points: 2
         all: &has-the-file
           - runs: {of: deployment/orders, mounts: {/data: pvc/orders}}
-          - exec: {in: deployment/orders, command: cat /data/today}
+          - file: {in: deployment/orders, path: /data/today}
   - id: access
     checks:
       - id: alone

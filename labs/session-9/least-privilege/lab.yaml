@@ -36,7 +36,7 @@ tasks:
         after: [stored]
         all:
           - runs: {of: deployment/till, image: cafe/till, uses: secret/payment}
-          - exec: {in: deployment/till, command: cat /etc/payment/key, output: {equals: mocha-4711}}
+          - file: {in: deployment/till, path: /etc/payment/key, text: {equals: mocha-4711}}
           - exec: {in: deployment/till, command: printenv PAYMENT_KEY, exitCode: 1}
       - id: password
         points: 1
@@ -58,7 +58,10 @@ tasks:
     checks:
       - id: quota
         points: 1
-        has: {of: resourcequota/budget, fields: {spec: {hard: {requests.memory: 256Mi}, scopes: null, scopeSelector: null}}}
+        # In a quota, `memory` means the same as `requests.memory`.
+        any:
+          - has: {of: resourcequota/budget, fields: {spec: {hard: {requests.memory: 256Mi}, scopes: null, scopeSelector: null}}}
+          - has: {of: resourcequota/budget, fields: {spec: {hard: {memory: 256Mi}, scopes: null, scopeSelector: null}}}
       - id: defaults
         points: 2
         has:
@@ -100,4 +103,9 @@ tasks:
       - id: runs
         points: 4
         after: [admitted]
-        runs: {of: deployment/receipts -n counter, pods: 2, uses: secret/printer, env: {TOKEN: paper-0815}, container: {command: null, args: null}}
+        runs:
+          of: deployment/receipts -n counter
+          pods: 2
+          uses: secret/printer
+          env: {TOKEN: paper-0815}
+          container: {command: null, args: null, resources: {requests: {memory: {$atLeast: 64Mi}}}}

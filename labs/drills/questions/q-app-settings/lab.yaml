@@ -45,4 +45,4 @@ tasks:
         points: 2
         all:
           - runs: {of: "deployment/${app} -n ${ns}", uses: "secret/access -n ${ns}"}
-          - exec: {in: "deployment/${app} -n ${ns}", command: "cat /etc/${app}/api.key", output: {equals: "${token}"}}
+          - file: {in: "deployment/${app} -n ${ns}", path: "/etc/${app}/api.key", text: {equals: "${token}"}}

@@ -43,6 +43,10 @@ tasks:
       - id: renewed
         title: {en: The certificate is renewed, ko: 인증서를 갱신했다}
         points: 3
+        says:
+          - en: A certificate in /etc/kubernetes/pki is missing, or expires within 300 days.
+            ko: /etc/kubernetes/pki의 인증서 중에 없어졌거나 300일 안에 만료되는 것이 있습니다.
+        # The finding of `file` would name the certificate, which is the answer to the first question.
         exec:
           in: node/controlplane
           command: |
@@ -61,3 +65,6 @@ tasks:
             cd /var/backups/pki
             for file in *.crt etcd/*.crt; do diff $file /etc/kubernetes/pki/$file > /dev/null || echo $file; done | wc -l
           output: {equals: "1"}
+        says:
+          - en: "${output} certificates in /etc/kubernetes/pki have changed, instead of one."
+            ko: "/etc/kubernetes/pki의 인증서가 하나가 아니라 ${output}개 바뀌었습니다."

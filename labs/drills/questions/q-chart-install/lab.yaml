@@ -30,16 +30,18 @@ tasks:
         title: {en: The release runs the required version of the chart, ko: 릴리스가 요구한 버전의 차트로 실행된다}
         points: 3
         all:
-          - has: secrets -n ${ns} -l owner=helm,name=${release},status=deployed
-          - has: {of: &deployment "deployments -n ${ns} -l app.kubernetes.io/instance=${release}", fields: {metadata: {labels: {helm.sh/chart: nginx-1.0.0}}}}
+          - release: {name: "${release}", namespace: "${ns}", chart: nginx, version: 1.0.0}
           - runs: &pods pods -n ${ns} -l app.kubernetes.io/instance=${release}
       - id: pods
         title: {en: It has the required pods, ko: 요구한 대로 Pod가 실행된다}
         points: 2
         all:
-          - has: {of: *deployment, fields: {spec: {replicas: "${replicas}"}}}
+          - release: {name: "${release}", namespace: "${ns}", values: {replicaCount: "${replicas}", resources: {requests: {memory: "${memory}Mi"}}}}
+          - has: {of: "deployments -n ${ns} -l app.kubernetes.io/instance=${release}", fields: {spec: {replicas: "${replicas}"}}}
           - runs: {of: *pods, container: {resources: {requests: {memory: "${memory}Mi"}}}}
       - id: port
         title: {en: Its Service has the required port, ko: Service의 포트가 맞다}
         points: 1
-        has: {of: "services -n ${ns} -l app.kubernetes.io/instance=${release}", fields: {spec: {ports: [{port: "${port}"}]}}}
+        all:
+          - release: {name: "${release}", namespace: "${ns}", values: {service: {port: "${port}"}}}
+          - has: {of: "services -n ${ns} -l app.kubernetes.io/instance=${release}", fields: {spec: {ports: [{port: "${port}"}]}}}

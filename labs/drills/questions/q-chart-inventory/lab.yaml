@@ -45,7 +45,7 @@ tasks:
         title: {en: Only the release of the old chart is uninstalled, ko: 예전 차트의 릴리스만 제거되었다}
         points: 3
         all:
-          - gone: secrets -n ${ns} -l owner=helm,name=${old},status=deployed
+          - release: {name: "${old}", namespace: "${ns}", absent: true}
           - gone: deployment/${old}-nginx -n ${ns}
           - gone: service/${old}-nginx -n ${ns}
           - has: deployment/${old}-nginx -n ${other}

@@ -34,20 +34,19 @@ tasks:
         title: {en: "The first file has all objects, with the definition", ko: 첫 번째 파일에 정의를 포함한 모든 오브젝트가 있다}
         points: 3
         after: [uninstalled]
-        exec:
+        file:
           in: node/controlplane
-          command: |
-            for line in 'kind: CustomResourceDefinition' 'kind: ServiceAccount' 'kind: Role' 'kind: RoleBinding' 'name: ${release}' 'namespace: ${ns}'; do
-              grep -q "$line$" /root/first-cluster.yaml || exit 1
-            done
+          path: /root/first-cluster.yaml
+          manifests:
+            - fields: {kind: CustomResourceDefinition}
+            - &account {fields: {kind: ServiceAccount, metadata: {name: "${release}"}}}
+            - &role {fields: {kind: Role}}
+            - &binding {fields: {kind: RoleBinding, subjects: [{namespace: "${ns}"}]}}
       - id: without
         title: {en: The second file has all objects but the definition, ko: 두 번째 파일에 정의를 뺀 모든 오브젝트가 있다}
         points: 3
         after: [uninstalled]
-        exec:
+        file:
           in: node/controlplane
-          command: |
-            for line in 'kind: ServiceAccount' 'kind: Role' 'kind: RoleBinding' 'name: ${release}' 'namespace: ${ns}'; do
-              grep -q "$line$" /root/second-cluster.yaml || exit 1
-            done
-            ! grep -q 'kind: CustomResourceDefinition' /root/second-cluster.yaml
+          path: /root/second-cluster.yaml
+          manifests: [*account, *role, *binding, {fields: {kind: CustomResourceDefinition}, count: 0}]

@@ -42,20 +42,20 @@ tasks:
         title: {en: The first release runs the new chart, ko: 첫 번째 릴리스가 새 차트로 실행된다}
         points: 1
         all:
-          - has: secrets -n ${ns} -l owner=helm,name=${first},status=deployed
-          - has: {of: "deployment/${first}-nginx -n ${ns}", fields: {metadata: {labels: {helm.sh/chart: nginx-1.1.0}}}}
+          - release: {name: "${first}", namespace: "${ns}", chart: nginx, version: 1.1.0}
           - runs: deployment/${first}-nginx -n ${ns}
       - id: values
         title: {en: "It has its old values, and the new number of replicas", ko: 기존 값이 유지되고 레플리카 수만 바뀌었다}
         points: 2
         after: [upgraded]
         all:
+          - release: {name: "${first}", namespace: "${ns}", values: {replicaCount: 3, service: {port: "${port}"}}}
           - runs: {of: "deployment/${first}-nginx -n ${ns}", pods: 3}
           - has: {of: "service/${first}-nginx -n ${ns}", fields: {spec: {ports: [{port: "${port}"}]}}}
       - id: returned
         title: {en: The second release is back at its last revision with Redis, ko: 두 번째 릴리스가 Redis가 있던 마지막 리비전으로 돌아갔다}
         points: 3
         all:
-          - has: secrets -n ${ns} -l owner=helm,name=${second},status=deployed,version!=4
+          - release: {name: "${second}", namespace: "${ns}", values: {greeting: "Gate ${gate}${good}", redis: {enabled: true}}}
           - has: {of: "configmap/${second}-page -n ${ns}", fields: {data: {index.html: {$contains: "Gate ${gate}${good}"}}}}
           - runs: deployment/${second}-redis -n ${ns}

@@ -77,7 +77,7 @@ tasks:
         all:
           - hide: wanted
             runs: {of: "deployment/${app} -n ${ns}", mounts: {/data: "pvc/${app}-data -n ${ns}"}}
-          - exec: {in: "deployment/${app} -n ${ns}", command: cat /data/index, output: {equals: "${entries} entries"}}
+          - file: {in: "deployment/${app} -n ${ns}", path: /data/index, text: {equals: "${entries} entries"}}
       - id: others
         title: {en: The volumes of the other namespaces are still released, ko: 다른 네임스페이스의 볼륨은 여전히 Released 상태이다}
         points: 1

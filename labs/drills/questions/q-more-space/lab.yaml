@@ -62,5 +62,5 @@ tasks:
         points: 2
         after: [grown]
         all:
-          - exec: {in: "deployment/${app} -n ${ns}", command: cat /data/index, output: {equals: 4 entries}}
+          - file: {in: "deployment/${app} -n ${ns}", path: /data/index, text: {equals: 4 entries}}
           - has: {of: "pvc/${other} -n ${ns}", fields: {metadata: {deletionTimestamp: null}, spec: {resources: {requests: {storage: 1Gi}}}}}

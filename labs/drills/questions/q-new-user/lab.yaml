@@ -39,23 +39,14 @@ tasks:
         after: [issued]
         # Waived in lab.lock: work of release 0.2.0 is replayed with another authority, so a certificate from the workstation
         # would not verify.
-        exec:
+        file:
           in: node/controlplane
-          command: openssl verify -CAfile /etc/kubernetes/pki/ca.crt /root/${user}.crt && openssl x509 -in /root/${user}.crt -noout -subject
-          output: {contains: "CN=${user}-${number}"}
+          path: /root/${user}.crt
+          certificate: {commonName: "${user}-${number}", signedBy: /etc/kubernetes/pki/ca.crt}
       - id: lifetime
         title: {en: It is valid for the required time, ko: 유효 기간이 맞다}
         points: 1
-        exec:
-          in: node/controlplane
-          command: |
-            set -e
-            openssl x509 -in /root/${user}.crt -noout
-            read_date() { date +%s -d "$(openssl x509 -in /root/${user}.crt -noout $1 | cut -d= -f2)"; }
-            start=$(read_date -startdate)
-            end=$(read_date -enddate)
-            echo "valid for $((end - start)) seconds"
-          output: {contains: "valid for ${seconds} seconds"}
+        file: {in: node/controlplane, path: "/root/${user}.crt", certificate: {lifetimeSeconds: "${seconds}"}}
       - id: access
         title: {en: The user can view only that namespace, ko: 사용자가 그 네임스페이스만 조회할 수 있다}
         points: 2

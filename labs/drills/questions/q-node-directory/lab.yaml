@@ -45,4 +45,4 @@ tasks:
         points: 2
         all:
           - runs: {of: "pod/viewer -n ${ns}", image: "nginx:1.27", mounts: {/data: "pvc/${name} -n ${ns}"}}
-          - exec: {in: "pod/viewer -n ${ns}", command: cat /data/index.txt, output: {equals: "edition ${edition}"}}
+          - file: {in: "pod/viewer -n ${ns}", path: /data/index.txt, text: {equals: "edition ${edition}"}}

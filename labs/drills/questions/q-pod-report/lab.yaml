@@ -51,7 +51,15 @@ tasks:
           in: node/controlplane
           command: |
             expected=$(for n in $(seq $((3 - ${shift})) 3 9); do echo unit-${first}$n; done)
-            test "$(grep -o 'unit-[0-9]*' /root/pods.txt | sort)" = "$expected"
+            found=$(grep -o 'unit-[0-9]*' /root/pods.txt | sort)
+            echo $found
+            test "$found" = "$expected"
+        says:
+          - when: output == ''
+            en: /root/pods.txt on controlplane is missing, or names no pod.
+            ko: controlplane에 /root/pods.txt가 없거나, 파일에 Pod 이름이 없습니다.
+          - en: /root/pods.txt lacks a pod of the account, or names another pod, or one twice.
+            ko: /root/pods.txt에 그 어카운트의 Pod가 빠졌거나, 다른 Pod나 중복된 Pod가 있습니다.
       - id: lines
         title: {en: Its lines have the required form and order, ko: 줄의 형식과 순서가 맞다}
         points: 2
@@ -60,7 +68,11 @@ tasks:
           in: node/controlplane
           command: |
             expected=$(for n in $(seq $((3 - ${shift})) 3 9); do echo unit-${first}$n nginx:1.2$((5 + n / 4)); done)
+            cat /root/pods.txt
             test "$(awk 'NF {$1 = $1; print}' /root/pods.txt)" = "$expected"
+        says:
+          - en: Each line of /root/pods.txt must have only a pod's name and its image, sorted by name and without a header.
+            ko: /root/pods.txt의 각 줄에는 Pod의 이름과 이미지만 있어야 하며, 머리글 없이 이름순이어야 합니다.
       - id: largest
         title: {en: The pod with the largest memory request, ko: 메모리 요청량이 가장 큰 Pod}
         points: 2

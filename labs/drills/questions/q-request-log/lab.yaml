@@ -62,14 +62,25 @@ tasks:
         exec:
           in: node/controlplane
           command: |
+            test -f /root/failed.log || exit 1
             for n in $(seq ${step} ${step} 80); do
-              grep -q "request=$((${first} + n)) status=${status} bytes=$((500 + n % 7))" /root/failed.log || exit 1
-            done
+              grep -q "request=$((${first} + n)) status=${status} bytes=$((500 + n % 7))" /root/failed.log || echo $n
+            done | wc -l
+          output: {equals: "0"}
+        says:
+          - when: output == ''
+            en: There is no file /root/failed.log on controlplane.
+            ko: controlplane에 /root/failed.log 파일이 없습니다.
+          - en: "Lines with that status that are missing or incomplete in /root/failed.log: ${output}."
+            ko: "그 상태 코드의 줄 중 /root/failed.log에 없거나 일부만 있는 줄: ${output}개"
       - id: only
         title: {en: It has no other lines, ko: 다른 줄은 없다}
         points: 2
         after: [complete]
-        exec: {in: node/controlplane, command: "grep -v status=${status} /root/failed.log | grep -c .", exitCode: 1}
+        exec: {in: node/controlplane, command: "grep -v status=${status} /root/failed.log | grep . | head -n 1", output: {equals: ""}}
+        says:
+          - en: "/root/failed.log also has this line: ${output}"
+            ko: "/root/failed.log에 다음 줄도 있습니다: ${output}"
       - id: account
         title: {en: The locked account, ko: 잠긴 계정}
         points: 2

@@ -35,4 +35,4 @@ tasks:
         after: [added]
         all:
           - runs: {of: "deployment/${app} -n ${ns}", fields: {spec: {volumes: [{emptyDir: {$not: null}}]}}}
-          - exec: {in: "deployment/${app} -n ${ns} -c nginx", command: cat /usr/share/nginx/html/index.html, output: {equals: "${word}"}}
+          - file: {in: "deployment/${app} -n ${ns} -c nginx", path: /usr/share/nginx/html/index.html, text: {equals: "${word}"}}

@@ -56,11 +56,11 @@ tasks:
                 - |
                   kubectl config view --kubeconfig=/root/team.conf --context=daily --minify \
                     -o jsonpath='{.contexts[0].context.cluster} {.contexts[0].context.user} {.contexts[0].context.namespace}' > /tmp/context
-        exec: {in: node/controlplane, command: cat /tmp/context, output: {equals: "${site} login-${user} ${ns}"}}
+        file: {in: node/controlplane, path: /tmp/context, text: {equals: "${site} login-${user} ${ns}"}}
       - id: current
         title: {en: It is the file's current context, ko: 파일의 현재 컨텍스트이다}
         points: 1
-        exec: {in: node/controlplane, command: cat /root/team.conf, output: {matches: '^current-context: *["'']?daily\b'}}
+        file: {in: node/controlplane, path: /root/team.conf, text: {matches: '^current-context: *["'']?daily\b'}}
         says:
           - en: The current context of /root/team.conf is not daily.
             ko: /root/team.conf의 현재 컨텍스트가 daily가 아닙니다.

@@ -36,9 +36,13 @@ tasks:
         points: 2
         can: {as: *account, verb: "list,watch", resource: pods, namespace: "${other}"}
       - id: nothing-else
-        title: {en: It has no other permissions, ko: 다른 권한은 없다}
+        title: {en: No other permissions are granted, ko: 그 밖의 권한은 부여하지 않았다}
         points: 1
         after: [cluster]
-        canOnly:
-          as: *account
-          rules: [{verb: list, resource: "${resource}"}, {verb: "list,watch", resource: pods, namespace: "${other}"}]
+        all:
+          - canOnly:
+              as: *account
+              rules: [{verb: list, resource: "${resource}"}, {verb: "list,watch", resource: pods, namespace: "${other}"}]
+          # A binding to a group would include the other accounts of the namespace.
+          - can: {as: &default "system:serviceaccount:${ns}:default", verb: list, resource: "${resource}", is: false}
+          - can: {as: *default, verb: "list,watch", resource: pods, namespace: "${other}", is: false}

@@ -33,7 +33,7 @@ steps:
     apply:
       manifest:
         - {apiVersion: v1, kind: LimitRange, metadata: {name: defaults}, spec: {limits: [{type: Container, defaultRequest: {memory: 64Mi}, default: {memory: 128Mi}}]}}
-        - {apiVersion: v1, kind: ResourceQuota, metadata: {name: budget}, spec: {hard: {requests.memory: 0.25Gi}}}
+        - {apiVersion: v1, kind: ResourceQuota, metadata: {name: budget}, spec: {hard: {memory: 0.25Gi}}}
   - kubectl: run report --image=nginx:1.27
   - task: your-turn
     patch:
