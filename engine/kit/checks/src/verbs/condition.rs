@@ -120,7 +120,9 @@ impl ConditionCheck {
             });
         }
         if condition.is_some_and(|condition| is_outdated(object, condition)) {
-            facts = vec![Fact::new("", text!("a change that its controller has not seen yet"))];
+            let wanted = facts[0].label.map(|label| format!("{label}: {}", self.status.name()));
+            facts =
+                vec![Fact::new("", text!("a change that its controller has not seen yet")).wanting(wanted)];
         }
         let name = ObjectRef::of(object);
         let finding = Finding::about(name.to_string(), facts).with_command(name.kubectl("describe"));

@@ -20,6 +20,9 @@ use super::containers::{forms, mounts, shared_paths};
 use super::references::{CLAIM, CONFIG_MAP, Reference, SECRET, secret};
 use super::stored::StoredPod;
 
+/// Where admission mounts the token of the service account in every container.
+const TOKEN_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
+
 /// Adds the fields of [`PodTraits`] to a struct. With `flatten`, serde could not refuse unknown fields.
 macro_rules! with_pod_traits {
     ($(#[$attribute:meta])* pub struct $Name:ident { $($fields:tt)* }) => {
@@ -145,7 +148,8 @@ impl PodTraits<'_> {
         if let Some(wanted) = self.shares
             && !shared().any(|path| path == wanted.trim_end_matches('/'))
         {
-            facts.push(Fact::new(text!("volume shared at"), listed(shared())).wanting(Datum::plain(wanted)));
+            let own = shared().filter(|path| *path != TOKEN_PATH);
+            facts.push(Fact::new(text!("volume shared at"), listed(own)).wanting(Datum::plain(wanted)));
         }
         facts.extend(self.mounts.iter().filter_map(|(path, object)| self.mount_fact(spec, path, object)));
         facts
