@@ -65,11 +65,17 @@ fn steps_can_impersonate_users_and_checks_see_their_permissions_and_requests() {
     let expected = [&*refusal("create", ""), "configmap/a created", &*refusal("delete", "\"a\" ")];
     assert_eq!(printed[printed.len() - 3..], expected);
     assert_eq!(failed(&report), ["wrong", "some", "somebody"], "{:#?}", report.checks().collect::<Vec<_>>());
-    assert_eq!(report.checks().find(|(_, check)| check.id == "some").unwrap().1.actual, "bob may list pods");
+    assert_eq!(
+        report.checks().find(|(_, check)| check.id == "some").unwrap().1.actual,
+        "user bob: list pods: allowed (wanted forbidden)"
+    );
     let wrong = report.checks().find(|(_, check)| check.id == "wrong").unwrap().1;
     assert_eq!(
         (&*wrong.expected, &*wrong.actual),
-        ("bob may delete deployments.apps", "bob may not delete deployments.apps")
+        (
+            "user bob: delete deployments.apps: allowed",
+            "user bob: delete deployments.apps: forbidden (wanted allowed)"
+        )
     );
 }
 
@@ -183,5 +189,6 @@ fn except_finds_every_other_name_that_a_role_allows() {
       - {id: cluster, title: {en: C, ko: 클}, points: 1, can: {as: bob, verb: get, resource: configmaps, except: [a], is: false}}";
     let report = grade_solution(CLUSTER, setup, tasks, "\n  - wait: 1s");
     assert_eq!(failed(&report), ["role", "cluster"]);
-    assert!(report.to_markdown(labkit_text::Language::En).contains("bob may get configmaps b"));
+    let markdown = report.to_markdown(labkit_text::Language::En);
+    assert!(markdown.contains("| user bob | get configmaps b | allowed | forbidden |"), "{markdown}");
 }

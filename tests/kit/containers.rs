@@ -65,7 +65,11 @@ fn logs_are_read_from_running_and_ended_containers() {
         &[
             ("logs: {of: {pod: job}, output: {equals: done}}", true, "done"),
             ("eventually: 20s, logs: {of: {pod: client}, output: {matches: '^late$'}}", true, "late"),
-            ("logs: {of: {pod: client}, output: {excludes: start}}", false, r#"contains "started""#),
+            (
+                "logs: {of: {pod: client}, output: {excludes: start}}",
+                false,
+                r#"log: "started" (wanted a text without "start")"#,
+            ),
             ("logs: {of: {labelSelector: app=echo}, output: {contains: port 8080}}", true, "Started"),
             (
                 "logs: {of: {pod: client}, previous: true, output: {excludes: x}}",
@@ -73,7 +77,11 @@ fn logs_are_read_from_running_and_ended_containers() {
                 "previous terminated container",
             ),
             ("logs: {of: {pod: client, container: other}, output: {excludes: x}}", false, "is not available"),
-            ("logs: {of: {pod: nobody}, output: {excludes: x}}", false, "Pod nobody is not running"),
+            (
+                "logs: {of: {pod: nobody}, output: {excludes: x}}",
+                false,
+                "pod/nobody: nothing (wanted this object)",
+            ),
         ],
     );
 }
@@ -89,42 +97,58 @@ fn reach_tries_every_endpoint_and_tells_a_blocked_connection_from_other_failures
                 (
                     "reach: {from: {pod: client}, to: 'http://echo/hostname', body: {matches: '^echo-'}}",
                     true,
-                    "200 OK",
+                    r#"response: "echo-"#,
                 ),
                 (
                     "reach: {from: {pod: client}, to: 'http://echo/hostname', body: {equals: echo-1}}",
                     false,
-                    r#"with 1 of 2 endpoints, Pod client gets the status 200 OK from http://echo/hostname; the response is "echo-2""#,
+                    r#"pod/client → http://echo/hostname: response: "echo-2" (wanted "echo-1"), endpoints with this result: 1 of 2"#,
                 ),
                 (
                     "reach: {from: {pod: client}, to: 'http://echo/hostname', body: {equals: echo-2}}",
                     false,
                     "echo-1",
                 ),
-                ("reach: {from: {pod: client}, to: 'http://echo/', server: pods -l app=echo}", true, "200"),
+                (
+                    "reach: {from: {pod: client}, to: 'http://echo/', server: pods -l app=echo}",
+                    true,
+                    r#"response: "NOW: "#,
+                ),
                 (
                     "reach: {from: {pod: client}, to: 'http://echo/', server: pod/echo-1}",
                     false,
-                    "only some requests",
+                    "answered by: other pods, too (wanted pod/echo-1)",
                 ),
                 ("reach: {from: {pod: client}, to: 'http://echo/echo?code=503'}", false, "503"),
                 ("reach: {from: {pod: client}, to: 'http://echo/echo?code=503', code: 503}", true, "503"),
-                ("reach: {from: {labelSelector: app=echo}, to: 'localhost:8080'}", true, "can reach"),
+                (
+                    "reach: {from: {labelSelector: app=echo}, to: 'localhost:8080'}",
+                    true,
+                    "connection: accepted",
+                ),
                 (
                     "reach: {from: {pod: client}, to: 'mixed:80'}",
                     false,
-                    "1 of 2 endpoints, Pod client cannot reach mixed:80: the connection is refused",
+                    "pod/client → mixed:80: connection: refused (wanted accepted), endpoints with this result: 1 of 2",
                 ),
                 ("reach: {from: {pod: client}, to: 'db:80', blocked: true}", true, "dropped"),
                 ("reach: {from: {pod: client}, to: 'http://db'}", false, "dropped"),
-                ("reach: {from: {pod: client}, to: 'echo:80', blocked: true}", false, "can reach"),
+                (
+                    "reach: {from: {pod: client}, to: 'echo:80', blocked: true}",
+                    false,
+                    "connection: accepted (wanted dropped",
+                ),
                 (
                     "reach: {from: {pod: client}, to: 'nothing:80', blocked: true}",
                     false,
-                    "cannot be resolved",
+                    "connection: unknown host name",
                 ),
-                ("reach: {from: {pod: job}, to: 'db:80', blocked: true}", false, "not running"),
-                ("reach: {from: {node: worker1}, to: '10.96.0.1:443'}", true, "can reach"),
+                (
+                    "reach: {from: {pod: job}, to: 'db:80', blocked: true}",
+                    false,
+                    "pod/job: status: Completed (wanted Ready)",
+                ),
+                ("reach: {from: {node: worker1}, to: '10.96.0.1:443'}", true, "connection: accepted"),
                 (
                     "reach: {from: {pod: client}, to: 'https://kubernetes/healthz'}",
                     false,
@@ -152,7 +176,11 @@ fn exec_sees_files_variables_processes_and_the_network() {
                 true,
                 "Read-only file system",
             ),
-            ("exec: {in: {pod: client}, command: cat /nothing}", false, "exit code 1; it reports the error "),
+            (
+                "exec: {in: {pod: client}, command: cat /nothing}",
+                false,
+                r#"exit code of labkit's test: 1 (wanted 0), error output: "cat: can't open"#,
+            ),
             (
                 "exec: {in: {pod: client}, command: 'ps | grep -c echo.started', output: {matches: '[1-9]'}}",
                 true,
@@ -166,14 +194,14 @@ fn exec_sees_files_variables_processes_and_the_network() {
             (
                 "exec: {in: {labelSelector: app=echo}, command: hostname, output: {equals: echo-1}}",
                 false,
-                "test in Pod echo-2 is \"echo-2\"",
+                r#"pod/echo-2: output of labkit's test: "echo-2" (wanted "echo-1")"#,
             ),
             ("exec: {in: {pod: client}, command: 'while true; do :; done'}", false, "is in a loop"),
             ("exec: {in: {pod: client}, command: tail -f /settings/mode}", false, "keeps waiting"),
             (
                 "exec: {in: {node: worker1}, command: systemctl is-active kubelet}",
                 false,
-                r#"exit code 3; its output is "inactive""#,
+                r#"exit code of labkit's test: 3 (wanted 0), output of labkit's test: "inactive""#,
             ),
             (
                 "exec: {in: {node: worker2}, command: systemctl status kubelet && cat /etc/hostname}",
@@ -249,8 +277,8 @@ fn the_control_plane_is_reachable_and_its_audit_log_stays_empty() {
         " [{wait: 5s}, {node: {name: master, command: [cp /var/log/audit.log /root/before]}}]",
         " []",
         &[
-            ("reach: {from: {node: master}, to: '127.0.0.1:10259'}", true, "can reach"),
-            ("reach: {from: {node: master}, to: '127.0.0.1:2379'}", true, "can reach"),
+            ("reach: {from: {node: master}, to: '127.0.0.1:10259'}", true, "connection: accepted"),
+            ("reach: {from: {node: master}, to: '127.0.0.1:2379'}", true, "connection: accepted"),
             ("reach: {from: {node: master}, to: 'https://127.0.0.1:6443/api'}", false, "501"),
             ("reach: {from: {node: master}, to: 'https://127.0.0.1:10250/pods'}", false, "501"),
             (

@@ -39,7 +39,7 @@ fn a_report_is_available_as_markdown_junit_and_korean_text() {
     assert!(report.to_markdown(Language::En).contains("| You named the new leader | ✗ failed | 0/2 |"));
     assert!(report.to_junit().contains("tests=\"8\" failures=\"3\""));
     let korean = report.to_text(Language::Ko, 80);
-    assert!(korean.contains("실제: 답이 없습니다") && korean.contains("실패"), "{korean}");
+    assert!(korean.contains("실제  답이 없습니다") && korean.contains("실패"), "{korean}");
 }
 
 /// In an earlier version of lab 2.4, the lab itself killed the leader. Submissions for that version keep their points.

@@ -13,7 +13,7 @@ const WEB: &str = "
   - kubectl: create deployment web --image=nginx --replicas=2
   - wait: 10s";
 
-/// Grades the steps. Each check must pass, or else fail with this sentence.
+/// Grades the steps. Each check must pass, or else fail with this finding.
 #[track_caller]
 fn check(cluster: &str, setup: &str, steps: &[&str], checks: &[(&str, Option<&str>)]) {
     let steps: String = steps.iter().map(|step| format!("\n  - {step}")).collect();
@@ -24,9 +24,9 @@ fn check(cluster: &str, setup: &str, steps: &[&str], checks: &[(&str, Option<&st
         &steps,
     );
     assert!(report.steps.iter().all(|step| step.error.is_none()), "{:?}", report.steps);
-    for ((_, found), (check, expected)) in report.checks().zip(checks) {
-        assert_eq!((found.points == 0).then_some(found.actual.as_str()), *expected, "{check}");
-    }
+    let found = report.checks().map(|(_, found)| (found.points == 0).then_some(found.actual.as_str()));
+    let wrong = checks.iter().zip(found).filter(|((_, expected), found)| found != expected);
+    assert_eq!(Vec::from_iter(wrong.map(|((check, _), found)| format!("{check}: {found:?}"))), [""; 0]);
 }
 
 #[test]
@@ -38,8 +38,7 @@ fn only_a_stored_write_is_a_change() {
         r#"kubectl: patch configmap menu -p '{"data":{"a":"2"}}'"#,
         "kubectl: delete configmap menu",
     ];
-    let unchanged = "nobody has changed the value of coffee in ConfigMap prices since the task began; your last write \
-                     changed the label seen of ConfigMap prices";
+    let unchanged = "nearest write: configmap/prices was changed: changed fields: .metadata.labels.seen (wanted .data.coffee)";
     check(
         STORE,
         MAPS,
@@ -67,28 +66,29 @@ fn a_change_has_a_way_and_a_situation() {
         "etcdctl: put late 1",
         "kubectl: create configmap lasting",
     ];
-    let late = "the key late was created, but not while the scheduler was down";
+    let late = "nearest write: key late was created: moment: another one (wanted while scheduler was down)";
+    let direct = "nearest write: configmap/menu was deleted: sent: by you, directly to etcd \
+                  (wanted by you, through the API server)";
     check(
         STORE,
         MAPS,
         &steps,
         &[
             ("changed: {of: {kind: ConfigMap, name: menu}, through: etcd}", None),
-            (
-                "changed: {of: {kind: ConfigMap, name: menu}, through: api}",
-                Some("ConfigMap menu was deleted, but not through the API server"),
-            ),
+            ("changed: {of: {kind: ConfigMap, name: menu}, through: api}", Some(direct)),
             ("changed: {key: early, to: {value: '1'}, while: {fault: pause, on: scheduler}}", None),
             ("changed: {key: late, while: {down: scheduler}}", Some(late)),
             ("requests: {verb: create, client: KUBECTL, while: {down: scheduler}, is: 1}", None),
             ("sometime: task, resource: {of: {kind: ConfigMap, name: brief}}", None),
             (
                 "sometime: task, while: {down: scheduler}, resource: {of: {kind: ConfigMap, name: lasting}}",
-                Some("the last result while the scheduler was down: ConfigMap lasting does not exist"),
+                Some(
+                    "The last result while scheduler was down: configmap/lasting: nothing (wanted this object)",
+                ),
             ),
             (
                 "sometime: task, while: {down: apiServer}, resource: {of: {kind: ConfigMap, name: lasting}}",
-                Some("the API server has not been down in this task"),
+                Some("apiServer has not been down in this task"),
             ),
             (
                 "throughout: task, while: {down: scheduler}, resource: {of: {kind: ConfigMap, name: lasting}, absent: true}",
@@ -113,12 +113,12 @@ fn unchanged_allows_exceptions_and_what_was_taken_back() {
         MAPS,
         &steps,
         &[
-            ("unchanged: {}", Some("ConfigMap menu was deleted and created again")),
+            ("unchanged: {}", Some("configmap/menu: deleted and created again (wanted as it was)")),
             ("unchanged: {except: [{kind: ConfigMap, name: menu, fields: [metadata.uid]}]}", None),
             ("unchanged: {of: [{kind: ConfigMap, fields: [data]}]}", None),
             (
                 "unchanged: {except: [{kind: ConfigMap, name: menu}], nothingAdded: true}",
-                Some("ConfigMap notes is new"),
+                Some("configmap/notes: a new object (wanted nothing)"),
             ),
         ],
     );
@@ -139,7 +139,8 @@ fn a_restart_is_neither_a_change_nor_an_outage() {
         "kubectl: delete pods --all --wait=false",
         "wait: 1s",
     ];
-    let rule = "the image of container nginx in Deployment web has changed";
+    let rule =
+        r#"deployment/web: .spec.template.spec.containers[name=nginx].image: "httpd" (wanted "nginx")"#;
     let report = grade_solution(
         NODES,
         WEB,
@@ -149,8 +150,8 @@ fn a_restart_is_neither_a_change_nor_an_outage() {
     let actual: Vec<&str> = report.checks().map(|(_, check)| check.actual.as_str()).collect();
     assert_eq!(actual[0], rule);
     assert!(
-        actual[1].starts_with("this failed 5s into the task")
-            && actual[1].ends_with("Deployment web has no ready pod"),
+        actual[1]
+            .starts_with("This failed 5s into the task: deployment/web: ready pods: 0 (wanted at least 1)"),
         "{actual:?}"
     );
 }

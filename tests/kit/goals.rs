@@ -36,7 +36,7 @@ fn load(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Result<
         .map_err(|problems| render_plain(&problems, Language::En))
 }
 
-fn report(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Report {
+pub(crate) fn report(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Report {
     let lab = load(fields, task, checks, commands).unwrap_or_else(|problems| panic!("{problems}"));
     let report = graded(&lab, &lab.solution, 1);
     assert_eq!(report.bugs, [""; 0]);
@@ -49,10 +49,11 @@ fn report(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Repor
 fn check(fields: &str, commands: &[&str], cases: &[(&str, &str)]) {
     let checks = Vec::from_iter(cases.iter().map(|(check, _)| format!("title: T, {check}")));
     let report = report(fields, "", &Vec::from_iter(checks.iter().map(String::as_str)), commands);
-    for ((check, failure), (_, found)) in cases.iter().zip(report.checks()) {
-        assert_eq!(found.verdict.is_good(), failure.is_empty(), "{check}: {}", found.actual);
-        assert!(found.actual.contains(failure), "{check}: {}", found.actual);
-    }
+    let wrong = cases.iter().zip(report.checks()).filter_map(|((check, failure), (_, found))| {
+        let is_right = found.verdict.is_good() == failure.is_empty() && found.actual.contains(failure);
+        (!is_right).then(|| format!("{check}: {:?}: {}", found.verdict, found.actual))
+    });
+    assert_eq!(Vec::from_iter(wrong), [""; 0]);
 }
 
 #[test]
@@ -68,17 +69,29 @@ fn runs_and_pods_follow_owners_and_state_what_they_find() {
         &[
             ("runs: {of: deploy/web, image: nginx, pods: 2}", ""),
             ("runs: {of: pods -l app=web, pods: {atLeast: 3}}", ""),
-            ("runs: {of: deployment/web, pods: 3}", "Deployment web asks for 2 replicas"),
-            ("runs: {of: deployment/web, image: 'nginx:1.28'}", "Deployment web has the image nginx:1.27"),
-            ("runs: {of: deployment/web, on: worker1}", "is assigned to the node worker2"),
-            ("runs: {of: deployment/web, uses: secret/key}", "does not use Secret key"),
-            ("runs: deployment/db", "Deployment db does not exist"),
+            ("runs: {of: deployment/web, pods: 3}", "deployment/web: .spec.replicas: 2 (wanted 3)"),
+            (
+                "runs: {of: deployment/web, image: 'nginx:1.28'}",
+                r#"deployment/web: image: "nginx:1.27" (wanted "nginx:1.28")"#,
+            ),
+            ("runs: {of: deployment/web, on: worker1}", ".spec.nodeName: worker2 (wanted worker1)"),
+            ("runs: {of: deployment/web, uses: secret/key}", "uses: nothing (wanted secret/key)"),
+            ("runs: deployment/db", "deployment/db: nothing (wanted this object)"),
             ("runs: deployment/typo", "Pull"),
             ("pods: {of: deployment/web, on: worker1, are: Ready, count: 1}", ""),
-            ("pods: {of: deployment/web, are: Running, count: 1}", "has 2 pods running, which is too many"),
-            ("pods: {of: deployment/web, count: {atLeast: 3}}", "has 2 pods, which is too few"),
-            ("pods: {of: deployment/web, on: worker1, count: 2}", "has 1 pod on worker1, which is too few"),
-            ("pods: {of: deployment/web, on: worker1, count: 0}", "on worker1 has the status Running"),
+            (
+                "pods: {of: deployment/web, are: Running, count: 1}",
+                "matching pods: 2 pods (wanted 1 like {are: Running})",
+            ),
+            ("pods: {of: deployment/web, count: {atLeast: 3}}", "matching pods: 2 pods (wanted at least 3)"),
+            (
+                "pods: {of: deployment/web, on: worker1, count: 2}",
+                "matching pods: 1 pod (wanted 2 like {\"on\": worker1})",
+            ),
+            (
+                "pods: {of: deployment/web, on: worker1, count: 0}",
+                "matching pods: 1 pod (wanted 0 like {\"on\": worker1}), names: web-",
+            ),
             ("exec: {in: deployment/web, command: hostname, output: {contains: web-}}", ""),
         ],
     );
@@ -91,7 +104,7 @@ fn an_old_version_that_still_serves_is_not_enough() {
     check(
         "cluster: basic",
         &commands,
-        &[("runs: deployment/web", "the rollout of Deployment web is paused")],
+        &[("runs: deployment/web", "up-to-date pods: 0 (wanted 2), .spec.paused: true")],
     );
 }
 
@@ -108,9 +121,15 @@ fn env_reads_the_running_container() {
         ],
         &[
             ("runs: {of: deployment/web, env: {TEA: 4}}", ""),
-            ("runs: {of: deployment/web, env: {TEA: 5}}", r#"TEA is "4" in Pod web-"#),
-            ("pods: {of: deployment/web, env: {MILK: oat}}", "MILK is not set in Pod web-"),
-            ("pods: {of: deployment/web, fields: {spec: {volumes: [{csi: {}}]}}}", "but not the entry"),
+            ("runs: {of: deployment/web, env: {TEA: 5}}", r#"$TEA in the container: "4" (wanted "5")"#),
+            (
+                "pods: {of: deployment/web, env: {MILK: oat}}",
+                r#"$MILK in the container: nothing (wanted "oat")"#,
+            ),
+            (
+                "pods: {of: deployment/web, fields: {spec: {volumes: [{csi: {}}]}}}",
+                "(wanted an item {csi: {}})",
+            ),
         ],
     );
 }
@@ -139,11 +158,17 @@ fn a_container_matches_by_what_it_means() {
             ("runs: {of: pod/app, container: {name: web, securityContext: {runAsUser: 1000}}}", "runAsUser"),
             ("runs: {of: pod/app, container: {readinessProbe: {tcpSocket: {port: 80}}}}", ""),
             ("runs: {of: pod/app, container: {readinessProbe: {tcpSocket: {port: http}}}}", ""),
-            ("runs: {of: pod/app, envFrom: {HOSTNAME: secret/db}}", "does not take HOSTNAME"),
+            (
+                "runs: {of: pod/app, envFrom: {HOSTNAME: secret/db}}",
+                "$HOSTNAME comes from: nothing (wanted secret/db)",
+            ),
             ("runs: {of: pod/app, shares: /logs}", ""),
-            ("runs: {of: pod/app, shares: /own}", "has no shared volume at"),
+            ("runs: {of: pod/app, shares: /own}", "volume shared at: /logs, /in (wanted /own)"),
             ("runs: {of: pod/app, envFrom: {PASSWORD: secret/db}}", ""),
-            ("runs: {of: pod/app, envFrom: {USER: secret/db}}", "does not take USER from Secret db"),
+            (
+                "runs: {of: pod/app, envFrom: {USER: secret/db}}",
+                "$USER comes from: the pod's own spec (wanted secret/db)",
+            ),
         ],
     );
 }
@@ -175,8 +200,8 @@ fn a_component_that_does_not_exist_is_neither_up_nor_down() {
         &["get namespaces"],
         &[
             ("up: etcd/etcd3", ""),
-            ("up: etcd/etcd4", "etcd4 is not in the cluster"),
-            ("down: etcd/etcd4", "etcd4 is not in the cluster"),
+            ("up: etcd/etcd4", "etcd/etcd4: nothing (wanted running)"),
+            ("down: etcd/etcd4", "etcd/etcd4: nothing (wanted not running)"),
         ],
     );
 }
@@ -186,7 +211,11 @@ fn a_strangers_lease_also_blocks_the_copy() {
     let take = r#"patch lease kube-scheduler -n kube-system -p '{"spec":{"holderIdentity":"old","leaseDurationSeconds":99999}}'"#;
     let trial = "when: [{kubectl: run web --image=nginx}], runs: pod/web";
     check("cluster: basic", &["get leases -n kube-system"], &[(trial, "")]);
-    check("cluster: basic", &[take], &[(trial, "Result: Pod web is not assigned to a node")]);
+    check(
+        "cluster: basic",
+        &[take],
+        &[(trial, "pod/web: status: Pending (wanted Ready)\nThe Pod web is Pending, because no scheduler")],
+    );
 }
 
 #[test]
@@ -207,13 +236,13 @@ fn objects_are_compared_with_patterns_and_files() {
                 "",
             ),
             ("has: {of: cm/menu, fields: {data: {tea: {$atLeast: 5}}}}", ""),
-            ("matches: {file: goal.yaml}", r#"the value of tea in ConfigMap menu is "5""#),
+            ("matches: {file: goal.yaml}", r#"configmap/menu: .data.tea: "5" (wanted "4")"#),
             ("changed: {of: cm/menu, exceptClient: curl}", ""),
-            ("changed: {of: cm/menu, exceptClient: kubectl}", "was created, but with kubectl"),
+            ("changed: {of: cm/menu, exceptClient: kubectl}", "was created: client: kubectl"),
             ("all: [{any: [{cel: menu != null, objects: {menu: cm/menu}}]}]", ""),
-            ("gone: cm/menu", "ConfigMap menu still exists"),
+            ("gone: cm/menu", "configmap/menu: this object (wanted nothing)"),
             ("any: [{gone: cm/menu}, {up: etcd}]", ""),
-            ("all: [{has: cm/menu}, {down: apiServer}]", "the API server is running"),
+            ("all: [{has: cm/menu}, {down: apiServer}]", "apiServer: running (wanted not running)"),
         ],
     );
 }
@@ -231,10 +260,19 @@ fn can_only_finds_a_permission_beyond_the_list() {
         &[
             ("canOnly: {as: jane}", ""),
             ("canOnly: {as: joe, rules: [{resource: deployments.apps}]}", ""),
-            ("canOnly: {as: joe, rules: [{resource: deployments.example.com}]}", "joe may get deployments"),
+            (
+                "canOnly: {as: joe, rules: [{resource: deployments.example.com}]}",
+                "user joe: granted by: rolebinding/d → role/d, get deployments -n default: allowed (wanted forbidden)",
+            ),
             ("canOnly: {as: jane, groups: [dev], rules: [{resource: pods, namespace: default}]}", ""),
-            ("canOnly: {as: jane, groups: [dev], rules: [{verb: 'get,list'}]}", "jane may delete pods"),
-            ("canOnly: {as: jane, groups: [dev], rules: [{name: web}]}", "jane may get pods"),
+            (
+                "canOnly: {as: jane, groups: [dev], rules: [{verb: 'get,list'}]}",
+                "delete pods -n default: allowed (wanted forbidden)",
+            ),
+            (
+                "canOnly: {as: jane, groups: [dev], rules: [{name: web}]}",
+                "get pods -n default: allowed (wanted forbidden)",
+            ),
         ],
     );
 }
@@ -249,9 +287,15 @@ fn when_tries_a_probe_a_limit_and_a_template() {
             ("of: deployment/web, all: [{runs: {}}, {when: [hang], pods: {are: Restarted}}]", ""),
             ("when: [leak], pods: {of: deployment/web, are: Restarted}", ""),
             ("when: [replacePods], runs: deployment/web", ""),
-            ("when: [hang], pods: {of: pod/bare, are: Restarted}", "no container of Pod bare was restarted"),
-            ("when: [replacePods], runs: pod/bare", "We deleted Pod bare. Result: Pod bare does not exist"),
-            ("when: [loseNode], runs: pod/bare", "We powered off a node with Pod bare."),
+            (
+                "when: [hang], pods: {of: pod/bare, are: Restarted}",
+                "pod/bare: new restarts: 0 (wanted at least 1)",
+            ),
+            (
+                "when: [replacePods], runs: pod/bare",
+                "We deleted pod/bare. pod/bare: nothing (wanted this object)",
+            ),
+            ("when: [loseNode], runs: pod/bare", "We powered off a node with pod/bare."),
         ],
     );
 }
@@ -269,17 +313,17 @@ fn may_change_judges_the_final_state_of_the_labs_objects() {
 }
 
 #[test]
-fn titles_are_written_in_both_languages_and_keep_variants_secret() {
+fn generated_titles_keep_variants_secret_in_both_languages() {
     let fields = "cluster: basic\nvariants: {app: {choice: [kiosk]}}";
     let checks = ["runs: {of: deployment/web, image: 'nginx:1.27', pods: 3}", "gone: 'deployment/${app}'"];
     let lab = load(fields, "mayChange: ['deployment/${app}'],", &checks, &[]).unwrap().lab;
     let titles = |language| Vec::from_iter(lab.checks().map(|check| check.title.for_language(language)));
-    let rule = "Of the lab's objects, change only the Deployment that this task is about";
-    assert_eq!(
-        titles(Language::En),
-        [rule, "Deployment web runs 3 pods of nginx:1.27", "The task's Deployment is gone"]
-    );
-    assert_eq!(titles(Language::Ko)[1], "Deployment web이 nginx:1.27 Pod 3개를 실행한다");
+    let runs = r#"`runs: {of: deployment/web, image: "nginx:1.27", pods: 3}`"#;
+    let rule = "Of the lab's objects, change only `deployment/***`";
+    assert_eq!(titles(Language::En), [rule, runs, "`gone: deployment/***`"]);
+    let korean = titles(Language::Ko);
+    assert!(korean[0] != rule && korean[0].contains("`deployment/***`"), "{korean:?}");
+    assert_eq!(korean[1..], titles(Language::En)[1..]);
 }
 
 #[test]
@@ -303,7 +347,6 @@ fn a_mistake_gets_its_line_and_a_suggestion() {
         ("has: {of: cm/a, fields: {data: {$exact: {}}}}", "`$exactly`"),
         ("has: {of: deploy/web, fields: {spec: {$not: {replica: 1}}}}", "did you mean `replicas`?"),
         ("title: T, runs: {of: pod/web, container: {env: [{vaule: a}]}}", "did you mean `value`?"),
-        ("cel: 'true'", "add a `title`"),
         ("title: T, all: [{changed: {of: pod/web}}]", "needs a check of its own"),
     ] {
         let problems = load("cluster: basic", "", &[check], &[]).unwrap_err();
@@ -326,7 +369,10 @@ fn an_outcome_waits_until_the_cluster_has_reacted_to_the_last_step() {
     check(
         "cluster: basic",
         &[WEB, "rollout status deployment/web", "scale deployment web --replicas=0"],
-        &[("pods: {of: deployment/web, are: Ready, count: {atLeast: 1}}", "has no pods")],
+        &[(
+            "pods: {of: deployment/web, are: Ready, count: {atLeast: 1}}",
+            "matching pods: 0 pods (wanted at least 1",
+        )],
     );
 }
 
@@ -337,7 +383,10 @@ fn a_restart_before_the_trial_proves_no_probe() {
         &["get pods"],
         &[
             ("pods: {of: pod/web, fields: {status: {containerStatuses: [{restartCount: 1}]}}}", ""),
-            ("when: [hang], pods: {of: pod/web, are: Restarted}", "no container of Pod web was restarted"),
+            (
+                "when: [hang], pods: {of: pod/web, are: Restarted}",
+                "pod/web: new restarts: 0 (wanted at least 1)",
+            ),
         ],
     );
 }
@@ -349,9 +398,14 @@ fn reach_names_the_target_port_only_of_the_students_own_service() {
     );
     let checks =
         ["reach: {from: deploy/web, to: 'http://own'}", "reach: {from: deploy/web, to: 'http://given'}"];
-    let report = report(&fields, "", &checks, &["expose deploy/web --name=own --port=80 --target-port=81"]);
+    let report = report(
+        &fields,
+        "puzzle: true,",
+        &checks,
+        &["expose deploy/web --name=own --port=80 --target-port=81"],
+    );
     let found = Vec::from_iter(report.checks().map(|(_, check)| &check.actual));
-    assert!(found[0].contains("to port 81 of a pod") && !found[1].contains("port 81"), "{found:?}");
+    assert!(found[0].contains("leads to: port 81 of a pod") && !found[1].contains("port 81"), "{found:?}");
 }
 
 #[test]
@@ -365,28 +419,22 @@ fn a_stopped_kubelet_can_be_started_in_a_trial() {
 }
 
 #[test]
-fn a_title_states_the_deed_the_situation_and_the_trial() {
-    for (check, english, korean) in [
+fn a_generated_title_states_the_deed_the_situation_and_the_trial() {
+    for (check, expected) in [
         (
-            "changed: {of: deploy/web, to: {spec: {replicas: 5}}, while: {down: scheduler}}",
-            "You scaled Deployment web to 5 while the scheduler was down",
-            "스케줄러가 멈춰 있는 동안 Deployment web의 레플리카를 5개로 바꿨다",
+            "changed: {of: deploy/web, field: spec, while: {down: scheduler}}",
+            "`changed: {of: deploy/web, field: spec, while: {down: scheduler}}`",
         ),
         (
             "when: [hang, {wait: 5s}], pods: {of: deploy/web, are: Restarted}",
-            "Each pod of Deployment web restarts after a hang",
-            "응답 중단 후 Deployment web의 모든 Pod가 재시작된다",
+            "`when: [hang, {wait: 5s}], pods: {of: deploy/web, are: Restarted}`",
         ),
-        (
-            "runs: {of: deploy/web, pods: '${wanted}'}",
-            "Deployment web runs <your value> pods",
-            "Deployment web이 Pod <내 값>개를 실행한다",
-        ),
+        ("runs: {of: deploy/web, pods: '${wanted}'}", r#"`runs: {of: deploy/web, pods: "***"}`"#),
     ] {
         let lab =
             load("cluster: basic\nvariants: {wanted: {integer: [3, 7]}}", "", &[check], &[]).unwrap().lab;
         let title = &lab.tasks[0].checks[0].title;
-        assert_eq!([title.en.as_str(), title.for_language(Language::Ko)], [english, korean]);
+        assert_eq!([title.en.as_str(), title.for_language(Language::Ko)], [expected; 2]);
     }
 }
 

@@ -11,6 +11,7 @@ mod deeds;
 mod drills;
 mod exact_replay;
 mod files_and_scripts;
+mod findings;
 mod goals;
 mod going_back;
 mod identities;

@@ -238,30 +238,30 @@ fn drafts_are_not_run_if_only_the_source_earns_points() {
 }
 
 #[test]
-fn an_error_that_lasts_comes_first_and_replaces_the_hint() {
+fn an_error_that_lasts_is_the_cause_and_replaces_the_hint() {
     let mut lab = lab_with("quiet: false");
     lab.lab.tasks[0].checks[0].hint = Some("Look first.".into());
     let check = |body| {
         graded(&lab, &Submission::of_program("made", "keys", controller(body)), 1).tasks[0].checks[0].clone()
     };
     let throws = check("await create({ name: 'A' });");
-    let parts =
-        ["default/a all threw this error: line 4, called from line 7: Invalid", "was: create Secret A\n"];
-    assert!(
-        throws.actual.starts_with("The last ") && !throws.actual.contains("unrelated"),
-        "{}",
-        throws.actual
-    );
-    assert!(parts.iter().all(|part| throws.actual.contains(part)), "{}", throws.actual);
+    let cause = &throws.finding.as_ref().unwrap().cause.as_ref().unwrap().en;
+    assert!(cause.starts_with("The last ") && cause.ends_with("was: create Secret A"), "{cause}");
+    assert!(cause.contains("default/a all threw this error: line 4, called from line 7: Invalid"), "{cause}");
+    assert!(throws.actual.ends_with(cause) && !throws.actual.contains("unrelated"), "{}", throws.actual);
     assert_eq!((throws.hint.is_some(), check("").hint.is_some()), (false, true));
 }
 
 #[test]
 fn a_trial_names_the_moment_at_which_a_program_fails() {
     let remembers_later = "if (!map.data) { await create({ generateName: 'a-' }); await mark(); }";
-    let twice = "We created a. keys crashed after write 1 (create Secret). Result: there are 2 Secrets";
+    let twice = "We created a. keys crashed after write 1 (create Secret). Not met: “One Secret” secrets: 2 (wanted 1)";
     check_trial("faults: [crash]", remembers_later, twice);
-    check_trial("faults: [lostReply]", remembers_later, "its response was lost. Result: there are 2 Secrets");
+    check_trial(
+        "faults: [lostReply]",
+        remembers_later,
+        "its response was lost. Not met: “One Secret” secrets: 2 (wanted 1)",
+    );
     check_trial("faults: [conflict]", remembers_later, "just before write 2 (update ConfigMap a)");
     let hopes = "if (!map.data) { await create({ name: 'a' }).catch(() => {}); await mark(); }";
     check_trial("faults: [lostRequest]", hopes, "Write 1 (create Secret a) was lost before it reached");
@@ -280,13 +280,13 @@ fn a_trial_names_the_moment_at_which_a_program_fails() {
     check_trial(
         "quiet: true",
         "for (;;) await create({ generateName: 'a-' });",
-        "The most frequent one: create Secret, 601 times.\nthere are 600 Secrets",
+        "The most frequent one: create Secret, 601 times.\nsecrets: 600 (wanted 1)",
     );
-    check_trial("quiet: true", "for (;;);", "Result: near line 6: The program has exceeded the limit");
+    check_trial("quiet: true", "for (;;);", "\nnear line 6: The program has exceeded the limit");
     check_trial("quiet: true", "}}", "keys.js could not be loaded: line 7: SyntaxError");
     let all =
         "quiet: true, faults: [crash, lostReply, lostRequest, serverError, pause, staleCache, downtime]";
-    check_trial(all, "if (!exists) await create({ name: 'a' });", "everything went as expected");
+    check_trial(all, "if (!exists) await create({ name: 'a' });", "Everything went as expected");
 }
 
 #[test]

@@ -66,7 +66,7 @@ fn a_cluster_that_never_rests_gets_a_verdict_that_names_what_keeps_changing() {
     let report = with_pod("exit 1", &["pods: {of: pod/web, are: Succeeded}"]);
     let actual = &report.tasks[0].checks[0].actual;
     assert!(
-        actual.ends_with("does not come to rest within 10 minutes, because Pod web keeps changing"),
+        actual.contains("does not come to rest within 10 minutes, because pod/web keeps changing."),
         "{actual}"
     );
 }
@@ -95,7 +95,7 @@ fn a_live_lab_says_what_happens_next_and_its_cluster_stays_as_it_is() {
         let report = session.check().await;
         let actual = &report.tasks[0].checks[0].actual;
         assert!(
-            actual.starts_with("this holds for now, but after 10s a container of Pod web exits with code 1"),
+            actual.starts_with("This holds for now, but not after 10s: pod/web: status: Error (wanted Ready), last exit code: 1"),
             "{actual}"
         );
         assert_eq!(session.next().await.unwrap().tasks[0].checks[0].verdict, Verdict::Failed);

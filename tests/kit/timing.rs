@@ -113,11 +113,11 @@ fn a_fault_waits_for_its_condition_or_reports_that_it_never_held() {
 #[test]
 fn dependent_checks_are_skipped_and_partial_credit_is_given() {
     let checks = "
-      - {id: a, title: {en: A, ko: 가}, points: 10, partial: true, etcd: {members: 3, keys: [{key: x}, {key: y}]}}
+      - {id: a, title: {en: A, ko: 가}, points: 10, partial: true, etcd: {members: 3, keys: [{key: tea}, {key: tee}]}}
       - {id: b, title: {en: B, ko: 나}, points: 5, after: [a], etcd: {leader: true}}
       - {id: c, title: {en: C, ko: 다}, points: 5, after: [b], etcd: {leader: true}}
-      - {id: d, title: {en: D, ko: 라}, points: 5, etcd: {leader: true, keys: [{key: x, value: '1'}, {prefix: '', count: 1}]}}";
-    let report = task("", checks, "\n  - etcdctl: put x 1");
+      - {id: d, title: {en: D, ko: 라}, points: 5, etcd: {leader: true, keys: [{key: tea, value: '1'}, {prefix: '', count: 1}]}}";
+    let report = task("", checks, "\n  - etcdctl: put tea 1");
     let points: Vec<(Verdict, u32)> =
         report.checks().map(|(_, check)| (check.verdict, check.points)).collect();
     let skipped = (Verdict::Skipped, 0);
@@ -126,10 +126,7 @@ fn dependent_checks_are_skipped_and_partial_credit_is_given() {
     let (_, first) = report.checks().next().unwrap();
     assert_eq!(
         (first.expected.as_str(), first.actual.as_str()),
-        (
-            "etcd has the key y",
-            r#"a key that the task asks for is not in etcd; you have created the similar key "x""#
-        )
+        ("key tee: any value", r#"key tee: nothing (wanted any value), similar: "tea""#)
     );
     assert_eq!(report.tasks[0].checks[1].actual, "this check waits for “A”");
 }
@@ -145,7 +142,7 @@ fn a_violated_check_says_when_it_failed_and_what_was_there_then() {
         says: [{when: 'elapsed < 75.0', en: The key is there.}, It is gone.]";
     let report = task("", checks, "\n  - {at: 70s, etcdctl: put x 1}\n  - {at: 80s, etcdctl: del x}");
     let actual = &report.tasks[0].checks[0].actual;
-    assert_eq!(actual, "this failed 1m10s into the task. At that moment: The key is there.");
+    assert_eq!(actual, r#"The key is there. This failed 1m10s into the task: key x: "1" (wanted nothing)"#);
     assert!(report.to_markdown(labkit_text::Language::En).contains("| Kept | ✗ failed | rule |"));
 }
 
@@ -190,7 +187,7 @@ fn steps_after_the_deadline_fail() {
     let late = Some("the run has reached its time limit of 1m0s");
     assert_eq!(errors, [None, late, late]);
     assert!(
-        report.to_text(labkit_text::Language::Ko, 100).contains("오류: 실행 시간 한도(1m0s)에 도달했습니다")
+        report.to_text(labkit_text::Language::Ko, 100).contains("오류  실행 시간 한도(1m0s)에 도달했습니다")
     );
     assert_eq!((report.bugs.len(), report.virtual_ms), (0, 60_000));
 }

@@ -27,7 +27,8 @@ fn a_trial_tells_a_deployment_from_a_pod_and_leaves_no_trace() {
     assert_eq!(tried.points, 1, "{:?}", actual(&tried));
     let untried = grade("changed: {key: a, is: 0}", deployment);
     assert_eq!((&tried.timeline, tried.virtual_ms), (&untried.timeline, untried.virtual_ms));
-    let failure = "a trial in a copy of your cluster: We deleted the pods. Result: there are no Pods with the label app=web";
+    let failure = "A trial in a copy of your cluster: We deleted the pods. Not met: “A pod is back” \
+                   pods -l app=web: 0 (wanted at least 1)";
     assert_eq!(actual(&grade(COMES_BACK, pod)), [(0, failure)]);
 }
 
@@ -58,7 +59,7 @@ fn a_copy_has_the_flags_files_and_pods_of_the_original() {
     let report = grade_solution(cluster, " []", &task(&checks.each_ref().map(String::as_str)), steps);
     let found = actual(&report);
     assert_eq!(report.points, 3, "{found:?}");
-    assert_eq!(found[3].1, "a trial in a new cluster: D. Result: the node master has no file /opt/none");
+    assert_eq!(found[3].1, "A trial in a new cluster: D.\nthe node master has no file /opt/none");
 }
 
 #[test]
@@ -75,7 +76,7 @@ fn a_trial_that_cannot_end_or_begin_gives_its_reason() {
     );
     assert!(reason("{start: etcd1}", " []").contains("` did not work: "));
     assert!(reason("{wait: {until: 'false', atMost: 1s}}, {etcdctl: put a 1}", " []").ends_with(
-        "D. That was the plan, but the run did not get that far. Result: the cluster did not reach the state that the next step needs"
+        "D. That was the plan, but the run did not get that far.\nthe cluster did not reach the state that the next step needs"
     ));
     let no_quorum = reason("{etcdctl: put a 1}", " [{stop: etcd1}, {stop: etcd2}, {wait: 10s}]");
     assert_eq!(no_quorum, "etcd has no leader, so labkit cannot copy your cluster for the trial");

@@ -40,13 +40,13 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
     let work = submission(json!([create("ConfigMap", "m", json!({"code": "7"}))]));
     let mut checks =
         grade(&lab, &work, &GradeOptions { seed: 1, ..GradeOptions::default() }).tasks.remove(0).checks;
-    assert_eq!(checks.pop().unwrap().expected, format!("ConfigMap {color} exists"));
+    assert_eq!(checks.pop().unwrap().expected, format!("configmap/{color}: this object"));
     let found: Vec<&str> = checks.iter().take(4).map(|check| check.actual.as_str()).collect();
     let expected = [
-        r#"the value of code in ConfigMap m is "7""#,
-        "the value of <your value> in ConfigMap m is not set",
-        r#"the value of code in ConfigMap m is "7""#,
-        "the task's ConfigMap does not exist",
+        r#"configmap/m: .data.code: "7""#,
+        "configmap/m: .data.***: nothing",
+        r#"configmap/m: .data.code: "7" (wanted (for you to find))"#,
+        "configmap/m-***: nothing (wanted this object)",
     ];
     assert_eq!(found, expected);
     let all = json!(checks).to_string();
@@ -59,33 +59,30 @@ fn a_check_shows_the_value_that_it_found_but_not_the_variant() {
 #[test]
 fn checks_mask_the_values_that_they_read_but_not_their_own_words() {
     let checks = [
-        ("etcd: {keys: [{key: '${v}'}]}", "a key that the task asks for is not in etcd"),
-        (
-            "etcd: {keys: [{key: '/v/${v}', value: x}]}",
-            "the value of the key /v/<your value> is another value",
-        ),
-        (
-            "count: {of: {kind: Pod, labelSelector: 'app=${v}'}, is: 1}",
-            "there are no Pods with the label app=<your value>",
-        ),
+        ("etcd: {keys: [{key: '${v}'}]}", "key ***: nothing (wanted any value)"),
+        ("etcd: {keys: [{key: '/v/${v}', value: x}]}", r#"key /v/***: "***" (wanted "x")"#),
+        ("count: {of: {kind: Pod, labelSelector: 'app=${v}'}, is: 1}", "pods -l app=***: 0 (wanted 1)"),
         (
             "condition: {of: {kind: ConfigMap, name: '${v}'}, type: Ready}",
-            "the task's ConfigMap has no condition Ready",
+            "configmap/***: condition Ready: nothing (wanted True)",
         ),
         (
             "resource: {of: {kind: ConfigMap, name: '${v}'}, object: {data: {a: x}}}",
-            "the value of <your value> in the task's ConfigMap is another value",
+            r#"configmap/***: .data.***: "***" (wanted "x")"#,
         ),
-        ("logs: {of: {pod: '${v}'}, output: {contains: x}}", "the task's Pod is not running"),
+        ("logs: {of: {pod: '${v}'}, output: {contains: x}}", "pod/***: nothing (wanted this object)"),
         (
             "exec: {in: {node: worker1}, command: 'echo ${v}', exitCode: 1}",
-            "labkit's test in Node worker1 ends with the exit code 0; its output is another value",
+            r#"node/worker1: exit code of labkit's test: 0 (wanted 1), output of labkit's test: "***""#,
         ),
-        ("trace: {order: [{from: '${v}'}]}", "there is no message from <your value>"),
-        ("can: {as: '${v}', verb: get, resource: pods}", "<your value> may not get pods"),
+        (
+            "trace: {order: [{from: '${v}'}]}",
+            "messages in this task: message 1 of 1: nothing (wanted (for you to find))",
+        ),
+        ("can: {as: '${v}', verb: get, resource: pods}", "user ***: get pods: forbidden (wanted allowed)"),
         (
             r#"cel: {cel: "all.all(m, m.metadata.name != '${v}' || !has(m.data))", objects: {all: {kind: ConfigMap}}}"#,
-            r#"the field data of the task's ConfigMap contains <your value>: "<your value>""#,
+            r#"configmap/***: .data: {"***": "***"}"#,
         ),
     ];
     let cluster =

@@ -99,10 +99,13 @@ fn a_failed_check_reports_all_differences_and_the_last_error() {
       - {id: down, title: {en: D, ko: 다}, points: 1, count: {of: {kind: Node}, is: 2}}";
     let report = grade_solution(CLUSTER, " []", tasks, "\n  - {task: two, stop: apiServer/0}");
     let checks: Vec<_> = report.checks().map(|(_, check)| check).collect();
-    assert_eq!(checks[0].expected, r#"the label a of Node worker1 is "b"; Node worker1 is cordoned"#);
-    assert_eq!(checks[0].actual, "the label a of Node worker1 is not set; Node worker1 is not cordoned");
+    assert_eq!(checks[0].expected, r#"node/worker1: .metadata.labels.a: "b", .spec.unschedulable: true"#);
+    assert_eq!(
+        checks[0].actual,
+        r#"node/worker1: .metadata.labels.a: nothing (wanted "b"), .spec.unschedulable: nothing (wanted true)"#
+    );
     assert_eq!(checks[0].points, 1, "one of three holds");
-    assert_eq!(checks[1].actual, "Pod nobody does not exist");
+    assert_eq!(checks[1].actual, "pod/nobody: nothing (wanted this object)");
     assert!(checks[2].error.as_ref().unwrap().contains("is not running"), "{:?}", checks[2]);
 }
 
@@ -129,20 +132,20 @@ fn a_condition_from_before_the_last_change_does_not_count() {
     assert_eq!(report.failed(), ["one/outdated", "one/reason", "one/untyped", "one/nobody"]);
     let expected = [
         (
-            "Deployment web is available",
-            "the controller has not processed the last change to Deployment web; ",
+            "deployment/web: condition Available: True",
+            "deployment/web: a change that its controller has not seen yet (wanted condition Available: True)",
         ),
         (
-            "Node worker1 is ready, with the reason Other",
-            "Node worker1 is ready, with the reason KubeletReady (since ",
+            "node/worker1: condition Ready: True, reason: Other",
+            "node/worker1: condition Ready: True (wanted True), reason: KubeletReady (wanted Other)",
         ),
-        ("the condition Complete of Node worker1 is True", "Node worker1 has no condition Complete"),
-        ("each Pod with the label app=other is ready", "there are no Pods with the label app=other"),
+        ("node/worker1: condition Complete: True", "node/worker1: condition Complete: nothing (wanted True)"),
+        ("pods -l app=other: at least 1", "pods -l app=other: nothing (wanted at least 1)"),
     ];
-    for (check, (expected, actual)) in report.tasks[0].checks[2..].iter().zip(expected) {
-        assert_eq!(check.expected, expected);
-        assert!(check.actual.starts_with(actual), "{}", check.actual);
-    }
+    let found = report.tasks[0].checks[2..]
+        .iter()
+        .map(|check| (&*check.expected, check.actual.lines().next().unwrap()));
+    assert_eq!(Vec::from_iter(found), expected);
 }
 
 #[test]
@@ -417,7 +420,7 @@ fn an_answer_that_equals_a_text_does_not_differ_from_it() {
 }
 
 #[test]
-fn only_an_author_sees_the_expression_of_a_failed_check() {
+fn the_expression_of_a_failed_check_is_only_in_the_json() {
     use labkit_replay::{GradeOptions, grade};
     use labkit_text::Language;
     let tasks =
@@ -426,14 +429,12 @@ fn only_an_author_sees_the_expression_of_a_failed_check() {
     for reveal_answers in [false, true] {
         let report = grade(&lab, &lab.start, &GradeOptions { reveal_answers, ..GradeOptions::default() });
         for shown in [report.to_text(Language::En, 80), report.to_markdown(Language::Ko)] {
-            assert!(
-                shown.contains("A late term")
-                    && (shown.contains("the term of etcd") || shown.contains("etcd의 TERM")),
-                "{shown}"
-            );
-            assert_eq!(shown.contains("== 77"), reveal_answers, "{shown}");
+            assert!(["A late term", "etcd", ".term"].iter().all(|part| shown.contains(part)), "{shown}");
+            assert!(!shown.contains("77"), "{shown}");
         }
-        assert_eq!(report.tasks[0].checks[0].expected, "etcd.term == 77");
+        let check = &report.tasks[0].checks[0];
+        assert_eq!((&*check.expected, &*check.actual), ("etcd.term == 77", "etcd: .term: 2"));
+        assert_eq!(check.expects_code, !reveal_answers);
     }
 }
 
@@ -455,10 +456,13 @@ fn the_first_sentence_of_the_author_that_applies_is_shown() {
       - {id: output, title: O, points: 1, exec: {in: {node: worker1}, command: echo 3, exitCode: 1}, says: ["${output} run."]}
       - {id: none, title: N, points: 1, cel: {cel: "node.spec.foo == 1", objects: {node: {kind: Node, name: worker1}}}, says: [{when: "false", en: Never.}]}"#;
     let checks = grade_solution(CLUSTER, " []", tasks, " []").tasks.remove(0).checks;
-    assert_eq!(checks[0].actual, "It is on none of worker1, worker2; see ${HOME}.");
-    assert_eq!(checks[0].actual_in(labkit_text::Language::Ko), "노드 2가 비어 있습니다.");
-    assert_eq!(checks[1].actual, "3 run.");
-    assert_eq!(checks[2].actual, "the field foo of Node worker1 is not set");
+    assert_eq!(checks[0].actual, "It is on none of worker1, worker2; see ${HOME}. pod/web: nothing");
+    assert_eq!(checks[0].actual_in(labkit_text::Language::Ko), "노드 2가 비어 있습니다. pod/web: 없음");
+    assert_eq!(
+        checks[1].actual,
+        r#"3 run. node/worker1: exit code of labkit's test: 0 (wanted 1), output of labkit's test: "3""#
+    );
+    assert_eq!(checks[2].actual, "node/worker1: .spec.foo: nothing");
     assert_eq!(checks[2].error, None, "a student reads no error of CEL");
 }
 
