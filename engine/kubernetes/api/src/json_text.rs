@@ -144,7 +144,7 @@ impl ser::Serializer for &mut Writer {
     type SerializeSeq = Self;
     type SerializeMap = Self;
     type SerializeStruct = Self;
-    type SerializeTuple = Impossible<(), Error>;
+    type SerializeTuple = Self;
     type SerializeTupleStruct = Impossible<(), Error>;
     type SerializeTupleVariant = Impossible<(), Error>;
     type SerializeStructVariant = Impossible<(), Error>;
@@ -152,7 +152,7 @@ impl ser::Serializer for &mut Writer {
     delegate!(serialize_bool: bool, serialize_char: char, serialize_bytes: &[u8]);
     delegate!(serialize_i8: i8, serialize_i16: i16, serialize_i32: i32, serialize_i64: i64, serialize_f32: f32);
     delegate!(serialize_u8: u8, serialize_u16: u16, serialize_u32: u32, serialize_u64: u64, serialize_f64: f64);
-    refuse!(serialize_tuple(usize), serialize_tuple_struct(&'static str, usize));
+    refuse!(serialize_tuple_struct(&'static str, usize));
     refuse!(serialize_tuple_variant(&'static str, u32, &'static str, usize));
     refuse!(serialize_struct_variant(&'static str, u32, &'static str, usize));
 
@@ -205,6 +205,10 @@ impl ser::Serializer for &mut Writer {
         Ok(self)
     }
 
+    fn serialize_tuple(self, _: usize) -> Result<Self, Error> {
+        self.serialize_seq(None)
+    }
+
     fn serialize_map(self, _: Option<usize>) -> Result<Self, Error> {
         self.put(b'{');
         Ok(self)
@@ -216,6 +220,19 @@ impl ser::Serializer for &mut Writer {
 }
 
 impl ser::SerializeSeq for &mut Writer {
+    type Ok = ();
+    type Error = Error;
+
+    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Error> {
+        self.value(value, b',')
+    }
+
+    fn end(self) -> Result<(), Error> {
+        self.close(b']')
+    }
+}
+
+impl ser::SerializeTuple for &mut Writer {
     type Ok = ();
     type Error = Error;
 
@@ -286,5 +303,6 @@ mod tests {
         check(&json!([[], {}, [[], ","], {",": {}, "": null}, -1, u64::MAX, 0.1, 1e300, true, ""]));
         let pod: Value = serde_json::from_str(include_str!("protobuf/pod.json")).unwrap();
         check(&Object::from_value(pod).unwrap());
+        check(&([1, 2], "a"));
     }
 }
