@@ -9,9 +9,9 @@ use futures::future::{BoxFuture, Shared, join_all};
 use labkit_api::duration::format_duration;
 use labkit_notation::duration::millis;
 use labkit_reports::report::{CheckReport, Verdict};
+use labkit_run::CheckResult;
 use labkit_run::findings::Finding;
 use labkit_run::state::Run;
-use labkit_run::CheckResult;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
