@@ -235,7 +235,15 @@ export type Feedback = {
 
 export type AnswerFeedback = { question: string; answer: string; points: string; comment: string };
 
-export type CheckFeedback = { title: string; points: string; expected: string; found: string; hint: string | null };
+export type CheckFeedback = {
+  title: string;
+  points: string;
+  expected: string;
+  found: string;
+  /** The finding as a terminal shows it. It takes the place of the two values. */
+  lines: Array<string>;
+  hint: string | null;
+};
 
 /** The reply to `GET staff/wall?lab=LAB`. */
 export type Wall = {
