@@ -7,6 +7,7 @@ pub mod copies;
 pub mod exam_attempt;
 pub mod finding;
 pub mod key_history;
+mod markdown_text;
 pub mod picture;
 pub mod program_timeline;
 pub mod query;

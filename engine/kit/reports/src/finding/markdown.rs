@@ -4,7 +4,7 @@ use labkit_text::{Language, Text, text};
 
 use super::terminal::{cause, file, look, more};
 use super::{Datum, Finding};
-use crate::report::markdown::{code, escaped};
+use crate::markdown_text::{code, escaped};
 
 impl Finding {
     /// Ends within a list, which the caller may continue.

@@ -9,11 +9,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::choice::WorkChoice;
-use super::markdown::{code, escaped};
 use super::source::Source;
 use super::types::{CheckReport, Report, TaskReport, Verdict};
 use super::work::Work;
 use crate::copies::{self, Evidence, Finding};
+use crate::markdown_text::{code, escaped};
 use crate::report::Divergence;
 
 /// Results of a class. The same lab and submissions give the same bytes.

@@ -7,7 +7,7 @@ pub mod csv;
 mod divergence;
 mod gradescope;
 mod junit;
-pub(crate) mod markdown;
+mod markdown;
 mod pasted;
 mod source;
 mod text;
