@@ -66,7 +66,8 @@ fn a_change_has_a_way_and_a_situation() {
         "etcdctl: put late 1",
         "kubectl: create configmap lasting",
     ];
-    let late = "nearest write: key late was created: moment: another one (wanted while scheduler was down)";
+    let late =
+        "nearest write: key late was created: moment: at another time (wanted while scheduler was down)";
     let direct = "nearest write: configmap/menu was deleted: sent: by you, directly to etcd \
                   (wanted by you, through the API server)";
     check(

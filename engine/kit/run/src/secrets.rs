@@ -131,6 +131,14 @@ impl Hide {
 
 fn hide_wanted(finding: &mut Finding) {
     for subject in &mut finding.subjects {
+        // What resembles a missing object would give its name away.
+        if subject
+            .facts
+            .first()
+            .is_some_and(|whole| whole.label.en.is_empty() && whole.found == Datum::Nothing)
+        {
+            subject.facts.truncate(1);
+        }
         for fact in subject.facts.iter_mut().filter(|fact| fact.wanted.is_some()) {
             fact.wanted = Some(Datum::Hidden);
             if fact.found != Datum::Nothing {

@@ -112,9 +112,10 @@ pub fn stuck_objects<'a>(
     Box::pin(async move { Inquiry::new(cluster, log, &Circumstances::default()).survey(namespace).await })
 }
 
-/// Returns the last links from an object to the reason why it is stuck: two, because a sentence may refer to the one before
-/// it. There are none for a state that a timer will end. It needs no log, and tries no proof.
+/// Returns the last links from an object to the reason why it is stuck. A sentence may refer to the one before it.
+/// There are none for a state that a timer will end. It needs no log, and tries no proof.
 pub fn cause<'a>(cluster: &'a Cluster, kind: &'a str, key: ObjectKey) -> BoxFuture<'a, Vec<Link>> {
+    const LINKS_MAX: usize = 4;
     Box::pin(async move {
         let circumstances = Circumstances::default();
         let inquiry = Inquiry::new(cluster, &ChangeLog::without_past(cluster), &circumstances);
@@ -125,8 +126,9 @@ pub fn cause<'a>(cluster: &'a Cluster, kind: &'a str, key: ObjectKey) -> BoxFutu
         if links.last().is_some_and(|last| last.is_passing) {
             return Vec::new();
         }
-        links.retain(|link| !link.is_open && !link.is_neutral);
-        links.split_off(links.len().saturating_sub(2))
+        links.retain(|link| !link.is_open);
+        let start = links.len().saturating_sub(LINKS_MAX);
+        links.into_iter().skip(start).skip_while(|link| link.is_neutral).collect()
     })
 }
 

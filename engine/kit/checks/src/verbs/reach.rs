@@ -85,7 +85,7 @@ impl CheckVerb for ReachCheck {
             };
             let judge = |probe: Probe, from: &PodOrNode| {
                 let (mut holds, mut facts) = self.judge_endpoints(&probe.replies);
-                if holds && let Some(detour) = self.missed_server(&probe, &addresses) {
+                if holds && let Some(detour) = self.missed_server(run, &probe, &addresses) {
                     holds = false;
                     facts = vec![detour];
                 }
@@ -173,7 +173,7 @@ impl ReachCheck {
         }
     }
 
-    fn missed_server(&self, probe: &Probe, addresses: &[Ipv4Addr]) -> Option<Fact> {
+    fn missed_server(&self, run: &Run, probe: &Probe, addresses: &[Ipv4Addr]) -> Option<Fact> {
         let server = self.server.as_ref()?;
         let is_served = |call: &Call| {
             addresses.contains(&call.route.packet.destination)
@@ -184,7 +184,7 @@ impl ReachCheck {
         }
         // A Service gives one reply for each endpoint.
         let found = match probe.calls.iter().filter(|call| is_served(call)).count() {
-            0 => text!("something else"),
+            0 => answering_pod(run, probe).unwrap_or_else(|| text!("something else")),
             served if served < probe.replies.len() => text!("other pods, too"),
             _ => return None,
         };
@@ -254,9 +254,23 @@ async fn one_after_another(
     Ok(all)
 }
 
+/// The pod that has answered first, which is the one behind an ingress controller.
+fn answering_pod(run: &Run, probe: &Probe) -> Option<Text> {
+    const DNS_PORT: u16 = 53;
+    let packet = &probe.calls.iter().find(|call| call.sent.port != DNS_PORT)?.route.packet;
+    let pods =
+        run.pods(&ObjectRef { kind: "Pod".into(), all_namespaces: true, ..ObjectRef::default() }).ok()?;
+    let address = packet.destination.to_string();
+    let pod =
+        pods.iter().find(|pod| pod["status"]["podIP"] == address && pod["spec"]["hostNetwork"] != true)?;
+    Some(Text::plain(ObjectRef::of(pod).to_string()))
+}
+
 /// Says where a Service has sent a refused request. For one of the lab's, only the cause says that, which a puzzle hides.
 fn service_of(run: &Run, probe: &Probe) -> Finding {
-    let Some(call) = probe.calls.last() else { return Finding::default() };
+    let Some(call) = probe.calls.last().filter(|call| matches!(call.end, CallEnd::Failed(_))) else {
+        return Finding::default();
+    };
     let address = call.sent.destination.to_string();
     let mut services = run.cluster.etcd().peek("/registry/services/specs/").into_iter().flatten();
     let Some(stored) = services.find(|service| run.store.decode(service)["spec"]["clusterIP"] == address)
@@ -275,7 +289,7 @@ fn service_of(run: &Run, probe: &Probe) -> Finding {
         facts.push(Fact::new(text!("port {port} leads to", port = call.sent.port), target));
     }
     let finding = Finding::about(service.to_string(), facts).with_command(service.kubectl("describe"));
-    Finding { stuck: is_refused.then_some(service), ..finding }
+    Finding { stuck: Some(service), ..finding }
 }
 
 fn accepted() -> Text {

@@ -17,7 +17,11 @@ pub fn within(count: u64, is: Option<u64>, at_least: Option<u64>, at_most: Optio
 
 /// Adds to a wanted number what is counted: `at least 1 like {verb: delete}`.
 pub fn like(number: &Datum, pattern: &Value) -> Datum {
-    text!("{number} like {pattern}", number = number.text(), pattern = Literal::of(pattern).text).into()
+    let pattern = Literal::of(pattern).text;
+    if *number == Datum::from(0) {
+        return text!("none like {pattern}").into();
+    }
+    text!("{number} like {pattern}", number = number.text()).into()
 }
 
 /// Such as `at least 2`. Without any bound, it is at least 1.

@@ -26,10 +26,17 @@ pub fn about_selection(of: &ObjectRef, facts: Vec<Fact>) -> Finding {
 pub fn missing(run: &Run, of: &ObjectRef) -> Finding {
     let wanted = if of.name.is_some() { text!("this object") } else { text!("at least {least}", least = 1) };
     let mut facts = vec![Fact::new("", Datum::Nothing).wanting(wanted)];
-    facts.extend(similar_object(run, of).map(|similar| Fact::new(text!("similar"), Datum::plain(similar))));
+    facts.extend(similar_object(run, of).map(|similar| Fact::new(text!("similar"), beside(&similar, of))));
     let all = ObjectRef { name: None, label_selector: None, field_selector: None, ..of.clone() };
     let labels = if of.label_selector.is_some() { " --show-labels" } else { "" };
     Finding::about(of.to_string(), facts).with_command(format!("{}{labels}", all.kubectl("get")))
+}
+
+/// Names an object. Beside one in another namespace, `default` does not go without saying.
+fn beside(object: &ObjectRef, other: &ObjectRef) -> Datum {
+    let is_in_default = |object: &ObjectRef| object.namespace.as_deref().is_none_or(|name| name == "default");
+    let namespace = if is_in_default(object) && !is_in_default(other) { " -n default" } else { "" };
+    Datum::plain(format!("{object}{namespace}"))
 }
 
 /// An object with the same name in another namespace, or with a similar name.

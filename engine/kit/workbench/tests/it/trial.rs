@@ -76,7 +76,7 @@ fn a_trial_opens_the_same_run_each_time_and_keeps_its_variants_out_of_the_steps(
         assert_eq!(student.send(request).await["opened"], opened);
 
         let command = opened["steps"][1]["command"].as_str().unwrap();
-        assert!(command.contains("<your value>"), "{command}");
+        assert!(command.contains("***"), "{command}");
         assert_eq!(opened["steps"][0]["atMs"], 0);
         assert!(opened["timeline"][0]["id"].as_u64() > opened["steps"][0]["after"].as_u64());
         assert_ne!(opened["picture"]["frames"], json!([]));

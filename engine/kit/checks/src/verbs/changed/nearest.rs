@@ -145,7 +145,7 @@ impl ChangedCheck {
                 let wanted = self.client.as_ref().map(Text::plain).or(other);
                 Fact::new(text!("client"), write.client.as_ref().map(Datum::plain)).wanting(wanted)
             }
-            Mismatch::Situation => Fact::new(text!("moment"), text!("another one"))
+            Mismatch::Situation => Fact::new(text!("moment"), text!("at another time"))
                 .wanting(self.during.as_ref().map(|during| during.clause())),
         };
         vec![fact]

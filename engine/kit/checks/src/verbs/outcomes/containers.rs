@@ -3,6 +3,12 @@
 use k8s_openapi::api::core::v1::{Container, PodSecurityContext, PodSpec, Volume, VolumeMount};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 
+pub(super) fn containers_and_sidecars(spec: &PodSpec) -> impl Iterator<Item = &Container> {
+    let init_containers = spec.init_containers.iter().flatten();
+    let sidecars = init_containers.filter(|container| container.restart_policy.as_deref() == Some("Always"));
+    spec.containers.iter().chain(sidecars)
+}
+
 /// Returns the forms in which a container may match a pattern. Both have what it inherits.
 pub(super) fn forms(container: &Container, pod_spec: &PodSpec) -> [Container; 2] {
     let mut whole = container.clone();

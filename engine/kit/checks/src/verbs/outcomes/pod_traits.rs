@@ -16,7 +16,7 @@ use labkit_run::{Validator, shape_of};
 use labkit_text::text;
 use serde_json::{Value, json};
 
-use super::containers::{forms, mounts, shared_paths};
+use super::containers::{containers_and_sidecars, forms, mounts, shared_paths};
 use super::references::{CLAIM, CONFIG_MAP, Reference, SECRET, secret};
 use super::stored::StoredPod;
 
@@ -129,9 +129,7 @@ impl PodTraits<'_> {
     /// The traits that a pod template already lacks.
     pub fn facts_of_spec(&self, spec: &PodSpec) -> Vec<Fact> {
         if self.containers(spec).next().is_none() {
-            let images: Vec<Value> = spec.containers.iter().map(|container| json!(container.image)).collect();
-            let found = if let [only] = &images[..] { only.clone() } else { images.into() };
-            return vec![Fact::new("image", found).wanting(self.image)];
+            return vec![self.image_fact(spec)];
         }
         let mut facts = Vec::new();
         let used = self.used(spec);
@@ -312,13 +310,25 @@ impl PodTraits<'_> {
 
     /// The containers and sidecars with the image.
     fn containers<'a>(&self, spec: &'a PodSpec) -> impl Iterator<Item = &'a Container> {
-        let init_containers = spec.init_containers.iter().flatten();
-        let sidecars =
-            init_containers.filter(|container| container.restart_policy.as_deref() == Some("Always"));
-        spec.containers.iter().chain(sidecars).filter(|container| {
-            self.image
-                .is_none_or(|wanted| container.image.as_deref().is_some_and(|found| is_image(wanted, found)))
-        })
+        containers_and_sidecars(spec).filter(|container| self.has_image(container))
+    }
+
+    fn has_image(&self, container: &Container) -> bool {
+        self.image
+            .is_none_or(|wanted| container.image.as_deref().is_some_and(|found| is_image(wanted, found)))
+    }
+
+    /// For a pod in which no container or sidecar has the image.
+    fn image_fact(&self, spec: &PodSpec) -> Fact {
+        if let Some(init) = spec.init_containers.iter().flatten().find(|init| self.has_image(init)) {
+            let label = text!("image {image}", image = init.image.as_deref().unwrap_or_default());
+            return Fact::new(label, text!("only in the init container {name}", name = init.name))
+                .wanting(text!("in a container or a sidecar"));
+        }
+        let images: Vec<Value> =
+            containers_and_sidecars(spec).map(|container| json!(container.image)).collect();
+        let found = if let [only] = &images[..] { only.clone() } else { images.into() };
+        Fact::new("image", found).wanting(self.image)
     }
 
     /// The objects that the containers take their variables, their volumes and their images from.

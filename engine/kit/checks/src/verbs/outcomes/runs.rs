@@ -8,7 +8,9 @@ use labkit_api::json::{Json, is_terminating};
 use labkit_notation::object_name::or_name;
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::string_or_mapping;
-use labkit_run::findings::{Datum, Fact, Finding, about, about_selection, missing, pod_status, unready};
+use labkit_run::findings::{
+    Datum, Fact, Finding, about, about_selection, listed, missing, pod_status, unready,
+};
 use labkit_run::state::Run;
 use labkit_run::state::workloads::Workload;
 use labkit_run::{CheckResult, Validator};
@@ -110,8 +112,8 @@ impl Runs {
         (workloads.iter().find_map(|workload| self.problem_in_spec(workload)))
             .or_else(|| self.unready_pod(&workloads, &pods, run))
             .or_else(|| workloads.iter().find_map(Running::rollout_problem))
-            .or_else(|| pods.iter().find_map(|pod| self.traits().difference(pod, run)))
-            .or_else(|| self.problem_in_number(pods.len()))
+            .or_else(|| pods.iter().find_map(|pod| self.problem_in_pod(pod, run)))
+            .or_else(|| self.problem_in_number(&pods))
     }
 
     fn problem_in_spec(&self, Running { object, desired, pods }: &Running) -> Option<Finding> {
@@ -137,6 +139,10 @@ impl Runs {
         let waiting: Vec<&&StoredPod> = pods.iter().filter(|pod| !run.is_ready(&pod.json)).collect();
         // During a rollout, the newest pod shows what the last change has done.
         let newest = waiting.iter().rev().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
+        // A pod of the same version that has a node has got further, and may be what the newest one waits for.
+        let is_sibling = |pod: &StoredPod| pod.metadata.owner_references == newest.metadata.owner_references;
+        let placed = waiting.iter().find(|pod| pod.spec.node_name.is_some() && is_sibling(pod));
+        let newest = placed.filter(|_| newest.spec.node_name.is_none()).unwrap_or(newest);
         if self.of.kind == "Pod" && self.of.name.is_some() {
             return Some(unready(&newest.json));
         }
@@ -150,13 +156,32 @@ impl Runs {
         Some(Finding::about(self.of.to_string(), vec![fact]).and(unready(&newest.json)))
     }
 
-    fn problem_in_number(&self, count: usize) -> Option<Finding> {
+    fn problem_in_pod(&self, pod: &StoredPod, run: &Run) -> Option<Finding> {
+        let difference = self.traits().difference(pod, run)?;
+        if self.of.kind != "Service" {
+            return Some(difference);
+        }
+        // The pod may be right, and the selector wrong.
+        let selected = Fact::new(text!("selects"), Datum::plain(ObjectRef::of(&pod.json)));
+        Some(
+            about_selection(&self.of, vec![selected])
+                .and(difference)
+                .with_command(self.of.kubectl("describe")),
+        )
+    }
+
+    fn problem_in_number(&self, pods: &[&StoredPod]) -> Option<Finding> {
+        let count = pods.len();
         let amount = self.pods.unwrap_or(Amount::SOME);
         if amount.includes(count) {
             return None;
         }
-        let finding =
-            about_selection(&self.of, vec![Fact::new(text!("ready pods"), count).wanting(amount.wanted())]);
+        let mut facts = vec![Fact::new(text!("ready pods"), count).wanting(amount.wanted())];
+        if self.of.kind == "DaemonSet" {
+            let nodes = pods.iter().filter_map(|pod| pod.spec.node_name.as_ref());
+            facts.push(Fact::new(text!("nodes with a pod"), listed(nodes)));
+        }
+        let finding = about_selection(&self.of, facts);
         Some(Finding { stuck: (count == 0).then(|| self.of.clone()), ..finding })
     }
 }
