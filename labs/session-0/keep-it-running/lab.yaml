@@ -44,6 +44,7 @@ tasks:
     checks:
       - id: winter
         points: 3
+        hide: facts
         gone: pods -l app=${winter}
         says: [{en: There is still a winter pod., ko: 겨울 메뉴 Pod가 아직 있습니다.}]
       - id: summer

@@ -91,4 +91,5 @@ tasks:
       - id: queue
         points: 5
         after: [unharmed]
+        hide: wanted
         etcd: {keys: [{prefix: invoices/, count: 2}]}

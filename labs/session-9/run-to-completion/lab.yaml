@@ -61,20 +61,14 @@ tasks:
     checks:
       - id: sensor
         points: 3
-        runs: {of: daemonset/sensor, image: cafe/sensor, pods: 2}
-        says:
-          - when: size(found) == 0
-            objects: {found: daemonsets}
-            en: No workload follows the nodes yet.
-            ko: 노드를 따르는 워크로드가 아직 없습니다.
+        all:
+          - {has: daemonsets, hide: facts, says: [{en: No workload follows the nodes yet., ko: 노드를 따르는 워크로드가 아직 없습니다.}]}
+          - runs: {of: daemonset/sensor, image: cafe/sensor, pods: 2}
       - id: ledger
         points: 3
-        runs: {of: statefulset/ledger, image: cafe/ledger, pods: "${copies}"}
-        says:
-          - when: size(found) == 0
-            objects: {found: statefulsets}
-            en: No workload keeps the names of its pods yet.
-            ko: Pod의 이름을 유지하는 워크로드가 아직 없습니다.
+        all:
+          - {has: statefulsets, hide: facts, says: [{en: No workload keeps the names of its pods yet., ko: Pod의 이름을 유지하는 워크로드가 아직 없습니다.}]}
+          - runs: {of: statefulset/ledger, image: cafe/ledger, pods: "${copies}"}
       - id: report
         points: 2
         has:

@@ -42,6 +42,7 @@ tasks:
         exec:
           in: node/controlplane
           command: cd /root/${app}/base && test "$(cat deployment.yaml kustomization.yaml service.yaml)" = "$(cat /var/backups/base)"
+        says: [{en: A file of the base differs from the original., ko: 베이스의 파일이 원본과 다릅니다.}]
       - id: applied
         title: {en: "The application runs under its new names, with the new image and replicas", ko: "애플리케이션이 새 이름, 새 이미지, 새 레플리카 수로 실행된다"}
         points: 2

@@ -106,6 +106,7 @@ tasks:
         exec:
           in: node/controlplane
           command: cd /root/${app}/base && test "$(cat deployment.yaml kustomization.yaml)" = "$(cat /var/backups/base)"
+        says: [{en: A file of the base differs from the original., ko: 베이스의 파일이 원본과 다릅니다.}]
       - id: applied
         title: {en: The Deployment runs with two replicas, ko: Deployment가 레플리카 두 개로 실행된다}
         points: 2

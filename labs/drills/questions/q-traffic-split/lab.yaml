@@ -55,6 +55,7 @@ tasks:
           checks:
             - title: {en: Only the requests with the right value all reach the new version, ko: 값이 맞는 요청만 모두 새 버전으로 간다}
               exec: {in: &client "pod/client -n ${ns}", command: "grep -q current /tmp/others && grep -c next /tmp/${group}", output: {equals: "50"}}
+              says: [{when: "output != ''", en: "${output} of the 50 requests with the right value reached the new version.", ko: "값이 맞는 요청 50개 중 ${output}개가 새 버전으로 갔습니다."}, {en: No request with another value reached the current version., ko: 값이 다른 요청이 현재 버전으로 하나도 가지 않았습니다.}]
       - id: split
         title: {en: The other requests are divided as required, ko: 나머지 요청이 요구한 비율로 나뉜다}
         points: 3
@@ -69,4 +70,7 @@ tasks:
                 in: *client
                 command: |
                   next=$(grep -c next /tmp/answers)
-                  test $((next + $(grep -c current /tmp/answers))) = 100 && test $next -ge $((${share} - 1)) && test $next -le $((${share} + 1))
+                  current=$(grep -c current /tmp/answers)
+                  echo "current $current, next $next"
+                  test $((next + current)) = 100 && test $next -ge $((${share} - 1)) && test $next -le $((${share} + 1))
+              says: [{en: "Answers by version: ${output}", ko: "버전별 응답 수: ${output}"}]
