@@ -56,6 +56,7 @@ tasks:
     checks:
       - id: foreground
         points: 0
+        hide: wanted
         changed: {of: deployment/web -n shop, how: deleted, to: {metadata: {finalizers: [foregroundDeletion]}}}
       - id: pods-first
         points: 3

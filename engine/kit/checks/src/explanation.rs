@@ -30,7 +30,7 @@ async fn add_cause(run: &Run, finding: &mut Finding) {
     let key = ObjectKey::new(stuck.namespace.as_deref().unwrap_or("default"), name);
     let links = labkit_why::cause(&run.cluster, &stuck.kind, key).await;
     let Some(last) = links.last() else { return };
-    finding.cause = Some(Text::joined(links.iter().map(|link| &link.text), " "));
+    finding.cause = Some(Text::joined(links.iter().map(|link| &link.text), "\n"));
     // A command for the shell of a node would not work on the workstation.
     if last.command.starts_with("kubectl ") {
         finding.command = Some(last.command.clone());

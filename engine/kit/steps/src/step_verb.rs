@@ -56,7 +56,12 @@ pub trait StepVerb: Send + Sync {
 
     /// Tells a student what a trial has done with this step. The title of the check already names its `subject`.
     fn account(&self, _subject: Option<&ObjectRef>) -> Text {
-        text!("We ran `{command}`.", command = self.command().lines().next().unwrap_or_default().to_owned())
+        let whole = self.command();
+        let command = match whole.trim_end().split_once('\n') {
+            Some((first, _)) => format!("{} …", first.trim_end_matches(['\\', ' '])),
+            None => whole.trim_end().to_owned(),
+        };
+        text!("We ran `{command}`.")
     }
 
     /// Reports mistakes in the step that the JSON schema cannot detect. `at` is the JSON pointer of the verb's value.

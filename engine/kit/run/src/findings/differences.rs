@@ -53,7 +53,7 @@ fn plain_fields(pattern: &Value) -> Option<&Map<String, Value>> {
         .filter(|fields| !fields.is_empty() && fields.keys().all(|name| Operator::named(name).is_none()))
 }
 
-/// Leaves out the fields that a pattern does not mention, so that those that matter fit into the finding.
+/// Keeps the fields that a pattern mentions, in its order, so that those that matter fit into the finding.
 fn narrowed(found: &Value, pattern: &Value) -> Value {
     match (found, plain_fields(pattern)) {
         (Value::Array(items), _) => {
@@ -61,11 +61,10 @@ fn narrowed(found: &Value, pattern: &Value) -> Value {
             items.iter().map(|item| narrowed(item, of_item)).collect()
         }
         (Value::Object(fields), Some(wanted)) if fields.keys().any(|name| wanted.contains_key(name)) => {
-            let kept = |(name, field): (&String, &Value)| match wanted.get(name) {
-                Some(pattern) => Some((name.clone(), narrowed(field, pattern))),
-                None => (name == "name").then(|| (name.clone(), field.clone())),
-            };
-            fields.iter().filter_map(kept).collect()
+            let kept =
+                |(name, pattern): (&String, _)| Some((name.clone(), narrowed(fields.get(name)?, pattern)));
+            let name = fields.get("name").map(|name| ("name".to_owned(), name.clone()));
+            name.into_iter().chain(wanted.iter().filter_map(kept)).collect()
         }
         _ => found.clone(),
     }
@@ -147,6 +146,12 @@ mod tests {
             json!({"ports": [{"port": 443}]}),
             ports,
             ".ports: [{port: 80}] (wanted an item {port: 443})",
+        );
+        check(
+            "Pod",
+            json!({"ports": [{"port": 443, "protocol": "TCP"}]}),
+            json!({"ports": [{"protocol": "TCP", "port": 80}]}),
+            ".ports: [{port: 80, protocol: TCP}] (wanted an item {port: 443, protocol: TCP})",
         );
     }
 }

@@ -125,12 +125,15 @@ impl ChangedCheck {
 
     fn facts_of(&self, write: &Sighting, mismatch: Mismatch) -> Vec<Fact> {
         let of_pattern = |pattern: &Option<Value>, object: &Value| {
-            // An object that is gone has none of the fields.
+            // An object that did not exist has none of the fields.
             let fields = if object.is_null() { &Value::Object(Default::default()) } else { object };
             let differences: Vec<_> = pattern.iter().flat_map(|pattern| compare(pattern, fields).0).collect();
             facts_of_differences(write.object(), &differences)
         };
         let fact = match mismatch {
+            Mismatch::To if write.after.is_null() => {
+                Fact::new("", text!("deleted", context = "object")).wanting(self.to.clone())
+            }
             Mismatch::To => return of_pattern(&self.to, &write.after),
             Mismatch::From => {
                 let before = |fact: Fact| Fact { label: text!("{label} before", label = fact.label), ..fact };
