@@ -67,7 +67,7 @@ fn steps_can_impersonate_users_and_checks_see_their_permissions_and_requests() {
     assert_eq!(failed(&report), ["wrong", "some", "somebody"], "{:#?}", report.checks().collect::<Vec<_>>());
     assert_eq!(
         report.checks().find(|(_, check)| check.id == "some").unwrap().1.actual,
-        "user bob: list pods: allowed (wanted forbidden)"
+        "user bob: list pods: allowed (wanted forbidden), groups: dev"
     );
     let wrong = report.checks().find(|(_, check)| check.id == "wrong").unwrap().1;
     assert_eq!(

@@ -90,7 +90,7 @@ fn runs_and_pods_follow_owners_and_state_what_they_find() {
             ),
             (
                 "pods: {of: deployment/web, on: worker1, count: 0}",
-                "matching pods: 1 pod (wanted 0 like {\"on\": worker1}), names: web-",
+                "matching pods: 1 pod (wanted none like {\"on\": worker1}), names: web-",
             ),
             ("exec: {in: deployment/web, command: hostname, output: {contains: web-}}", ""),
         ],

@@ -29,7 +29,7 @@ fn home_with_lab() -> Home {
     home.write("model/namespace.yaml", NAMESPACE);
     home.write("assignment.md", ASSIGNMENT);
     let drafted = home.run(&["new", "lab", "menu", "--solution", "model", "--instructions", "assignment.md"]);
-    drafted.exits_with(0).out_has(&["Deployment menu", "2 pods of nginx"]);
+    drafted.exits_with(0).out_has(&["runs: {of: deployment/menu -n cafe, pods: 2, image: nginx}"]);
     home
 }
 

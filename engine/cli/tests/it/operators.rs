@@ -60,7 +60,7 @@ fn a_command_is_crashed_after_its_write_and_the_run_can_be_opened() {
         .exits_with(1)
         .out_has(&["labkit trial --last survives"]);
     let junit = home.read("trial.xml");
-    assert!(junit.contains(moment) && junit.contains("there are 2 Secrets"), "{junit}");
+    assert!(junit.contains(moment) && junit.contains("matching objects: 2 (wanted 1)"), "{junit}");
     home.run(&["trial", "--last"]).exits_with(0).out_has(&["program/passwords", "POST", "crashed"]);
     assert_eq!(home.read(".kube/config"), "the user's own");
 }

@@ -49,7 +49,7 @@ fn watch_prints_each_change_and_ends_with_the_last_task() {
     let mut child = home.command(&["watch"]).stdout(Stdio::piped()).spawn().unwrap();
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
     assert_eq!(lines.next().unwrap(), "task 1 of 2: Put it");
-    assert!(lines.next().unwrap().starts_with("0/3 not yet: put/there: The key is there (expected"));
+    assert!(lines.next().unwrap().starts_with("0/3 not yet: put/there: The key is there (key a: nothing"));
     built_in(&ready, "etcdctl put a b").unwrap();
     assert_eq!(lines.next().unwrap(), "2/3 done: put/there: The key is there");
     assert_eq!(lines.next().unwrap(), "task 2 of 2: Name it");

@@ -325,6 +325,6 @@ pub(super) mod tests {
     fn completed_tasks_take_one_line_and_open_checks_are_explained() {
         let rows = page_of(80, 50, Language::En, "Do this").rows().join("\n");
         assert!(rows.contains("✓ Task 1 A task\nTask 2 A task") && rows.contains("Do this"), "{rows}");
-        assert_eq!(rows.matches("expected").count(), 3, "{rows}");
+        assert_eq!(rows.matches("wanted").count(), 3, "{rows}");
     }
 }

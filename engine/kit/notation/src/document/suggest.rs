@@ -31,7 +31,7 @@ pub fn suggestion<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str> 
 
 /// Formats a list as "`a`, `b` and `c`", or only its beginning if it is much longer than a list of verbs or fields.
 pub fn list_of<'a>(names: impl IntoIterator<Item = &'a str>) -> Text {
-    const COMPLETE_MAX: usize = 48;
+    const COMPLETE_MAX: usize = 56;
     const BEGINNING: usize = 16;
     let names: Vec<&str> = names.into_iter().collect();
     let shown = if names.len() > COMPLETE_MAX { BEGINNING } else { COMPLETE_MAX };

@@ -162,10 +162,11 @@ tasks:
         let checks = checked["tasks"][0]["checks"].as_array().unwrap().iter();
         let decided = checks
             .map(|check| json!([check["shows"]["expected"], check["shows"]["actual"], check["question"]]));
+        // A finding has the wanted values itself.
         let expected = json!([
-            [true, true, null],
             [false, true, null],
-            [true, true, null],
+            [false, true, null],
+            [false, true, null],
             [false, false, null],
             [true, true, "count"]
         ]);
