@@ -214,7 +214,9 @@ fn moment_of_violation(check: &Check, after: Duration) -> Text {
 
 /// Returns the finding without what the student has to find, and what the check has expected.
 fn as_shown(check: &Check, mut finding: Finding, passed: bool) -> (Finding, Text) {
-    if let Some(hide) = check.hide.filter(|_| check.answer.is_none()) {
+    if check.answer.is_none()
+        && let Some(hide) = check.hide
+    {
         hide.apply(&mut finding);
     }
     check.secrets.hide_in(&mut finding);

@@ -235,7 +235,7 @@ impl CanCheck {
     }
 }
 
-/// States to whom the student has granted which role.
+/// Lists the subjects and the role of the bindings that the student has created.
 fn own_bindings(run: &Run) -> Finding {
     let folders = ["/registry/rolebindings/", "/registry/clusterrolebindings/"];
     let stored = folders.into_iter().flat_map(|folder| run.cluster.etcd().peek(folder).into_iter().flatten());

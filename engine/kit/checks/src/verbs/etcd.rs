@@ -147,7 +147,10 @@ fn similar_key(run: &Run, wanted: &str) -> Option<Fact> {
     let own = stored.iter().filter(|kv| !run.store.is_given(kv) && !kv.key.starts_with(REGISTRY.as_bytes()));
     let keys = Vec::from_iter(own.map(|kv| String::from_utf8_lossy(&kv.key)));
     // Any two keys of one letter differ by only one letter.
-    let similar = did_you_mean(wanted, keys.iter().map(AsRef::as_ref)).filter(|_| wanted.len() > 1)?;
+    if wanted.len() == 1 {
+        return None;
+    }
+    let similar = did_you_mean(wanted, keys.iter().map(AsRef::as_ref))?;
     Some(Fact::new(text!("similar"), similar))
 }
 

@@ -142,7 +142,7 @@ impl Runs {
         // A pod of the same version that has a node has got further, and may be what the newest one waits for.
         let is_sibling = |pod: &StoredPod| pod.metadata.owner_references == newest.metadata.owner_references;
         let placed = waiting.iter().find(|pod| pod.spec.node_name.is_some() && is_sibling(pod));
-        let newest = placed.filter(|_| newest.spec.node_name.is_none()).unwrap_or(newest);
+        let newest = if newest.spec.node_name.is_none() { placed.unwrap_or(newest) } else { newest };
         if self.of.kind == "Pod" && self.of.name.is_some() {
             return Some(unready(&newest.json));
         }
