@@ -6,6 +6,7 @@ use std::path::{Component, Path, PathBuf};
 
 use labkit_course::Files;
 use labkit_notation::manifests::ManifestFile;
+use labkit_submission_files::manifests::manifests_in_archive;
 use labkit_text::{Text, text};
 
 /// Maximum size of a file of a course, in bytes.
@@ -40,7 +41,7 @@ impl Files for FolderFiles {
     }
 
     fn manifests_in_archive(&self, path: &str) -> Vec<ManifestFile> {
-        labkit_grader::manifests_in_archive(&self.root.join(path))
+        manifests_in_archive(&self.root.join(path))
     }
 }
 

@@ -3,9 +3,12 @@
 use std::path::Path;
 
 use labkit_course::{LabFolder, Submission};
-use labkit_grader::{FoundHomework, SubmissionFiles, find_command, find_sources};
 use labkit_live::session::{load_submission, load_submission_in_lab};
 use labkit_screen::{Failure, Screen};
+use labkit_submission_files::SubmissionFiles;
+use labkit_submission_files::commands::find_command;
+use labkit_submission_files::manifests::FoundHomework;
+use labkit_submission_files::sources::find_sources;
 use labkit_text::{Text, text};
 
 use crate::folder_files::FolderFiles;

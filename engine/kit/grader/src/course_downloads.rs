@@ -13,17 +13,17 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use labkit_notation::diagnostic::Diagnostic;
+use labkit_submission_files::manifests::labs_with_manifests;
+use labkit_submission_files::names::student_of_file;
+use labkit_submission_files::printable::readable;
+use labkit_submission_files::sources::files_at;
 use labkit_text::{Text, text};
 
 use crate::download::{Download, Upload};
 use crate::gradebook::ClassTerms;
-use crate::printable::readable;
 use crate::roster::Roster;
 use crate::roster::table::TABLE_BYTES_MAX;
 use crate::rules::KnownLab;
-use crate::submission_files::manifests::labs_with_manifests;
-use crate::submission_files::names::student_of_file;
-use crate::submission_files::sources::files_at;
 
 /// The downloads of a course.
 #[derive(Debug, Default)]

@@ -7,19 +7,19 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::LabFolder;
 use labkit_reports::report::{Platform, Source};
-
-use crate::gradescope_export::{METADATA, METADATA_MAX, Metadata};
-use crate::printable::readable;
-use crate::roster::Student;
-use crate::submission_files::file_tree::{Entry, EntryKind, FileTree};
-use crate::submission_files::manifests::object_names;
-use crate::submission_files::names::{PlatformName, is_export, student_of_file};
-use crate::submission_files::sources::is_source;
-use crate::submission_files::survey::{Outline, survey};
-use crate::submission_files::{
+use labkit_submission_files::file_tree::{Entry, EntryKind, FileTree};
+use labkit_submission_files::manifests::object_names;
+use labkit_submission_files::names::{PlatformName, is_export, student_of_file};
+use labkit_submission_files::printable::readable;
+use labkit_submission_files::sources::is_source;
+use labkit_submission_files::survey::{Outline, survey};
+use labkit_submission_files::{
     UNSUPPORTED_ARCHIVES, has_several_authors, has_submissions, is_in_several_folders, is_submission,
     is_submission_file, is_submission_name,
 };
+
+use crate::gradescope_export::{METADATA, METADATA_MAX, Metadata};
+use crate::roster::Student;
 
 /// Endings of files that count as submissions without a folder. The archive formats in `UNSUPPORTED_ARCHIVES` count,
 /// too; their reports name the problem.

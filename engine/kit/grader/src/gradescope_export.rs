@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 use std::io;
 
+use labkit_submission_files::printable::readable;
 use serde::Deserialize;
 
-use crate::printable::readable;
 use crate::roster::Student;
 
 pub(crate) const METADATA: &str = "submission_metadata.yml";

@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicBool;
 use labkit_course::LabFolder;
 use labkit_replay::report::empty;
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
+use labkit_submission_files::kept::Kept;
 use labkit_text::text;
 use parking_lot::Mutex;
 
@@ -14,7 +15,6 @@ use crate::class::StudentSubmission;
 use crate::commit_time::commit_time;
 use crate::grade_result::GradeResult;
 use crate::history::Assessment;
-use crate::kept::Kept;
 use crate::pool::{Pool, StartError};
 use crate::results::{EarlierGrade, Reports, Results};
 

@@ -2,9 +2,7 @@
 //! resources.
 //!
 //! - [`run`]: one run of `labkit grade`, which puts the other modules together.
-//! - [`SubmissionFiles`]: finds a submission in a folder or an archive. `Download`: lists those of a class.
-//!   `CourseDownloads`: sorts many downloads by lab. [`find_sources`] and [`FoundHomework`]: find programs
-//!   and manifests without a `submission.yaml`.
+//! - `Download`: lists the submissions of a class. `CourseDownloads`: sorts many downloads by lab.
 //!   [`class_folder`] and [`class_work`]: the students of a class server, and the work that it has received.
 //! - [`Roster`]: reads the list of students. `Class`: finds the student of each submission.
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
@@ -12,8 +10,7 @@
 //!   deadline and penalty, and the instructor's decision.
 //! - `history`: chooses the version that counts, if work has several. [`Acceptance`]: the instructor's decision about one.
 //! - [`Grading`]: grades them and collects the results. `Results`: stores the reports, and finds those of an earlier run.
-//!   `kept`: the copy of a submission for later runs. `commit_time` and `time`: when it was submitted.
-//!   `result_paths`: the names of the files. `stored`: reads and replaces them. `printable`: escapes names for output.
+//!   `commit_time`: when a repository was submitted. `result_paths`: the names of the files. `stored`: reads and replaces them.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
 //! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; `grade_result`: its result; [`Limits`]: its resource limits.
@@ -37,11 +34,9 @@ mod gradescope_export;
 mod grading;
 mod history;
 mod html;
-mod kept;
 mod limits;
 mod penalty;
 mod pool;
-mod printable;
 mod protocol;
 mod result_paths;
 mod results;
@@ -50,9 +45,7 @@ mod rules;
 pub mod run;
 mod sandbox;
 mod stored;
-mod submission_files;
 mod terms;
-mod time;
 mod variants;
 pub mod worker;
 
@@ -65,14 +58,10 @@ pub use gradebook::{
 };
 pub use grading::{Event, Grading};
 pub use history::counted_submission;
+pub use labkit_submission_files::printable::readable;
 pub use limits::Limits;
 pub use pool::{Pool, StartError};
-pub use printable::readable;
 pub use roster::{Enrollment, Roster, Student};
 pub use rules::{KnownLab, Rules};
 pub use sandbox::SandboxError;
-pub use submission_files::SubmissionFiles;
-pub use submission_files::commands::find_command;
-pub use submission_files::manifests::{FoundHomework, manifests_in_archive};
-pub use submission_files::sources::find_sources;
 pub use variants::Assignment;

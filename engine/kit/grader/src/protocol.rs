@@ -6,12 +6,12 @@ use std::ffi::OsString;
 
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::Outcome;
+use labkit_submission_files::kept::Kept;
 use labkit_work::Version;
 use serde::{Deserialize, Serialize};
 
 use crate::grade_result::Replay;
 use crate::history::History;
-use crate::kept::Kept;
 use crate::variants::Assignment;
 
 /// Maximum size of an answer, in bytes.

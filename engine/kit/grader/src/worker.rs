@@ -17,21 +17,21 @@ use labkit_notation::document::decode;
 use labkit_replay::{GradeOptions, Grading, Keep, grade, summarize_work};
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::{Outcome, Report};
+use labkit_submission_files::SubmissionFiles;
+use labkit_submission_files::commands::find_command;
+use labkit_submission_files::kept::Kept;
+use labkit_submission_files::manifests::FoundHomework;
+use labkit_submission_files::printable::readable;
+use labkit_submission_files::sources::{find_sources, student_programs};
+use labkit_submission_files::survey::{Outline, survey};
 use labkit_text::{Language, Text, text};
 
 use crate::grade_result::Replay;
 use crate::history::{SavedWork, Unreadable};
 use crate::html::player;
-use crate::kept::Kept;
 use crate::limits::{self, Limits};
-use crate::printable::readable;
 use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, WithProgram};
 use crate::results::content::is_forbidden;
-use crate::submission_files::SubmissionFiles;
-use crate::submission_files::commands::find_command;
-use crate::submission_files::manifests::FoundHomework;
-use crate::submission_files::sources::{find_sources, student_programs};
-use crate::submission_files::survey::{Outline, survey};
 use crate::variants::Claim;
 
 /// A memory limit that is not tried out first, because usual labs need far less.

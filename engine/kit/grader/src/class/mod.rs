@@ -16,10 +16,10 @@ use std::sync::Arc;
 
 use labkit_course::variants::student_seed;
 use labkit_reports::report::{GradedSubmission, Platform, Source};
+use labkit_submission_files::printable::readable;
 use labkit_text::{Language, Text, text};
 
 use crate::download::{Download, Upload};
-use crate::printable::readable;
 use crate::roster::{Roster, Student};
 use crate::rules::Rules;
 use crate::terms::Terms;

@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use labkit_reports::report::Platform;
+use labkit_submission_files::names::student_of_file;
+use labkit_submission_files::printable::readable;
+use labkit_submission_files::time::WrittenTime;
 use labkit_text::{Text, text};
 
 use super::Candidate;
 use super::owner::{self, Evidence, Owner};
 use crate::download::Upload;
-use crate::printable::readable;
 use crate::roster::{Roster, Worksheet, contains_name};
-use crate::submission_files::names::student_of_file;
-use crate::time::WrittenTime;
 
 /// A student's index on the roster, with the participant number in Moodle.
 type Member = (usize, Option<String>);

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 use labkit_reports::report::{GradedSubmission, Platform, Source, WorkChoice};
+use labkit_submission_files::time::WrittenTime;
 use labkit_text::{Text, text};
 
 use super::Grade;
@@ -13,7 +14,6 @@ use crate::class::StudentSubmission;
 use crate::penalty::{days_late, deadline, penalty_percent};
 use crate::roster::Receipt;
 use crate::rules::{Exception, LabRules, Rules, Times};
-use crate::time::WrittenTime;
 
 /// The times of the overrides in one lab, by team.
 struct TeamTimes(BTreeMap<String, Times>);

@@ -6,15 +6,15 @@ use std::path::PathBuf;
 
 use labkit_replay::report::other_version_warning;
 use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Platform, Verdict};
+use labkit_submission_files::kept::zipped;
+use labkit_submission_files::names::PlatformName;
 use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::exports::PLATFORMS;
 use super::{Grade, Gradebook, GradedLab, Row, Status};
-use crate::kept::zipped;
 use crate::result_paths::file_name;
-use crate::submission_files::names::PlatformName;
 
 /// The first is a web page. Canvas shows a file under the name of the student's upload, so it gets plain text.
 const TEMPLATES: [(&str, &str); 2] = [

@@ -12,6 +12,9 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::decode;
 use labkit_replay::{GradeOptions, grade, written_answers};
 use labkit_reports::report::Outcome;
+use labkit_submission_files::file_tree::FileTree;
+use labkit_submission_files::kept::Kept;
+use labkit_submission_files::{RECORDS_START, SubmissionFiles};
 use labkit_text::{Language, Text, text};
 use labkit_work::{
     Candidate, Choice, FILE_BYTES_MAX, FieldValues, Policy, RawSnapshot, Replay, Version, Work, WorkError,
@@ -21,9 +24,6 @@ use serde::de::IgnoredAny;
 
 use super::History;
 use crate::class_work;
-use crate::kept::Kept;
-use crate::submission_files::file_tree::FileTree;
-use crate::submission_files::{RECORDS_START, SubmissionFiles};
 use crate::terms::Terms;
 
 const SUBMISSION: &str = "submission.yaml";

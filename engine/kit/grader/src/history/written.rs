@@ -7,10 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_reports::report::OtherAnswer;
+use labkit_submission_files::printable::readable;
 use labkit_work::{Candidate, EntryId};
 
 use super::{History, WrittenAnswers};
-use crate::printable::readable;
 use crate::terms::Terms;
 
 const EXCERPT_LENGTH_MAX: usize = 200;

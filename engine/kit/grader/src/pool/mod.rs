@@ -14,6 +14,7 @@ use std::thread;
 use std::time::Duration;
 
 use labkit_reports::report::Outcome;
+use labkit_submission_files::kept::Kept;
 use labkit_text::{Language, Text, text};
 use labkit_work::Version;
 use nix::sys::signal::Signal;
@@ -22,7 +23,6 @@ use crate::class::StudentSubmission;
 use crate::commands::{Job, grade_in_process};
 use crate::grade_result::GradeResult;
 use crate::history::{Assessment, Response, assess};
-use crate::kept::Kept;
 use crate::limits::Limits;
 use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, WithProgram};
 use crate::sandbox::command::SandboxedCommand;

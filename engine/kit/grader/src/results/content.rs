@@ -10,8 +10,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use labkit_sim::seed::fnv1a;
-
-use crate::submission_files::file_tree::FileTree;
+use labkit_submission_files::file_tree::FileTree;
 
 /// Maximum number of files and folders in a digest. Larger submissions have no digest and are always graded again.
 const ENTRIES_MAX: usize = 10_000;
@@ -155,7 +154,9 @@ mod tests {
             let archive = home.path().join(name);
             fs::write(
                 &archive,
-                crate::kept::zipped([("kim/a", &b"1"[..]), ("kim2/a", text.as_bytes())].into()),
+                labkit_submission_files::kept::zipped(
+                    [("kim/a", &b"1"[..]), ("kim2/a", text.as_bytes())].into(),
+                ),
             )
             .unwrap();
             let paths = ["kim", "kim2"].map(|student| archive.join(student));

@@ -22,6 +22,7 @@ use labkit_course::LabFolder;
 use labkit_course::variants::starting_seed;
 use labkit_reports::report::{ClassReport, GradedSubmission, Report, Source, Visibility};
 use labkit_sim::seed::fnv1a;
+use labkit_submission_files::kept::Kept;
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};
@@ -29,7 +30,6 @@ use serde_json::Value;
 
 use crate::acceptance;
 use crate::class::{StudentSubmission, add_class_ids};
-use crate::kept::Kept;
 use crate::result_paths::file_name;
 use crate::rules::Rules;
 use crate::stored::{prepare, read_if_valid};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use labkit_reports::report::Platform;
 use unicode_normalization::UnicodeNormalization;
 
-use super::student::id_key;
+use super::id_key;
 use super::table::{Record, parse_number};
 
 /// A column of a platform's gradebook.

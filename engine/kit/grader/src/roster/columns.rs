@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::LazyLock;
 
+use labkit_submission_files::printable::readable;
 use regex::Regex;
 use unicode_normalization::UnicodeNormalization;
 
 use super::assignment::canvas_title;
 use super::student::{Column, Enrollment, Student};
 use super::table::Record;
-use crate::printable::readable;
 
 /// Maximum number of title rows above the header.
 pub(super) const TITLE_ROWS_MAX: usize = 20;

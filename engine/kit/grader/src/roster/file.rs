@@ -8,7 +8,8 @@ use labkit_text::{Text, text};
 use super::Receipt;
 use super::assignment::Assignment;
 use super::columns::Columns;
-use super::student::{Column, Student, id_key};
+use super::id_key;
+use super::student::{Column, Student};
 use super::table::{ROWS_MAX, Record, SEPARATORS, Table, parse_number};
 use super::worksheet::{Worksheet, participant};
 

@@ -25,7 +25,8 @@ use file::{PROBLEMS_MAX, RosterEntry, RosterFile};
 use student::name_keys;
 
 pub(crate) use assignment::Assignment;
-pub(crate) use student::{Column, contains_name, id_key, is_same_alias, is_same_name, team_key};
+pub(crate) use labkit_submission_files::names::id_key;
+pub(crate) use student::{Column, contains_name, is_same_alias, is_same_name, team_key};
 pub use student::{Enrollment, Student};
 pub(crate) use worksheet::Worksheet;
 

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use labkit_submission_files::names::id_key;
 use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
@@ -143,13 +144,6 @@ impl Student {
             }
         }
     }
-}
-
-/// Normalizes an identifier. Leading zeros are ignored, because spreadsheets remove them.
-pub(crate) fn id_key(id: &str) -> String {
-    let id = id.trim().nfkc().collect::<String>().to_lowercase();
-    let is_number = id.bytes().all(|byte| byte.is_ascii_digit());
-    if is_number && !id.is_empty() { format!("0{}", id.trim_start_matches('0')) } else { id }
 }
 
 /// Returns a name without accents, blanks and punctuation, starting at each of its words. `Han, Sora`, `Sora Han` and

@@ -7,6 +7,7 @@ use std::time::Duration;
 use labkit_course::translations::catalogues;
 use labkit_course::{LabFolder, MemoryFiles};
 use labkit_handout::{Handout, copy_of_lab};
+use labkit_submission_files::sources::student_programs;
 use labkit_text::text;
 
 use super::error::RunError;
@@ -14,7 +15,6 @@ use super::host::Host;
 use super::options::RunOptions;
 use crate::pool::{Isolation, Pool};
 use crate::sandbox::{Sandbox, SandboxError};
-use crate::submission_files::sources::student_programs;
 
 /// What the sandboxes of a lab are made from.
 struct Sandboxes<'a> {

@@ -123,6 +123,13 @@ pub fn student_of_file(name: &str) -> &str {
     stem.strip_suffix(".labkit").unwrap_or(stem)
 }
 
+/// Normalizes an identifier. Leading zeros are ignored, because spreadsheets remove them.
+pub fn id_key(id: &str) -> String {
+    let id = id.trim().nfkc().collect::<String>().to_lowercase();
+    let is_number = id.bytes().all(|byte| byte.is_ascii_digit());
+    if is_number && !id.is_empty() { format!("0{}", id.trim_start_matches('0')) } else { id }
+}
+
 /// Whether a file has the name of a page's export, such as `kill-the-leader.labkit (1).json`.
 pub fn is_export(name: &str) -> bool {
     let name = name.to_lowercase();

@@ -35,7 +35,7 @@ static CLOCK: LazyLock<Regex> = LazyLock::new(|| {
 
 /// A time that may lack its zone.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct WrittenTime {
+pub struct WrittenTime {
     civil: DateTime,
     offset: Option<Offset>,
 }

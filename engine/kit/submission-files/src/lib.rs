@@ -2,21 +2,26 @@
 //! systems and browsers save it. `labkit grade` and `labkit run --submission` use it.
 //!
 //! - [`names`]: matches file names that programs have changed, and finds the student in them.
-//! - [`file_tree`]: a folder on disk or in an archive; [`archive`]: a ZIP file.
+//! - [`file_tree`]: a folder on disk or in an archive; `archive`: a ZIP file.
 //! - [`survey`]: lists the labs that a student's files are for.
 //! - [`sources`]: finds programs that are submitted as plain source files, and [`manifests`] homework that is only
-//!   manifests. [`located`] lists the files for both, and for [`commands`], which finds a controller in another language.
+//!   manifests. `located` lists the files for both, and for [`commands`], which finds a controller in another language.
+//! - [`kept`]: the copy of a submission for later runs. [`printable`]: escapes names for output. [`time`]: parses the times
+//!   that platforms write.
 //!
 //! Invariants: an error names the files that were found instead. Nothing is unpacked to the disk.
 
 mod archive;
 pub mod commands;
 pub mod file_tree;
+pub mod kept;
 mod located;
 pub mod manifests;
 pub mod names;
+pub mod printable;
 pub mod sources;
 pub mod survey;
+pub mod time;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -104,7 +109,7 @@ impl SubmissionFiles {
     }
 
     /// `beside` names the student's other files, if a platform saves the files of all students in one folder.
-    pub(crate) fn find_with(path: &Path, beside: &[OsString], lab: &str) -> Result<SubmissionFiles, Text> {
+    pub fn find_with(path: &Path, beside: &[OsString], lab: &str) -> Result<SubmissionFiles, Text> {
         let (tree, files, kind) = list_files(path, beside)?;
         let found = find_among(tree, files, lab, ARCHIVE_DEPTH_MAX)?;
         Ok(SubmissionFiles { owns_folder: found.owns_folder || kind == EntryKind::Folder, ..found })
@@ -137,19 +142,19 @@ impl SubmissionFiles {
     }
 
     /// Whether the submission is the lab's `start/` in a handout.
-    pub(crate) fn is_starting_point_of(&self, lab: &str) -> bool {
+    pub fn is_starting_point_of(&self, lab: &str) -> bool {
         let outline = survey::outline(&self.tree, &self.submission);
         outline.is_handed_out && outline.lab.is_none_or(|own| own == lab)
     }
 
     /// Returns the path and the content of the submission. If it is an export, it can exceed the limit of other files.
-    pub(crate) fn read_export(&self) -> Option<(PathBuf, Vec<u8>)> {
+    pub fn read_export(&self) -> Option<(PathBuf, Vec<u8>)> {
         let path = &self.submission.at;
         Some((path.clone(), read_submission(&self.tree, path).ok()?))
     }
 
     /// Returns the files that were read, by their path in the submission, with their path in the student's folder.
-    pub(crate) fn read_files(&self) -> BTreeMap<String, (PathBuf, Vec<u8>)> {
+    pub fn read_files(&self) -> BTreeMap<String, (PathBuf, Vec<u8>)> {
         self.read.take()
     }
 
@@ -239,7 +244,7 @@ pub fn has_several_authors(tree: &FileTree, folder: &Path, entries: &[Entry]) ->
         let file = FoundFile { path: to_nfc(&entry.name), at: folder.join(&entry.name) };
         is_submission_name(file.name()).then(|| survey::outline(tree, &file).student)?
     });
-    named.take(FILES_READ_MAX).map(|id| crate::roster::id_key(&id)).collect::<BTreeSet<_>>().len() > 1
+    named.take(FILES_READ_MAX).map(|id| names::id_key(&id)).collect::<BTreeSet<_>>().len() > 1
 }
 
 /// Whether a name is one that labkit gives to a student's work.

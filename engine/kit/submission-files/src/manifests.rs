@@ -62,7 +62,7 @@ impl FoundHomework {
         notes.iter().map(|note| note.map(|note| note.replace(char::is_control, "\u{fffd}"))).collect()
     }
 
-    pub(crate) fn to_kept(&self) -> Kept {
+    pub fn to_kept(&self) -> Kept {
         let readable =
             self.files.iter().zip(&self.paths).filter_map(|(file, path)| {
                 Some((file.path.clone(), (path.clone(), file.content.clone().ok()?)))
