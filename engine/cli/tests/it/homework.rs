@@ -78,6 +78,63 @@ fn a_class_gets_the_same_grade_in_every_form() {
     assert!(graded.contains("notes.yaml:") && graded.contains("a link"), "{graded}");
 }
 
+/// A repository whose script creates the namespace.
+fn write_repository(home: &Home, folder: &str) {
+    for (file, content) in [
+        (".deploy/app.yml", DEPLOYMENT),
+        (".deploy/app.yml.bak", DEPLOYMENT),
+        ("old/app.yml", &DEPLOYMENT.replace("replicas: 2", "replicas: 1")),
+        (".github/workflows/test.yml", "jobs: {kind: {runs-on: ubuntu-latest}}"),
+        ("docker-compose.yml", "services: {menu: {image: nginx}}"),
+        ("cluster.yml", "apiVersion: kind.x-k8s.io/v1alpha4\nkind: Cluster\n"),
+        ("bootstrap.sh", "kubectl create namespace cafe"),
+        (".git/config.yaml", "kind: ["),
+    ] {
+        home.write(&format!("{folder}/{file}"), content);
+    }
+}
+
+#[test]
+fn a_repository_is_graded_by_its_manifests_and_the_report_names_the_others() {
+    let home = home_with_lab();
+    write_repository(&home, "class/kim");
+    home.write(
+        "class/kim/.deploy/port.yml",
+        "{apiVersion: v1, kind: Service, metadata: {name: a}, spec: {port: 80}}",
+    );
+    // More files than the search for a submission.yaml lists.
+    for number in 0..2100 {
+        home.write(&format!("class/kim/.a-venv/{number}.py"), "");
+    }
+    home.write("class/lee/app.yml.j2", DEPLOYMENT);
+    home.run(&["run", "./menu", "--submission", "class/kim"]).exits_with(0);
+    home.run(&["grade", "./menu", "class", "--out", "out"]).exits_with(0);
+    let report = |student: &str| home.read(&format!("out/reports/{student}.md")).replace('\\', "");
+    let of_kim = report("kim");
+    for part in [
+        "All checks passed",
+        ".deploy/app.yml:1 is applied, and old/app.yml:1 is not",
+        ".deploy/app.yml.bak is not applied",
+        "not applied: docker-compose.yml, cluster.yml, .github/workflows/test.yml",
+        "refused .deploy/port.yml:1",
+        "no manifest defines the namespace cafe",
+    ] {
+        assert!(of_kim.contains(part), "{part}: {of_kim}");
+    }
+    assert!(!of_kim.contains(".git/"), "{of_kim}");
+    assert!(report("lee").contains("app.yml.j2 is not applied, because its name"));
+}
+
+#[test]
+fn a_repository_serves_as_the_model_solution() {
+    let home = Home::new();
+    write_repository(&home, "model");
+    home.run(&["new", "lab", "menu", "--solution", "model"]).exits_with(0);
+    assert!(!home.path().join("menu/solution/cluster.yml").exists());
+    home.run(&["run", "./menu", "--solution"]).exits_with(0);
+    home.run(&["run", "./menu", "--submission", "model"]).exits_with(0);
+}
+
 #[test]
 fn a_student_sees_the_file_and_the_line() {
     let home = home_with_lab();

@@ -5,8 +5,8 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{Component, Path, PathBuf};
 
 use labkit_course::Files;
-use labkit_notation::manifests::ManifestFile;
-use labkit_submission_files::manifests::manifests_in_archive;
+use labkit_notation::manifests::{ManifestFile, is_left_by_tool};
+use labkit_submission_files::manifests::FoundManifests;
 use labkit_text::{Text, text};
 
 /// Maximum size of a file of a course, in bytes.
@@ -35,14 +35,22 @@ impl Files for FolderFiles {
         let Ok(entries) = fs::read_dir(self.root.join(folder)) else { return Vec::new() };
         let names = entries.flatten().take(ENTRIES_MAX);
         let names = names.map(|entry| entry.file_name().to_string_lossy().into_owned());
-        let mut names: Vec<String> = names.filter(|name| !name.starts_with('.')).collect();
+        let lists_hidden = is_in_submission(folder);
+        let is_listed = |name: &String| !name.starts_with('.') || (lists_hidden && !is_left_by_tool(name));
+        let mut names: Vec<String> = names.filter(is_listed).collect();
         names.sort();
         names
     }
 
     fn manifests_in_archive(&self, path: &str) -> Vec<ManifestFile> {
-        manifests_in_archive(&self.root.join(path))
+        FoundManifests::at(&self.root.join(path)).files
     }
+}
+
+/// Whether a folder is a part of one of a lab's own submissions. Like homework, they can have manifests in hidden folders.
+fn is_in_submission(folder: &str) -> bool {
+    let mut parents = folder.rsplit('/').skip(1);
+    folder.split('/').any(|name| name == "solution") || parents.any(|name| name == "right" || name == "wrong")
 }
 
 /// Reads a regular file of limited size. Refuses paths and links that lead out of `root`.

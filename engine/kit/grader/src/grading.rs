@@ -153,7 +153,11 @@ fn store(
             (empty(&lab.lab, submitted.seed, &submitted.student), outcome, problems, None, None)
         }
     };
-    let graded = GradedSubmission::of(&report, outcome, [submitted.notes.clone(), problems].concat());
+    // The notes of a kept submission include those that reading it has found again.
+    let mut notes = submitted.notes.clone();
+    notes.retain(|note| !problems.contains(note));
+    notes.extend(problems);
+    let graded = GradedSubmission::of(&report, outcome, notes);
     let source = with_commit_time(submitted, source, kept);
     let lab_digest = Some(format!("{:016x}", lab.digest()));
     let mut graded =

@@ -14,7 +14,7 @@ use labkit_course::{Files, LabFolder, MemoryFiles, Submission};
 use labkit_live::session::{load_submission, newer_release_of};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::decode;
-use labkit_replay::{GradeOptions, Grading, Keep, grade, summarize_work};
+use labkit_replay::{GradeOptions, Grading, Keep, grade, refused_manifests, summarize_work};
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::{Outcome, Report};
 use labkit_submission_files::SubmissionFiles;
@@ -172,8 +172,8 @@ fn read(
         return Ok((submission, notes));
     }
     if let Some(found) = FoundHomework::find(&folder, beside, lab) {
-        keep(found.to_kept());
         let notes = found.notes();
+        keep(found.kept);
         if found.homework.submission.steps.is_empty() {
             return Err(Answer::Refused(notes.iter().map(|note| note.in_language(language)).collect()));
         }
@@ -252,6 +252,7 @@ fn replay(lab: &LabFolder, submission: &Submission, request: GradeRequest, limit
         let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
         Grading::of(lab, submission, options).run(Keep::Picture).into_excerpt(lab, options)
     });
+    report.warnings.extend(refused_manifests(&report, submission));
     let picture = player::pack(&excerpt);
     let work = summarize_work(lab, submission, &report);
     let claim = Claim::of(lab, submission);

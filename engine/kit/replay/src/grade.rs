@@ -16,6 +16,7 @@ use tokio::time::Instant;
 
 use crate::earlier_runs::credit_earlier_runs;
 use crate::graded_run::{GradedRun, Keep};
+use crate::homework::add_created_namespaces;
 use crate::judge::{Ending, JudgedTask, is_unfinished, look_ahead, needs_look_ahead};
 use crate::observation::Observation;
 use crate::options::GradeOptions;
@@ -93,6 +94,7 @@ impl<'a> Grading<'a> {
             graded.report = graded.report.shortened();
         }
         add_places(&mut graded.report, &script.lab, &script.submission);
+        add_created_namespaces(&mut graded.report, &script.submission);
         if let Some(played) = &submission.played {
             graded.report.warnings.extend(difference_warnings(lab, played, options.student.as_deref()));
         }

@@ -7,6 +7,7 @@
 //! - `webhooks`, `undated`: give a replay what the live lab took from outside.
 //! - [`hidden_setup`]: keeps the puzzles of open tasks out of what a student sees.
 //! - `places`: adds the student's file and line to a failure. `observation`: keeps the objects of a run for an author's tools.
+//! - `homework`: the warnings about plain manifests.
 //! - `work_summary`: describes a submission for the instructor.
 //!
 //! Invariants: the same lab, submission and seed give the same bytes. A bug in the engine is listed apart from the verdicts.
@@ -15,6 +16,7 @@ mod earlier_runs;
 mod grade;
 mod graded_run;
 pub mod hidden_setup;
+mod homework;
 mod judge;
 mod observation;
 mod options;
@@ -30,6 +32,7 @@ mod work_summary;
 
 pub use grade::{Grading, grade};
 pub use graded_run::{GradedRun, Keep, RunHistory};
+pub use homework::refused_manifests;
 pub use judge::{Ending, JudgedTask, look_ahead, needs_look_ahead};
 pub use observation::Observation;
 pub use options::{GradeOptions, for_verdicts, trusted};

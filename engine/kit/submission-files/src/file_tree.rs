@@ -70,8 +70,15 @@ impl FileTree {
         Ok((FileTree::Archive(archive), inside, kind))
     }
 
-    /// Lists a folder in the order of names, without files of the operating system.
+    /// Lists a folder in the order of names, without hidden files and those of the operating system.
     pub fn entries(&self, folder: &Path) -> io::Result<Vec<Entry>> {
+        let mut entries = self.entries_with_hidden(folder)?;
+        // `..` in an archive is kept, so that reading it fails with a clear error.
+        entries.retain(|entry| entry.name == ".." || !entry.name.as_encoded_bytes().starts_with(b"."));
+        Ok(entries)
+    }
+
+    pub(crate) fn entries_with_hidden(&self, folder: &Path) -> io::Result<Vec<Entry>> {
         let mut entries = match self {
             FileTree::Archive(archive) => archive.entries(&archive_path(folder)?),
             FileTree::Folder(root) => fs::read_dir(root.join(folder))?
@@ -82,8 +89,7 @@ impl FileTree {
                 })
                 .collect::<io::Result<Vec<Entry>>>()?,
         };
-        // `..` in an archive is kept, so that reading it fails with a clear error.
-        entries.retain(|entry| entry.name == ".." || !is_system_file(&entry.name));
+        entries.retain(|entry| !is_system_file(&entry.name));
         entries.sort_by(|a, b| a.name.cmp(&b.name));
         Ok(entries)
     }

@@ -4,8 +4,9 @@
 //! - [`names`]: matches file names that programs have changed, and finds the student in them.
 //! - [`file_tree`]: a folder on disk or in an archive; `archive`: a ZIP file.
 //! - [`survey`]: lists the labs that a student's files are for.
-//! - [`sources`]: finds programs that are submitted as plain source files, and [`manifests`] homework that is only
-//!   manifests. `located` lists the files for both, and for [`commands`], which finds a controller in another language.
+//! - [`sources`]: finds programs that are submitted as plain source files, and [`commands`] a controller in another
+//!   language. `located` lists the files for both.
+//! - [`manifests`]: finds homework that is only manifests, among the files that `repository` lists.
 //! - [`kept`]: the copy of a submission for later runs. [`printable`]: escapes names for output. [`time`]: parses the times
 //!   that platforms write.
 //!
@@ -19,6 +20,7 @@ mod located;
 pub mod manifests;
 pub mod names;
 pub mod printable;
+mod repository;
 pub mod sources;
 pub mod survey;
 pub mod time;

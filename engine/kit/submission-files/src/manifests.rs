@@ -1,52 +1,64 @@
 //! Finds homework that consists of plain manifests: one file, a folder, a ZIP file or a repository.
+//!
+//! Invariant: a note names each manifest that is left out.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use labkit_course::{Homework, LabFolder};
 use labkit_notation::document::decode_leniently;
-use labkit_notation::manifests::{MANIFEST_BYTES_MAX, ManifestFile, NeededFiles, has_manifest_ending};
+use labkit_notation::manifests::{
+    MANIFEST_BYTES_MAX, ManifestFile, NeededFiles, has_manifest_ending, mentions_object, precedence,
+};
 use labkit_text::{Text, text};
 
-use super::located::{self, Located};
-use super::names::{is_set_aside, match_name, original_name};
-use super::survey::survey;
-use super::{FILES_READ_MAX, SUBMISSION_MAX, is_submission_name, unreadable};
 use crate::kept::Kept;
+use crate::located::Located;
 use crate::printable::readable;
+use crate::repository::Repository;
+use crate::survey::survey;
+use crate::{
+    FILES_MAX, FILES_READ_MAX, SUBMISSION_MAX, display_path, is_submission_name, list_paths, unreadable,
+};
 
 /// Maximum number of notes about the files of one student.
-const NOTES_MAX: usize = 20;
+const NOTES_MAX: usize = 100;
 
 /// Maximum length of a chain of bases that are outside the folder of their lab.
 const BASES_MAX: usize = 8;
+
+/// The number of bytes that show whether a file with another ending is a manifest.
+const BEGINNING_BYTES: u64 = 1024;
 
 /// The manifests of one student.
 #[derive(Debug)]
 pub struct FoundHomework {
     pub homework: Homework,
-    files: Vec<ManifestFile>,
-    /// Where the files are in the student's folder.
-    paths: Vec<PathBuf>,
+    pub files: Vec<ManifestFile>,
+    /// The files that were read, as a gradebook keeps them.
+    pub kept: Kept,
 }
 
 impl FoundHomework {
     /// Returns `None` if there is no manifest for the lab, or if there is a `submission.yaml` for it.
     pub fn find(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option<FoundHomework> {
-        let mut found = list(path, beside);
-        if found.is_empty() || survey(path, beside).iter().any(|outline| outline.is_work_for(lab.name())) {
+        if !Homework::is_taken_by(&lab.lab)
+            || survey(path, beside).iter().any(|outline| outline.is_work_for(lab.name()))
+        {
             return None;
         }
-        // A student may keep the work for all labs in one repository.
-        let is_for_lab = |located: &Located| is_named_after(&located.file.path, lab.name());
-        if found.iter().any(is_for_lab) {
-            found.retain(is_for_lab);
-        }
-        let files = read_with_needed_files(path, beside, &mut found);
-        let paths = found.into_iter().map(|located| located.file.at).collect();
-        Some(FoundHomework { homework: Homework::of(&lab.lab, &files)?, files, paths })
+        let mut search = Search::of(path, beside);
+        search.keep_folders_of(lab.name());
+        let files = search.read_with_needed_files();
+        let misnamed = search.misnamed_manifests();
+        let mut homework = match Homework::of(&lab.lab, &files) {
+            Some(homework) => homework,
+            None if misnamed.is_empty() => return None,
+            None => Homework::empty(&lab.lab),
+        };
+        homework.notes.splice(0..0, misnamed.into_iter().chain(search.notes.clone()));
+        Some(FoundHomework { homework, kept: search.kept(&files), files })
     }
 
     /// Says what is not applied, broken files first.
@@ -55,27 +67,38 @@ impl FoundHomework {
             let place = format!("{}:{}", problem.file, problem.line);
             text!("{place} is not applied: {error}", error = problem.message)
         });
-        let mut notes = Vec::from_iter(problems.chain(self.homework.notes.iter().cloned()));
+        let mut notes: Vec<Text> = problems.chain(self.homework.notes.iter().cloned()).collect();
         let more = notes.len().saturating_sub(NOTES_MAX);
         notes.truncate(NOTES_MAX);
-        notes.extend((more > 0).then(|| text!("and {more} more")));
+        if more > 0 {
+            notes.push(text!("and {more} more"));
+        }
         notes.iter().map(|note| note.map(|note| note.replace(char::is_control, "\u{fffd}"))).collect()
-    }
-
-    pub fn to_kept(&self) -> Kept {
-        let readable =
-            self.files.iter().zip(&self.paths).filter_map(|(file, path)| {
-                Some((file.path.clone(), (path.clone(), file.content.clone().ok()?)))
-            });
-        Kept::of(&BTreeMap::from_iter(readable))
     }
 }
 
-/// Reads the manifests in a ZIP file of a lab's author.
-pub fn manifests_in_archive(path: &Path) -> Vec<ManifestFile> {
-    let name = format!("{}/", readable(path.file_name().unwrap_or_default()));
-    let files = read_with_needed_files(path, &[], &mut list(path, &[])).into_iter();
-    files.map(|file| ManifestFile { path: file.path.trim_start_matches(&name).to_owned(), ..file }).collect()
+/// The manifests at a path of an author, read as those of a student.
+pub struct FoundManifests {
+    /// Their paths are relative to the folder or the ZIP file.
+    pub files: Vec<ManifestFile>,
+    /// Which manifests are not among the files, and why.
+    pub notes: Vec<Text>,
+}
+
+impl FoundManifests {
+    pub fn at(path: &Path) -> FoundManifests {
+        let mut search = Search::of(path, &[]);
+        let mut files = search.read_with_needed_files();
+        if path.is_file() {
+            let archive = format!("{}/", readable(path.file_name().unwrap_or_default()));
+            for file in &mut files {
+                file.path = file.path.strip_prefix(&archive).unwrap_or(&file.path).to_owned();
+            }
+        }
+        let mut notes = search.misnamed_manifests();
+        notes.append(&mut search.notes);
+        FoundManifests { files, notes }
+    }
 }
 
 /// Returns those of the labs that have a folder with manifests at a path.
@@ -84,17 +107,16 @@ pub fn labs_with_manifests<'a>(
     beside: &[OsString],
     labs: impl Iterator<Item = &'a str>,
 ) -> Vec<&'a str> {
-    let found = list(path, beside);
+    let found = Search::of(path, beside).manifests;
     labs.filter(|lab| found.iter().any(|located| is_named_after(&located.file.path, lab))).collect()
 }
 
 /// Returns the kinds and names of the first objects at a path, without parsing YAML. Two students define the same
 /// objects, whereas two folders of one student do not.
 pub fn object_names(path: &Path) -> BTreeSet<String> {
-    let mut found = list(path, &[]);
-    found.truncate(FILES_READ_MAX);
+    let found = Search::of(path, &[]).manifests;
     let mut names = BTreeSet::new();
-    for bytes in read(&found).into_iter().filter_map(|file| file.content.ok()) {
+    for bytes in found.iter().rev().take(FILES_READ_MAX).filter_map(|located| content(located).ok()) {
         for rest in String::from_utf8_lossy(&bytes).split("\nkind:").skip(1) {
             let name = rest.split_once("name:").and_then(|(_, name)| name.split_whitespace().next());
             let kind = rest.split_whitespace().next();
@@ -108,74 +130,156 @@ fn is_named_after(path: &str, lab: &str) -> bool {
     path.rsplit('/').skip(1).any(|folder| folder.trim_end_matches(".zip") == lab)
 }
 
-/// Of two files that define one object, the later one is nearer to the top, or is no copy, or was submitted again.
-fn list(path: &Path, beside: &[OsString]) -> Vec<Located> {
-    let mut found = located::list(path, beside, has_manifest_ending);
-    // The manifests beside these files belong to a handout, or to the submission of another lab.
-    let is_owner = |Located { tree, file, .. }: &&Located| {
-        let is_labkits = |bytes: Vec<u8>| {
-            decode_leniently(&file.path, &bytes).is_ok_and(|text| text.contains("labkit.dev/"))
-        };
-        (file.name() == "lab.yaml" || is_submission_name(file.name()))
-            && tree.read(&file.at, SUBMISSION_MAX).is_ok_and(is_labkits)
-    };
-    let owners = found.iter().filter(is_owner).map(|located| &located.file);
-    let folders: Vec<PathBuf> = owners.map(|file| file.folder().into()).collect();
-    found.retain(|located| !folders.iter().any(|folder| Path::new(&located.file.path).starts_with(folder)));
-    found.sort_by_cached_key(|Located { file, .. }| {
-        let original = original_name(file.name());
-        let quality = match_name(&original, file.name());
-        let depth = file.path.matches('/').count();
-        (Reverse(depth), file.folder().to_owned(), !is_set_aside(file.name()), original, quality)
-    });
-    found
+/// The files of an upload, divided by whether they are read.
+struct Search {
+    /// In the order of their [`precedence`], after the files that they need.
+    manifests: Vec<Located>,
+    /// The files that are read only if a kustomization or a chart needs them.
+    others: Vec<Located>,
+    notes: Vec<Text>,
 }
 
-/// Also reads the other files that kustomizations and charts need, and adds them to `found`.
-fn read_with_needed_files(path: &Path, beside: &[OsString], found: &mut Vec<Located>) -> Vec<ManifestFile> {
-    let mut files = read(found);
-    let mut others = None;
-    // A base can name further files.
-    for _ in 0..BASES_MAX {
-        let missing = NeededFiles::of(&files);
-        if missing.is_empty() {
-            break;
+impl Search {
+    fn of(path: &Path, beside: &[OsString]) -> Search {
+        let Repository { files, notes } = Repository::list(path, beside);
+        let (manifests, others) =
+            files.into_iter().partition(|located| has_manifest_ending(located.file.name()));
+        let mut search = Search { manifests, others, notes };
+        if let Some(first) = search.manifests.get(FILES_MAX) {
+            let path = display_path(&first.file.path);
+            search.notes.push(text!(
+                "labkit reads at most {FILES_MAX} YAML and JSON files, and has stopped at {path}"
+            ));
+            search.manifests.truncate(FILES_MAX);
         }
-        let others = others.get_or_insert_with(|| {
-            let mut all = located::list(path, beside, |_| true);
-            let known = BTreeSet::from_iter(found.iter().map(|located| &located.file.path));
-            all.retain(|located| !known.contains(&located.file.path));
-            all
-        });
-        let is_missing = |located: &mut Located| missing.contains(&readable(located.file.path.as_ref()));
-        let needed = Vec::from_iter(others.extract_if(.., is_missing));
-        if needed.is_empty() {
-            break;
-        }
-        // The first files are read last, so these cannot use up the limit of the manifests.
-        found.splice(0..0, needed);
-        files = read(found);
+        search.leave_out_labkit_folders();
+        search.manifests.sort_by_cached_key(|located| precedence(&located.file.path));
+        search
     }
-    files
+
+    /// The manifests beside a file of labkit belong to a handout, or to the submission of another lab.
+    fn leave_out_labkit_folders(&mut self) {
+        let owners = self.manifests.iter().filter(|located| is_of_labkit(located));
+        let mut owners: Vec<_> = owners.map(|located| located.file.clone()).collect();
+        owners.sort_by_key(|owner| owner.folder().len());
+        for owner in owners {
+            let is_owned = |located: &mut Located| Path::new(&located.file.path).starts_with(owner.folder());
+            let owned = self.manifests.extract_if(.., is_owned).count();
+            self.others.retain_mut(|located| !is_owned(located));
+            if owned > 1 {
+                let path = display_path(&owner.path);
+                self.notes.push(text!(
+                    "the manifests in the folder of {path} belong to that file, so they are not applied"
+                ));
+            }
+        }
+    }
+
+    /// A student may keep the work for all labs in one repository.
+    fn keep_folders_of(&mut self, lab: &str) {
+        if !self.manifests.iter().any(|located| is_named_after(&located.file.path, lab)) {
+            return;
+        }
+        let outside: Vec<Located> =
+            self.manifests.extract_if(.., |located| !is_named_after(&located.file.path, lab)).collect();
+        if !outside.is_empty() {
+            let files = list_paths(outside.iter().rev().map(|located| &located.file));
+            self.notes.push(text!("only the manifests in the folder {lab} are applied, not {files}"));
+        }
+        self.others.extend(outside);
+    }
+
+    /// Also reads the other files that kustomizations and charts need.
+    fn read_with_needed_files(&mut self) -> Vec<ManifestFile> {
+        let mut files = read(&self.manifests);
+        // A base can name further files.
+        for _ in 0..BASES_MAX {
+            let missing = NeededFiles::of(&files);
+            if missing.is_empty() {
+                break;
+            }
+            let is_missing = |located: &mut Located| missing.contains(&readable(located.file.path.as_ref()));
+            let needed: Vec<Located> = self.others.extract_if(.., is_missing).take(FILES_MAX).collect();
+            if needed.is_empty() {
+                break;
+            }
+            // The first files are read last, so these cannot use up the limit of the manifests.
+            self.manifests.splice(0..0, needed);
+            files = read(&self.manifests);
+        }
+        files
+    }
+
+    /// Names the files that begin as a manifest does, but have another ending.
+    fn misnamed_manifests(&self) -> Vec<Text> {
+        let others = self.others.iter().filter(|located| !has_manifest_ending(located.file.name()));
+        let misnamed = others.filter(|located| begins_as_manifest(located));
+        let note = |located: &Located| {
+            let path = display_path(&located.file.path);
+            text!("{path} is not applied, because its name does not end with .yaml, .yml or .json")
+        };
+        misnamed.map(note).collect()
+    }
+
+    fn kept(&self, files: &[ManifestFile]) -> Kept {
+        let places =
+            self.manifests.iter().map(|located| (readable(located.file.path.as_ref()), &located.file.at));
+        let places: BTreeMap<String, &PathBuf> = places.collect();
+        let mut kept = BTreeMap::new();
+        for file in files {
+            if let Ok(bytes) = &file.content {
+                kept.insert(file.path.clone(), (places[&file.path].clone(), bytes.clone()));
+            }
+        }
+        Kept::of(&kept)
+    }
 }
 
+fn is_of_labkit(located: &Located) -> bool {
+    let name = located.file.name();
+    (name == "lab.yaml" || is_submission_name(name))
+        && text_of(located, SUBMISSION_MAX).contains("labkit.dev/")
+}
+
+fn begins_as_manifest(located: &Located) -> bool {
+    let text = text_of(located, BEGINNING_BYTES);
+    let first = text.lines().find(|line| !line.trim().is_empty() && !line.starts_with(['#', '-']));
+    first.is_some_and(|line| line.starts_with("apiVersion:") || line.starts_with("kind:"))
+        && !text.contains("labkit.dev/")
+}
+
+/// A file that cannot be read has no text.
+fn text_of(located: &Located, bytes_max: u64) -> String {
+    let bytes = located.tree.read(&located.file.at, bytes_max).unwrap_or_default();
+    decode_leniently("", &bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned())
+}
+
+fn content(located: &Located) -> Result<Vec<u8>, Text> {
+    located.tree.read(&located.file.at, MANIFEST_BYTES_MAX as u64 + 1).map_err(|error| unreadable(&error))
+}
+
+/// The data of an application has a limit of its own, so that it cannot use up that of the manifests. Data beyond it is left
+/// out.
 fn read(found: &[Located]) -> Vec<ManifestFile> {
-    let mut left = SUBMISSION_MAX;
-    let mut content = |Located { tree, file, .. }: &Located| {
-        let too_large = || text!("the total size of the files exceeds 8 MiB, the limit per submission");
-        if left == 0 {
-            return Err(too_large());
+    let mut manifest_bytes = 0;
+    let mut data_bytes = 0;
+    let mut files = Vec::new();
+    // The files that take precedence are read first.
+    for located in found.iter().rev() {
+        let mut content = content(located);
+        if let Ok(bytes) = &content {
+            let is_data = !mentions_object(bytes);
+            let total = if is_data { &mut data_bytes } else { &mut manifest_bytes };
+            if *total + bytes.len() as u64 <= SUBMISSION_MAX {
+                *total += bytes.len() as u64;
+            } else if is_data {
+                continue;
+            } else {
+                content = Err(text!("the total size of the files exceeds 8 MiB, the limit per submission"));
+            }
         }
-        let bytes = tree.read(&file.at, MANIFEST_BYTES_MAX as u64 + 1).map_err(|error| unreadable(&error))?;
-        left = left.saturating_sub(bytes.len() as u64);
-        Ok(bytes)
-    };
-    // The files at the top are read first, so that data in a subfolder cannot use up the limit.
-    let files = found.iter().rev().map(|located| ManifestFile {
-        path: readable(located.file.path.as_ref()),
-        content: content(located),
-    });
-    let mut files = Vec::from_iter(files);
+        files.push(ManifestFile { path: readable(located.file.path.as_ref()), content });
+    }
     files.reverse();
     files
 }

@@ -4,6 +4,7 @@
 use std::ffi::OsStr;
 use std::sync::LazyLock;
 
+use labkit_notation::manifests::{self, NameMatch};
 use labkit_reports::report::{Platform, Source};
 use regex::{Captures, Regex};
 use unicode_normalization::UnicodeNormalization;
@@ -46,21 +47,6 @@ pub struct PlatformName<'a> {
     pub file: &'a str,
 }
 
-/// `submission (1)`, `submission copy 2`, `submission - Copy (2)`, `submission-1`, `Copy of submission`.
-static COPY: LazyLock<Regex> = LazyLock::new(|| {
-    let copied =
-        r"(?: -)? (?:copy|복사본|사본)(?: ?\(?(?<copy>\d+)\)?)?|의 사본| ?\((?<download>\d+)\)| (?<mac>\d+)";
-    // After `-7`, Canvas appends a UUID.
-    let again = r"-(?<again>\d{1,2})|-(?<uuid>[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})";
-    let pattern = format!(r"^(?:copy of |사본 - )?(?<stem>.+?)(?:{again}|{copied})?$");
-    Regex::new(&pattern).expect("a constant")
-});
-
-/// `deploy_old.yaml`, `backup-deploy.yaml`, `deploy.bak2.yaml`
-static SET_ASIDE: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"(?:^|[-_. (])(?:old|bak|backup|orig|original|copy|백업|이전)\d*[-_. )]").expect("a constant")
-});
-
 /// Whether a file was created by the operating system and not by the student.
 pub fn is_system_file(name: &OsStr) -> bool {
     let litter = [
@@ -74,7 +60,7 @@ pub fn is_system_file(name: &OsStr) -> bool {
         "system volume information",
     ];
     let name = name.to_string_lossy().to_lowercase();
-    name.starts_with('.') || name.starts_with("~$") || litter.contains(&name.as_str())
+    name.starts_with("~$") || litter.contains(&name.as_str())
 }
 
 impl<'a> PlatformName<'a> {
@@ -136,54 +122,9 @@ pub fn is_export(name: &str) -> bool {
     name.ends_with(".json") && name.contains(".labkit")
 }
 
-/// How well a file name matches. The greatest value is the best match.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct NameMatch {
-    /// Number that a platform adds when a student submits again. The last submission counts.
-    again: u32,
-    is_exact: bool,
-    copy: u32,
-}
-
-/// Compares a file name with the wanted one. Accepts changes by operating systems, browsers and platforms: upper case,
-/// `.yml`, `.yaml.txt`, `(1)`, decomposed Unicode.
+/// Compares a file name with the wanted one, in any Unicode form. See [`manifests::match_name`].
 pub fn match_name(wanted: &str, name: &str) -> Option<NameMatch> {
-    if wanted == name {
-        return Some(NameMatch { again: 0, is_exact: true, copy: 0 });
-    }
-    let (wanted, name) = (normalize(wanted), normalize(name));
-    let (stem, extension) = name.rsplit_once('.')?;
-    let (wanted_stem, wanted_extension) = wanted.rsplit_once('.')?;
-    let copy = COPY.captures(stem)?;
-    let is_it = extension == wanted_extension && (stem == wanted_stem || &copy["stem"] == wanted_stem);
-    let number = |name: &str| copy.name(name).and_then(|number| number.as_str().parse().ok()).unwrap_or(0);
-    let again = if stem == wanted_stem { 0 } else { copy.name("uuid").map_or(number("again"), |_| u32::MAX) };
-    is_it.then(|| NameMatch {
-        again,
-        is_exact: false,
-        copy: number("copy") + number("download") + number("mac"),
-    })
-}
-
-/// Returns the name that a file had before it was copied or uploaded again: `web.yaml` for `Web (1).yml`.
-pub fn original_name(name: &str) -> String {
-    let name = normalize(name);
-    let Some((stem, extension)) = name.rsplit_once('.') else { return name };
-    COPY.captures(stem).map_or_else(|| name.clone(), |copy| format!("{}.{extension}", &copy["stem"]))
-}
-
-/// Whether a name marks an earlier version that a student has kept.
-pub fn is_set_aside(name: &str) -> bool {
-    SET_ASIDE.is_match(&original_name(name))
-}
-
-/// Normalizes a file name: lower case, NFC, and `.yaml` as the only ending for YAML.
-fn normalize(name: &str) -> String {
-    let name = to_nfc(name.as_ref()).trim().to_lowercase();
-    let is_yaml = |name: &str| name.ends_with(".yaml") || name.ends_with(".yml");
-    // Windows hides the `.txt` that it appends.
-    let name = name.strip_suffix(".txt").filter(|name| is_yaml(name)).unwrap_or(&name);
-    name.strip_suffix(".yml").map_or_else(|| name.to_owned(), |stem| format!("{stem}.yaml"))
+    manifests::match_name(&to_nfc(wanted.as_ref()), &to_nfc(name.as_ref()))
 }
 
 /// Normalizes a name to Unicode NFC. macOS stores Korean names decomposed.
@@ -251,16 +192,6 @@ mod tests {
             match_name("pod-1.yaml", "Pod-1.yml").is_some()
                 && match_name("pod-1.yaml", "pod-2.yaml").is_none()
         );
-    }
-
-    #[test]
-    fn earlier_versions_are_recognized() {
-        for name in ["web_old.yaml", "Backup-web.yml", "web.bak2.yaml", "web (백업).yaml"] {
-            assert!(is_set_aside(name), "{name}");
-        }
-        for name in ["web.yaml", "web_final.yaml", "gold.yaml", "backups.yaml"] {
-            assert!(!is_set_aside(name), "{name}");
-        }
     }
 
     #[test]

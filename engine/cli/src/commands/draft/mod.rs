@@ -6,7 +6,6 @@ mod output;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use labkit_course::manifest_files;
 use labkit_course_files::FolderFiles;
 use labkit_draft::{
     DemonstratedTask, Demonstration, DraftError, LabFiles, Work, draft, linked_files, title_of_assignment,
@@ -17,6 +16,7 @@ use labkit_notation::manifests::Manifests;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::LabState;
 use labkit_storage::files::cannot_read;
+use labkit_submission_files::manifests::FoundManifests;
 use labkit_text::text;
 use serde_json::{Value, json};
 
@@ -131,19 +131,17 @@ fn read_text(path: &Path) -> Result<String, Failure> {
 /// The files of `other` are left out, because the solution may be in a folder of the setup, or the reverse.
 fn manifests(screen: &Screen, path: &Path, other: Option<&Path>) -> Result<Work, Failure> {
     let whole = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
-    let (parent, name) =
-        (whole.parent().unwrap_or(&whole), whole.file_name().unwrap_or_default().to_string_lossy());
     let inner = other.and_then(|other| other.canonicalize().ok()).filter(|other| other.starts_with(&whole));
-    let mut found = manifest_files(&FolderFiles::new(parent), "", &name);
-    found.retain(|file| inner.as_ref().is_none_or(|inner| !parent.join(&file.path).starts_with(inner)));
-    Manifests::read(&found).notes.iter().for_each(|note| screen.warn(note));
+    let mut found = FoundManifests::at(&whole);
+    found.files.retain(|file| inner.as_ref().is_none_or(|inner| !whole.join(&file.path).starts_with(inner)));
+    let read = Manifests::read(&found.files);
+    found.notes.iter().chain(&read.notes).for_each(|note| screen.warn(note));
     let mut files = LabFiles::new();
-    for file in found {
-        let inside = file.path.strip_prefix(&format!("{name}/")).unwrap_or(&file.path).to_owned();
+    for file in found.files.into_iter().filter(|file| !read.other_files.contains(&file.path)) {
         let content = file.content.map_err(|error| {
             Failure::usage(text!("{shown}: {problem}", shown = file.path, problem = error))
         })?;
-        files.insert(inside, content);
+        files.insert(file.path, content);
     }
     if files.is_empty() {
         return Err(Failure::usage(text!(

@@ -124,7 +124,7 @@ fn read(screen: &Screen, path: &std::path::Path) -> Result<Samples, Failure> {
     let whole = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
     let (folder, name) =
         (whole.parent().unwrap_or(&whole), whole.file_name().unwrap_or_default().to_string_lossy());
-    let Manifests { objects, problems, notes } =
+    let Manifests { objects, problems, notes, .. } =
         Manifests::read(&manifest_files(&FolderFiles::new(folder), "", &name));
     if !problems.is_empty() {
         return Err(Failure::diagnostics(problems));

@@ -1,11 +1,12 @@
 //! Turns a folder of manifests into a submission that applies them. Homework and a lab's own solutions can have this form.
 
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_checks::Task;
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::manifests::{FoundObject, ManifestFile, Manifests, NeededFiles, has_manifest_ending};
+use labkit_notation::manifests::{
+    FoundObject, ManifestFile, Manifests, NeededFiles, has_manifest_ending, namespace_of, precedence,
+};
 use labkit_steps::{Apply, Manifest, Step};
 use labkit_text::{Text, text};
 use serde_json::Value;
@@ -29,33 +30,35 @@ pub struct Homework {
 }
 
 impl Homework {
+    pub fn empty(lab: &Lab) -> Homework {
+        Homework { submission: Submission::new(&lab.metadata.name), problems: Vec::new(), notes: Vec::new() }
+    }
+
+    /// Whether students can apply manifests in a lab.
+    pub fn is_taken_by(lab: &Lab) -> bool {
+        let allowed = &lab.submission.allow;
+        let apply = Step { apply: Some(Apply::default()), ..Step::default() };
+        let may_write = apply.is_allowed(allowed)
+            || allowed.iter().any(|verb| ["create", "kubectl", "request"].contains(&verb.as_str()));
+        lab.cluster.api_server.is_some() && may_write
+    }
+
     /// Returns `None` if the lab takes no manifests, or if the files contain nothing like one. If several files define an
     /// object, the last one counts.
     pub fn of(lab: &Lab, files: &[ManifestFile]) -> Option<Homework> {
-        let apply = Step { apply: Some(Apply::default()), ..Step::default() };
-        let takes_manifests = apply.is_allowed(&lab.submission.allow)
-            || lab
-                .submission
-                .allow
-                .iter()
-                .any(|verb| ["create", "kubectl", "request"].contains(&verb.as_str()));
-        if lab.cluster.api_server.is_none() || !takes_manifests {
+        if !Homework::is_taken_by(lab) {
             return None;
         }
         let mut by_folder: BTreeMap<Option<usize>, Vec<ManifestFile>> = BTreeMap::new();
         for file in files {
             by_folder.entry(task_of_folder(lab, &file.path)).or_default().push(file.clone());
         }
-        let mut homework = Homework {
-            submission: Submission::new(&lab.metadata.name),
-            problems: Vec::new(),
-            notes: Vec::new(),
-        };
+        let mut homework = Homework::empty(lab);
         let mut steps = vec![Vec::new(); lab.tasks.len()];
         for (task, part) in by_folder {
             // The overlay of a task counts there, even if that of a later task builds on it.
             let users = if task.is_some() { &part } else { files };
-            let Manifests { objects, problems, notes } = Manifests::read_part(&part, users, files);
+            let Manifests { objects, problems, notes, .. } = Manifests::read_part(&part, users, files);
             homework.problems.extend(problems);
             homework.notes.extend(notes);
             for object in objects {
@@ -70,6 +73,7 @@ impl Homework {
             let steps = steps.into_iter().map(|step| Step { task: Some(task.id.clone()), ..step });
             homework.submission.steps.extend(steps);
         }
+        create_undefined_namespaces(&mut homework.submission.steps);
         let has_any = !homework.submission.steps.is_empty() || !homework.problems.is_empty();
         let looks_like_one = files.iter().any(mentions_api_version) && !homework.notes.is_empty();
         (has_any || looks_like_one).then_some(homework)
@@ -97,12 +101,26 @@ fn step(FoundObject { value, origin }: FoundObject) -> Result<Step, Text> {
         manifest: Some(Value::Array(vec![value.clone()])),
         namespace: None,
         force: true,
+        create_namespace: false,
         origin: Some(origin.clone()),
     };
     if let Err(error) = manifest.items() {
         return Err(text!("{place} is not applied: {error}", place = origin.place("")));
     }
     Ok(Step { apply: Some(Apply(Manifest { manifest: Some(value), ..manifest })), ..Step::default() })
+}
+
+/// A namespace that no manifest defines is usually created by a script or by hand, or its manifest is broken. Without it,
+/// every object in it would be refused.
+fn create_undefined_namespaces(steps: &mut [Step]) {
+    let mut defined = BTreeSet::from([String::new(), "default".to_owned()]);
+    for Apply(manifest) in steps.iter_mut().filter_map(|step| step.apply.as_mut()) {
+        let Some(object) = &manifest.manifest else { continue };
+        if object["kind"] == "Namespace" {
+            defined.extend(object["metadata"]["name"].as_str().map(str::to_owned));
+        }
+        manifest.create_namespace = !defined.contains(&namespace_of(object));
+    }
 }
 
 /// A folder that has the id of a task holds the work for that task.
@@ -164,8 +182,7 @@ fn manifests_at(files: &dyn Files, folder: &str, path: &str) -> Vec<ManifestFile
     if !names.is_empty() && path.matches('/').count() < DEPTH_MAX {
         let mut found =
             Vec::from_iter(names.iter().flat_map(|name| manifests_at(files, folder, &join(path, name))));
-        // As in a student's folder, the definition nearer to the top counts.
-        found.sort_by_key(|file| Reverse(file.path.matches('/').count()));
+        found.sort_by_cached_key(|file| precedence(&file.path));
         return found;
     }
     if path.to_lowercase().ends_with(".zip") {

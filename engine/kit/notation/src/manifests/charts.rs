@@ -18,7 +18,7 @@ const CHARTS_MAX: usize = 20;
 const NOT_READ: [&str; 12] =
     [".bmp", ".docx", ".gif", ".hwp", ".hwpx", ".jpeg", ".jpg", ".mov", ".mp4", ".pdf", ".png", ".pptx"];
 
-/// A submission's hidden files are not read, so these stand for the usual `.helmignore`.
+/// Together with hidden files, these stand for the usual `.helmignore`.
 const LEFTOVERS: [&str; 5] = [".bak", ".orig", ".swp", ".tmp", "~"];
 
 /// The beginnings of the paths without which a chart is not complete.
@@ -48,8 +48,8 @@ impl Charts {
 
     /// Whether a file is no manifest, but a template could use it.
     pub fn needs(&self, path: &str) -> bool {
-        let is_inside = self.0.iter().any(|folder| path.starts_with(folder));
-        is_inside
+        let mut inside = self.0.iter().filter_map(|folder| path.strip_prefix(folder));
+        inside.any(|inside| !inside.split('/').any(|name| name.starts_with('.')))
             && !has_manifest_ending(path)
             && !NOT_READ.iter().chain(&LEFTOVERS).any(|end| path.to_lowercase().ends_with(end))
     }
@@ -101,7 +101,7 @@ fn add_chart(manifests: &mut Manifests, folder: &str, all: &[ManifestFile]) -> R
             // The lines of the output are not those of the template.
             let origin =
                 Origin { file: file.clone(), lines_before: 0, document: None, pointer: String::new() };
-            manifests.add_object(value, origin, false);
+            manifests.add_object(value, origin);
         }
     }
     Ok(())

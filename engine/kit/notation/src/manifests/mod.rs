@@ -2,6 +2,7 @@
 //! encoding. A broken document costs only its own object.
 
 mod charts;
+mod file_names;
 mod origin;
 mod overlays;
 #[cfg(test)]
@@ -16,9 +17,10 @@ use serde_json::Value;
 
 use crate::diagnostic::Diagnostic;
 use crate::document::{Document, decode_leniently, parse_manifest};
-use crate::objects::is_built_in;
+use crate::objects::{is_built_in, namespace, resource};
 
 use charts::Charts;
+pub use file_names::{NameMatch, Precedence, is_left_by_tool, match_name, precedence};
 pub use origin::Origin;
 use overlays::Overlays;
 
@@ -53,6 +55,18 @@ pub struct Manifests {
     pub problems: Vec<Diagnostic>,
     /// What else is left out, and why.
     pub notes: Vec<Text>,
+    /// The files of other tools, such as workflows.
+    pub other_files: Vec<String>,
+}
+
+/// Maximum number of the files of other tools that a note names.
+const OTHER_FILES_NAMED_MAX: usize = 8;
+
+/// Whether a file may define an object, in any encoding.
+pub fn mentions_object(bytes: &[u8]) -> bool {
+    let without_zeros: Vec<u8> = bytes.iter().copied().filter(|byte| *byte != 0).collect();
+    let text = String::from_utf8_lossy(&without_zeros);
+    text.contains("apiVersion") || text.contains("kind:")
 }
 
 pub fn has_manifest_ending(name: &str) -> bool {
@@ -117,12 +131,20 @@ impl Manifests {
         }
         manifests.notes.extend(overlays.summary());
         manifests.keep_last_definitions();
+        manifests.name_other_files();
         manifests
     }
 
     fn add_file(&mut self, file: &ManifestFile) {
         let path = &file.path;
-        let is_json = path.to_lowercase().contains(".json");
+        if let Ok(bytes) = &file.content
+            && !mentions_object(bytes)
+        {
+            if !bytes.trim_ascii().is_empty() {
+                self.other_files.push(path.clone());
+            }
+            return;
+        }
         let text = match &file.content {
             Ok(bytes) if bytes.len() > MANIFEST_BYTES_MAX => {
                 Err(Diagnostic::of_file(path, text!("the file exceeds the limit of 1 MiB per manifest")))
@@ -134,13 +156,8 @@ impl Manifests {
             Ok(text) => text.into(),
             Err(problem) => return self.problems.push(problem),
         };
-        if !source.contains("apiVersion") && !source.contains("kind:") {
-            // JSON files are usually the settings of other tools.
-            if !is_json && !source.trim().is_empty() {
-                self.notes.push(text!("{path} has no Kubernetes object, so it is not applied"));
-            }
-            return;
-        }
+        let known_problems = self.problems.len();
+        let mut found = Vec::new();
         let mut start = 0;
         let mut lines_before = 0;
         for document in documents(&source) {
@@ -150,7 +167,7 @@ impl Manifests {
                     for (pointer, value) in values.into_iter().flat_map(with_items) {
                         let origin =
                             Origin { file: path.clone(), lines_before, document: positions.clone(), pointer };
-                        self.add_object(value, origin, is_json);
+                        found.push((value, origin));
                     }
                 }
                 Err(error) => {
@@ -161,11 +178,31 @@ impl Manifests {
             start += document.len();
             lines_before += document.matches('\n').count();
         }
+        if self.problems.len() == known_problems && found.iter().all(|(value, _)| is_of_other_tool(value)) {
+            return self.other_files.push(path.clone());
+        }
+        for (value, origin) in found {
+            self.add_object(value, origin);
+        }
     }
 
-    fn add_object(&mut self, mut value: Value, origin: Origin, is_json: bool) {
+    fn name_other_files(&mut self) {
+        // JSON files are usually the data of the application.
+        let yaml_files = self.other_files.iter().rev().filter(|path| !path.to_lowercase().contains(".json"));
+        let mut names: Vec<&str> = yaml_files.map(String::as_str).collect();
+        if names.len() > OTHER_FILES_NAMED_MAX {
+            names.truncate(OTHER_FILES_NAMED_MAX);
+            names.push("...");
+        }
+        if !names.is_empty() {
+            let files = names.join(", ");
+            self.notes.push(text!("these files have no Kubernetes object, so they are not applied: {files}"));
+        }
+    }
+
+    fn add_object(&mut self, mut value: Value, origin: Origin) {
         let version = value["apiVersion"].text();
-        if version.starts_with("labkit.dev/") || (is_json && version.is_empty()) {
+        if version.starts_with("labkit.dev/") {
             return;
         }
         if version.starts_with("kustomize.config.k8s.io/") {
@@ -186,8 +223,7 @@ impl Manifests {
         let mut by_name: BTreeMap<_, FoundObject> = BTreeMap::new();
         for (index, object) in std::mem::take(&mut self.objects).into_iter().enumerate() {
             let value = &object.value;
-            let namespace = if value.namespace().is_empty() { "default" } else { value.namespace() };
-            let names = [value["kind"].text(), namespace, value.name()].map(str::to_owned);
+            let names = [value["kind"].text().to_owned(), namespace_of(value), value.name().to_owned()];
             let nameless = value.name().is_empty().then_some(index);
             if let Some(earlier) = by_name.insert((stage(value), names, nameless), object.clone())
                 && earlier.value != object.value
@@ -202,6 +238,32 @@ impl Manifests {
             }
         }
         self.objects = by_name.into_values().collect();
+    }
+}
+
+/// Whether a document is no attempt at an object, such as a workflow. The configuration of kind or kubeadm has a kind, but
+/// neither metadata nor a built-in group.
+fn is_of_other_tool(document: &Value) -> bool {
+    let version = document["apiVersion"].text();
+    if !document["metadata"].is_null() {
+        return version.is_empty() && document["kind"].is_null() && document["spec"].is_null();
+    }
+    if version.is_empty() {
+        return resource(document["kind"].text(), None).is_err();
+    }
+    // A misnamed kustomization has a note of its own, and a file of labkit needs none.
+    !is_built_in(version)
+        && !version.starts_with("kustomize.config.k8s.io/")
+        && !version.starts_with("labkit.dev/")
+}
+
+/// Returns the namespace in which an object is created. It is empty for a built-in kind that has none, even if the
+/// manifest names one.
+pub fn namespace_of(object: &Value) -> String {
+    let named = Some(object.namespace()).filter(|name| !name.is_empty());
+    match resource(object["kind"].text(), Some(object["apiVersion"].text())) {
+        Ok(resource) => namespace(&resource, named),
+        Err(_) => named.unwrap_or("default").to_owned(),
     }
 }
 

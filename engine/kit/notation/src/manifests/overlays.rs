@@ -126,7 +126,7 @@ impl<'a> Overlays<'a> {
                 .entry(object.source.file.clone())
                 .or_insert_with(|| self.folder.objects_in(&object.source.file));
             let origin = origin_of(&object, written);
-            manifests.add_object(object.value, origin, false);
+            manifests.add_object(object.value, origin);
         }
     }
 }
@@ -175,9 +175,6 @@ fn problem(overlay: &str, error: &Error) -> Diagnostic {
     let file = if error.file.is_empty() { overlay } else { &error.file };
     let reason = match &error.cause {
         Cause::Invalid(message) => Text::plain(message.clone()),
-        Cause::Missing(path) if path.split('/').any(|name| name.starts_with('.')) => {
-            text!("{path} is not read, because it is a hidden file. Give it a name without a leading dot")
-        }
         Cause::Missing(path) => text!("{path} is not among the submitted files"),
         Cause::Unsupported(feature) => text!("labkit cannot build overlays with {feature}"),
         Cause::OutsideRoot(path) => text!("{path} is outside the submitted folder. Copy it into the folder"),

@@ -59,12 +59,18 @@ fn what_is_left_out_gets_a_note() {
         ("old/note.yaml", NOTE.replace("안녕", "old").as_bytes()),
         ("note.yaml", NOTE.as_bytes()),
         ("compose.yaml", b"services: {}"),
+        (".github/workflows/test.yml", b"jobs: {kind: {runs-on: ubuntu-latest}}"),
+        ("cluster.yml", b"{apiVersion: kind.x-k8s.io/v1alpha4, kind: Cluster}"),
     ]);
     let notes = Text::joined(&manifests.notes, "\n").en;
-    for part in ["note.yaml:1 is applied, and old/note.yaml:1 is not", "compose.yaml has no"] {
+    for part in [
+        "note.yaml:1 is applied, and old/note.yaml:1 is not",
+        "not applied: cluster.yml, .github/workflows/test.yml, compose.yaml",
+    ] {
         assert!(notes.contains(part), "{notes}");
     }
     assert_eq!(manifests.problems, []);
+    assert_eq!(manifests.objects.len(), 1);
 }
 
 #[test]

@@ -8,7 +8,8 @@ use http::{Method, StatusCode};
 use labkit_api::patch::apply_patch;
 use labkit_api::{Object, Resource, Status};
 use labkit_cluster::client::{Client, DeleteOptions, Error, PatchKind};
-use labkit_notation::objects::is_built_in;
+use labkit_notation::manifests::namespace_of;
+use labkit_notation::objects::{is_built_in, resource};
 use labkit_run::StepResult;
 use labkit_run::state::Run;
 use labkit_text::Text;
@@ -41,6 +42,10 @@ impl StepVerb for Apply {
             for item in self.0.items()? {
                 let (resource, object) =
                     item.resolve(&client).await.map_err(|error| self.located("", error))?;
+                let namespace = &object.metadata.namespace;
+                if self.0.create_namespace && create_namespace(&client, namespace).await {
+                    printed.push(namespace_created(namespace));
+                }
                 let done = if self.0.force {
                     apply_by_force(&client, &resource, &object).await
                 } else {
@@ -64,6 +69,13 @@ impl StepVerb for Apply {
 }
 
 impl Apply {
+    /// Returns the namespace that labkit has created for the step, given the step's output.
+    pub fn created_namespace(&self, output: &str) -> Option<String> {
+        let namespace = namespace_of(self.0.manifest.as_ref()?);
+        let is_created = self.0.create_namespace && output.starts_with(&namespace_created(&namespace));
+        is_created.then_some(namespace)
+    }
+
     fn located(&self, field: &str, error: Text) -> Text {
         match &self.0.origin {
             Some(origin) => error.map(|error| format!("{}: {error}", origin.place(field))),
@@ -79,6 +91,23 @@ fn refused_field(error: &Error) -> String {
         status.details.as_ref().and_then(|details| details.causes.first()).map(|cause| cause.field.as_str());
     let unknown = || status.message.split_once("unknown field \"")?.1.split('"').next();
     of_cause.or_else(unknown).unwrap_or_default().to_owned()
+}
+
+fn namespace_created(name: &str) -> String {
+    format!("namespace/{name} created")
+}
+
+/// Returns whether the namespace was missing and is created. If the API server refuses it, it also refuses the object.
+async fn create_namespace(client: &Client, name: &str) -> bool {
+    let namespaces = resource("Namespace", Some("v1")).expect("a built-in kind");
+    if name.is_empty() || !client.get(&namespaces, "", name).await.is_err_and(|error| error.is_not_found()) {
+        return false;
+    }
+    let manifest = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}});
+    let namespace = Object::from_value(manifest).expect("a valid object");
+    let is_created = client.create(&namespaces, &namespace).await.is_ok();
+    tokio::time::sleep(PREPARATION_TIME).await;
+    is_created
 }
 
 /// Like `kubectl apply --force`, but it deletes nothing for an object that could not be created either.

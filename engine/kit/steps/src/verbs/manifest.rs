@@ -33,6 +33,9 @@ pub struct Manifest {
     /// deleted and created again, as with `kubectl apply --force`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub force: bool,
+    /// For `apply`: creates the namespace of an object if it does not exist.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub create_namespace: bool,
     /// The place of the only object, if it is from a folder of manifests.
     #[serde(skip)]
     pub origin: Option<Arc<Origin>>,
