@@ -1,5 +1,6 @@
 //! The notations of lab files: YAML with source positions, CEL, templates, durations, command lines, and references to
 //! objects and users. `schema` validates a document, and a `diagnostic` reports a mistake in any of them.
+//! `written` recovers the manifest of a stored object.
 
 pub mod cel;
 pub mod diagnostic;
@@ -15,6 +16,7 @@ pub mod schema;
 pub mod shell_words;
 mod suspension;
 pub mod template;
+pub mod written;
 
 /// Maximum size of a file of a lab or a submission.
 pub const FILE_BYTES_MAX: usize = 8 << 20;

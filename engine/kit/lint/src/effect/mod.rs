@@ -1,20 +1,19 @@
 //! What the steps of a task achieve, whichever commands they use: the objects that differ from a run without them.
 //!
-//! - `written`: the part of a stored object that a person has written.
 //! - `parts`: cuts a change into the parts that a task can ask for.
 //! - `workloads`: the pods of an object, and what they refer to.
 
 mod parts;
 pub mod workloads;
-mod written;
 
 use labkit_api::json::Json;
 use labkit_notation::manifests::stage;
+use labkit_notation::written::identity;
 use labkit_steps::Step;
 use serde_json::{Map, Value, json};
 
+pub use labkit_notation::written::{without_defaults, written};
 pub use parts::{Part, decoded, is_essential, replaced};
-pub use written::{without_defaults, written};
 
 /// The defaults that a text often states, by their JSON pointers.
 pub(crate) const STATED_DEFAULTS: [(&str, &str); 2] = [("/spec/replicas", "1"), ("/spec/type", "ClusterIP")];
@@ -162,15 +161,6 @@ pub(crate) fn merge_patch_between(before: &Value, after: &Value) -> Value {
 
 pub fn is_same(one: &Value, other: &Value) -> bool {
     one.name() == other.name() && one["kind"] == other["kind"] && one.namespace() == other.namespace()
-}
-
-/// An object with nothing but its kind and its name.
-fn identity(object: &Value) -> Value {
-    let mut metadata = json!({"name": object.name()});
-    if !object.namespace().is_empty() {
-        metadata["namespace"] = object.namespace().into();
-    }
-    json!({"apiVersion": object["apiVersion"], "kind": object["kind"], "metadata": metadata})
 }
 
 /// `deployment/web`, or `deployment/web -n shop`. A custom kind keeps its spelling, because labs name it so.

@@ -1,6 +1,7 @@
 //! The pods of a workload, and the objects that they refer to.
 
 use labkit_api::json::Json;
+pub use labkit_notation::written::pod_pointer;
 use serde_json::Value;
 
 /// The fields with which a pod refers to another object: the kind, the field, and the field in it that has the name.
@@ -19,16 +20,6 @@ const REFERENCES: [(&str, &str, &str); 7] = [
 pub struct Reference<'a> {
     pub kind: &'static str,
     pub name: &'a str,
-}
-
-/// The JSON pointer of the pod, or of the template of the pods.
-pub fn pod_pointer(object: &Value) -> Option<&'static str> {
-    match object["kind"].text() {
-        "Pod" => Some(""),
-        "Deployment" | "StatefulSet" | "DaemonSet" | "ReplicaSet" | "Job" => Some("/spec/template"),
-        "CronJob" => Some("/spec/jobTemplate/spec/template"),
-        _ => None,
-    }
 }
 
 pub fn pod_of(object: &Value) -> Option<&Value> {

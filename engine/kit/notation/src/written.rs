@@ -4,12 +4,10 @@
 use labkit_api::Object;
 use labkit_api::json::{Json, controller_of};
 use labkit_api::patch::{LAST_APPLIED, last_applied, merge_patch};
-use labkit_notation::objects::{built_in_kind, is_built_in};
-use labkit_notation::template::escaped;
 use serde_json::{Map, Value, json};
 
-use super::identity;
-use super::workloads::pod_pointer;
+use crate::objects::{built_in_kind, is_built_in};
+use crate::template::escaped;
 
 /// The field managers of the cluster itself.
 const COMPONENTS: [&str; 8] = [
@@ -74,6 +72,25 @@ pub fn written(stored: &Value) -> Option<Value> {
         manifest.pointer_mut(pointer).into_iter().for_each(tidy);
     }
     Some(manifest)
+}
+
+/// An object with nothing but its kind and its name.
+pub fn identity(object: &Value) -> Value {
+    let mut metadata = json!({"name": object.name()});
+    if !object.namespace().is_empty() {
+        metadata["namespace"] = object.namespace().into();
+    }
+    json!({"apiVersion": object["apiVersion"], "kind": object["kind"], "metadata": metadata})
+}
+
+/// The JSON pointer of the pod, or of the template of the pods.
+pub fn pod_pointer(object: &Value) -> Option<&'static str> {
+    match object["kind"].text() {
+        "Pod" => Some(""),
+        "Deployment" | "StatefulSet" | "DaemonSet" | "ReplicaSet" | "Job" => Some("/spec/template"),
+        "CronJob" => Some("/spec/jobTemplate/spec/template"),
+        _ => None,
+    }
 }
 
 fn is_default_toleration(toleration: &Value) -> bool {
