@@ -93,6 +93,7 @@ tasks:
       - id: tidy
         points: 3
         after: [effective]
+        hide: facts
         exec:
           in: node/master
           # The number of files, or `conflict` if the only file repeats the flag.
@@ -105,5 +106,5 @@ tasks:
           - when: "output == 'conflict'"
             en: The manifest sets --event-ttl more than once.
             ko: 매니페스트에 --event-ttl이 여러 번 나옵니다.
-          - en: "${output} files in /etc/kubernetes/manifests define the API server."
-            ko: "/etc/kubernetes/manifests에 API 서버를 정의한 파일이 ${output}개 있습니다."
+          - en: A change to the manifest of the API server may still have no effect.
+            ko: API 서버의 매니페스트를 바꿔도 여전히 반영되지 않을 수 있습니다.

@@ -120,16 +120,14 @@ tasks:
         points: 4
         after: [accident/saved]
         hide: facts
+        says: [{en: An object of the shop is missing or still damaged., ko: 가게의 오브젝트 중에 없거나 아직 망가진 것이 있습니다.}]
         all:
           - has:
               of: deployment/web -n shop
               fields: {spec: {template: {spec: {nodeSelector: null, containers: {$each: {image: "nginx:1.27", env: null}}}}}}
-            # labkit's own sentence would name the damaged field.
-            says: [{en: The Deployment web is missing or still damaged., ko: Deployment web이 없거나 아직 망가져 있습니다.}]
           - has:
               of: service/web -n shop
               fields: {spec: {selector: {$exactly: {app: web}}, ports: {$each: {port: 80, targetPort: 80}}}}
-            says: [{en: The Service web is missing or still damaged., ko: Service web이 없거나 아직 망가져 있습니다.}]
       - id: kept
         points: 5
         after: [repaired]

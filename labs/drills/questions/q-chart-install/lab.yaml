@@ -36,12 +36,19 @@ tasks:
         title: {en: It has the required pods, ko: 요구한 대로 Pod가 실행된다}
         points: 2
         all:
-          - release: {name: "${release}", namespace: "${ns}", values: {replicaCount: "${replicas}", resources: {requests: {memory: "${memory}Mi"}}}}
           - has: {of: "deployments -n ${ns} -l app.kubernetes.io/instance=${release}", fields: {spec: {replicas: "${replicas}"}}}
           - runs: {of: *pods, container: {resources: {requests: {memory: "${memory}Mi"}}}}
+          # Finding the names of the values is the task.
+          - hide: facts
+            release: {name: "${release}", namespace: "${ns}", values: {replicaCount: "${replicas}", resources: {requests: {memory: "${memory}Mi"}}}}
+            says: &not_in_values
+              - en: The values of the release do not set this, so its next upgrade would undo it.
+                ko: 릴리스의 값에 이 설정이 없어서 다음 업그레이드 때 되돌아갑니다.
       - id: port
         title: {en: Its Service has the required port, ko: Service의 포트가 맞다}
         points: 1
         all:
-          - release: {name: "${release}", namespace: "${ns}", values: {service: {port: "${port}"}}}
           - has: {of: "services -n ${ns} -l app.kubernetes.io/instance=${release}", fields: {spec: {ports: [{port: "${port}"}]}}}
+          - hide: facts
+            release: {name: "${release}", namespace: "${ns}", values: {service: {port: "${port}"}}}
+            says: *not_in_values

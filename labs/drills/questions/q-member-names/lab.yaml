@@ -46,7 +46,9 @@ tasks:
       - id: early
         title: {en: Pods have their names before they are ready, ko: 준비되지 않은 Pod에도 이름이 있다}
         points: 1
-        has: {of: "service/${service} -n ${ns}", fields: {spec: {publishNotReadyAddresses: true}}}
+        all:
+          - has: {of: "service/${service} -n ${ns}", fields: {spec: {publishNotReadyAddresses: true}}}
+          - pods: {of: "service/${service} -n ${ns}", ownedBy: "statefulset/${app} -n ${ns}", count: {atLeast: 1}}
       - id: name
         title: {en: The pod's full DNS name, ko: Pod의 전체 DNS 이름}
         points: 2

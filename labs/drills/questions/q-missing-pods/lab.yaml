@@ -57,6 +57,8 @@ tasks:
         all:
           - hide: facts
             up: scheduler
+            says: &still_down [{en: The component is still not running., ko: 해당 컴포넌트가 아직 실행되지 않습니다.}]
           - hide: facts
             up: controllerManager
+            says: *still_down
           - runs: {of: "deployment/${app} -n ${ns}", pods: 2}

@@ -38,6 +38,7 @@ tasks:
       - id: deadline
         title: {en: Its Jobs have the time limit, ko: Job에 시간 제한이 있다}
         points: 1
+        hide: wanted
         has: {of: "cronjob/${job} -n ${ns}", fields: {spec: {jobTemplate: {spec: {activeDeadlineSeconds: "${seconds}"}}}}}
       - id: ran
         title: {en: The manual Job has completed and printed the text, ko: 수동 Job이 완료되어 문구를 출력했다}
