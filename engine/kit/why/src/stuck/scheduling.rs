@@ -10,7 +10,7 @@ use labkit_api::selector::LabelSelector;
 use labkit_cluster::client::node_affinity::selects;
 use labkit_cluster::client::volume_matching::is_usable_on;
 use labkit_cluster::scheduler::{Decision, Reason};
-use labkit_text::text;
+use labkit_text::{Text, text};
 use serde_json::Value;
 
 use super::nodes::cordon;
@@ -58,10 +58,27 @@ impl Inquiry<'_> {
         };
         let message = quote(&summary(&decision));
         let link = id.link(text!("The {id} is Pending, because no node suits it: \"{message}\""));
+        let link = link.and_maybe(self.preempted_predecessor(pod));
         match self.claims_of(pod).or_else(|| self.nodes_for(pod, &decision)) {
             Some(rest) => chain(link, rest),
             None => vec![self.in_template(link.open(), pod, &["template"])],
         }
+    }
+
+    /// Names the pod for which the scheduler has removed this pod's predecessor.
+    fn preempted_predecessor(&self, pod: &Object) -> Option<Text> {
+        let stem = pod["metadata"]["generateName"].as_str().unwrap_or(&pod.id.name);
+        let mut events = self.objects.list("Event", &pod.id.namespace);
+        events.retain(|event| {
+            event["reason"] == "Preempted" && event["involvedObject"]["name"].text().starts_with(stem)
+        });
+        let message = events.iter().max_by_key(|event| event["lastTimestamp"].text())?["message"].text();
+        let pods = self.objects.list("Pod", "");
+        let preemptor = pods.iter().find(|other| message.contains(other.uid()))?;
+        Some(text!(
+            "It replaces a pod that was preempted by the {preemptor}, which has a higher priority.",
+            preemptor = preemptor.id
+        ))
     }
 
     /// Returns the scheduler's last decision about a pod, and not about an earlier one of its name.
