@@ -79,14 +79,26 @@ impl Cluster {
         host: &PreviewHost,
         command: Vec<String>,
     ) -> BoxFuture<'static, Result<CommandOutput, PreviewError>> {
-        self.preview(host, |_, context, _| async move {
+        let preview = self.preview_command_with_calls(host, command);
+        Box::pin(async { Ok(preview.await?.0) })
+    }
+
+    /// Like [`Cluster::preview_command`], but also returns the messages that the command itself has sent.
+    pub fn preview_command_with_calls(
+        &self,
+        host: &PreviewHost,
+        command: Vec<String>,
+    ) -> BoxFuture<'static, Result<(CommandOutput, Vec<Call>), PreviewError>> {
+        self.preview(host, |network, context, sender| async move {
             labkit_shell::find_program(&command, &context).map_err(PreviewError::CannotStart)?;
             let ((stdout, output), (stderr, errors)) = (Sink::captured(), Sink::captured());
             let io = Io { stdin: Stdin::from_bytes(b""), stdout, stderr };
             let code = labkit_shell::run(&command, context, io).await.map_err(PreviewError::CannotStart)?;
             let [stdout, stderr] =
                 [output, errors].map(|captured| String::from_utf8_lossy(&captured.lock()).into_owned());
-            Ok(CommandOutput { code, stdout, stderr })
+            let mut calls = network.calls();
+            calls.retain(|call| call.sender == sender);
+            Ok((CommandOutput { code, stdout, stderr }, calls))
         })
     }
 
