@@ -2,6 +2,8 @@
 
 use labkit_course::{LabFolder, MemoryFiles, load_lab, load_student_submission};
 use labkit_notation::diagnostic::render_plain;
+use labkit_practice::{Place, handout};
+use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_reports::report::Report;
 use labkit_text::Language;
 
@@ -185,4 +187,36 @@ fn students_get_no_script_of_an_exams_checks_and_cannot_submit_one() {
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into())).into());
     let problems = load_student_submission(&files, "", &lab.lab, None).unwrap_err();
     assert!(render_plain(&problems, Language::En).contains("cannot use the step `script`"));
+}
+
+/// The files of a lab that consists of the manual's example of `script`.
+fn manuals_example(verification: &str) -> MemoryFiles {
+    let page = include_str!("../../book/src/en/instructors/checks.md");
+    let (_, section) = page.split_once("## Scripts").unwrap();
+    let example = section.split("```").nth(1).unwrap().strip_prefix("yaml").unwrap();
+    let files = [
+        ("made/lab.yaml", format!("{HEAD}{WORKER}{example}")),
+        ("made/README.md", "{{task deploy}}\n".to_owned()),
+        ("made/setup.sh", "kubectl create configmap tea".to_owned()),
+        ("made/verify.sh", verification.to_owned()),
+    ];
+    MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into())
+}
+
+#[test]
+fn the_manuals_example_of_scripts_is_graded() {
+    let points = |verification| {
+        let lab = load_lab(&manuals_example(verification), "made").unwrap();
+        graded(&lab, &lab.start, 1).points
+    };
+    assert_eq!([points("kubectl get configmap tea"), points("kubectl get configmap milk")], [2, 0]);
+}
+
+#[test]
+fn a_practice_exam_withholds_the_scripts_of_checks() {
+    let attempt = ExamAttempt { attempt: 1, started: Default::default(), minutes: 30 };
+    let handout = handout(&manuals_example("true"), "made", Place { attempt, number: 1, total: 1 }).unwrap();
+    let paths: Vec<&String> = handout.0.keys().collect();
+    assert_eq!(paths, ["made/README.md", "made/lab.yaml", "made/setup.sh"]);
+    assert!(load_lab(&handout, "made").is_ok());
 }
