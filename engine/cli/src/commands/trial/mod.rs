@@ -153,14 +153,14 @@ fn print(screen: &Screen, Findings { report, trials }: &Findings, shows_points: 
         if trial.finding.has_passed() {
             continue;
         }
-        // A command that does not start fails all trials with the same output, which is indented.
+        // A command that does not start fails all trials with the same note, whose first line says enough after that.
         let mut finding = check.finding.clone().unwrap_or_default();
         for note in &mut finding.notes {
-            let output: String = note.en.lines().filter(|line| line.starts_with("  ")).collect();
-            if !output.is_empty() && reported.contains(&output) {
+            if reported.contains(note) {
                 *note = note.map(|note| note.lines().next().unwrap_or(note).to_owned());
+            } else {
+                reported.push(note.clone());
             }
-            reported.push(output);
         }
         match &check.finding {
             Some(_) => screen.print_lines(finding_lines(screen, &finding, "      ")),
