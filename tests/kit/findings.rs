@@ -1,6 +1,7 @@
 //! What the finding of a failed check hides, and how it shows values that are huge or look like markup.
 
 use labkit_course::Submission;
+use labkit_reports::finding::{Finding, Subject};
 use labkit_reports::report::Report;
 use labkit_text::Language;
 use serde_json::{Value, json};
@@ -13,6 +14,16 @@ const MENU: &str = "create configmap menu --from-literal tea=green";
 
 fn actual(report: &Report) -> Vec<&str> {
     report.checks().map(|(_, check)| check.actual.as_str()).collect()
+}
+
+/// The student's work in the finding of each check.
+fn work(report: &Report) -> Vec<String> {
+    let of_subject = |subject: &Subject| {
+        let facts = subject.facts.iter().map(|fact| format!(": {} {}", fact.label.en, fact.found.text().en));
+        format!("{}{}", subject.name.en, facts.collect::<String>())
+    };
+    let of_finding = |finding: &Finding| finding.work.iter().map(of_subject).collect::<Vec<_>>().join("; ");
+    report.checks().map(|(_, check)| check.finding.as_ref().map(of_finding).unwrap_or_default()).collect()
 }
 
 /// The checks of a report as text, as Markdown and as JSON. The steps are left out, because they are the student's own.
@@ -44,13 +55,16 @@ fn hide_wanted_shows_only_what_the_cluster_has() {
         r#"configmap/menu: .data.tea: "green""#,
     ];
     assert_eq!(actual(&report), expected);
-    check_never_shown(&report, &["oolong", "cocoa", "pastries", "kubectl"]);
+    check_never_shown(&report, &["oolong", "cocoa", "pastries", "kubectl get"]);
 }
 
 #[test]
-fn hide_facts_shows_only_the_authors_sentence() {
+fn hide_facts_shows_only_the_authors_sentence_and_the_students_work() {
     let check = "hide: facts, has: {of: cm/menu, fields: {data: {tea: oolong}}}";
-    let report = report(STORE, "", &[check, &format!("{check}, says: [Taste it again.]")], &[MENU]);
+    let fields = format!("{STORE}\nsetup: [kubectl: {MENU}]");
+    let checks = [check, &format!("{check}, says: [Taste it again.]")];
+    let report = report(&fields, "", &checks, &["create configmap notes --from-literal a=b"]);
+    assert_eq!(work(&report), ["created configmap/notes: .data {a: b}", ""]);
     assert_eq!(actual(&report), ["What is still wrong is for you to find.", "Taste it again."]);
     check_never_shown(&report, &["oolong", "green", "menu"]);
 }
@@ -87,16 +101,106 @@ fn only_a_puzzle_keeps_the_cause_to_itself() {
     assert_eq!(actual(&guided), [format!("{}\n{cause}", actual(&puzzle)[0])]);
 }
 
+const SHOP: &str = "cluster: standard
+setup:
+  - kubectl: create deployment web --image=nginx
+  - kubectl: expose deployment web --port=80 --target-port=81
+  - kubectl: run client --image=busybox -- sleep infinity
+  - kubectl: rollout status deployment/web";
+const WRONG_PORT: &str = r#"patch service web -p '{"spec": {"ports": [{"port": 80, "targetPort": 8080}]}}'"#;
+
+#[test]
+fn a_check_of_behavior_shows_the_involved_changes_of_the_student_once() {
+    let reach = "reach: {from: pod/client, to: http://web}";
+    let checks = [reach, reach, "has: {of: cm/menu, fields: {data: {tea: black}}}"];
+    let report = report(SHOP, "puzzle: true,", &checks, &[WRONG_PORT, MENU]);
+    assert_eq!(work(&report), ["changed service/web: .spec.ports[0].targetPort 8080", "", ""]);
+    assert!(renderings(&report).iter().all(|shown| shown.contains("changed service/web")));
+}
+
+#[test]
+fn the_choice_of_work_does_not_tell_what_a_hidden_check_reads() {
+    let work_for = |check| work(&report(SHOP, "", &[check], &[WRONG_PORT, MENU]));
+    let shown = work_for("hide: facts, reach: {from: pod/client, to: http://web}");
+    assert_eq!(shown, work_for("hide: facts, has: cm/prices"));
+    assert!(shown[0].contains("service/web") && shown[0].contains("configmap/menu"), "{shown:?}");
+}
+
+#[test]
+fn a_command_shows_its_failed_requests() {
+    let check = "exec: {in: pod/client, command: 'wget -qO- web/menu; wget -qO- web/menu'}";
+    let report = report(SHOP, "", &[check], &[&WRONG_PORT.replace("8080", "80")]);
+    assert!(
+        actual(&report)[0].contains("request to web:80/menu: 404 Not Found (2 of 2)"),
+        "{:?}",
+        actual(&report)
+    );
+}
+
+#[test]
+fn a_refused_step_is_shown_with_the_object_that_it_names() {
+    let lab =
+        lab_from_yaml("{etcd: {members: 1}, apiServer: {}}", " []", &task(&["has: cm/menu -n cafe"]), " []");
+    let steps = json!([{"kubectl": "create configmap menu -n cafe"}, {"kubectl": "get secret none"}, {"kubectl": MENU}]);
+    let steps = serde_json::from_value(steps).unwrap();
+    let shown = work(&graded(&lab, &Submission { steps, ..Submission::new("made") }, 1)).concat();
+    assert!(shown.starts_with("ran kubectl create configmap menu -n cafe: error "), "{shown}");
+    assert!(shown.ends_with(r#"namespaces "cafe" not found"#), "{shown}");
+}
+
+#[test]
+fn a_secret_variant_is_masked_unless_the_student_has_written_it() {
+    let fields = format!(
+        "{STORE}\nvariants: {{tea: {{choice: [oolong]}}}}\nsetup: [kubectl: 'create configmap given --from-literal tea=${{tea}}']"
+    );
+    let check = |name| format!("has: {{of: cm/{name}, fields: {{data: {{tea: '${{tea}} tea'}}}}}}");
+    let found = |name, command| actual(&report(&fields, "", &[&check(name)], &[command])).concat();
+    assert_eq!(found("given", MENU), r#"configmap/given: .data.tea: "***" (wanted (for you to find))"#);
+    assert_eq!(
+        found("menu", &MENU.replace("green", "oolong")),
+        r#"configmap/menu: .data.tea: "oolong" (wanted (for you to find))"#
+    );
+}
+
+#[test]
+fn all_shows_each_failed_part_unless_that_could_give_a_puzzle_away() {
+    let parts = "{has: cm/prices}, {has: cm/menu}, {has: cm/hours}";
+    let checks = [
+        format!("all: [{parts}]"),
+        format!("all: [{{has: cm/prices}}, {{hide: facts, has: cm/a}}, {parts}]"),
+    ];
+    let grade = |task| report(STORE, task, &checks.each_ref().map(String::as_str), &[MENU]);
+    let first = "configmap/prices: nothing (wanted this object)";
+    assert_eq!(
+        actual(&grade("")),
+        [&format!("{first}; configmap/hours: nothing (wanted this object)"), first]
+    );
+    assert_eq!(actual(&grade("puzzle: true,")), [first, first]);
+}
+
+#[test]
+fn operators_are_shown_as_words() {
+    let checks = [
+        "has: {of: cm/menu, fields: {data: {tea: {$oneOf: [black, white]}}}}",
+        "has: {of: cm/menu, fields: {metadata: {labels: {app: {$not: null}, old: {$not: a}}}}}",
+        "has: {of: cm, fields: {data: {tea: {$contains: ee}}}, count: 0}",
+    ];
+    let expected = [
+        r#"configmap/menu: .data.tea: "green" (wanted "black" or "white")"#,
+        "configmap/menu: .metadata.labels.app: nothing (wanted any value)",
+        r#"configmaps: matching objects: 1 (wanted none like {data: {tea: a text with "ee"}}), names: menu"#,
+    ];
+    assert_eq!(actual(&report(STORE, "", &checks, &[MENU])), expected);
+}
+
 /// Grades a student who has created these objects. Returns the renderings, which are short and have no escape codes.
 #[track_caller]
 fn check_short(manifest: Value, checks: &[&str], expected: &[&str]) -> [String; 3] {
     let lab = lab_from_yaml("{etcd: {members: 1}, apiServer: {}}", " []", &task(checks), " []");
     let steps = serde_json::from_value(json!([{"create": {"manifest": manifest}}])).unwrap();
-    let mut report = graded(&lab, &Submission { steps, ..Submission::new("made") }, 1);
+    let report = graded(&lab, &Submission { steps, ..Submission::new("made") }, 1);
     assert_eq!((&report.steps[0].error, report.bugs.len()), (&None, 0));
     assert_eq!(actual(&report), expected);
-    // The evidence of `cel` is the whole object, and no part of the finding.
-    report.tasks[0].checks.iter_mut().for_each(|check| check.evidence = Value::Null);
     let renderings = renderings(&report);
     for shown in &renderings {
         assert!(shown.len() < 3000 * checks.len(), "{} bytes: {shown:.2000}", shown.len());

@@ -77,7 +77,7 @@ fn checks_mask_the_values_that_they_read_but_not_their_own_words() {
         ),
         (
             "trace: {order: [{from: '${v}'}]}",
-            "messages in this task: message 1 of 1: nothing (wanted (for you to find))",
+            "messages in this task: message 1 of 1: no such message (wanted (for you to find))",
         ),
         ("can: {as: '${v}', verb: get, resource: pods}", "user ***: get pods: forbidden (wanted allowed)"),
         (
@@ -89,8 +89,8 @@ fn checks_mask_the_values_that_they_read_but_not_their_own_words() {
         "{etcd: {members: 1}, apiServer: {flags: {authorization-mode: 'Node,RBAC'}}, nodes: {count: 1}}
 variants: {v: {choice: [a]}}";
     let tasks = crate::task(&checks.map(|(check, _)| check));
-    let steps = "\n  - etcdctl: put /v/a a\n  - kubectl: create configmap a --from-literal=a=a\n  - wait: 5s";
-    let report = crate::grade_solution(cluster, " []", &tasks, steps);
+    let setup = "\n  - etcdctl: put /v/a a\n  - kubectl: create configmap a --from-literal=a=a\n  - wait: 5s";
+    let report = crate::grade_solution(cluster, setup, &tasks, " []");
     assert_eq!(
         Vec::from_iter(report.checks().map(|(_, check)| check.actual.as_str())),
         checks.map(|(_, actual)| actual)

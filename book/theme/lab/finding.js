@@ -15,6 +15,7 @@ const TABLE_WIDTHS = [32, 56];
 /** @param {Finding} finding @param {{ hasTerminal: boolean }} place */
 export function findingView(finding, { hasTerminal }) {
   const { says, context = [], subjects = [], omitted = 0, notes = [], cause, places = [], command } = finding;
+  const { work = [] } = finding;
   const more = plural("and {count} more difference", "and {count} more differences", omitted);
   const facts = [...subjects.map(subjectView), ...(omitted > 0 ? [element("p", { class: "omitted" }, more)] : [])];
   const leads = [
@@ -29,6 +30,8 @@ export function findingView(finding, { hasTerminal }) {
     ...context.map((text) => element("p", { class: "context" }, ...sentence(text))),
     facts.length > 0 ? element("div", { class: "subjects" }, ...facts) : "",
     ...notes.map((text) => element("p", {}, ...sentence(text))),
+    work.length > 0 ? element("p", { class: "context" }, t("Your work:")) : "",
+    work.length > 0 ? element("div", { class: "subjects work" }, ...work.map(subjectView)) : "",
     leads.length > 0 ? element("dl", { class: "leads" }, ...leads) : "",
   );
 }

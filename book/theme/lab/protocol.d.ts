@@ -395,6 +395,8 @@ export type Finding = {
   /** Sentences that follow the facts. */
   notes?: Array<Text>;
   cause?: Text | null;
+  /** The student's own nearest work: objects with the fields that the student has written, and steps. */
+  work?: Array<FindingSubject>;
   /** Lines in the student's files, such as `web.yaml:12`. */
   places?: Array<string>;
   /** A command that shows the facts or their cause. It changes nothing. */

@@ -103,6 +103,9 @@ verbs! {
         /// Whether the report is for the lab's author, who also sees expressions and commands.
         #[serde(skip)]
         pub is_revealed: bool,
+        /// Whether the evidence in the report has whole objects instead of their names, for `lint` to read.
+        #[serde(skip)]
+        pub reports_objects: bool,
         #[serde(skip)]
         pub is_in_trial: bool,
         /// Whether the check's task is a puzzle.

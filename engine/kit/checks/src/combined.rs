@@ -12,7 +12,7 @@ use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::check::Check;
+use crate::check::{Check, Timing};
 use crate::check_verb::{CheckVerb, Input};
 
 macro_rules! combination {
@@ -72,7 +72,7 @@ macro_rules! combination {
 combination!(All, all);
 combination!(Any, any);
 
-/// Stops at the first failure, so a trial runs only if the parts before it hold.
+/// Stops at the first failure, so a trial runs only if the parts before it hold. The explanation adds the others.
 async fn all(parts: &[Check], run: &Arc<Run>) -> CheckResult {
     for part in parts {
         let result = evaluate_part(part, run).await;
@@ -81,6 +81,52 @@ async fn all(parts: &[Check], run: &Arc<Run>) -> CheckResult {
         }
     }
     CheckResult::passed()
+}
+
+impl Check {
+    /// Adds the parts of an `all` that fail after the first one, apart from trials and scripts. A later part can be the
+    /// solution of an earlier one, so a puzzle shows none, and a failed part that hides something ends the list.
+    pub(crate) async fn add_further_failures(&self, run: &Arc<Run>, finding: &mut Finding) {
+        let parts = self.conjuncts();
+        let is_puzzle = self.hides_cause || self.hide.is_some();
+        let is_of_another_moment = self.during.is_some() || matches!(self.timing(), Timing::Never(_));
+        if parts.len() < 2 || is_puzzle || is_of_another_moment {
+            return;
+        }
+        let mut is_first = true;
+        for part in parts.into_iter().filter(|part| !part.has_trial() && part.script.is_none()) {
+            let result = evaluate_part(part, run).await;
+            if result.holds() {
+                continue;
+            }
+            if part.has_hidden_part() {
+                return;
+            }
+            if !std::mem::take(&mut is_first) {
+                *finding = std::mem::take(finding).and(as_further(result.finding));
+            }
+        }
+    }
+
+    /// The parts of an `all`, with those of the inner ones that only group them.
+    fn conjuncts(&self) -> Vec<&Check> {
+        let mut conjuncts = Vec::new();
+        for part in self.all.iter().flat_map(|all| &all.0) {
+            if part.all.is_some() && part.hide.is_none() && part.says.is_empty() {
+                conjuncts.extend(part.conjuncts());
+            } else {
+                conjuncts.push(part);
+            }
+        }
+        conjuncts
+    }
+}
+
+/// What precedes the facts of a part must not seem to be about those of the first part.
+fn as_further(mut finding: Finding) -> Finding {
+    finding.notes.extend(finding.says.take());
+    finding.notes.append(&mut finding.context);
+    finding
 }
 
 async fn any(parts: &[Check], run: &Arc<Run>) -> CheckResult {

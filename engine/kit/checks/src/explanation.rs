@@ -1,24 +1,41 @@
-//! Adds to the finding of a failed check what is too expensive for each evaluation: the author's sentence, and the cause.
+//! Adds to the finding of a failed check what is too expensive for each evaluation: the author's sentence, the further
+//! parts that fail, the cause, and the student's own work.
+
+use std::sync::Arc;
 
 use labkit_api::ObjectKey;
-use labkit_run::findings::Finding;
+use labkit_notation::objects::ObjectRef;
+use labkit_run::Secrets;
+use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
-use labkit_text::Text;
+use labkit_text::{Text, text};
+use labkit_why::Link;
 
 use crate::check::Check;
 use crate::timing::Judgement;
 
 impl Check {
     /// Explains a failure by the cluster as it is now, unless it was explained at its own moment.
-    pub(crate) async fn explained(&self, run: &Run, mut judged: Judgement) -> Judgement {
+    pub(crate) async fn explained(&self, run: &Arc<Run>, mut judged: Judgement) -> Judgement {
         if judged.passed || std::mem::replace(&mut judged.is_explained, true) {
             return judged;
         }
         let says = self.sentence(run, &judged.result).await;
         let finding = &mut judged.result.finding;
         finding.says = says.or(finding.says.take());
-        if !self.hides_cause && self.hide.is_none() {
+        // After an error, such as a timeout of the API server, each further part would wait for the same.
+        if judged.result.error.is_none() {
+            self.add_further_failures(run, finding).await;
+        }
+        let shows_cause = !self.hides_cause && self.hide.is_none();
+        if shows_cause {
             add_cause(run, finding).await;
+        }
+        finding.work = self.nearest_work(run, finding);
+        finding.known_words = self.secrets.written_by_student(run);
+        if shows_cause && !self.has_hidden_part() {
+            let secrets = self.secrets.knowing(&finding.known_words);
+            add_problem_of_work(run, finding, &secrets).await;
         }
         judged
     }
@@ -26,13 +43,30 @@ impl Check {
 
 async fn add_cause(run: &Run, finding: &mut Finding) {
     let Some(stuck) = &finding.stuck else { return };
-    let Some(name) = &stuck.name else { return };
-    let key = ObjectKey::new(stuck.namespace.as_deref().unwrap_or("default"), name);
-    let links = labkit_why::cause(&run.cluster, &stuck.kind, key).await;
+    let links = links_to_cause(run, stuck).await;
     let Some(last) = links.last() else { return };
     finding.cause = Some(Text::joined(links.iter().map(|link| &link.text), "\n"));
     // A command for the shell of a node would not work on the workstation.
     if last.command.starts_with("kubectl ") {
         finding.command = Some(last.command.clone());
     }
+}
+
+/// Says what is wrong with the first object of the student that does not work. That need not be the cause of the failure.
+async fn add_problem_of_work(run: &Run, finding: &mut Finding, secrets: &Secrets) {
+    for subject in &mut finding.work {
+        let Some(object) = &subject.object else { continue };
+        let links = links_to_cause(run, object).await;
+        if !links.is_empty() {
+            let problem =
+                Text::joined(links.iter().map(|link| &link.text), " ").map(|text| secrets.found(text));
+            return subject.facts.push(Fact::new(text!("problem", context = "of an object"), problem));
+        }
+    }
+}
+
+async fn links_to_cause(run: &Run, object: &ObjectRef) -> Vec<Link> {
+    let Some(name) = &object.name else { return Vec::new() };
+    let key = ObjectKey::new(object.namespace.as_deref().unwrap_or("default"), name);
+    labkit_why::cause(&run.cluster, &object.kind, key).await
 }

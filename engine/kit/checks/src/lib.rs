@@ -4,6 +4,7 @@
 //! - `check`: [`Check`], with the list of all verbs. `verbs` has a file for each, with its fields and its behaviour.
 //! - `combined`, `trial`: the verbs that contain other checks. `completion`, `when` and `may_change` expand short forms.
 //! - `titles`: a title for a check without one. `says`, `explanation`: the author's sentence and the cause of a failure.
+//! - `nearest_work`: the student's own work that a failed check shows.
 //! - `task`: [`Task`] and its hints.
 //! - `timing`: evaluates a check over time. `work_ahead`: does so for the next task. `verdicts`: turns results into points.
 //! - `at_rest`: judges a task by what becomes of its cluster if nobody touches it. `unrest`: names what keeps changing.
@@ -19,6 +20,7 @@ mod completion;
 mod explanation;
 mod may_change;
 mod message_pattern;
+mod nearest_work;
 mod program_trial;
 mod says;
 mod task;

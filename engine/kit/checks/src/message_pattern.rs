@@ -42,18 +42,20 @@ pub struct MessagePattern {
 impl MessagePattern {
     /// Returns the record's entry in the timeline if it matches.
     pub fn matching_entry(&self, record: &Record) -> Option<TimelineEntry> {
-        let is =
-            |wanted: &Option<String>, actual: &str| wanted.as_deref().is_none_or(|wanted| wanted == actual);
-        if !(is(&self.from, &record.from)
-            && is(&self.to, &record.to)
-            && is(&self.kind, record.payload.kind()))
-        {
+        if !self.matches_envelope(record) {
             return None;
         }
         timeline_of([record]).pop().filter(|entry| {
             self.text.as_ref().is_none_or(|text| entry.text.contains(text.as_str()))
                 && self.fields.as_ref().is_none_or(|fields| compare(fields, &entry.fields).0.is_empty())
         })
+    }
+
+    /// Whether a record has the sender, the receiver and the kind.
+    pub(crate) fn matches_envelope(&self, record: &Record) -> bool {
+        let is =
+            |wanted: &Option<String>, actual: &str| wanted.as_deref().is_none_or(|wanted| wanted == actual);
+        is(&self.from, &record.from) && is(&self.to, &record.to) && is(&self.kind, record.payload.kind())
     }
 
     /// Whether the pattern may match an event that a watch delivers to this client.

@@ -109,8 +109,10 @@ async fn try_cases(
     seeds: u64,
 ) -> (Case, CheckResult) {
     let (result, baseline) = try_case(run, start.clone(), trial).await;
-    let cases = trial.cases(&baseline, seeds);
-    for case in cases.into_iter().filter(|_| result.holds()) {
+    if !result.holds() {
+        return (Case::default(), result);
+    }
+    for case in trial.cases(&baseline, seeds) {
         if let Some(failure) = simplest_failure(run, start, trial, case).await {
             return failure;
         }
@@ -129,7 +131,7 @@ async fn simplest_failure(
         let (result, _) = try_case(run, with_case(start, case.clone()), trial).await;
         (!result.holds()).then_some((case, result))
     };
-    let simpler = case.without_faults().filter(|_| trial.inputs.is_some());
+    let simpler = if trial.inputs.is_some() { case.without_faults() } else { None };
     let found = failure(case).await?;
     match simpler {
         Some(simpler) => failure(simpler).await.or(Some(found)),
@@ -139,7 +141,8 @@ async fn simplest_failure(
 
 /// Returns the start of the run with a seed.
 pub async fn start_with_seed(run: &Run, trial: &TrialCheck, seed: u64) -> Result<Arc<TrialStart>, Text> {
-    let name = trial.program.as_ref().filter(|_| !trial.faults.is_empty() || trial.inputs.is_some());
+    let is_random = !trial.faults.is_empty() || trial.inputs.is_some();
+    let name = if is_random { trial.program.as_ref() } else { None };
     let undisturbed = start(run, name.ok_or_else(|| text!("this trial has no seeds"))?)?;
     let (_, baseline) = try_case(run, undisturbed.clone(), trial).await;
     let case = baseline.random_case(&trial.faults, seed);

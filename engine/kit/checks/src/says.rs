@@ -140,7 +140,9 @@ impl Sentence {
         }
         condition.objects.extend(self.objects.clone());
         let mut variables = run.variables(&condition).await.ok()?.copied();
-        if let Some(output) = result.evidence.get(OUTPUT).filter(|_| check.exec.is_some()) {
+        if check.exec.is_some()
+            && let Some(output) = result.evidence.get(OUTPUT)
+        {
             variables.insert(OUTPUT.to_owned(), output.clone());
         }
         condition.cel.eval(&variables).ok().filter(|value| !value.is_null())

@@ -225,7 +225,7 @@ pub(crate) fn judgement(run: &Run, result: CheckResult) -> Judgement {
 }
 
 /// Adds the time and the explanation to the violation of a check that had to hold for some time.
-async fn lasting(run: &Run, check: &Check, judged: Judgement) -> Judgement {
+async fn lasting(run: &Arc<Run>, check: &Check, judged: Judgement) -> Judgement {
     if judged.passed {
         return judged;
     }

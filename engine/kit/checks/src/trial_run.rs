@@ -128,12 +128,15 @@ pub async fn carry_out<T: Send + 'static>(
     finish: impl FnOnce(TrialCheck, Outcome) -> futures::future::BoxFuture<'static, T> + Send + 'static,
 ) -> Option<T> {
     let world = run.cluster.world();
-    let (seed, trial) = match &start.origin {
+    let (seed, mut trial) = match &start.origin {
         // With the same seed, the copy would generate the names and uids that its objects already have.
         Origin::Cluster(_) => (world.seed().derive("trial").0, trial.prepared(&Default::default())),
         // A program has the same verdict for every student and in every run.
         Origin::Program { case, .. } => (case.seed, trial.prepared(case)),
     };
+    for check in &mut trial.checks {
+        check.secrets = check.secrets.knowing(&check.secrets.written_by_student(run));
+    }
     let body = |world| {
         async move {
             let outcome = play(&world, &start, &trial).await;
@@ -201,8 +204,12 @@ pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<Tested<'
     let failed =
         checks.iter().flatten().find(|check| check.verdict == Verdict::Failed).map(CheckReport::actual_text);
     let end = tested.as_ref().and_then(|tested| run.cluster.programs().end(tested.name));
-    let lasting_error = tested.as_ref().filter(|_| end.is_none() && (failed.is_some() || checks.is_err()));
-    let lasting_error = lasting_error.and_then(|tested| run.cluster.programs().lasting_error(tested.name));
+    let lasting_error = match &tested {
+        Some(tested) if end.is_none() && (failed.is_some() || checks.is_err()) => {
+            run.cluster.programs().lasting_error(tested.name)
+        }
+        _ => None,
+    };
     let checks = end.map_or(checks, |end| Err(Text::joined([end].iter().chain(&failed), "\n")));
     let mut does = vec![trial.does.clone()];
     does.extend((!is_played_out).then(|| text!("That was the plan, but the run did not get that far.")));
@@ -274,7 +281,9 @@ async fn steps_and_checks(
                 });
             }
         }
-        if let Some(tested) = tested.filter(|_| step.wait.is_some() || step.fast_forward.is_some()) {
+        if let Some(tested) = tested
+            && (step.wait.is_some() || step.fast_forward.is_some())
+        {
             tested.catch_up().await;
         }
     }

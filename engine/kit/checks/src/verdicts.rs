@@ -10,12 +10,13 @@ use labkit_api::duration::format_duration;
 use labkit_notation::duration::millis;
 use labkit_reports::report::{CheckReport, Verdict};
 use labkit_run::CheckResult;
-use labkit_run::findings::Finding;
+use labkit_run::findings::{Finding, with_objects_named};
 use labkit_run::state::Run;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
 use crate::check::{Check, Timing};
+use crate::nearest_work::show_work_once;
 use crate::program_trial::failed_version;
 use crate::task::Task;
 use crate::timing::{Judgement, Watches, evaluate_once, judge, judgement};
@@ -86,7 +87,7 @@ pub async fn judge_after_windows(run: &Arc<Run>, task: &Task, watches: &Watches)
 }
 
 /// Explains the failed checks. That comes last, so that its requests delay no check.
-async fn explained(run: &Run, task: &Task, all: Vec<Judgement>) -> Vec<Judgement> {
+async fn explained(run: &Arc<Run>, task: &Task, all: Vec<Judgement>) -> Vec<Judgement> {
     let mut explained = Vec::new();
     for (check, mut judged) in task.checks.iter().zip(all) {
         if !judged.passed {
@@ -151,6 +152,7 @@ pub fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> {
         };
         reports.push(report);
     }
+    show_work_once(&mut reports);
     reports
 }
 
@@ -158,8 +160,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let points = points_of(check, &judged);
     let Judgement { mut result, passed, at, violated_after, .. } = judged;
     if !passed && let Some(facts) = check.verb().1.explain(&result) {
-        let Finding { says, context, notes, .. } = result.finding;
-        result.finding = Finding { says, context, notes, ..Finding::default() }.and(facts);
+        result.finding = result.finding.and(facts);
         result.error.take_if(|_| !check.is_revealed);
     }
     let CheckResult { mut finding, error, evidence, .. } = result;
@@ -174,6 +175,8 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let actual = if passed && finding.is_empty() { text!("as expected") } else { finding.summary() };
     let error = error.map(|error| error.map(|error| check.secrets.found(error)));
     let has_program_error = check.trial.is_some() && evidence[PROGRAM_ERROR] == true;
+    let evidence =
+        if check.reports_objects { Arc::unwrap_or_clone(evidence) } else { with_objects_named(&evidence) };
     let hides_evidence = !check.secrets.is_empty() || check.hide.is_some();
     let report = CheckReport {
         points,
@@ -181,7 +184,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
         expects_code: !passed && check.answer.is_none() && !check.is_revealed,
         hint: if passed || has_program_error { None } else { hint_of(task, check, advice) },
         at_ms: millis(at),
-        evidence: if hides_evidence { Value::Null } else { Arc::unwrap_or_clone(evidence) },
+        evidence: if hides_evidence { Value::Null } else { evidence },
         ..failed_check(check)
     };
     if passed {
@@ -219,7 +222,7 @@ fn as_shown(check: &Check, mut finding: Finding, passed: bool) -> (Finding, Text
     {
         hide.apply(&mut finding);
     }
-    check.secrets.hide_in(&mut finding);
+    check.secrets.knowing(&finding.known_words).hide_in(&mut finding);
     let mut finding = finding.finished();
     let expected = match check.verb().1.code() {
         Some(code) if check.hide.is_none() => Text::plain(check.secrets.written(code)),

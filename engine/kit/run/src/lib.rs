@@ -27,6 +27,6 @@ pub use answer_key::{answer_key, normalized};
 pub use check_result::CheckResult;
 pub use content::Content;
 pub use file_edit::FileEdit;
-pub use secrets::{Hide, MASK, Secrets, replace_word};
+pub use secrets::{Hide, MASK, Secrets, has_word, replace_word};
 pub use step_result::{StepFailure, StepResult, set_outcome};
 pub use validation::{KnownNames, Validator, exclusive_fields, shape_of};

@@ -4,12 +4,15 @@
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use labkit_notation::objects::ObjectRef;
 use labkit_notation::template::{Piece, expressions, pieces, plain_text};
-use labkit_reports::finding::{Datum, Finding};
+use labkit_reports::finding::{Datum, Finding, LabelKind};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+use crate::state::Run;
 
 pub const MASK: &str = "***";
 
@@ -18,6 +21,8 @@ pub const MASK: &str = "***";
 pub struct Secrets {
     /// Each value with the adjacent characters of its template, such as `web-7` for `web-${n}`, and its masked form.
     words: Vec<(String, String)>,
+    /// The words that the student has written. Masking one where it is found would confirm that it is the right one.
+    known: Vec<String>,
 }
 
 impl Secrets {
@@ -37,11 +42,31 @@ impl Secrets {
             let bytes = values.get(name).and_then(|value| BASE64_STANDARD.decode(plain_text(value)).ok());
             words.extend(bytes.map(|bytes| (String::from_utf8_lossy(&bytes).into_owned(), MASK.to_owned())));
         }
-        Secrets { words }
+        Secrets { words, known: Vec::new() }
     }
 
     pub fn is_empty(&self) -> bool {
         self.words.is_empty()
+    }
+
+    /// Returns the secret words that occur in the student's steps, or in fields that the student has written.
+    pub fn written_by_student(&self, run: &Run) -> Vec<String> {
+        if self.is_empty() {
+            return Vec::new();
+        }
+        let mut texts: Vec<String> =
+            run.student_steps().into_iter().map(|step| step.report.command).collect();
+        for change in run.student_changes() {
+            texts.push(ObjectRef::of(&change.object).to_string());
+            texts.extend(change.fields().into_iter().map(|(path, value)| format!("{path} {value}")));
+        }
+        let words = self.words.iter().map(|(word, _)| word);
+        words.filter(|word| texts.iter().any(|text| has_word(text, word))).cloned().collect()
+    }
+
+    /// Leaves these words as they are in what is found.
+    pub fn knowing(&self, words: &[String]) -> Secrets {
+        Secrets { words: self.words.clone(), known: [&self.known, words].concat() }
     }
 
     /// Masks a text from the check, such as a name, a selector or a key.
@@ -52,7 +77,8 @@ impl Secrets {
     /// Masks a text from the cluster, such as a value or a log. A number by itself stays, because masking it would show
     /// that it equals the variant. In `app=17` and `/orders/17`, it is a part of a name.
     pub fn found(&self, text: &str) -> String {
-        self.words.iter().fold(text.to_owned(), |text, (word, masked)| {
+        let unknown = self.words.iter().filter(|(word, _)| !self.known.contains(word));
+        unknown.fold(text.to_owned(), |text, (word, masked)| {
             let signs: &[&str] = if word.parse::<i64>().is_ok() { &["=", "/"] } else { &[""] };
             signs.iter().fold(text, |text, sign| {
                 replace_word(&text, &format!("{sign}{word}"), &format!("{sign}{masked}"))
@@ -110,7 +136,7 @@ impl Secrets {
 pub enum Hide {
     /// The wanted values, and the names of missing objects and fields. The student sees what the cluster has.
     Wanted,
-    /// All objects and values. The student sees only the title and `says`.
+    /// All objects and values. The student sees only the title, `says` and their own work.
     Facts,
 }
 
@@ -123,7 +149,11 @@ impl Hide {
             Hide::Facts => {
                 let says = finding.says.take();
                 let says = says.unwrap_or_else(|| text!("What is still wrong is for you to find."));
-                *finding = Finding { says: Some(says), ..Finding::default() };
+                *finding = Finding {
+                    says: Some(says),
+                    work: std::mem::take(&mut finding.work),
+                    ..Finding::default()
+                };
             }
         }
     }
@@ -131,31 +161,29 @@ impl Hide {
 
 fn hide_wanted(finding: &mut Finding) {
     for subject in &mut finding.subjects {
-        // What resembles a missing object would give its name away.
-        if subject
-            .facts
-            .first()
-            .is_some_and(|whole| whole.label.en.is_empty() && whole.found == Datum::Nothing)
-        {
+        if subject.is_missing() {
+            // What resembles a missing object would give its name away.
             subject.facts.truncate(1);
+            if subject.facts[0].wanted.is_some() {
+                subject.name = Text::plain(subject.object.take().map_or_else(|| MASK.to_owned(), kind_only));
+            }
         }
         for fact in subject.facts.iter_mut().filter(|fact| fact.wanted.is_some()) {
-            fact.wanted = Some(Datum::Hidden);
-            if fact.found != Datum::Nothing {
-                continue;
+            if !fact.is_wanted_evident {
+                fact.wanted = Some(Datum::Hidden);
             }
-            if fact.label.en.is_empty() {
-                subject.name = subject.name.map(kind_only);
-            } else if fact.label.en.starts_with(['.', '$']) {
-                fact.label = Text::plain(MASK);
+            match fact.label_kind {
+                LabelKind::Goal => fact.label = Text::plain(MASK),
+                LabelKind::Field if fact.found == Datum::Nothing => fact.label = Text::plain(MASK),
+                LabelKind::Field | LabelKind::Words => {}
             }
         }
     }
 }
 
 /// `configmap/settings -n shop` becomes `configmap/***`.
-fn kind_only(name: &str) -> String {
-    name.find(['/', ' ']).map_or_else(|| name.to_owned(), |end| format!("{}{MASK}", &name[..=end]))
+fn kind_only(object: ObjectRef) -> String {
+    ObjectRef { kind: object.kind, name: Some(MASK.to_owned()), ..ObjectRef::default() }.to_string()
 }
 
 /// Returns the words of a text that contain a secret, each with its masked form.
@@ -175,11 +203,20 @@ fn words<'a>(pieces: &[Piece], secret: impl Fn(&str) -> Option<&'a Value>) -> Ve
     pieces.iter().enumerate().filter_map(word).collect()
 }
 
+/// Whether a text has `word`, other than as a part of a longer word or number.
+pub fn has_word(text: &str, word: &str) -> bool {
+    replace_word(text, word, "") != text
+}
+
 /// Replaces `word` wherever it is not part of a longer word or number.
 pub fn replace_word(text: &str, word: &str, replacement: &str) -> String {
+    if word.is_empty() {
+        return text.to_owned();
+    }
     let is_inner = |letter: char| letter.is_ascii_alphanumeric();
-    let (mut replaced, mut end) = (String::new(), 0);
-    for (start, _) in text.match_indices(word).filter(|_| !word.is_empty()) {
+    let mut replaced = String::new();
+    let mut end = 0;
+    for (start, _) in text.match_indices(word) {
         let continues_before = word.starts_with(is_inner) && text[..start].ends_with(is_inner);
         let continues_after = word.ends_with(is_inner) && text[start + word.len()..].starts_with(is_inner);
         if !continues_before && !continues_after {

@@ -5,11 +5,10 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use http::Method;
-use k8s_openapi::api::rbac::v1::{RoleRef, Subject};
 use labkit_notation::identity::Identity;
 use labkit_notation::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
 use labkit_notation::shell_words::shell_quoted;
-use labkit_run::findings::{Fact, Finding, listed};
+use labkit_run::findings::{Fact, Finding, LabelKind, listed};
 use labkit_run::state::{Run, objects_of};
 use labkit_run::{CheckResult, Validator, exclusive_fields};
 use labkit_text::{Text, text};
@@ -119,7 +118,7 @@ impl CheckVerb for CanCheck {
                 }
             }
             let may = status["allowed"] == true;
-            let finding = self.finding(run, shown.0, shown.1, may, &groups);
+            let finding = self.finding(shown.0, shown.1, may, &groups);
             CheckResult::one(may == self.is, finding).with_evidence(json!({"reason": status["reason"]}))
         })
     }
@@ -212,7 +211,7 @@ impl CanCheck {
         }
     }
 
-    fn finding(&self, run: &Run, verb: &str, name: Option<&str>, may: bool, groups: &[String]) -> Finding {
+    fn finding(&self, verb: &str, name: Option<&str>, may: bool, groups: &[String]) -> Finding {
         let namespace =
             self.namespace.as_ref().map_or_else(String::new, |namespace| format!(" -n {namespace}"));
         let resource = match &self.subresource {
@@ -220,7 +219,8 @@ impl CanCheck {
             None => self.resource.clone(),
         };
         let label = permission(verb, &resource, name) + &namespace;
-        let mut facts = vec![Fact::new(label, access(may)).wanting(access(self.is))];
+        let permission = Fact::new(label, access(may)).evidently_wanting(access(self.is));
+        let mut facts = vec![Fact { label_kind: LabelKind::Goal, ..permission }];
         if groups != self.groups {
             facts.push(Fact::new(text!("groups in the certificate"), listed(groups)));
         } else if !groups.is_empty() {
@@ -230,31 +230,8 @@ impl CanCheck {
             groups.iter().map(|group| format!(" --as-group {}", shell_quoted(group))).collect();
         let command =
             format!("kubectl auth can-i --list --as {}{groups}{namespace}", shell_quoted(&self.user));
-        let finding = Finding::about(text!("user {user}", user = self.user), facts).with_command(command);
-        if self.is && !may { finding.and(own_bindings(run)) } else { finding }
+        Finding::about(text!("user {user}", user = self.user), facts).with_command(command)
     }
-}
-
-/// Lists the subjects and the role of the bindings that the student has created.
-fn own_bindings(run: &Run) -> Finding {
-    let folders = ["/registry/rolebindings/", "/registry/clusterrolebindings/"];
-    let stored = folders.into_iter().flat_map(|folder| run.cluster.etcd().peek(folder).into_iter().flatten());
-    let mut own: Vec<_> = stored.filter(|binding| !run.store.is_given(binding)).collect();
-    own.sort_by_key(|binding| std::cmp::Reverse(binding.mod_revision));
-    let state = |binding: &Value| {
-        let subjects = Vec::<Subject>::deserialize(&binding["subjects"]).unwrap_or_default();
-        let subjects = subjects.iter().map(|Subject { kind, name, namespace, .. }| match namespace {
-            Some(namespace) => format!("{kind} {namespace}:{name}"),
-            None => format!("{kind} {name}"),
-        });
-        let RoleRef { kind, name, .. } = RoleRef::deserialize(&binding["roleRef"]).unwrap_or_default();
-        let facts = vec![
-            Fact::new(".subjects", listed(subjects)),
-            Fact::new(".roleRef", listed([format!("{kind} {name}")])),
-        ];
-        Finding::about(ObjectRef::of(binding).to_string(), facts)
-    };
-    own.iter().take(2).map(|binding| state(&run.store.decode(binding))).fold(Finding::default(), Finding::and)
 }
 
 /// Such as `get secrets db`.

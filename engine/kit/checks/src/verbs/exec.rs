@@ -3,21 +3,26 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_cluster::{CommandOutput, PreviewHost};
+use http::StatusCode;
+use labkit_cluster::{Call, CallEnd, CommandOutput, PreviewHost, Unreachable};
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Validator};
-use labkit_text::text;
+use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::pod_or_node::PodOrNode;
+use super::reach::failure;
 use super::text_match::TextMatch;
 use crate::check_verb::{CheckVerb, Input};
 
 /// The variable, and the field of the evidence, with the output of the command.
 pub(crate) const OUTPUT: &str = "output";
+
+/// The most failed requests of a command that are shown.
+const CALLS_MAX: usize = 2;
 
 /// `exec: {in: {pod: web}, command: cat /etc/app/mode, output: {equals: fast}}`
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -60,9 +65,18 @@ impl CheckVerb for ExecCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         let preview = move |host: &PreviewHost| {
-            run.cluster.preview_command(host, ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec())
+            run.cluster.preview_command_with_calls(
+                host,
+                ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec(),
+            )
         };
-        let judge = move |output: CommandOutput, place: &PodOrNode| self.judge(&output, place);
+        let judge = move |(output, calls): (CommandOutput, Vec<Call>), place: &PodOrNode| {
+            let mut result = self.judge(&output, place);
+            if !result.holds() {
+                result.finding = result.finding.and(Finding::about(place.name(), failed_calls(run, &calls)));
+            }
+            result
+        };
         Box::pin(self.place.judge_each(run, preview, judge))
     }
 
@@ -85,7 +99,8 @@ impl ExecCheck {
         let mut facts = Vec::new();
         if !is_code_right {
             facts.push(
-                Fact::new(text!("exit code of labkit's test"), json!(code)).wanting(json!(self.exit_code)),
+                Fact::new(text!("exit code of labkit's test"), json!(code))
+                    .evidently_wanting(json!(self.exit_code)),
             );
         }
         if !stdout.trim().is_empty() || (is_code_right && self.output.is_some()) {
@@ -95,5 +110,38 @@ impl ExecCheck {
         let finding = Finding::about(place.name(), facts);
         CheckResult::one(is_code_right && conditions.holds(stdout), finding)
             .with_evidence(json!({OUTPUT: stdout.trim()}))
+    }
+}
+
+/// States the requests and connections of a command that have failed, because its output rarely names them.
+fn failed_calls(run: &Run, calls: &[Call]) -> Vec<Fact> {
+    let is_same = |one: &Call, other: &Call| one.sent == other.sent && one.asked == other.asked;
+    let mut facts = Vec::new();
+    for call in calls {
+        let Some(end) = failure_of(call) else { continue };
+        let alike = || calls.iter().filter(|other| is_same(call, other));
+        let count = alike().filter(|other| other.end == call.end).count();
+        let all = alike().count();
+        let found = if all > 1 { text!("{end} ({count} of {all})") } else { end };
+        let address = call.sent.destination;
+        let server = run.service_at(address).or_else(|| run.pod_at(address));
+        let host = server.and_then(|server| server.object.name).unwrap_or_else(|| address.to_string());
+        let target = format!("{host}:{}{}", call.sent.port, call.asked.as_deref().unwrap_or_default());
+        let fact = Fact::new(text!("request to {target}"), found);
+        if !facts.contains(&fact) {
+            facts.push(fact);
+        }
+        if facts.len() == CALLS_MAX {
+            break;
+        }
+    }
+    facts
+}
+
+fn failure_of(call: &Call) -> Option<Text> {
+    match call.end {
+        CallEnd::Http(code) if code >= 400 => Some(Text::plain(StatusCode::from_u16(code).ok()?.to_string())),
+        CallEnd::Failed(error) => Some(failure(Unreachable::Failed(error))),
+        _ => None,
     }
 }

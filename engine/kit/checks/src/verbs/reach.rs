@@ -11,7 +11,7 @@ use labkit_cluster::network::{ConnectError, Message, Reply};
 use labkit_cluster::{Call, CallEnd, PreviewError, PreviewHost, Probe, Unreachable};
 use labkit_notation::objects::ObjectRef;
 use labkit_run::findings::{Datum, Fact, Finding};
-use labkit_run::state::Run;
+use labkit_run::state::{Addressee, Run};
 use labkit_run::{CheckResult, Validator, exclusive_fields};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
@@ -212,7 +212,7 @@ impl ReachCheck {
     fn judge(&self, result: &Result<Reply, Unreachable>) -> (bool, Vec<Fact>) {
         let connection = |found: Text| {
             let wanted = if self.blocked { failure(Unreachable::Blocked) } else { accepted() };
-            vec![Fact::new(text!("connection"), found).wanting(wanted)]
+            vec![Fact::new(text!("connection"), found).evidently_wanting(wanted)]
         };
         match result {
             Ok(Reply::Http(response)) if !self.blocked => {
@@ -258,12 +258,7 @@ async fn one_after_another(
 fn answering_pod(run: &Run, probe: &Probe) -> Option<Text> {
     const DNS_PORT: u16 = 53;
     let packet = &probe.calls.iter().find(|call| call.sent.port != DNS_PORT)?.route.packet;
-    let pods =
-        run.pods(&ObjectRef { kind: "Pod".into(), all_namespaces: true, ..ObjectRef::default() }).ok()?;
-    let address = packet.destination.to_string();
-    let pod =
-        pods.iter().find(|pod| pod["status"]["podIP"] == address && pod["spec"]["hostNetwork"] != true)?;
-    Some(Text::plain(ObjectRef::of(pod).to_string()))
+    Some(Text::plain(run.pod_at(packet.destination)?.object.to_string()))
 }
 
 /// Says where a Service has sent a refused request. For one of the lab's, only the cause says that, which a puzzle hides.
@@ -271,16 +266,12 @@ fn service_of(run: &Run, probe: &Probe) -> Finding {
     let Some(call) = probe.calls.last().filter(|call| matches!(call.end, CallEnd::Failed(_))) else {
         return Finding::default();
     };
-    let address = call.sent.destination.to_string();
-    let mut services = run.cluster.etcd().peek("/registry/services/specs/").into_iter().flatten();
-    let Some(stored) = services.find(|service| run.store.decode(service)["spec"]["clusterIP"] == address)
-    else {
+    let Some(Addressee { object: service, is_given }) = run.service_at(call.sent.destination) else {
         return Finding::default();
     };
-    let service = ObjectRef::of(&run.store.decode(&stored));
     let is_refused = call.end == CallEnd::Failed(ConnectError::Refused);
     let mut facts = Vec::new();
-    if is_refused && !run.store.is_given(&stored) {
+    if is_refused && !is_given {
         let target = if call.route.packet.destination == call.sent.destination {
             text!("no pod")
         } else {
@@ -296,7 +287,7 @@ fn accepted() -> Text {
     text!("accepted", context = "connection")
 }
 
-fn failure(why: Unreachable) -> Text {
+pub(super) fn failure(why: Unreachable) -> Text {
     match why {
         Unreachable::Blocked => text!("dropped (itself, or its DNS query)"),
         Unreachable::UnknownHost => text!("unknown host name"),

@@ -184,7 +184,10 @@ impl RequestsCheck {
         let holds = within(all.len() as u64, self.is, at_least, self.at_most);
         let filter = RequestsCheck { during: None, is: None, at_least: None, at_most: None, ..self.clone() };
         let number = like(&wanted(self.is, at_least, self.at_most), &json!(filter));
-        let mut facts = vec![Fact::new(text!("matching requests"), all.len()).wanting(number)];
+        let count = Fact::new(text!("matching requests"), all.len());
+        // The forbidden request is shown, and says more than its pattern.
+        let is_forbidden = !holds && self.is.or(self.at_most) == Some(0);
+        let mut facts = vec![if is_forbidden { count.evidently_wanting(0) } else { count.wanting(number) }];
         let other =
             others.into_iter().rfind(|sent| is_external_user(sent.request.user_name())).or(nearest.as_ref());
         match (all.last(), other) {

@@ -51,6 +51,6 @@ async fn problem_of(script: &Script, run: &Run) -> Option<Finding> {
     if let Some(line) = last_line(&output) {
         return Some(Finding::of_note(Text::plain(line)));
     }
-    let code = Fact::new(text!("exit code of labkit's test"), json!(output.code)).wanting(json!(0));
+    let code = Fact::new(text!("exit code of labkit's test"), json!(output.code)).evidently_wanting(json!(0));
     Some(Finding::about(script.file.clone(), vec![code]))
 }

@@ -7,9 +7,10 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::client::HttpRequest;
+use labkit_cluster::timeline::timeline_of;
 use labkit_reports::clients::GRADER;
 use labkit_reports::request_info::is_dry_run;
-use labkit_run::findings::{Datum, Fact, Finding};
+use labkit_run::findings::{Datum, Fact, Finding, datum_of_pattern};
 use labkit_run::state::{FoldKey, Run};
 use labkit_run::{CheckResult, Validator};
 use labkit_sim::{Record, RecordId};
@@ -41,6 +42,8 @@ const AUTHENTICATION_MAX: Duration = Duration::from_secs(5);
 #[derive(Debug, Clone, Default)]
 struct Search {
     matched: Vec<TimelineEntry>,
+    /// The last message since the last match that differs from the next pattern only in its content.
+    nearest: Option<Record>,
     /// Dry runs and the grader's requests. Their direct effects are ignored as well.
     ignored: BTreeSet<RecordId>,
 }
@@ -51,6 +54,20 @@ struct Messages {
     searched: Search,
     /// Records whose user may not be known yet. Each evaluation reads them again.
     recent: VecDeque<Record>,
+}
+
+impl Search {
+    /// A pattern that names no party stands for a message between the parties of the last match, such as its response.
+    fn is_near(&self, next: &MessagePattern, record: &Record) -> bool {
+        let is_between_same_parties = |last: &TimelineEntry| {
+            [&record.from, &record.to].iter().all(|party| last.from == ***party || last.to == ***party)
+        };
+        let names_party = next.from.is_some() || next.to.is_some();
+        next.kind.is_some()
+            && next.matches_envelope(record)
+            && !record.payload.is_routine()
+            && (names_party || self.matched.last().is_some_and(is_between_same_parties))
+    }
 }
 
 impl TraceCheck {
@@ -64,10 +81,10 @@ impl TraceCheck {
         recent.push_back(record.clone());
     }
 
-    fn matched(&self, messages: &Messages) -> Vec<TimelineEntry> {
+    fn search(&self, messages: &Messages) -> Search {
         let mut search = messages.searched.clone();
         messages.recent.iter().for_each(|record| self.advance(&mut search, record));
-        search.matched
+        search
     }
 
     fn advance(&self, search: &mut Search, record: &Record) {
@@ -75,7 +92,12 @@ impl TraceCheck {
         if &*record.from == GRADER || record.payload_as::<HttpRequest>().is_some_and(is_dry_run) {
             search.ignored.insert(record.id);
         } else if &*record.to != GRADER && record.cause.is_none_or(|cause| !search.ignored.contains(&cause)) {
-            search.matched.extend(next.matching_entry(record));
+            if let Some(entry) = next.matching_entry(record) {
+                search.matched.push(entry);
+                search.nearest = None;
+            } else if search.is_near(next, record) {
+                search.nearest = Some(record.clone());
+            }
         }
     }
 }
@@ -110,7 +132,8 @@ impl CheckVerb for TraceCheck {
                     self.add(messages, record);
                 }
             };
-            let matched = run.trace_folds().fold(self, add, |messages| self.matched(messages));
+            let Search { matched, nearest, .. } =
+                run.trace_folds().fold(self, add, |messages| self.search(messages));
             let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
             let held = u32::try_from(matched.len()).unwrap_or(total);
             let line = |entry: &TimelineEntry| format!("{} → {}: {}", entry.from, entry.to, entry.text);
@@ -119,11 +142,13 @@ impl CheckVerb for TraceCheck {
                 matched.last().map(|entry| Fact::new(label(matched.len()), Datum::plain(line(entry)))),
             );
             let next = self.order.get(matched.len());
-            facts.extend(
-                next.map(|pattern| {
-                    Fact::new(label(matched.len() + 1), Datum::Nothing).wanting(json!(pattern))
-                }),
-            );
+            if let Some(pattern) = next {
+                let wanted = datum_of_pattern(&json!(pattern));
+                facts.push(Fact::new(label(matched.len() + 1), text!("no such message")).wanting(wanted));
+            }
+            for entry in timeline_of(&nearest) {
+                facts.push(Fact::new(text!("the nearest one"), Datum::plain(line(&entry))));
+            }
             let finding =
                 Finding::about(limited(text!("messages in this task"), self.during.as_ref()), facts);
             let evidence = json!({"met": matched.iter().map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line(entry)})).collect::<Vec<_>>()});
@@ -149,10 +174,10 @@ mod tests {
         };
         let (mut messages, caller) = (Messages::default(), Caller::default());
         check.add(&mut messages, &record(1, &caller));
-        assert!(check.matched(&messages).is_empty());
+        assert!(check.search(&messages).matched.is_empty());
         caller.set_user("robot");
-        assert_eq!(check.matched(&messages).len(), 1);
+        assert_eq!(check.search(&messages).matched.len(), 1);
         check.add(&mut messages, &record(2, &Caller::default()));
-        assert_eq!((check.matched(&messages).len(), messages.recent.len()), (1, 1));
+        assert_eq!((check.search(&messages).matched.len(), messages.recent.len()), (1, 1));
     }
 }

@@ -243,5 +243,9 @@ fn references(checks: &[Check]) -> Vec<ObjectRef> {
 fn observer(reference: ObjectRef) -> Check {
     let cel = Cel::compile("observed == observed").expect("the expression is valid");
     let objects = BTreeMap::from([("observed".to_owned(), reference)]);
-    Check { cel: Some(CelCheck(Condition { objects, ..Condition::alone(cel) })), ..Check::default() }
+    Check {
+        cel: Some(CelCheck(Condition { objects, ..Condition::alone(cel) })),
+        reports_objects: true,
+        ..Check::default()
+    }
 }

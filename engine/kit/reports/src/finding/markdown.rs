@@ -2,7 +2,7 @@
 
 use labkit_text::{Language, Text, text};
 
-use super::terminal::{cause, file, look, more};
+use super::terminal::{cause, file, look, more, your_work};
 use super::{Datum, Finding};
 use crate::markdown_text::{code, escaped};
 
@@ -16,6 +16,9 @@ impl Finding {
         }
         blocks.extend((self.omitted > 0).then(|| prose(&more(self.omitted))));
         blocks.extend(self.notes.iter().map(prose));
+        if !self.work.is_empty() {
+            blocks.extend([prose(&your_work()), self.table_of_work(language)]);
+        }
         let mut markdown: String = blocks.iter().map(|block| format!("{block}\n\n")).collect();
         let places = self.places.iter().map(|place| (file(), code(place)));
         let rows = self.cause.iter().map(|text| (cause(), prose(text))).chain(places);
@@ -27,11 +30,7 @@ impl Finding {
 
     fn table(&self, language: Language) -> String {
         let prose = |text: &Text| escaped(text.for_language(language));
-        let cell = |datum: &Datum| match datum {
-            // A bar ends a cell even within code.
-            Datum::Literal(literal) => code(&literal.text).replace('|', "\\|"),
-            other => prose(&other.text()),
-        };
+        let cell = |datum: &Datum| cell(datum, language);
         let mut rows = vec![
             format!("| | | {} | {} |", prose(&text!("found")), prose(&text!("wanted"))),
             "|---|---|---|---|".to_owned(),
@@ -45,5 +44,29 @@ impl Finding {
             }
         }
         rows.join("\n")
+    }
+
+    fn table_of_work(&self, language: Language) -> String {
+        let prose = |text: &Text| escaped(text.for_language(language));
+        let mut rows = vec!["| | | |".to_owned(), "|---|---|---|".to_owned()];
+        for subject in &self.work {
+            let mut name = prose(&subject.name);
+            if subject.facts.is_empty() {
+                rows.push(format!("| {name} | | |"));
+            }
+            for fact in &subject.facts {
+                rows.push(format!("| {name} | {} | {} |", prose(&fact.label), cell(&fact.found, language)));
+                name.clear();
+            }
+        }
+        rows.join("\n")
+    }
+}
+
+fn cell(datum: &Datum, language: Language) -> String {
+    match datum {
+        // A bar ends a cell even within code.
+        Datum::Literal(literal) => code(&literal.text).replace('|', "\\|"),
+        other => escaped(other.text().for_language(language)),
     }
 }

@@ -1,10 +1,11 @@
-//! What a check has found, as data: the objects, their values beside the wanted ones, the cause, and where to look.
+//! What a check has found, as data: the objects, their values beside the wanted ones, the cause, the student's own work, and where
+//! to look.
 //!
 //! - `datum`: one value, and how it is shortened and marked.
 //! - `terminal`, `markdown`, `summary`: the renderers. That of a page is `book/theme/lab/finding.js`.
 //!
 //! Invariant: a [finished](Finding::finished) finding is short, and has no control characters other than the line breaks
-//! of its sentences.
+//! of its sentences and of the student's commands.
 
 mod datum;
 mod markdown;
@@ -21,7 +22,7 @@ use serde::{Deserialize, Serialize};
 pub use datum::{Datum, Literal};
 pub use terminal::{Line, Role, label_columns};
 
-const SUBJECTS_MAX: usize = 3;
+const SUBJECTS_MAX: usize = 5;
 const FACTS_MAX: usize = 6;
 
 /// The most characters in a name or a label, and in a sentence.
@@ -46,6 +47,9 @@ pub struct Finding {
     pub notes: Vec<Text>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Text>,
+    /// The student's own nearest work: objects with the fields that the student has written, and steps.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub work: Vec<Subject>,
     /// Lines in the student's files, such as `web.yaml:12`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub places: Vec<String>,
@@ -55,6 +59,9 @@ pub struct Finding {
     /// The object for which `labkit why` may know the cause.
     #[serde(skip)]
     pub stuck: Option<ObjectRef>,
+    /// The secret words that the student has written, which need no mask where they are found.
+    #[serde(skip)]
+    pub known_words: Vec<String>,
 }
 
 /// An object, or anything else that a check has looked at.
@@ -64,6 +71,9 @@ pub struct Subject {
     /// Such as `configmap/settings -n shop`. It is empty for the answer to a question.
     pub name: Text,
     pub facts: Vec<Fact>,
+    /// The object whose fields, or whose absence, the facts state.
+    #[serde(skip)]
+    pub object: Option<ObjectRef>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -74,6 +84,34 @@ pub struct Fact {
     /// Absent if the fact only helps to understand the others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wanted: Option<Datum>,
+    #[serde(skip)]
+    pub label_kind: LabelKind,
+    /// Whether the wanted value goes without saying, as `Ready` does for a pod. It is then never hidden.
+    #[serde(skip)]
+    pub is_wanted_evident: bool,
+}
+
+/// What a label tells about the goal of a check.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum LabelKind {
+    /// Nothing, as `ready pods`.
+    #[default]
+    Words,
+    /// It names a field or a variable. If that does not exist, the student does not know its name yet.
+    Field,
+    /// It is the goal, as a permission is.
+    Goal,
+}
+
+impl Subject {
+    pub fn new(name: impl Into<Text>, facts: Vec<Fact>) -> Subject {
+        Subject { name: name.into(), facts, object: None }
+    }
+
+    /// Whether the first fact says that the subject does not exist.
+    pub fn is_missing(&self) -> bool {
+        self.facts.first().is_some_and(|whole| whole.label.en.is_empty() && whole.found == Datum::Nothing)
+    }
 }
 
 fn is_zero(count: &usize) -> bool {
@@ -82,7 +120,21 @@ fn is_zero(count: &usize) -> bool {
 
 impl Fact {
     pub fn new(label: impl Into<Text>, found: impl Into<Datum>) -> Fact {
-        Fact { label: label.into(), found: found.into(), wanted: None }
+        Fact {
+            label: label.into(),
+            found: found.into(),
+            wanted: None,
+            label_kind: LabelKind::Words,
+            is_wanted_evident: false,
+        }
+    }
+
+    pub fn of_field(label: impl Into<Text>, found: impl Into<Datum>) -> Fact {
+        Fact { label_kind: LabelKind::Field, ..Fact::new(label, found) }
+    }
+
+    pub fn evidently_wanting(self, wanted: impl Into<Datum>) -> Fact {
+        Fact { is_wanted_evident: true, ..self.wanting(wanted) }
     }
 
     pub fn wanting(self, wanted: impl Into<Datum>) -> Fact {
@@ -91,13 +143,18 @@ impl Fact {
 
     fn finished(self) -> Fact {
         let (found, wanted) = datum::finished(self.found, self.wanted);
-        Fact { label: one_line(&self.label), found, wanted }
+        Fact { wanted, ..Fact::new(one_line(&self.label), found) }
     }
 }
 
 impl Finding {
     pub fn about(name: impl Into<Text>, facts: Vec<Fact>) -> Finding {
-        Finding { subjects: vec![Subject { name: name.into(), facts }], ..Finding::default() }
+        Finding { subjects: vec![Subject::new(name, facts)], ..Finding::default() }
+    }
+
+    pub fn about_object(object: &ObjectRef, facts: Vec<Fact>) -> Finding {
+        let subject = Subject { object: Some(object.clone()), ..Subject::new(object.to_string(), facts) };
+        Finding { subjects: vec![subject], ..Finding::default() }
     }
 
     /// A finding that consists of one sentence.
@@ -129,7 +186,11 @@ impl Finding {
             }
         }
         self.context.extend(other.context);
-        self.notes.extend(other.notes);
+        for note in other.notes {
+            if !self.notes.contains(&note) {
+                self.notes.push(note);
+            }
+        }
         Finding {
             says: self.says.or(other.says),
             omitted: self.omitted + other.omitted,
@@ -160,16 +221,23 @@ impl Finding {
         self.subjects.truncate(SUBJECTS_MAX);
         for subject in &mut self.subjects {
             subject.name = one_line(&subject.name);
+            subject.object = None;
             subject.facts = subject.facts.drain(..).take(FACTS_MAX).map(Fact::finished).collect();
         }
         self.omitted += all - count(&mut self);
+        for subject in &mut self.work {
+            *subject = Subject::new(
+                with_lines(&subject.name),
+                subject.facts.drain(..).map(Fact::finished).collect(),
+            );
+        }
         for sentence in self.sentences_mut() {
             *sentence = with_lines(sentence);
         }
         self.places = self.places.iter().map(|place| printable(place, NAME_MAX, &[])).collect();
         // A command that had to be changed would not work.
         self.command.take_if(|command| printable(command, NAME_MAX, &[]) != *command);
-        Finding { stuck: None, ..self }
+        Finding { stuck: None, known_words: Vec::new(), ..self }
     }
 }
 

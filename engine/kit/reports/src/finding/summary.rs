@@ -7,6 +7,7 @@ use super::{Fact, Finding, Subject};
 
 impl Finding {
     /// Such as `configmap/settings: .data.TIMEOUT: "30" (wanted "30s")`. Notes and the cause have lines of their own.
+    /// The student's work is left out.
     pub fn summary(&self) -> Text {
         let fact = |subject: &Subject, fact: &Fact| match &fact.wanted {
             Some(wanted) if !subject.name.en.is_empty() => {

@@ -17,6 +17,9 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{Datum, Fact, Finding, Subject};
 
+/// The indentation of a line that continues another.
+const HANGING: &str = "    ";
+
 /// What a part of a line is, so that a terminal with colors can paint it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
@@ -48,6 +51,10 @@ pub(super) fn file() -> Text {
 
 pub(super) fn look() -> Text {
     text!("look", context = "a command that shows a failure")
+}
+
+pub(super) fn your_work() -> Text {
+    text!("Your work:")
 }
 
 pub(super) fn more(count: usize) -> Text {
@@ -105,6 +112,10 @@ impl Finding {
         if let Some(text) = &self.cause {
             page.wrap(page.label(0, &cause()), Role::Plain, text);
         }
+        if !self.work.is_empty() {
+            page.wrap(Line::default(), Role::Label, &your_work());
+            self.work.iter().for_each(|subject| page.work(subject));
+        }
         if !self.places.is_empty() {
             page.wrap(page.label(0, &file()), Role::Plain, &self.places.join(", ").into());
         }
@@ -118,7 +129,7 @@ impl Finding {
 }
 
 impl Page {
-    fn subject(&mut self, Subject { name, facts }: &Subject) {
+    fn subject(&mut self, Subject { name, facts, .. }: &Subject) {
         if name.en.is_empty() {
             return facts.iter().for_each(|fact| self.stacked(0, fact));
         }
@@ -137,6 +148,46 @@ impl Page {
         for fact in facts {
             self.fact(self.head(fact), fact, columns, 4);
         }
+    }
+
+    /// A value that does not fit beside its label goes below it.
+    fn work(&mut self, subject: &Subject) {
+        self.hang(2, Role::Name, subject.name.for_language(self.language));
+        for fact in &subject.facts {
+            let value = fact.found.text();
+            let mut line = Line::of(4, Role::Label, fact.label.for_language(self.language));
+            line.pad_to(line.width() + 2);
+            let is_short = line.width() + value.for_language(self.language).width() <= self.width;
+            if is_short || line.width() <= self.width / 3 {
+                self.wrap(line, Role::Plain, &value);
+            } else {
+                self.path(4, fact.label.for_language(self.language));
+                self.wrap(Line::of(6, Role::Plain, ""), Role::Plain, &value);
+            }
+        }
+    }
+
+    /// Writes a text whose further lines are indented more than its first.
+    fn hang(&mut self, indent: usize, role: Role, text: &str) {
+        let options = wrapping(self.width.saturating_sub(indent)).subsequent_indent(HANGING);
+        for part in textwrap::wrap(text, options) {
+            self.lines.push(Line::of(indent, role, &part));
+        }
+    }
+
+    /// A long path breaks after a dot.
+    fn path(&mut self, indent: usize, path: &str) {
+        let mut broken = String::new();
+        let mut width = indent;
+        for part in path.split_inclusive('.') {
+            if width + part.width() > self.width {
+                broken.push('\n');
+                width = indent + HANGING.len();
+            }
+            broken.push_str(part);
+            width += part.width();
+        }
+        self.hang(indent, Role::Label, &broken);
     }
 
     fn head(&self, fact: &Fact) -> Line {
@@ -207,15 +258,19 @@ impl Page {
     /// Continues `line` with a text, whose further lines are aligned with its first.
     fn wrap(&mut self, mut line: Line, role: Role, text: &Text) {
         let indent = line.width();
-        let options = Options::new(self.width.saturating_sub(indent).max(20))
-            .word_separator(WordSeparator::AsciiSpace)
-            .word_splitter(WordSplitter::NoHyphenation)
-            .wrap_algorithm(WrapAlgorithm::FirstFit);
+        let options = wrapping(self.width.saturating_sub(indent));
         for part in textwrap::wrap(text.for_language(self.language), options) {
             line.0.push((role, part.into_owned()));
             self.lines.push(std::mem::replace(&mut line, Line::of(indent, Role::Plain, "")));
         }
     }
+}
+
+fn wrapping(width: usize) -> Options<'static> {
+    Options::new(width.max(20))
+        .word_separator(WordSeparator::AsciiSpace)
+        .word_splitter(WordSplitter::NoHyphenation)
+        .wrap_algorithm(WrapAlgorithm::FirstFit)
 }
 
 fn role_of_found(fact: &Fact) -> Role {

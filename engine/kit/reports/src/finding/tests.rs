@@ -67,7 +67,7 @@ fn any_input_gives_a_short_finding_in_which_it_stays_text() {
         finding = finding.and(Finding::about(format!("pod/{index}"), vec![Fact::new("", Datum::Nothing)]));
     }
     let finding = Finding { cause: Some(Text::plain(&hostile)), ..finding }.finished();
-    assert_eq!((finding.omitted, &finding.command), (998, &None));
+    assert_eq!((finding.omitted, &finding.command), (996, &None));
     assert_eq!(finding.clone().finished(), finding);
     let text = in_terminal(&finding, 76);
     assert!(text.lines().count() < 100 && text.lines().all(|line| line.chars().count() <= 76), "{text}");

@@ -1,8 +1,10 @@
 //! Compares a number with its bounds, and states them.
 
-use labkit_reports::finding::{Datum, Literal};
+use labkit_reports::finding::Datum;
 use labkit_text::{Text, text};
 use serde_json::Value;
+
+use super::patterns::in_words;
 
 /// Error message for a counting check without a number.
 pub fn missing_number() -> Text {
@@ -17,7 +19,7 @@ pub fn within(count: u64, is: Option<u64>, at_least: Option<u64>, at_most: Optio
 
 /// Adds to a wanted number what is counted: `at least 1 like {verb: delete}`.
 pub fn like(number: &Datum, pattern: &Value) -> Datum {
-    let pattern = Literal::of(pattern).text;
+    let pattern = in_words(pattern);
     if *number == Datum::from(0) {
         return text!("none like {pattern}").into();
     }

@@ -3,11 +3,12 @@
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_notation::objects::ObjectRef;
 use labkit_reports::finding::{Datum, Fact, Finding};
-use labkit_text::{Text, text};
-use serde_json::{Map, Value};
+use labkit_text::text;
+use serde_json::{Map, Value, json};
 
 use super::objects::about;
-use crate::pattern::{Difference, Operator};
+use super::patterns::datum_of_pattern;
+use crate::pattern::{Difference, Operator, compare, has_operator};
 
 /// States where an object differs. If that is in its status, the finding asks for the cause.
 pub fn differences(object: &Value, differences: &[Difference]) -> Finding {
@@ -25,9 +26,9 @@ pub fn field_fact(object: &Value, path: &str, found: Option<&Value>, wanted: Opt
     let label = if path.is_empty() { String::new() } else { format!(".{path}") };
     if object["kind"] == "Secret" && path.starts_with("data.") {
         let label = text!("{label} (decoded)");
-        return Fact { label, found: found.map(decoded).into(), wanted: wanted.map(decoded) };
+        return Fact { wanted: wanted.map(decoded), ..Fact::of_field(label, found.map(decoded)) };
     }
-    Fact { label: label.into(), found: found.cloned().into(), wanted: wanted.map(datum_of_pattern) }
+    Fact { wanted: wanted.map(datum_of_pattern), ..Fact::of_field(label, found.cloned()) }
 }
 
 fn facts(object: &Value, difference: &Difference) -> Vec<Fact> {
@@ -43,7 +44,32 @@ fn facts(object: &Value, difference: &Difference) -> Vec<Fact> {
             |(key, wanted): (&String, _)| field_fact(object, &format!("data.{key}"), None, Some(wanted));
         return keys.iter().map(missing).collect();
     }
+    if actual.is_none()
+        && has_operator(expected)
+        && let Some(fields) = plain_fields(expected)
+    {
+        let missing = facts_of_missing_fields(object, path, fields);
+        if !missing.is_empty() {
+            return missing;
+        }
+    }
+    if let (Some(items), Some(of_each)) = (actual, expected.get("$each")) {
+        return vec![field_fact(object, path, Some(&narrowed(items, of_each)), Some(expected))];
+    }
     vec![field_fact(object, path, actual.as_ref(), Some(expected))]
+}
+
+/// A condition is easier to read beside its own field than inside of a mapping.
+fn facts_of_missing_fields(object: &Value, path: &str, fields: &Map<String, Value>) -> Vec<Fact> {
+    let mut missing = Vec::new();
+    for (name, expected) in fields {
+        if !compare(&json!({name: expected}), &json!({})).0.is_empty() {
+            let field =
+                Difference { path: format!("{path}.{name}"), expected: expected.clone(), actual: None };
+            missing.extend(facts(object, &field));
+        }
+    }
+    missing
 }
 
 /// The fields of a pattern that has some, and no operator.
@@ -70,17 +96,6 @@ fn narrowed(found: &Value, pattern: &Value) -> Value {
     }
 }
 
-/// A pattern that consists of operators is put into words, such as `at least 64Mi`.
-fn datum_of_pattern(pattern: &Value) -> Datum {
-    let conditions = pattern.as_object().into_iter().flatten().map(|(name, operand)| {
-        Operator::named(name).map(|operator| operator.describe(operand, &datum_of_pattern(operand).text()))
-    });
-    match conditions.collect::<Option<Vec<Text>>>() {
-        Some(conditions) if !conditions.is_empty() => Text::joined(&conditions, ", ").into(),
-        _ => pattern.clone().into(),
-    }
-}
-
 fn decoded(value: &Value) -> Datum {
     let Some(bytes) = value.as_str().and_then(|text| BASE64_STANDARD.decode(text).ok()) else {
         return datum_of_pattern(value);
@@ -95,10 +110,7 @@ fn decoded(value: &Value) -> Datum {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
-    use crate::pattern::compare;
 
     #[track_caller]
     fn check(kind: &str, pattern: Value, mut object: Value, expected: &str) {
@@ -133,7 +145,7 @@ mod tests {
             "Pod",
             limits(range),
             limits(json!("16Mi")),
-            r#".limits.memory: "16Mi" (wanted at least "64Mi", at most "1Gi")"#,
+            r#".limits.memory: "16Mi" (wanted at least "64Mi" and at most "1Gi")"#,
         );
         check("Pod", json!({"a": {"$not": null}}), json!({}), ".a: nothing (wanted any value)");
     }

@@ -14,7 +14,7 @@ const NAMES_MAX: usize = 4;
 /// Facts about an object of the cluster.
 pub fn about(object: &Value, facts: Vec<Fact>) -> Finding {
     let object = ObjectRef::of(object);
-    Finding::about(object.to_string(), facts).with_command(format!("{} -o yaml", object.kubectl("get")))
+    Finding::about_object(&object, facts).with_command(format!("{} -o yaml", object.kubectl("get")))
 }
 
 /// Facts about all that a check selects.
@@ -29,7 +29,7 @@ pub fn missing(run: &Run, of: &ObjectRef) -> Finding {
     facts.extend(similar_object(run, of).map(|similar| Fact::new(text!("similar"), beside(&similar, of))));
     let all = ObjectRef { name: None, label_selector: None, field_selector: None, ..of.clone() };
     let labels = if of.label_selector.is_some() { " --show-labels" } else { "" };
-    Finding::about(of.to_string(), facts).with_command(format!("{}{labels}", all.kubectl("get")))
+    Finding::about_object(of, facts).with_command(format!("{}{labels}", all.kubectl("get")))
 }
 
 /// Names an object. Beside one in another namespace, `default` does not go without saying.
@@ -46,6 +46,20 @@ fn similar_object(run: &Run, of: &ObjectRef) -> Option<ObjectRef> {
     let names = || created.iter().filter_map(|object| object.name.as_deref());
     let name = names().find(|name| *name == wanted).or_else(|| did_you_mean(wanted, names()))?;
     created.iter().find(|object| object.name.as_deref() == Some(name)).cloned()
+}
+
+/// Replaces each object in the evidence of a check with its name, such as `deployment/web`.
+pub fn with_objects_named(evidence: &Value) -> Value {
+    match evidence {
+        _ if evidence["kind"].is_string() && evidence["metadata"]["name"].is_string() => {
+            ObjectRef::of(evidence).to_string().into()
+        }
+        Value::Array(items) => items.iter().map(with_objects_named).collect(),
+        Value::Object(fields) => {
+            fields.iter().map(|(name, field)| (name.clone(), with_objects_named(field))).collect()
+        }
+        scalar => scalar.clone(),
+    }
 }
 
 /// The names of some objects.

@@ -17,13 +17,14 @@ pub fn pod_status(pod: &Value) -> Datum {
 pub fn unready(pod: &Value) -> Finding {
     let status =
         if picture::is_ready(pod) { text!("Ready, but no node runs it").into() } else { pod_status(pod) };
-    let mut facts =
-        vec![Fact::new(text!("status", context = "of a pod"), status).wanting(Datum::plain("Ready"))];
+    let mut facts = vec![
+        Fact::new(text!("status", context = "of a pod"), status).evidently_wanting(Datum::plain("Ready")),
+    ];
     let containers = pod["status"]["containerStatuses"].as_array().into_iter().flatten();
     let code = containers.filter(|container| container["ready"] != true).find_map(exit_code);
     facts.extend(code.map(|code| Fact::new(text!("last exit code"), code.clone())));
     let object = ObjectRef::of(pod);
-    let finding = Finding::about(object.to_string(), facts).with_command(object.kubectl("describe"));
+    let finding = Finding::about_object(&object, facts).with_command(object.kubectl("describe"));
     Finding { stuck: Some(object), ..finding }
 }
 

@@ -34,7 +34,10 @@ impl Difference {
     /// The path of the list, if the difference is a missing item.
     pub fn list_path(&self) -> Option<&str> {
         let is_list = self.actual.as_ref().is_some_and(Value::is_array) && !self.expected.is_array();
-        Some(self.path.strip_suffix(']').filter(|_| is_list)?.rsplit_once('[')?.0)
+        if !is_list {
+            return None;
+        }
+        Some(self.path.strip_suffix(']')?.rsplit_once('[')?.0)
     }
 }
 
@@ -76,7 +79,7 @@ impl Comparison {
             }
             (Value::Object(fields), Some(Value::Object(found))) => return self.fields(path, fields, found),
             (Value::Object(fields), None)
-                if !fields.is_empty() && (only_groups_fields(path) || has_operator(expected)) =>
+                if !fields.is_empty() && (only_groups_fields(path) || leads_to_operator(expected)) =>
             {
                 fields.iter().all(|(name, field)| matches_at(&below(path, name), field, None))
             }
@@ -130,9 +133,16 @@ impl Comparison {
     }
 }
 
-fn has_operator(pattern: &Value) -> bool {
+/// Whether an operator is reached through mappings alone. It also applies if they are absent.
+fn leads_to_operator(pattern: &Value) -> bool {
+    let mut fields = pattern.as_object().into_iter().flatten();
+    fields.any(|(name, field)| Operator::named(name).is_some() || leads_to_operator(field))
+}
+
+pub(crate) fn has_operator(pattern: &Value) -> bool {
     let mut fields = pattern.as_object().into_iter().flatten();
     fields.any(|(name, field)| Operator::named(name).is_some() || has_operator(field))
+        || pattern.items().iter().any(has_operator)
 }
 
 fn below(path: &str, name: &str) -> String {

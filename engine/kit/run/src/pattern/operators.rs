@@ -58,20 +58,6 @@ impl Operator {
         }
     }
 
-    /// States the condition. `shown` is its operand.
-    pub fn describe(self, operand: &Value, shown: &Text) -> Text {
-        match self {
-            Operator::Exactly => text!("exactly {shown}"),
-            Operator::Contains => text!("a text with {shown}"),
-            Operator::Each => text!("only items like {shown}"),
-            Operator::AtLeast => text!("at least {least}", least = shown),
-            Operator::AtMost => text!("at most {most}", most = shown),
-            Operator::OneOf => text!("one of {shown}"),
-            Operator::Not if operand.is_null() => text!("any value"),
-            Operator::Not => text!("anything but {shown}"),
-        }
-    }
-
     pub(crate) fn mistake(self, operand: &Value) -> Option<Text> {
         match self {
             Operator::AtLeast | Operator::AtMost if Quantity::from_value(operand).is_err() => {

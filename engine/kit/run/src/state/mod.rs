@@ -1,6 +1,7 @@
 //! The state of a running lab: its cluster, faults, loads and answers. Grading and live sessions both use it. Steps and
 //! checks import this module, which imports none of them.
 
+mod addresses;
 mod cel_results;
 mod change_notifier;
 mod fault_state;
@@ -18,6 +19,7 @@ mod trace_folds;
 pub mod trials;
 mod try_log;
 mod variables;
+pub mod work;
 pub mod workloads;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,7 +51,9 @@ use store::Store;
 use terminals::Terminals;
 use trace_folds::TraceFolds;
 use trials::Trials;
+use work::Work;
 
+pub use addresses::Addressee;
 pub(crate) use load::Load;
 pub use pod_sessions::PodSession;
 pub use reads::objects_of;
@@ -81,6 +85,7 @@ pub struct Run {
     reads: Reads,
     removed_events: RemovedEvents,
     state: Mutex<State>,
+    work: Work,
 }
 
 #[derive(Debug, Default)]
@@ -154,6 +159,7 @@ impl Run {
             reads,
             removed_events,
             state,
+            work: Work::default(),
         })
     }
 
@@ -195,7 +201,10 @@ impl Run {
         self.state.lock().setups.push(self.last_message() + 1..RecordId::MAX);
         let is_first = self.state.lock().setup_dates.is_empty();
         let began = if is_first { Timestamp::MIN } else { self.cluster.world().clock().now() };
+        self.work.begin_setup();
         let result = Gaps::silent().collect(setup).await;
+        let step_count = self.state.lock().steps.len();
+        self.work.end_setup(&self.cluster, step_count);
         let ended = self.cluster.world().clock().now();
         self.state.lock().setup_dates.push(began..=ended);
         self.state.lock().setups.last_mut().expect("it was just added").end = self.last_message() + 1;

@@ -159,7 +159,9 @@ fn stored_name(name: &str) -> &str {
 fn in_version(mut event: Value, api_version: &str) -> Value {
     event["apiVersion"] = json!(api_version);
     event["kind"] = json!("Event");
-    if let Some(fields) = event.as_object_mut().filter(|_| api_version == EVENTS_V1) {
+    if api_version == EVENTS_V1
+        && let Some(fields) = event.as_object_mut()
+    {
         for (old, new) in RENAMED_FIELDS {
             let value = fields.shift_remove(old);
             fields.extend(value.map(|value| (new.to_owned(), value)));

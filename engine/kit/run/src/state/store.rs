@@ -133,8 +133,8 @@ impl Store {
         if let Some((_, value)) = decoded.get(&version).filter(|(bytes, _)| *bytes == kv.value) {
             return value.clone();
         }
-        let object =
-            serde_json::from_slice(&kv.value).ok().filter(|_| kv.key.starts_with(REGISTRY.as_bytes()));
+        let is_of_kubernetes = kv.key.starts_with(REGISTRY.as_bytes());
+        let object = if is_of_kubernetes { serde_json::from_slice(&kv.value).ok() } else { None };
         let plain = || json!({"value": String::from_utf8_lossy(&kv.value)});
         let value = Arc::new(object.filter(Value::is_object).unwrap_or_else(plain));
         if decoded.len() == DECODED_MAX {

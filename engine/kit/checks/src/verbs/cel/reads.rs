@@ -103,7 +103,7 @@ impl<'s, 'a> Scope<'s, 'a> {
     }
 
     fn in_loop<'t>(&'t self, variable: &'a str, range: &'a Step, index: usize) -> Scope<'t, 'a> {
-        let item = range.parts.get(index).filter(|_| range.operation == Operation::List);
+        let item = if range.operation == Operation::List { range.parts.get(index) } else { None };
         Scope { is_name: self.is_name, binding: Some((variable, item.unwrap_or(range), self)) }
     }
 

@@ -197,7 +197,7 @@ impl CanOnly {
                     let scope =
                         namespace.map_or_else(|| " -A".to_owned(), |namespace| format!(" -n {namespace}"));
                     let label = permission(verb, resource, *name) + &scope;
-                    return Some(Fact::new(label, access(true)).wanting(access(false)));
+                    return Some(Fact::new(label, access(true)).evidently_wanting(access(false)));
                 }
             }
         }

@@ -66,6 +66,20 @@ pub(super) fn mounts<'a>(
     })
 }
 
+/// Whether the volume at a path projects the token of a service account. Admission mounts one in every container.
+pub(super) fn has_token_at(pod_spec: &PodSpec, path: &str) -> bool {
+    let projects_token = |volume: &&Volume| {
+        let mut sources = volume.projected.iter().flat_map(|projected| projected.sources.iter().flatten());
+        sources.any(|source| source.service_account_token.is_some())
+    };
+    let is_mounted = |volume: &Volume| {
+        let mut mounts =
+            pod_spec.containers.iter().flat_map(|container| container.volume_mounts.iter().flatten());
+        mounts.any(|mount| mount.name == volume.name && mount.mount_path == path)
+    };
+    pod_spec.volumes.iter().flatten().filter(projects_token).any(is_mounted)
+}
+
 /// The paths at which a container has a volume that another container of its pod also mounts.
 pub(super) fn shared_paths<'a>(
     container: &'a Container,

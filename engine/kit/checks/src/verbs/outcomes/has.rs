@@ -95,12 +95,10 @@ impl Has {
         if objects.is_empty() {
             return Some(missing(run, &self.of));
         }
-        // The closest object is probably the student's attempt.
-        let closest = others
-            .iter()
-            .min_by_key(|(_, found)| found.len())
-            .map(|(object, found)| differences(object, found));
-        let Some(amount) = self.count else { return closest };
+        let closest = others.iter().min_by_key(|(_, found)| found.len());
+        let Some(amount) = self.count else {
+            return closest.map(|(object, found)| differences(object, found));
+        };
         let wanted = match &self.fields {
             Some(pattern) if !amount.exceeds(count) => like(&amount.wanted(), pattern),
             _ => amount.wanted(),
@@ -110,10 +108,15 @@ impl Has {
             facts.push(Fact::new(text!("names"), names(matching.iter().map(|(object, _)| *object))));
         }
         let tally = about_selection(&self.of, facts);
-        Some(match closest {
-            Some(closest) if amount.exceeds(count) => tally.and(closest),
-            _ => tally,
-        })
+        if !amount.exceeds(count) {
+            return Some(tally);
+        }
+        // An object that the student has written is the attempt. Without one, the closest object may be.
+        let changed: Vec<ObjectRef> =
+            run.student_changes().iter().map(|change| ObjectRef::of(&change.object)).collect();
+        let attempts = others.iter().filter(|(object, _)| changed.contains(&ObjectRef::of(object)));
+        let attempt = attempts.min_by_key(|(_, found)| found.len()).or(closest);
+        Some(tally.and(attempt.map(|(object, found)| differences(object, found)).unwrap_or_default()))
     }
 
     fn differences(&self, object: &Value) -> Vec<Difference> {

@@ -16,12 +16,9 @@ use labkit_run::{Validator, shape_of};
 use labkit_text::text;
 use serde_json::{Value, json};
 
-use super::containers::{containers_and_sidecars, forms, mounts, shared_paths};
+use super::containers::{containers_and_sidecars, forms, has_token_at, mounts, shared_paths};
 use super::references::{CLAIM, CONFIG_MAP, Reference, SECRET, secret};
 use super::stored::StoredPod;
-
-/// Where admission mounts the token of the service account in every container.
-const TOKEN_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /// Adds the fields of [`PodTraits`] to a struct. With `flatten`, serde could not refuse unknown fields.
 macro_rules! with_pod_traits {
@@ -106,7 +103,8 @@ impl PodTraits<'_> {
         facts.extend(self.owner_fact(pod, run));
         let node = pod.spec.node_name.as_deref();
         if self.on.is_some() && !self.nodes().any(|wanted| node == Some(wanted)) {
-            facts.push(Fact::new(".spec.nodeName", node.map(Datum::plain)).wanting(listed(self.nodes())));
+            facts
+                .push(Fact::of_field(".spec.nodeName", node.map(Datum::plain)).wanting(listed(self.nodes())));
         }
         // Without the right container, all that is asked of it would differ.
         if self.containers(&pod.spec).next().is_some() {
@@ -146,8 +144,8 @@ impl PodTraits<'_> {
         if let Some(wanted) = self.shares
             && !shared().any(|path| path == wanted.trim_end_matches('/'))
         {
-            let own = shared().filter(|path| *path != TOKEN_PATH);
-            facts.push(Fact::new(text!("volume shared at"), listed(own)).wanting(Datum::plain(wanted)));
+            let paths = shared().filter(|path| !has_token_at(spec, path));
+            facts.push(Fact::new(text!("volume shared at"), listed(paths)).wanting(Datum::plain(wanted)));
         }
         facts.extend(self.mounts.iter().filter_map(|(path, object)| self.mount_fact(spec, path, object)));
         facts
@@ -210,7 +208,7 @@ impl PodTraits<'_> {
             return None;
         }
         Some(
-            Fact::new(text!("${name} in the container"), values.first().map(String::as_str))
+            Fact::of_field(text!("${name} in the container"), values.first().map(String::as_str))
                 .wanting(&*wanted),
         )
     }
@@ -225,7 +223,7 @@ impl PodTraits<'_> {
             Some(source) => Datum::plain(source),
             None => text!("the pod's own spec").into(),
         });
-        Some(Fact::new(text!("${name} comes from"), found).wanting(Datum::plain(object)))
+        Some(Fact::of_field(text!("${name} comes from"), found).wanting(Datum::plain(object)))
     }
 
     /// Writes the objects among a check's fields as a lab file does.

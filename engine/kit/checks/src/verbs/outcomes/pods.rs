@@ -73,7 +73,7 @@ impl PodState {
 
     /// Says what a pod does instead.
     fn difference(self, pod: &StoredPod) -> Finding {
-        let node = || Fact::new(".spec.nodeName", pod.spec.node_name.as_deref());
+        let node = || Fact::of_field(".spec.nodeName", pod.spec.node_name.as_deref());
         let status = || Fact::new(text!("status", context = "of a pod"), pod_status(&pod.json));
         let facts = match self {
             PodState::Running | PodState::Ready => return unready(&pod.json),

@@ -129,7 +129,7 @@ impl Runs {
         if let Some(replicas) = desired.replicas.and_then(|replicas| usize::try_from(replicas).ok()) {
             let amount = if is_named { self.pods.unwrap_or(Amount::SOME) } else { Amount::SOME };
             if !amount.includes(replicas) {
-                facts.push(Fact::new(".spec.replicas", replicas).wanting(amount.wanted()));
+                facts.push(Fact::of_field(".spec.replicas", replicas).wanting(amount.wanted()));
             }
         }
         (!facts.is_empty()).then(|| about(object, facts))
@@ -151,7 +151,7 @@ impl Runs {
             workloads.iter().map(|workload| Some(workload.desired.rollout.as_ref()?.desired)).sum();
         let fact = match desired.and_then(|desired| usize::try_from(desired).ok()) {
             Some(desired) if ready < desired => Fact::new(text!("ready pods"), ready).wanting(desired),
-            _ => Fact::new(text!("pods that are not ready"), waiting.len()).wanting(0),
+            _ => Fact::new(text!("pods that are not ready"), waiting.len()).evidently_wanting(0),
         };
         Some(Finding::about(self.of.to_string(), vec![fact]).and(unready(&newest.json)))
     }
@@ -216,7 +216,7 @@ impl Running {
             return None;
         }
         if is_paused {
-            facts.push(Fact::new(".spec.paused", Value::Bool(true)));
+            facts.push(Fact::of_field(".spec.paused", Value::Bool(true)));
         }
         let object = ObjectRef::of(&self.object);
         let finding = Finding::about(object.to_string(), facts).with_command(object.kubectl("describe"));

@@ -53,7 +53,9 @@ impl ManifestMatch {
         // An object of the same kind is probably the student's attempt.
         let attempts = others.iter().filter(|(object, _)| object["kind"] == self.fields["kind"]);
         let closest = attempts.min_by_key(|(_, differences)| differences.len());
-        if let Some((object, differences)) = closest.filter(|_| matching.is_empty()) {
+        if matching.is_empty()
+            && let Some((object, differences)) = closest
+        {
             let name = name_of(object);
             let with_name =
                 |fact: Fact| Fact { label: fact.label.map(|path| format!("{name} {path}")), ..fact };

@@ -110,7 +110,9 @@ impl CheckVerb for FileCheck {
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         self.place.validate(&format!("{at}/in"), validator);
-        if let Some(field) = self.first_condition().filter(|_| self.absent) {
+        if self.absent
+            && let Some(field) = self.first_condition()
+        {
             validator.report(&format!("{at}/{field}"), exclusive_fields("absent", field));
         }
         if let Some(text) = &self.text {
