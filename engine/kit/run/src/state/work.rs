@@ -5,12 +5,13 @@
 
 use std::sync::Arc;
 
-use labkit_api::json::is_terminating;
+use labkit_api::json::{Json, is_terminating};
 use labkit_cluster::Cluster;
 use labkit_cluster::client::HttpRequest;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use labkit_cluster::image::is_routine_key;
 use labkit_cluster::timeline::request_of_write;
+use labkit_notation::objects::built_in_kind;
 use labkit_reports::clients::is_from_student;
 use labkit_reports::report::StepReport;
 use labkit_sim::{RecordId, Trace};
@@ -66,6 +67,8 @@ struct Entry {
     before: Option<KeyValue>,
     last: KeyValue,
     is_deleted: bool,
+    /// The path of the last request.
+    target: Arc<str>,
     /// The number of tasks that had begun.
     task: usize,
     removed: Option<KeyValue>,
@@ -89,8 +92,8 @@ impl Work {
             if is_routine_key(&last.key) {
                 return;
             }
-            if write.cause.is_some_and(|cause| is_sent_by_person(&trace, cause)) {
-                log.lock().add(last.clone(), write);
+            if let Some(target) = write.cause.and_then(|cause| persons_request(&trace, cause)) {
+                log.lock().add(last.clone(), write, target);
             } else if write.after.is_none() {
                 log.lock().note_removal(last);
             }
@@ -99,7 +102,7 @@ impl Work {
 }
 
 impl Log {
-    fn add(&mut self, last: KeyValue, write: KeyWrite) {
+    fn add(&mut self, last: KeyValue, write: KeyWrite, target: Arc<str>) {
         let position = self.entries.iter().position(|entry| entry.last.key == last.key);
         let earlier = position.map(|position| self.entries.remove(position));
         // What a setup has overwritten is no longer the student's.
@@ -116,7 +119,14 @@ impl Log {
         if self.entries.len() == CHANGES_MAX {
             self.entries.remove(0);
         }
-        self.entries.push(Entry { before, last, is_deleted: write.after.is_none(), task, removed: None });
+        self.entries.push(Entry {
+            before,
+            last,
+            is_deleted: write.after.is_none(),
+            target,
+            task,
+            removed: None,
+        });
     }
 
     fn note_removal(&mut self, last: &KeyValue) {
@@ -126,12 +136,21 @@ impl Log {
     }
 }
 
-/// The workloads of a lab, such as a provisioner, write with service accounts.
-fn is_sent_by_person(trace: &Trace, cause: RecordId) -> bool {
-    let Some(record) = request_of_write(trace, cause) else { return false };
-    record.payload_as::<HttpRequest>().is_some_and(|request| {
-        is_from_student(&record, request) && !request.user_name().starts_with("system:serviceaccount:")
-    })
+/// Returns the path of the request behind a write, if a person has sent it. The workloads of a lab, such as a
+/// provisioner, write with service accounts.
+fn persons_request(trace: &Trace, cause: RecordId) -> Option<Arc<str>> {
+    let record = request_of_write(trace, cause)?;
+    let request = record.payload_as::<HttpRequest>()?;
+    let is_of_person =
+        is_from_student(&record, request) && !request.user_name().starts_with("system:serviceaccount:");
+    is_of_person.then(|| request.target.clone())
+}
+
+/// Whether the API server has created or deleted an object for a request about another kind, as it does with the
+/// IPAddress of a Service.
+fn is_side_effect(object: &Value, target: &str) -> bool {
+    let kind = built_in_kind(&object["kind"].text().to_lowercase());
+    kind.is_some_and(|kind| !target.split(['/', '?']).any(|segment| segment == kind.plural))
 }
 
 impl Run {
@@ -151,6 +170,9 @@ impl Run {
                 Some(before) => Action::Changed { before },
                 None => Action::Created,
             };
+            if !matches!(action, Action::Changed { .. }) && is_side_effect(&object, &entry.target) {
+                continue;
+            }
             let removed = entry.removed.as_ref().map(|removed| self.store.decode(removed));
             changes.push(Change {
                 object,
