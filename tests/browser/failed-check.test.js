@@ -47,6 +47,16 @@ test("a mark counts code points", async () => {
   assert.deepEqual(await page.locator("dd").allTextContents(), ['"🍵a\\n"', '"🍵a"']);
 });
 
+test("the student's own work follows the facts", async () => {
+  const work = about(".spec.port", literal("81"), undefined, `changed ${MARKUP}`).subjects;
+  await draw({ finding: { ...about("connection", literal("refused"), literal("accepted")), work } });
+  assert.deepEqual(await page.locator(".work :is(.name, dt, dd)").allTextContents(), [
+    `changed ${MARKUP}`,
+    ".spec.port",
+    "81",
+  ]);
+});
+
 test("markup in a name, a label or a value stays text", async () => {
   const finding = about(MARKUP, literal(MARKUP), { type: "words", value: { en: MARKUP } }, MARKUP);
   await draw({ finding: { ...finding, cause: { en: `<img src=x> **a**\n${MARKUP}` }, places: [MARKUP] } });

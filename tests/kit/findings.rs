@@ -127,6 +127,18 @@ fn the_choice_of_work_does_not_tell_what_a_hidden_check_reads() {
 }
 
 #[test]
+fn a_created_object_is_shown_without_defaults_and_with_its_problem_unless_that_is_the_puzzle() {
+    let check = "exec: {in: pod/client, command: wget -qO- shop}";
+    let shown =
+        |task| work(&report(SHOP, task, &[check], &["create service clusterip shop --tcp=80"])).concat();
+    let service = "created service/shop: .spec {ports: [{name: \"80\", port: 80, targetPort: 80}], selector: {app: shop}}: \
+                   .metadata.labels {app: shop}";
+    assert_eq!(shown("puzzle: true,"), service);
+    let guided = shown("");
+    assert!(guided.starts_with(service) && guided.contains("app=shop matches no pod"), "{guided}");
+}
+
+#[test]
 fn a_command_shows_its_failed_requests() {
     let check = "exec: {in: pod/client, command: 'wget -qO- web/menu; wget -qO- web/menu'}";
     let report = report(SHOP, "", &[check], &[&WRONG_PORT.replace("8080", "80")]);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use labkit_notation::objects::ObjectRef;
+use labkit_reports::finding::Subject;
 use labkit_run::CheckResult;
 use labkit_run::findings::Finding;
 use labkit_run::state::Run;
@@ -93,6 +94,8 @@ impl Check {
         if parts.len() < 2 || is_puzzle || is_of_another_moment {
             return;
         }
+        // What a pod does is a mere consequence, as long as an object is missing or stuck.
+        let is_blocked = finding.stuck.is_some() || finding.subjects.first().is_some_and(Subject::is_missing);
         let mut is_first = true;
         for part in parts.into_iter().filter(|part| !part.has_trial() && part.script.is_none()) {
             let result = evaluate_part(part, run).await;
@@ -102,7 +105,8 @@ impl Check {
             if part.has_hidden_part() {
                 return;
             }
-            if !std::mem::take(&mut is_first) {
+            let is_consequence = is_blocked && part.verb().1.input() == Input::Containers;
+            if !std::mem::take(&mut is_first) && !is_consequence {
                 *finding = std::mem::take(finding).and(as_further(result.finding));
             }
         }

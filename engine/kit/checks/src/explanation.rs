@@ -9,7 +9,6 @@ use labkit_run::Secrets;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
 use labkit_text::{Text, text};
-use labkit_why::Link;
 
 use crate::check::Check;
 use crate::timing::Judgement;
@@ -43,7 +42,8 @@ impl Check {
 
 async fn add_cause(run: &Run, finding: &mut Finding) {
     let Some(stuck) = &finding.stuck else { return };
-    let links = links_to_cause(run, stuck).await;
+    let Some(key) = key_of(stuck) else { return };
+    let links = labkit_why::cause(&run.cluster, &stuck.kind, key).await;
     let Some(last) = links.last() else { return };
     finding.cause = Some(Text::joined(links.iter().map(|link| &link.text), "\n"));
     // A command for the shell of a node would not work on the workstation.
@@ -56,7 +56,8 @@ async fn add_cause(run: &Run, finding: &mut Finding) {
 async fn add_problem_of_work(run: &Run, finding: &mut Finding, secrets: &Secrets) {
     for subject in &mut finding.work {
         let Some(object) = &subject.object else { continue };
-        let links = links_to_cause(run, object).await;
+        let Some(key) = key_of(object) else { continue };
+        let links = labkit_why::problem(&run.cluster, &object.kind, key).await;
         if !links.is_empty() {
             let problem =
                 Text::joined(links.iter().map(|link| &link.text), " ").map(|text| secrets.found(text));
@@ -65,8 +66,6 @@ async fn add_problem_of_work(run: &Run, finding: &mut Finding, secrets: &Secrets
     }
 }
 
-async fn links_to_cause(run: &Run, object: &ObjectRef) -> Vec<Link> {
-    let Some(name) = &object.name else { return Vec::new() };
-    let key = ObjectKey::new(object.namespace.as_deref().unwrap_or("default"), name);
-    labkit_why::cause(&run.cluster, &object.kind, key).await
+fn key_of(object: &ObjectRef) -> Option<ObjectKey> {
+    Some(ObjectKey::new(object.namespace.as_deref().unwrap_or("default"), object.name.as_ref()?))
 }

@@ -117,18 +117,23 @@ pub fn stuck_objects<'a>(
 pub fn cause<'a>(cluster: &'a Cluster, kind: &'a str, key: ObjectKey) -> BoxFuture<'a, Vec<Link>> {
     const LINKS_MAX: usize = 4;
     Box::pin(async move {
+        let mut links = problem(cluster, kind, key).await;
+        links.retain(|link| !link.is_open);
+        let start = links.len().saturating_sub(LINKS_MAX);
+        links.into_iter().skip(start).skip_while(|link| link.is_neutral).collect()
+    })
+}
+
+/// Like [`cause`], but returns all links, also those that leave open which of two objects is wrong.
+pub fn problem<'a>(cluster: &'a Cluster, kind: &'a str, key: ObjectKey) -> BoxFuture<'a, Vec<Link>> {
+    Box::pin(async move {
         let circumstances = Circumstances::default();
         let inquiry = Inquiry::new(cluster, &ChangeLog::without_past(cluster), &circumstances);
         let is_known = inquiry.objects.kinds.iter().any(|known| known.name == kind);
         let id = is_known.then(|| inquiry.objects.id(kind, &key.namespace, &key.name));
         let Some(object) = id.and_then(|id| inquiry.objects.get(&id)) else { return Vec::new() };
-        let mut links = inquiry.symptoms(object).await;
-        if links.last().is_some_and(|last| last.is_passing) {
-            return Vec::new();
-        }
-        links.retain(|link| !link.is_open);
-        let start = links.len().saturating_sub(LINKS_MAX);
-        links.into_iter().skip(start).skip_while(|link| link.is_neutral).collect()
+        let links = inquiry.symptoms(object).await;
+        if links.last().is_some_and(|last| last.is_passing) { Vec::new() } else { links }
     })
 }
 
