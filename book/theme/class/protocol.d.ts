@@ -70,6 +70,9 @@ export type AssistantRequest = { name: string };
 /** `POST staff/feedback` */
 export type GradeRequest = { key: string; lab: string };
 
+/** `POST staff/findings` */
+export type FindingsRequest = { lab: string };
+
 /** `POST staff/release` */
 export type ReleaseRequest = { lab: string; isReleased: boolean };
 
@@ -391,6 +394,17 @@ export type GradesRow = {
   totalPercent: number | null;
 };
 
+/** The reply to `POST staff/findings`. In each list, the largest entry comes first. */
+export type Findings = {
+  checks: Array<CheckFindings>;
+  /** How work with full marks differs from the solution. */
+  differences: Array<StudentGroup>;
+};
+
+export type CheckFindings = { check: string; title: Text; groups: Array<StudentGroup> };
+
+export type StudentGroup = { summary: Text; students: Array<Named> };
+
 /** An item in the reply to `POST staff/changes`. */
 export type RecordedChange = { at: string; by: Text; what: Text; student: Named | null; lab: string | null };
 
@@ -445,6 +459,7 @@ export type StaffCalls = {
   withdraw: { request: AssistantRequest; reply: Empty };
   grades: { request: Empty; reply: Grades };
   feedback: { request: GradeRequest; reply: Feedback };
+  findings: { request: FindingsRequest; reply: Findings };
   release: { request: ReleaseRequest; reply: Empty };
   changes: { request: Empty; reply: Array<RecordedChange> };
   reviews: { request: Empty; reply: Array<ToReview> };

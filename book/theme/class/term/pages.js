@@ -7,6 +7,7 @@ import { redraw } from "../parts.js";
 import { answersPage } from "./answers.js";
 import { changesPage } from "./changes.js";
 import { deadlinesPage } from "./deadlines.js";
+import { findingsPage } from "./findings.js";
 import { gradesPage } from "./grades.js";
 import { peoplePage } from "./people.js";
 import { reviewsPage } from "./reviews.js";
@@ -20,15 +21,17 @@ import { reviewsPage } from "./reviews.js";
  * @property {string} title
  * @property {(staff: Staff) => Page} [create] The room has none.
  * @property {"toReview" | "toMark"} [count]
- * @property {boolean} [isForAll] Whether assistants have it. Such a page also works with the names hidden.
+ * @property {boolean} [isForAll] Whether assistants have it.
+ * @property {boolean} [canHideNames] Whether the page also works with the names hidden.
  */
 
 /** @type {Record<string, Tab>} */
 const TABS = {
   room: { title: t("Room"), isForAll: true },
   grades: { title: t("Grades"), create: gradesPage },
+  findings: { title: t("Findings"), create: findingsPage, canHideNames: true },
   reviews: { title: t("To review"), create: reviewsPage, count: "toReview" },
-  answers: { title: t("Answers"), create: answersPage, count: "toMark", isForAll: true },
+  answers: { title: t("Answers"), create: answersPage, count: "toMark", isForAll: true, canHideNames: true },
   deadlines: { title: t("Deadlines"), create: deadlinesPage },
   people: { title: t("Students"), create: peoplePage },
   changes: { title: t("Changes"), create: changesPage },
@@ -96,9 +99,9 @@ export class Pages {
 
   /** @param {string} name */
   async #show(name) {
-    const { create, isForAll } = TABS[name];
+    const { create, canHideNames } = TABS[name];
     if (!create) return this.element.replaceChildren();
-    if (this.#staff.hidesNames && !isForAll) {
+    if (this.#staff.hidesNames && !canHideNames) {
       return this.element.replaceChildren(element("p", { class: "wall-calm" }, t("Show the names to see this page.")));
     }
     const page = this.#pages.get(name) ?? create(this.#staff);

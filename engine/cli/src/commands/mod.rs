@@ -262,6 +262,9 @@ pub enum Command {
     /// The values of variants are replaced by templates, and a wrong solution lists the checks that it fails.
     #[command(after_help = examples(&["labkit record --task 'Repair the shop'", "labkit record", "labkit record --wrong too-few"]))]
     Record(record::RecordArguments),
+    /// Save a student's submission as a right or a wrong solution of a lab.
+    #[command(after_help = examples(&["labkit keep ./volumes grades/ --student 1001 --wrong too-large"]))]
+    Keep(grade::KeepArguments),
     /// Write a copy of the course for students, without solutions.
     ///
     /// The copy contains the specified labs (all labs by default) with their instructions, start/, and the files that
@@ -345,6 +348,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Helm { arguments } => helm::run(&arguments),
         Command::Etcdctl { arguments } => etcdctl::run(&arguments),
         Command::Certs(arguments) => certs::run(screen, &arguments),
+        Command::Keep(arguments) => grade::keep(screen, global, &arguments),
         Command::Record(arguments) => record::run(screen, global, &arguments),
         Command::Stop(arguments) => stop::run(screen, arguments),
         Command::Completion(arguments) => completion::run(screen, global, arguments.shell),

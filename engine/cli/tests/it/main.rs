@@ -8,6 +8,7 @@ mod certs;
 mod chapters;
 mod class;
 mod class_server;
+mod correction;
 #[cfg(feature = "book")]
 mod course_workflow;
 mod courses;

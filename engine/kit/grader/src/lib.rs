@@ -61,6 +61,7 @@ pub use history::counted_submission;
 pub use labkit_submission_files::printable::readable;
 pub use limits::Limits;
 pub use pool::{Pool, StartError};
+pub use results::LocatedSubmission;
 pub use roster::{Enrollment, Roster, Student};
 pub use rules::{KnownLab, Rules};
 pub use sandbox::SandboxError;

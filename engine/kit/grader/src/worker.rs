@@ -8,8 +8,9 @@ use std::io::{self, BufRead, Write};
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
+use labkit_correction::SolutionObjects;
 use labkit_course::{Files, LabFolder, MemoryFiles, Submission};
 use labkit_live::session::{load_submission, newer_release_of};
 use labkit_notation::diagnostic::Diagnostic;
@@ -247,14 +248,23 @@ fn replay(lab: &LabFolder, submission: &Submission, request: GradeRequest, limit
         let _ = send(&Answer::Long(half_hours)).and(limits::allow_cpu_seconds(limits.cpu_seconds));
     }
     let options = GradeOptions { submission: request.student, ..GradeOptions::default() };
-    let (mut report, excerpt) = request.assignment.grade(lab, submission, options, |options| {
-        // Each replay has the full time.
-        let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
-        Grading::of(lab, submission, options).run(Keep::Picture).into_excerpt(lab, options)
-    });
+    let (mut report, (excerpt, observation)) =
+        request.assignment.grade(lab, submission, options, |options| {
+            // Each replay has the full time.
+            let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
+            let mut graded = Grading::of(lab, submission, options).run(Keep::Picture);
+            let observation = std::mem::take(&mut graded.observation);
+            let (report, excerpt) = graded.into_excerpt(lab, options);
+            (report, (excerpt, observation))
+        });
     report.warnings.extend(refused_manifests(&report, submission));
     let picture = player::pack(&excerpt);
-    let work = summarize_work(lab, submission, &report);
+    let mut work = summarize_work(lab, submission, &report);
+    if report.passed()
+        && let Some(solution) = solution_objects(lab, limits)
+    {
+        work.differences = solution.differences(&observation);
+    }
     let claim = Claim::of(lab, submission);
     let points_as_played =
         claim.as_ref().and_then(|claim| points_as_played(lab, submission, claim.seed, &mut report, limits));
@@ -262,6 +272,16 @@ fn replay(lab: &LabFolder, submission: &Submission, request: GradeRequest, limit
         report.abridge();
     }
     Replay { report, notes: Vec::new(), claim, points_as_played, work, picture }
+}
+
+/// A worker has one lab, and replays its solution once, when the first submission has full marks.
+fn solution_objects(lab: &LabFolder, limits: Limits) -> Option<&'static SolutionObjects> {
+    static OBJECTS: OnceLock<Option<SolutionObjects>> = OnceLock::new();
+    let replay = || {
+        let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
+        SolutionObjects::of(lab)
+    };
+    OBJECTS.get_or_init(replay).as_ref()
 }
 
 /// Replays a submission with the variants that the student worked on, if they differ. If that earns more points, adds a

@@ -119,7 +119,11 @@ impl<'a> Grading<'a> {
             Ok(run) => run,
             Err(error) => return (failed_run(script, format!("boot: {error}")), None),
         };
-        let observation = (keep == Keep::Observation).then(|| Observation::begin(&run.cluster));
+        let observation = match keep {
+            Keep::Observation => Some(Observation::begin(&run.cluster)),
+            Keep::Picture => Some(Observation::default()),
+            Keep::Report | Keep::History => None,
+        };
         let mut report = empty(&script.lab, self.options.seed, &self.options.submission);
         let run_max = self.until.max(STEPS_TIME).saturating_add(CHECKS_TIME);
         let played = tokio::time::timeout(run_max, self.play_tasks(&run, script, &mut report)).await;

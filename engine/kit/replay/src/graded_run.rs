@@ -22,7 +22,7 @@ pub enum Keep {
     Report,
     /// All messages and writes.
     History,
-    /// All messages, and the writes that a picture shows.
+    /// All messages, the writes that a picture shows, and the objects at the end.
     Picture,
     /// The objects.
     Observation,

@@ -1,4 +1,5 @@
 //! The results of a run: its `report` with the `finding` of each failed check, its `picture`, and the detection of `copies`.
+//! `groups` lists what the submissions of a class have in common.
 //! `application` is the graph of its objects. The other modules answer questions about the trace and the store.
 
 pub mod application;
@@ -6,6 +7,7 @@ pub mod clients;
 pub mod copies;
 pub mod exam_attempt;
 pub mod finding;
+pub mod groups;
 pub mod key_history;
 mod markdown_text;
 pub mod picture;

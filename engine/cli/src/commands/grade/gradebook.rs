@@ -167,10 +167,17 @@ fn print_changes(screen: &Screen, changes: &[Change]) {
         return;
     }
     screen.print_error(text!("Changed since the previous run:"));
-    for Change { lab, student, before, after } in changes {
-        let after = after.map(|after| after.describe(screen.language));
-        let after = after.unwrap_or_else(|| screen.localize(text!("removed")));
-        screen.print_error(format!("  {lab}  {student}  {} → {after}", before.describe(screen.language)));
+    for change in changes {
+        screen.print_error(format!(
+            "  {}  {}  {}",
+            change.lab,
+            change.student,
+            change.describe(screen.language)
+        ));
+        let checks = change.describe_checks(screen.language);
+        if !checks.is_empty() {
+            screen.wrap("    ", checks).into_iter().for_each(|line| screen.print_error(line));
+        }
     }
 }
 

@@ -4,6 +4,7 @@ mod arguments;
 mod copies;
 mod gradebook;
 mod host;
+mod keep;
 mod summary;
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -27,6 +28,7 @@ use arguments::{GradeFormat, GradeOn};
 use host::GradeHost;
 
 pub use arguments::{GradeArguments, WorkerArguments};
+pub use keep::{KeepArguments, keep};
 
 pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outcome {
     let options = arguments.options(global, screen.language);

@@ -10,6 +10,11 @@ use labkit_text::{Text, text};
 
 use super::arguments::{GradeArguments, GradeFormat};
 
+/// Maximum number of checks whose findings are printed, of the groups for each, and of differences.
+const CHECKS_MAX: usize = 5;
+const GROUPS_MAX: usize = 2;
+const DIFFERENCES_MAX: usize = 5;
+
 /// Prints a class in the requested format. `folder` contains its `reports/`.
 pub fn print(
     screen: &Screen,
@@ -39,6 +44,7 @@ fn print_text(screen: &Screen, class: &ClassReport) {
     let most = (screen.width / 3).max(10);
     let names = class.submissions.iter().map(|graded| truncate(&label(graded), most));
     let column = names.clone().map(|name| columns(&name)).max();
+    let shared = class.shared_notes();
     for (graded, name) in class.submissions.iter().zip(names) {
         let points = format!("{:>3}/{}", graded.points_or_dash(), graded.points_max);
         let (style, note) = note(screen, graded);
@@ -47,9 +53,12 @@ fn print_text(screen: &Screen, class: &ClassReport) {
         let head = format!("  {}  {points}  {late}", pad(&name, column.unwrap_or(0)));
         let room = screen.width.saturating_sub(columns(&head));
         screen.print(format!("{head}{}", screen.paint(style, truncate(&note, room.max(8)))).trim_end());
-        for warning in graded.notes(screen.language) {
+        for warning in graded.notes(screen.language).filter(|note| !shared.contains_key(note)) {
             screen.print_indented("    ", text!("warning: {warning}"));
         }
+    }
+    for (warning, count) in shared {
+        screen.print_indented("  ", text!("warning for {count} submissions: {warning}"));
     }
     let verdicts =
         [Verdict::Passed, Verdict::Failed, Verdict::Skipped].map(|verdict| verdict.word(screen.language));
@@ -61,7 +70,37 @@ fn print_text(screen: &Screen, class: &ClassReport) {
     screen.print("");
     screen.print_table("  ", &header, rows.collect(), 4);
     screen.print("");
+    print_groups(screen, class);
     screen.print_prose(summarize(class, screen.language));
+}
+
+/// Prints the largest groups of at least two students. The HTML report and the JSON have all.
+fn print_groups(screen: &Screen, class: &ClassReport) {
+    let print_group = |summary: &Text, students: &[String]| {
+        let line = format!("{}: {}", students.len(), summary.for_language(screen.language));
+        screen.print_lines(screen.wrap("    ", truncate(&line, 2 * screen.width)));
+    };
+    let mut findings = class.findings();
+    findings.retain(|check| check.groups[0].students.len() > 1);
+    if !findings.is_empty() {
+        screen.print(text!("The most frequent findings:"));
+        for check in findings.iter().take(CHECKS_MAX) {
+            screen.print(format!("  {}", check.check));
+            let groups = check.groups.iter().take(GROUPS_MAX).filter(|group| group.students.len() > 1);
+            groups.for_each(|group| print_group(&group.summary, &group.students));
+        }
+        screen.print("");
+    }
+    let mut differences = class.differences();
+    differences.retain(|group| group.students.len() > 1);
+    if !differences.is_empty() {
+        screen.print(text!("Work with full marks differs from the solution:"));
+        differences
+            .iter()
+            .take(DIFFERENCES_MAX)
+            .for_each(|group| print_group(&group.summary, &group.students));
+        screen.print("");
+    }
 }
 
 fn print_files(screen: &Screen, folder: &Path, has_summary: bool) {

@@ -51,6 +51,7 @@ const ROUTES: &[(&str, &str)] = &[
     ("POST staff/withdraw", INSTRUCTOR),
     ("POST staff/grades", INSTRUCTOR),
     ("POST staff/feedback", INSTRUCTOR),
+    ("POST staff/findings", INSTRUCTOR),
     ("POST staff/release", INSTRUCTOR),
     ("POST staff/changes", INSTRUCTOR),
     ("POST staff/reviews", INSTRUCTOR),

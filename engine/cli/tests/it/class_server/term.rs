@@ -56,6 +56,16 @@ impl Term {
 }
 
 #[test]
+fn the_wall_groups_the_students_by_their_findings() {
+    let term = Term::start("--roster roster.csv");
+    term.gradebook();
+    let findings = term.order("findings", json!({"lab": "note"}));
+    let group = &findings["checks"][0]["groups"][0];
+    assert_eq!(group["students"][0]["id"], "1002", "{findings}");
+    assert_eq!(term.order("findings", json!({"lab": "none"}))["checks"], json!([]));
+}
+
+#[test]
 fn students_stay_themselves_through_corrections_drops_and_merges() {
     let term = Term::start("--roster roster.csv");
     let (one, two, three) = ["1001", "1002", "1003"].map(|id| token_of(&term.home, id)).into();

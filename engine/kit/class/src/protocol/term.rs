@@ -141,6 +141,33 @@ pub(crate) struct ToReview {
     pub is_settled: bool,
 }
 
+/// `POST staff/findings`
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct FindingsRequest {
+    pub lab: String,
+}
+
+/// The reply to `POST staff/findings`. In each list, the largest entry comes first.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct Findings {
+    pub checks: Vec<CheckFindings>,
+    /// How work with full marks differs from the solution.
+    pub differences: Vec<StudentGroup>,
+}
+
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct CheckFindings {
+    pub check: String,
+    pub title: Text,
+    pub groups: Vec<StudentGroup>,
+}
+
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct StudentGroup {
+    pub summary: Text,
+    pub students: Vec<Named>,
+}
+
 /// `POST staff/settle`
 #[derive(Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]

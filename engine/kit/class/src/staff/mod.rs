@@ -3,12 +3,14 @@
 //! - `wall`: the live view. `lecture`: announcements, hands and the QR code. `exams`: sittings and extra time.
 //! - `people`: the students and the roster. `assistants`: their links.
 //! - `grades`: the gradebook and its files. `reviews` and `answers`: what needs a person. `deadlines`: the policy.
+//! - `findings`: the students with the same finding.
 //! - `names`: finds the members that a gradebook or a policy refers to.
 
 mod answers;
 mod assistants;
 mod deadlines;
 mod exams;
+mod findings;
 mod grades;
 mod lecture;
 mod names;
@@ -74,6 +76,7 @@ pub(crate) fn calls() -> Vec<Call> {
         call("withdraw", InstructorOnly, assistants::withdraw),
         call("grades", InstructorOnly, grades::table),
         call("feedback", InstructorOnly, grades::feedback),
+        call("findings", InstructorOnly, findings::of_lab),
         call("release", InstructorOnly, grades::release),
         call("changes", InstructorOnly, grades::changes),
         call("reviews", InstructorOnly, reviews::list),

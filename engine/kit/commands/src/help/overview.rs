@@ -20,7 +20,10 @@ const GROUPS: &[(Heading, &[&str])] = &[
     (|| text!("Your programs"), &["skeleton", "load", "logs"]),
     (|| text!("Saved work"), &["history", "redo", "reset", "snapshot", "restore"]),
     (|| text!("Experiments"), &["up", "etcd"]),
-    (|| text!("Instructors"), &["run", "grade", "class", "lint", "record", "new", "pack", "schema", "book"]),
+    (
+        || text!("Instructors"),
+        &["run", "grade", "class", "lint", "record", "keep", "new", "pack", "schema", "book"],
+    ),
 ];
 
 const NAME_COLUMNS: usize = 12;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
+use labkit_reports::groups::{CheckGroups, DifferenceGroup};
 use labkit_reports::report::{ClassReport, GradedSubmission};
 use labkit_text::{Language, Text, text};
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,10 @@ pub struct OverviewLab {
     instructor_points: Option<u32>,
     /// Whether the lab counts toward the totals.
     pub is_counted: bool,
+    #[serde(default)]
+    pub findings: Vec<CheckGroups>,
+    #[serde(default)]
+    pub differences: Vec<DifferenceGroup>,
 }
 
 /// A written answer. Students who have written the same text share it.
@@ -65,6 +70,8 @@ impl Gradebook {
             points_of_checks: lab.class.points_max,
             instructor_points: lab.class.instructor_points,
             is_counted: lab.is_due && lab.weight > 0.0,
+            findings: lab.class.findings(),
+            differences: lab.class.differences(),
         };
         let of_grades = self.grade_concerns().map(|(_, concern)| concern);
         let of_versions = self.version_concerns().map(|(_, concern)| concern);

@@ -1,12 +1,14 @@
 //! The instructor's report: one HTML file without links to other files.
 //!
 //! - [`statistics`]: the distribution of the scores, and the hard checks and wrong answers of a lab.
+//! - [`groups`]: the findings of a lab, the differences from its solution, and the changed grades.
 //! - [`students`]: each student's verdicts and steps.
 //! - [`player`]: the picture of each student's run.
 //!
 //! Invariants: all text reaches the page through a template, which escapes it. The steps and pictures in a report have a fixed total
 //! size, whatever the number of submissions.
 
+mod groups;
 pub(crate) mod player;
 mod statistics;
 mod students;
@@ -22,10 +24,12 @@ use labkit_text::{Language, Text};
 use labkit_work::Release;
 use serde_json::{Value, json};
 
-use crate::gradebook::{Gradebook, Review, Row};
+use crate::gradebook::{Change, Gradebook, Review, Row};
 use crate::stored::write_together;
 
-const TEMPLATES: [(&str, &str); 4] = [
+const TEMPLATES: [(&str, &str); 6] = [
+    ("group", include_str!("templates/group.hbs")),
+    ("groups", include_str!("templates/groups.hbs")),
     ("report", include_str!("templates/report.hbs")),
     ("histogram", include_str!("templates/histogram.hbs")),
     ("lab", include_str!("templates/lab.hbs")),
@@ -43,13 +47,19 @@ struct Page<'a> {
 
 impl Gradebook {
     /// Writes the report into a folder and returns its path. `course` is its title if there are several labs.
-    pub fn write_report(&self, folder: &Path, course: &Text, language: Language) -> io::Result<PathBuf> {
+    pub fn write_report(
+        &self,
+        folder: &Path,
+        course: &Text,
+        changes: &[Change],
+        language: Language,
+    ) -> io::Result<PathBuf> {
         let path = folder.join("report.html");
-        write_together(&[(path.clone(), self.to_html(course, language).into_bytes())])?;
+        write_together(&[(path.clone(), self.to_html(course, changes, language).into_bytes())])?;
         Ok(path)
     }
 
-    fn to_html(&self, course: &Text, language: Language) -> String {
+    fn to_html(&self, course: &Text, changes: &[Change], language: Language) -> String {
         let page = Page {
             gradebook: self,
             copies: self.labs.iter().map(|lab| lab.class.copies()).collect(),
@@ -73,7 +83,8 @@ impl Gradebook {
             "overview": page.overview(),
             "warnings": self.warnings.iter().map(|warning| page.localize(warning).replace('`', "")).collect::<Vec<_>>(),
             "reviews": page.reviews(),
-        "copies": page.copies(),
+            "changes": page.changes(changes),
+            "copies": page.copies(),
             "labs": labs,
             "students": students,
         });
@@ -92,7 +103,12 @@ impl Page<'_> {
 
     /// Returns the students whose work in a lab needs a person, for any reason.
     fn flagged(&self, lab: usize) -> BTreeSet<&str> {
-        let reviews = self.reviews.iter().filter(|review| review.lab == self.gradebook.labs[lab].class.lab);
+        let class = &self.gradebook.labs[lab].class;
+        // A note that most students share is listed once, and marks none of them.
+        let shared = class.shared_notes();
+        let is_personal =
+            |review: &&Review| review.lab == class.lab && !shared.contains_key(review.reason.as_str());
+        let reviews = self.reviews.iter().filter(is_personal);
         let copies = self.copies[lab].iter().flat_map(|finding| &finding.students);
         reviews.flat_map(|review| &review.students).chain(copies).map(String::as_str).collect()
     }

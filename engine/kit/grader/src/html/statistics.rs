@@ -49,6 +49,8 @@ impl Page<'_> {
             "flagged": self.flagged(index).len(),
             "distribution": distribution(scores, points_max),
             "checks": self.checks(class),
+            "findings": self.findings(index),
+            "differences": self.differences(index),
             "questions": questions(&works),
             "hints": self.hints(class, &works),
         })

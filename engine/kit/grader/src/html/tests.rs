@@ -65,6 +65,7 @@ fn report(labs: &[&str], submissions: &[GradedSubmission], language: Language) -
     );
     gradebook.to_html(
         &serde_json::from_value(serde_json::json!({"en": "Course", "ko": "강의"})).unwrap(),
+        &[],
         language,
     )
 }

@@ -5,11 +5,13 @@
 //! - [`content`]: detects whether a submission has changed since it was graded.
 //! - [`earlier`]: keeps the grades of students who are not part of this run, and finds those of an earlier lab.
 //! - [`upgrade`]: marks the grades of another release, and remembers those that this one has lowered.
+//! - [`located`]: finds the copy of one student's submission.
 //! - [`waiting`]: keeps a grade if the grader fails. [`uploads`]: keeps the separate files of a class's students.
 
 pub(crate) mod content;
 mod earlier;
 mod lab_folder;
+mod located;
 mod upgrade;
 mod uploads;
 mod waiting;
@@ -38,6 +40,7 @@ use crate::variants::Claim;
 use earlier::origin;
 use lab_folder::ResultsFolder;
 
+pub use located::LocatedSubmission;
 pub use upgrade::stamped_files;
 
 /// The folder with the packed picture of each run, beside `reports/`. No lab can have this name.

@@ -76,7 +76,8 @@ impl CourseRun {
             None => Ok(None),
         };
         let report = folder.map(|folder| {
-            let written = gradebook.write_report(folder, &inputs.course_title, run.options.language);
+            let written =
+                gradebook.write_report(folder, &inputs.course_title, &changes, run.options.language);
             written.map_err(|error| RunError::NotWritten(folder.to_owned(), error))
         });
         Ok(CourseRun {

@@ -16,7 +16,8 @@ const STEPS_MAX: usize = 40;
 
 /// Summarizes a submission. `report` is the result of grading it.
 pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report) -> Work {
-    let variants = serde_json::from_value(report.tables.variants.clone()).unwrap_or_default();
+    let variants: BTreeMap<String, Value> =
+        serde_json::from_value(report.tables.variants.clone()).unwrap_or_default();
     let setup = lab.lab.setup.iter().filter(|step| step.applies_to(&variants)).count();
     let steps = report.steps.get(setup..).unwrap_or_default();
     let began = steps.first().map_or(0, |step| step.at_ms);
@@ -40,6 +41,8 @@ pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report)
             && !submission.steps.is_empty()
             && submission.steps.iter().all(|step| step.program.is_some()),
         fingerprint: fingerprint::of(lab, submission, report),
+        variants: variants.iter().map(|(name, value)| (name.clone(), plain_text(value))).collect(),
+        differences: Vec::new(),
     }
 }
 

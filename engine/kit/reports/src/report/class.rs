@@ -337,6 +337,8 @@ impl ClassReport {
         value["madeWith"] = serde_json::to_value(Release::current()).expect("a release is plain data");
         value["statistics"] = serde_json::to_value(self.statistics()).expect("counts are plain data");
         value["copies"] = serde_json::to_value(self.copies()).expect("findings are plain data");
+        value["findings"] = serde_json::to_value(self.findings()).expect("groups are plain data");
+        value["differences"] = serde_json::to_value(self.differences()).expect("groups are plain data");
         let mut text = serde_json::to_string_pretty(&value).expect("a report is plain data");
         text.push('\n');
         text

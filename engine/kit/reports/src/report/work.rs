@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::copies::Fingerprint;
 use crate::exam_attempt::ExamAttempt;
+use crate::groups::Difference;
 
 /// A summary of a student's work.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -32,6 +33,12 @@ pub struct Work {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_only_source: bool,
     pub fingerprint: Fingerprint,
+    /// The values of the variants that it was graded with.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub variants: BTreeMap<String, String>,
+    /// How its objects differ from those of the solution, if it has full marks.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub differences: Vec<Difference>,
 }
 
 /// An answer that a person grades.

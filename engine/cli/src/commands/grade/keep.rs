@@ -1,0 +1,92 @@
+//! `labkit keep`: saves a student's submission as a right or a wrong solution of the lab.
+
+use std::fs;
+use std::path::PathBuf;
+
+use clap::{ArgGroup, Args};
+use labkit_correction::{Example, StudentWork};
+use labkit_course_files::read_submission;
+use labkit_grader::LocatedSubmission;
+use labkit_lint::own_submission::Role;
+use labkit_screen::{Exit, Failure, Outcome, Screen};
+use labkit_text::{Text, text};
+use serde_json::json;
+
+use crate::arguments::Global;
+use crate::commands::host::write_submission;
+use crate::course;
+
+#[derive(Debug, Args)]
+#[command(group(ArgGroup::new("role").required(true)))]
+pub struct KeepArguments {
+    /// The lab's name, its number (such as 2.4), or the path to its folder.
+    lab: String,
+    /// The student's folder or file. With --student, the folder that labkit grade has written.
+    path: PathBuf,
+    /// The ID of a student in the folder of grades.
+    #[arg(long, value_name = "ID")]
+    student: Option<String>,
+    /// Save another correct solution, as right/NAME.
+    #[arg(long, value_name = "NAME", group = "role")]
+    right: Option<String>,
+    /// Save a wrong solution, as wrong/NAME.
+    #[arg(long, value_name = "NAME", group = "role")]
+    wrong: Option<String>,
+    /// Leave the student's ID and name in the values, such as in the name of an image.
+    #[arg(long)]
+    with_name: bool,
+    /// Replace an existing submission.
+    #[arg(long)]
+    force: bool,
+}
+
+pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outcome {
+    let found = course::find(global, &arguments.lab)?;
+    let lab = &found.folder;
+    let role = match &arguments.right {
+        Some(name) => Role::Right(name),
+        None => Role::Wrong(arguments.wrong.as_deref().expect("clap requires one of them")),
+    };
+    let inside = role.folder(lab)?;
+    let Some(folder) = found.authors_folder().map(|folder| folder.join(&inside)) else {
+        return Err(Failure::usage(text!(
+            "{name} is a built-in lab, whose files cannot be changed",
+            name = lab.name()
+        ))
+        .next(format!("labkit new lab NAME --from builtin:{}", lab.name())));
+    };
+    let shown = folder.display();
+    if (folder.exists() || lab.submission(&inside.to_string_lossy()).is_some()) && !arguments.force {
+        return Err(Failure::usage(text!("{shown} already exists")).next(text!("replace it with --force")));
+    }
+    let located = match &arguments.student {
+        Some(student) => LocatedSubmission::in_grades(&arguments.path, lab.name(), student)?,
+        None => LocatedSubmission::at(&arguments.path),
+    };
+    let submission = read_submission(screen, &located.path, &found)?;
+    let seed = located.seed(lab.name(), &submission);
+    let names = if arguments.with_name { Vec::new() } else { located.names(&submission) };
+    let Example { files, report, warnings } =
+        Example::of(lab, StudentWork { submission, seed, names }, role)?;
+    if folder.exists() {
+        fs::remove_dir_all(&folder).map_err(|error| {
+            Failure::failed(text!("cannot replace {shown}: {error}", error = Text::of_io_error(&error)))
+        })?;
+    }
+    for (file, content) in &files {
+        write_submission(&folder.join(file), content)?;
+    }
+    warnings.iter().for_each(|warning| screen.warn(warning));
+    let points = report.points;
+    let most = report.points_max;
+    if screen.json {
+        screen.print_json(&json!({
+            "lab": report.lab, "folder": folder, "points": points, "pointsMax": most, "fails": report.failed(),
+        }));
+    } else {
+        screen.print_prose(text!(
+            "Wrote {shown}: {points} of {most} points. To test the lab with it, run labkit lint."
+        ));
+    }
+    Ok(Exit::Passed)
+}

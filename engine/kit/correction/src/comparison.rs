@@ -1,0 +1,271 @@
+//! Compares a student's objects with those of the solution, whatever the student has named and labelled them.
+
+use std::collections::BTreeSet;
+
+use labkit_api::json::Json;
+use labkit_notation::template::plain_text;
+use labkit_reports::finding::Literal;
+use labkit_reports::groups::{Difference, DifferenceKind};
+use serde_json::Value;
+
+/// The fields whose labels a student chooses. The checks show whether they select the right pods.
+const LABEL_FIELDS: [&str; 3] = ["labels", "matchLabels", "selector"];
+
+/// Maximum number of objects of a kind, or of items of a list, among which the most similar one is searched.
+const CANDIDATES_MAX: usize = 12;
+
+/// Maximum length of a value that is shown, in characters.
+const VALUE_LENGTH_MAX: usize = 60;
+
+/// `variants` are the values that the solution has in place of the student's.
+pub(crate) fn compare(student: &[Value], solution: &[Value], variants: &[String]) -> Vec<Difference> {
+    let kinds: BTreeSet<&str> = student.iter().chain(solution).map(|object| object["kind"].text()).collect();
+    let student_names = names(student);
+    let solution_names = names(solution);
+    let mut differences = Vec::new();
+    for kind in kinds {
+        let comparison =
+            Comparison { kind, student_names: &student_names, solution_names: &solution_names, variants };
+        for difference in comparison.of_items("", of_kind(student, kind), of_kind(solution, kind)) {
+            if !differences.contains(&difference) {
+                differences.push(difference);
+            }
+        }
+    }
+    differences
+}
+
+fn names(objects: &[Value]) -> BTreeSet<&str> {
+    objects.iter().map(|object| object.name()).collect()
+}
+
+fn of_kind<'a>(objects: &'a [Value], kind: &str) -> Vec<&'a Value> {
+    objects.iter().filter(|object| object["kind"] == kind).collect()
+}
+
+/// The comparison of the objects of one kind.
+struct Comparison<'a> {
+    kind: &'a str,
+    student_names: &'a BTreeSet<&'a str>,
+    solution_names: &'a BTreeSet<&'a str>,
+    variants: &'a [String],
+}
+
+impl Comparison<'_> {
+    fn of_values(&self, path: &str, found: &Value, solution: &Value) -> Vec<Difference> {
+        let is_list_of_maps = |value: &Value| value.items().first().is_some_and(Value::is_object);
+        if found == solution || (is_blank(found) && is_blank(solution)) {
+            Vec::new()
+        } else if found.is_object() && solution.is_object() {
+            self.of_maps(path, found, solution)
+        } else if is_list_of_maps(found) && is_list_of_maps(solution) {
+            self.of_items(path, found.items().iter().collect(), solution.items().iter().collect())
+        } else if self.is_choice(path, found, solution) {
+            Vec::new()
+        } else {
+            vec![self.difference(path, found, solution)]
+        }
+    }
+
+    fn of_maps(&self, path: &str, found: &Value, solution: &Value) -> Vec<Difference> {
+        let keys: BTreeSet<&str> =
+            found.entries().into_iter().chain(solution.entries()).map(|(key, _)| key).collect();
+        let mut differences = Vec::new();
+        for key in keys.into_iter().filter(|key| !LABEL_FIELDS.contains(key)) {
+            differences.extend(self.of_values(&format!("{path}.{key}"), &found[key], &solution[key]));
+        }
+        differences
+    }
+
+    /// Pairs each of the solution's items with the student's that has its name, or else with the most similar one.
+    fn of_items(&self, path: &str, mut found: Vec<&Value>, solution: Vec<&Value>) -> Vec<Difference> {
+        let mut differences = Vec::new();
+        let mut unpaired = Vec::new();
+        for wanted in solution {
+            let is_same = |item: &&Value| {
+                *item == wanted || (identity(item).is_some() && identity(item) == identity(wanted))
+            };
+            match found.iter().position(is_same) {
+                Some(index) => {
+                    differences.extend(self.of_values(&item_path(path, wanted), found.remove(index), wanted))
+                }
+                None => unpaired.push(wanted),
+            }
+        }
+        while let Some((found_index, wanted_index, of_pair)) = self.most_similar(path, &found, &unpaired) {
+            found.remove(found_index);
+            unpaired.remove(wanted_index);
+            differences.extend(of_pair);
+        }
+        differences
+            .extend(unpaired.iter().map(|item| self.difference(&item_path(path, item), &Value::Null, item)));
+        differences
+            .extend(found.iter().map(|item| self.difference(&item_path(path, item), item, &Value::Null)));
+        differences
+    }
+
+    /// Returns the indexes of the pair with the fewest differences, and these.
+    fn most_similar(
+        &self,
+        path: &str,
+        found: &[&Value],
+        solution: &[&Value],
+    ) -> Option<(usize, usize, Vec<Difference>)> {
+        let mut pairs = Vec::new();
+        for (found_index, item) in candidates(found) {
+            for (wanted_index, wanted) in candidates(solution) {
+                pairs.push((
+                    found_index,
+                    wanted_index,
+                    self.of_values(&item_path(path, wanted), item, wanted),
+                ));
+            }
+        }
+        pairs.into_iter().min_by_key(|(_, _, differences)| differences.len())
+    }
+
+    /// Whether two values differ only because of a name or a variant.
+    fn is_choice(&self, path: &str, found: &Value, solution: &Value) -> bool {
+        if path.ends_with(".name") || path.ends_with(".namespace") {
+            return true;
+        }
+        if found.is_null() || solution.is_null() {
+            return false;
+        }
+        let is_reference =
+            self.student_names.contains(found.text()) && self.solution_names.contains(solution.text());
+        let text = plain_text(solution);
+        let has_variant = self.variants.iter().any(|variant| contains_variant(&text, variant));
+        is_reference || has_variant
+    }
+
+    fn difference(&self, path: &str, found: &Value, solution: &Value) -> Difference {
+        let how = if is_blank(found) {
+            DifferenceKind::Missing
+        } else if is_blank(solution) {
+            DifferenceKind::Added
+        } else {
+            DifferenceKind::Changed
+        };
+        Difference {
+            kind: self.kind.to_owned(),
+            path: path.chars().filter(|letter| !letter.is_control()).take(2 * VALUE_LENGTH_MAX).collect(),
+            how,
+            found: self.shown(path, found),
+            solution: self.shown(path, solution),
+        }
+    }
+
+    /// An object is shown as its name.
+    fn shown(&self, path: &str, value: &Value) -> Option<String> {
+        let value = if path.is_empty() { &value["metadata"]["name"] } else { value };
+        let is_secret = self.kind == "Secret" && path.starts_with(".data");
+        let text = Literal::of(value).text;
+        (!is_secret && !is_blank(value) && text.chars().count() <= VALUE_LENGTH_MAX).then_some(text)
+    }
+}
+
+fn candidates<'a>(items: &'a [&'a Value]) -> impl Iterator<Item = (usize, &'a Value)> {
+    items.iter().copied().enumerate().filter(|(_, item)| variable_name(item).is_none()).take(CANDIDATES_MAX)
+}
+
+fn is_blank(value: &Value) -> bool {
+    match value {
+        Value::Object(fields) => {
+            fields.keys().all(|key| LABEL_FIELDS.contains(&key.as_str())) && !fields.is_empty()
+        }
+        Value::Array(items) => items.is_empty(),
+        other => other.is_null(),
+    }
+}
+
+/// The namespace and the name of an object, or the name of an item.
+fn identity(item: &Value) -> Option<(&str, &str)> {
+    let name = item["metadata"]["name"].as_str().or(item["name"].as_str())?;
+    Some((item.namespace(), name))
+}
+
+/// The name of an environment variable is a part of its meaning. No other name in an object can have capitals.
+fn variable_name(item: &Value) -> Option<&str> {
+    item["name"].as_str().filter(|name| name.contains(char::is_uppercase))
+}
+
+fn item_path(path: &str, item: &Value) -> String {
+    match variable_name(item) {
+        _ if path.is_empty() => String::new(),
+        Some(name) => format!("{path}[{name}]"),
+        None => format!("{path}[]"),
+    }
+}
+
+/// A number may have a unit, as in `200Mi`.
+fn contains_variant(text: &str, variant: &str) -> bool {
+    if variant.bytes().all(|byte| byte.is_ascii_digit()) {
+        text.split(|letter: char| !letter.is_ascii_digit()).any(|number| number == variant)
+    } else {
+        text.contains(variant)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SOLUTION: &str = "
+- {kind: PersistentVolumeClaim, metadata: {name: data, namespace: shop}, spec: {size: 1Gi}}
+- {kind: Secret, metadata: {name: key, namespace: shop}, data: {word: dGVh}}
+- kind: Pod
+  metadata: {name: web, namespace: shop, labels: {app: web}}
+  spec:
+    containers: [{name: main, image: nginx, env: [{name: MODE, value: red}]}]
+    volumes: [{name: one, claim: {claimName: data}}, {name: two, secret: {secretName: key}}]
+";
+
+    /// The student's objects are those of the solution after these replacements.
+    #[track_caller]
+    fn check(replacements: &[(&str, &str)], expected: &[&str]) {
+        let parse = |text: &str| serde_yaml::from_str::<Vec<Value>>(text).unwrap();
+        let student =
+            replacements.iter().fold(SOLUTION.to_owned(), |text, (old, new)| text.replace(old, new));
+        let differences = compare(&parse(&student), &parse(SOLUTION), &["red".to_owned()]);
+        let line = |Difference { kind, path, how, found, .. }| {
+            format!("{kind}{path} {how:?} {}", found.unwrap_or_default())
+        };
+        assert_eq!(differences.into_iter().map(line).collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn names_labels_and_variants_are_no_differences() {
+        let names = [
+            (": data", ": claim"),
+            ("shop", "mine"),
+            ("app: web", "tier: front"),
+            ("one", "z"),
+            ("main", "a"),
+        ];
+        check(&names, &[]);
+        check(&[("red", "blue"), (", labels: {app: web}", "")], &[]);
+    }
+
+    #[test]
+    fn values_items_and_objects_differ_by_kind_and_path() {
+        check(
+            &[("1Gi", "2Gi"), (": data", ": claim")],
+            &[r#"PersistentVolumeClaim.spec.size Changed "2Gi""#],
+        );
+        check(&[(", {name: two, secret: {secretName: key}}", "")], &["Pod.spec.volumes[] Missing "]);
+        check(
+            &[("MODE", "MOOD")],
+            &[
+                "Pod.spec.containers[].env[MODE] Missing ",
+                "Pod.spec.containers[].env[MOOD] Added {name: MOOD, value: red}",
+            ],
+        );
+        check(&[("kind: Secret", "kind: ConfigMap")], &[r#"ConfigMap Added "key""#, "Secret Missing "]);
+    }
+
+    #[test]
+    fn the_value_of_a_secret_is_not_shown() {
+        check(&[("dGVh", "bWlsaw==")], &["Secret.data.word Changed "]);
+    }
+}

@@ -1,0 +1,135 @@
+//! Turns a student's submission into one of the lab's own, by the rules of `labkit record`.
+
+use std::collections::BTreeMap;
+
+use labkit_course::{LabFolder, Submission};
+use labkit_lint::own_submission::{RecordError, Role, extract_sources};
+use labkit_lint::record;
+use labkit_notation::document::to_compact_yaml;
+use labkit_replay::{GradeOptions, grade};
+use labkit_reports::report::Report;
+use labkit_screen::Failure;
+use labkit_steps::Step;
+use labkit_text::{Text, text};
+use serde_json::Value;
+
+use crate::anonymous::without_names;
+
+/// A submission as it was graded.
+pub struct StudentWork {
+    pub submission: Submission,
+    /// The seed of the student's variants.
+    pub seed: u64,
+    /// The student's IDs and names that are to be removed.
+    pub names: Vec<String>,
+}
+
+/// A right or a wrong solution. It has only the student's objects, steps and answers: no comment and no other file.
+#[derive(Debug)]
+pub struct Example {
+    /// The contents, by their paths in the solution's folder.
+    pub files: BTreeMap<String, String>,
+    pub report: Report,
+    pub warnings: Vec<Text>,
+}
+
+/// Why a submission is not kept.
+#[derive(Debug)]
+pub enum ExampleError {
+    /// It is a script, which runs only in a sandbox.
+    Script,
+    Refused(RecordError),
+}
+
+impl From<ExampleError> for Failure {
+    fn from(error: ExampleError) -> Failure {
+        match error {
+            ExampleError::Script => Failure::usage(text!("a submission that is a script cannot be kept")),
+            ExampleError::Refused(RecordError::FailsChecks { points, points_max: most, failed }) => {
+                Failure::failed(text!(
+                    "the submission earns only {points} of {most} points, because it fails {failed}"
+                ))
+                .next(text!(
+                    "if it is correct, correct the lab first; if it is wrong, keep it with --wrong NAME"
+                ))
+            }
+            ExampleError::Refused(RecordError::PassesAllChecks) => {
+                Failure::failed(text!("the submission passes every check")).next(text!(
+                    "if it is wrong, make a check stricter first; if it is correct, keep it with --right NAME"
+                ))
+            }
+            ExampleError::Refused(other) => other.into(),
+        }
+    }
+}
+
+impl Example {
+    pub fn of(lab: &LabFolder, work: StudentWork, role: Role<'_>) -> Result<Example, ExampleError> {
+        let StudentWork { submission, seed, names } = work;
+        if submission.script.is_some() {
+            return Err(ExampleError::Script);
+        }
+        let options = GradeOptions { seed, skips_timeline: true, ..GradeOptions::default() };
+        let report = grade(lab, &submission, &options);
+        role.check_points(&report).map_err(ExampleError::Refused)?;
+        // Manifests cannot refer to variants without the search of `record`.
+        let is_manifests =
+            lab.lab.variants.is_empty() && submission.steps.iter().all(|step| step.found_object().is_some());
+        let is_manifests = is_manifests && !submission.steps.is_empty();
+        let mut submission =
+            Submission { steps: submission.steps.iter().map(self_contained).collect(), ..submission };
+        let mut warnings = Vec::new();
+        if let Some(anonymous) = without_names(&submission, &names) {
+            if grade(lab, &anonymous, &options).failed() == report.failed() {
+                submission = anonymous;
+            } else {
+                warnings.push(text!(
+                    "the files contain the student's name, because the verdicts differ without it"
+                ));
+            }
+        }
+        if is_manifests {
+            return Ok(Example { files: manifest_files(lab, &submission), report, warnings });
+        }
+        let recorded = record(lab, &submission, seed);
+        role.check_points(&recorded.report).map_err(ExampleError::Refused)?;
+        if let Some(seed) = recorded.differs_on_seed {
+            warnings.push(text!(
+                "with the variants of seed {seed}, it gets a different score; replace the values of variants with their variables"
+            ));
+        }
+        let mut submission = recorded.submission;
+        let mut files = extract_sources(&mut submission, &lab.lab);
+        files.insert("submission.yaml".to_owned(), to_compact_yaml(&submission));
+        Ok(Example { files, report: recorded.report, warnings })
+    }
+}
+
+/// A loaded step has both the name of its file and the content.
+fn self_contained(step: &Step) -> Step {
+    let mut written = serde_json::to_value(step).expect("a step is plain data");
+    if let Some(Value::Object(fields)) = written.get_mut(step.verb().0)
+        && fields.contains_key("manifest")
+    {
+        fields.shift_remove("file");
+    }
+    serde_json::from_value(written).expect("a manifest needs no file")
+}
+
+/// In a lab with several tasks, each has a folder.
+fn manifest_files(lab: &LabFolder, submission: &Submission) -> BTreeMap<String, String> {
+    let mut files: BTreeMap<String, String> = BTreeMap::new();
+    for step in &submission.steps {
+        let Some(object) = step.apply.as_ref().and_then(|apply| apply.0.manifest.as_ref()) else { continue };
+        let path = match &step.task {
+            Some(task) if lab.lab.tasks.len() > 1 => format!("{task}/manifests.yaml"),
+            _ => "manifests.yaml".to_owned(),
+        };
+        let content = files.entry(path).or_default();
+        if !content.is_empty() {
+            content.push_str("---\n");
+        }
+        content.push_str(&to_compact_yaml(object));
+    }
+    files
+}

@@ -1,0 +1,268 @@
+//! Groups the submissions that fail a check by their finding.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use labkit_text::{Text, text};
+use serde::{Deserialize, Serialize};
+
+use super::commonest;
+use super::masks::{is_chosen_field, without_names, without_variants};
+use crate::finding::{Datum, Fact};
+use crate::report::{CheckReport, ClassReport, GradedSubmission, Outcome, Verdict};
+
+/// Maximum number of the facts without a wanted value in a summary.
+const DETAILS_MAX: usize = 2;
+
+/// The submissions that fail one check.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CheckGroups {
+    /// The check as `task/check`.
+    pub check: String,
+    pub title: Text,
+    pub failed: usize,
+    pub groups: Vec<FindingGroup>,
+}
+
+/// The submissions with the same finding, apart from their names and variants.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct FindingGroup {
+    pub students: Vec<String>,
+    /// The finding in one line.
+    pub summary: Text,
+    /// It is empty if the finding consists of sentences.
+    pub facts: Vec<GroupedFact>,
+    /// The cause for the first student. Those of the others may differ.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_cause: Option<Text>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct GroupedFact {
+    pub subject: Text,
+    pub label: Text,
+    /// If the students have used different names, the most frequent ones.
+    pub found: Text,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wanted: Option<Text>,
+}
+
+/// What makes two facts the same. A finding without facts has one key, with its sentences as `found`.
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct FactKey {
+    subject: String,
+    label: String,
+    found: String,
+    wanted: String,
+}
+
+/// One student's failure of a check.
+struct Failure<'a> {
+    student: &'a str,
+    check: &'a CheckReport,
+    variants: &'a BTreeMap<String, String>,
+}
+
+impl ClassReport {
+    /// Returns the checks that any submission fails, those with the most failures first.
+    pub fn findings(&self) -> Vec<CheckGroups> {
+        let replayed = || self.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded);
+        let mut failures: BTreeMap<String, Vec<Failure<'_>>> = BTreeMap::new();
+        for graded in replayed() {
+            for (task, check) in graded.checks().filter(|(_, check)| has_failed(check)) {
+                let failure = Failure { student: &graded.student, check, variants: variants_of(graded) };
+                failures.entry(format!("{task}/{}", check.id)).or_default().push(failure);
+            }
+        }
+        let mut checks = Vec::new();
+        for row in self.statistics() {
+            if let Some(failures) = failures.remove(&row.check) {
+                let failed = failures.len();
+                checks.push(CheckGroups {
+                    check: row.check,
+                    title: row.title,
+                    failed,
+                    groups: grouped(failures),
+                });
+            }
+        }
+        checks.sort_by_key(|check| Reverse(check.failed));
+        checks
+    }
+}
+
+/// A check in a task that the student has not reached was never evaluated, and says nothing about the lab.
+fn has_failed(check: &CheckReport) -> bool {
+    check.verdict == Verdict::Failed && (check.finding.is_some() || check.at_ms > 0)
+}
+
+fn variants_of(graded: &GradedSubmission) -> &BTreeMap<String, String> {
+    static NONE: BTreeMap<String, String> = BTreeMap::new();
+    graded.work.as_ref().map_or(&NONE, |work| &work.variants)
+}
+
+fn grouped(failures: Vec<Failure<'_>>) -> Vec<FindingGroup> {
+    let mut by_keys: BTreeMap<BTreeSet<FactKey>, Vec<Failure<'_>>> = BTreeMap::new();
+    for failure in failures {
+        by_keys.entry(failure.keys()).or_default().push(failure);
+    }
+    let mut groups: Vec<FindingGroup> = by_keys.values().map(|members| FindingGroup::of(members)).collect();
+    groups.sort_by_key(|group| Reverse(group.students.len()));
+    groups
+}
+
+impl<'a> Failure<'a> {
+    /// Returns each fact with its subject.
+    fn all_facts(&self) -> impl Iterator<Item = (&'a Text, &'a Fact)> + use<'a> {
+        let subjects = self.check.finding.iter().flat_map(|finding| &finding.subjects);
+        subjects.flat_map(|subject| subject.facts.iter().map(|fact| (&subject.name, fact)))
+    }
+
+    /// Returns the facts that fail the check. The others only help to understand these.
+    fn facts(&self) -> Vec<(&'a Text, &'a Fact)> {
+        let mut facts: Vec<(&Text, &Fact)> = self.all_facts().collect();
+        if facts.iter().any(|(_, fact)| fact.wanted.is_some()) {
+            facts.retain(|(_, fact)| fact.wanted.is_some());
+        }
+        facts
+    }
+
+    /// Says what has failed if there are no facts.
+    fn sentences(&self) -> Text {
+        let sentences = match &self.check.finding {
+            Some(finding) => Text::joined(finding.says.iter().chain(&finding.notes), " "),
+            None => Text::default(),
+        };
+        let sentences = if sentences.en.is_empty() { self.check.actual_text() } else { sentences };
+        sentences.map(|sentences| sentences.lines().next().unwrap_or_default().to_owned())
+    }
+
+    fn cause(&self) -> Option<Text> {
+        self.check.finding.as_ref()?.cause.clone()
+    }
+
+    fn masked(&self, text: &str) -> String {
+        without_names(&without_variants(text, self.variants))
+    }
+
+    fn keys(&self) -> BTreeSet<FactKey> {
+        let facts = self.facts();
+        if facts.is_empty() {
+            return BTreeSet::from([FactKey {
+                found: self.masked(&self.sentences().en),
+                ..FactKey::default()
+            }]);
+        }
+        facts.into_iter().map(|(subject, fact)| self.key(subject, fact)).collect()
+    }
+
+    fn key(&self, subject: &Text, fact: &Fact) -> FactKey {
+        let is_absent = fact.found == Datum::Nothing;
+        // The name of a missing object is the lab's.
+        let subject = if is_absent && fact.label.en.is_empty() {
+            without_variants(&subject.en, self.variants)
+        } else {
+            self.masked(&subject.en)
+        };
+        let is_chosen = is_chosen_field(&fact.label.en);
+        let found = if is_chosen && !is_absent { String::new() } else { self.masked(&fact.found.text().en) };
+        // A wanted value can be computed from the variants, or be the student's name for another object.
+        let wanted = match &fact.wanted {
+            Some(wanted) if self.variants.is_empty() && !is_chosen => self.masked(&wanted.text().en),
+            _ => String::new(),
+        };
+        FactKey { subject, label: self.masked(&fact.label.en), found, wanted }
+    }
+}
+
+impl FindingGroup {
+    /// `members` have the same keys.
+    fn of(members: &[Failure<'_>]) -> FindingGroup {
+        let first = &members[0];
+        let mut seen = BTreeSet::new();
+        let keys = first.facts().into_iter().map(|(subject, fact)| first.key(subject, fact));
+        let facts: Vec<GroupedFact> =
+            keys.filter(|key| seen.insert(key.clone())).map(|key| GroupedFact::of(&key, members)).collect();
+        let summary = if facts.is_empty() {
+            shared(members.iter().map(Failure::sentences), first)
+        } else {
+            let mut lines = Vec::new();
+            for (index, fact) in facts.iter().enumerate() {
+                let is_new_subject = index == 0 || facts[index - 1].subject != fact.subject;
+                if is_new_subject && !fact.subject.en.is_empty() {
+                    lines.push(Text::joined([&fact.subject, &fact.line()], ": "));
+                } else {
+                    lines.push(fact.line());
+                }
+            }
+            lines.extend(details(members));
+            Text::joined(&lines, "; ")
+        };
+        FindingGroup {
+            students: members.iter().map(|member| member.student.to_owned()).collect(),
+            summary: summary.map(|summary| summary.replace('\n', " ")),
+            facts,
+            first_cause: first.cause(),
+        }
+    }
+}
+
+impl GroupedFact {
+    fn of(key: &FactKey, members: &[Failure<'_>]) -> GroupedFact {
+        let facts: Vec<(&Text, &Fact)> = members
+            .iter()
+            .filter_map(|member| {
+                member.facts().into_iter().find(|(subject, fact)| member.key(subject, fact) == *key)
+            })
+            .collect();
+        let wanted: Vec<Text> =
+            facts.iter().filter_map(|(_, fact)| fact.wanted.as_ref()).map(Datum::text).collect();
+        GroupedFact {
+            subject: shared(facts.iter().map(|(subject, _)| (*subject).clone()), &members[0]),
+            label: shared(facts.iter().map(|(_, fact)| fact.label.clone()), &members[0]),
+            found: commonest(facts.iter().map(|(_, fact)| fact.found.text())),
+            wanted: (!wanted.is_empty()).then(|| commonest(wanted)),
+        }
+    }
+
+    /// Such as `.spec.resources.requests.storage found "2Gi", wanted "1Gi"`.
+    fn line(&self) -> Text {
+        let found = &self.found;
+        let values = match &self.wanted {
+            Some(wanted) => text!("found {found}, wanted {wanted}"),
+            None => text!("found {found}"),
+        };
+        let parts = [&self.label, &values];
+        Text::joined(parts.into_iter().filter(|part| !part.en.is_empty()), " ")
+    }
+}
+
+/// Lists the facts that only help to understand a failure, such as `similar (9): pvc/claim | pvc/pvc`.
+fn details(members: &[Failure<'_>]) -> Vec<Text> {
+    let mut by_label: BTreeMap<&str, BTreeMap<&str, &Fact>> = BTreeMap::new();
+    for member in members.iter().filter(|member| member.facts().iter().any(|(_, fact)| fact.wanted.is_some()))
+    {
+        for (_, fact) in
+            member.all_facts().filter(|(_, fact)| fact.wanted.is_none() && !fact.label.en.is_empty())
+        {
+            by_label.entry(&fact.label.en).or_default().entry(member.student).or_insert(fact);
+        }
+    }
+    let mut details: Vec<Vec<&Fact>> =
+        by_label.into_values().map(|facts| facts.into_values().collect()).collect();
+    details.sort_by_key(|facts| Reverse(facts.len()));
+    let line = |facts: &Vec<&Fact>| {
+        let found = commonest(facts.iter().map(|fact| fact.found.text()));
+        let label = facts[0].label.map(|label| format!("{label} ({})", facts.len()));
+        Text::joined([&label, &found], ": ")
+    };
+    details.iter().take(DETAILS_MAX).map(line).collect()
+}
+
+/// Returns the text that all members have, or else that of the first one, without its names and variants.
+fn shared(mut texts: impl Iterator<Item = Text>, first_member: &Failure<'_>) -> Text {
+    let first = texts.next().unwrap_or_default();
+    if texts.all(|text| text.en == first.en) { first } else { first.map(|text| first_member.masked(text)) }
+}
