@@ -29,7 +29,7 @@ use crate::image::ClusterImage;
 use crate::layout::node_configs;
 use crate::pod_network::PodNetwork;
 use crate::pod_stores::PodStores;
-use crate::spec::{ClusterSpec, SpecProblem};
+use crate::spec::{ClusterSpec, Preset, SpecProblem};
 use crate::target::Target;
 use crate::{add_on, cloud, dns, gateway, ingress, metrics_server, node_plugins, policy_agent, process};
 
@@ -113,6 +113,9 @@ impl Cluster {
                 cluster
                     .install("the volume driver", async |client| add_on::create(client, vec![driver]).await)
                     .await?;
+            }
+            if spec.preset == Some(Preset::Local) {
+                cluster.install_storage_class().await?;
             }
             if spec.ingress_controller.is_some() {
                 cluster

@@ -20,7 +20,8 @@ const SMALL_NODES_MAX: u16 = 100;
 #[serde(deny_unknown_fields, rename_all = "camelCase", default)]
 pub struct ClusterSpec {
     /// The usual components, in addition to those that are listed. `basic` is etcd, the API server, the controller
-    /// manager, the scheduler and two nodes. `standard` also has `network`.
+    /// manager, the scheduler and two nodes. `standard` also has `network`. `local` is like kind or minikube: it adds
+    /// RBAC, a default storage class and an ingress controller, and runs a stand-in for any unknown image.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preset: Option<Preset>,
     /// The text of a kubeadm file with a `ClusterConfiguration`. It adds `etcd`, `apiServer`, `controllerManager`,
@@ -311,6 +312,7 @@ impl Default for NodesSpec {
 pub enum Preset {
     Basic,
     Standard,
+    Local,
 }
 
 impl ClusterSpec {
@@ -322,8 +324,16 @@ impl ClusterSpec {
         self.controller_manager.get_or_insert_default();
         self.scheduler.get_or_insert_default();
         self.nodes.get_or_insert_with(|| NodesSpec { count: 2, ..NodesSpec::default() });
-        if preset == Preset::Standard {
+        if preset != Preset::Basic {
             self.network.get_or_insert_default();
+        }
+        if preset == Preset::Local {
+            self.ingress_controller.get_or_insert_default();
+            self.unknown_images.get_or_insert(labkit_images::UnknownImages::StandIn);
+            let api_server = &mut self.api_server.get_or_insert_default().flags;
+            api_server.entry("authorization-mode".to_owned()).or_insert_with(|| "Node,RBAC".to_owned());
+            let controllers = &mut self.controller_manager.get_or_insert_default().flags;
+            controllers.entry("enable-hostpath-provisioner".to_owned()).or_insert_with(|| "true".to_owned());
         }
     }
 
