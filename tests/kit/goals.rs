@@ -13,7 +13,12 @@ const WEB: &str = "create deployment web --image=nginx:1.27 --replicas=2";
 const GOAL_FILE: &str = "{apiVersion: v1, kind: ConfigMap, metadata: {name: menu}, data: {tea: '4'}}";
 
 /// `fields` are further lines of the lab, and `task` further fields of its task. Each check is worth a point.
-fn load(fields: &str, task: &str, checks: &[&str], commands: &[&str]) -> Result<LabFolder, String> {
+pub(crate) fn load(
+    fields: &str,
+    task: &str,
+    checks: &[&str],
+    commands: &[&str],
+) -> Result<LabFolder, String> {
     let checks: String = (0..)
         .zip(checks)
         .map(|(index, check)| format!("\n  {{id: c{index}, points: 1, {check}}},"))
@@ -46,7 +51,7 @@ pub(crate) fn report(fields: &str, task: &str, checks: &[&str], commands: &[&str
 
 /// Each check comes with a part of its failure, which is empty if it has to pass.
 #[track_caller]
-fn check(fields: &str, commands: &[&str], cases: &[(&str, &str)]) {
+pub(crate) fn check(fields: &str, commands: &[&str], cases: &[(&str, &str)]) {
     let checks = Vec::from_iter(cases.iter().map(|(check, _)| format!("title: T, {check}")));
     let report = report(fields, "", &Vec::from_iter(checks.iter().map(String::as_str)), commands);
     let wrong = cases.iter().zip(report.checks()).filter_map(|((check, failure), (_, found))| {

@@ -1,10 +1,12 @@
 //! A check of a lab, with the list of all verbs. Each verb has its own file and one line in the list.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use bytes::Bytes;
 use labkit_notation::duration::LabDuration;
 use labkit_notation::objects::{ObjectRef, collect_events};
+use labkit_notation::template::contains_template;
 use labkit_run::state::Run;
 use labkit_run::{Hide, Secrets, verbs};
 use labkit_text::Text;
@@ -12,6 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::check_verb::{CheckVerb, Input};
+use crate::some::UsedAliases;
 use crate::verbs::during::During;
 use crate::verbs::{
     answer, available, can, cel, changed, condition, count, etcd, event, exec, load, logs, outcomes, reach,
@@ -37,6 +40,10 @@ verbs! {
         /// A short description of the goal. The default is the check itself, such as `runs: deployment/web`.
         #[serde(default, skip_serializing_if = "is_blank")]
         pub title: Text,
+        /// Aliases for objects whose names the student chooses: `{claim: pvc -A}`. This check and the later ones of its task
+        /// can use ${claim} as an object, and ${claim.name} and ${claim.namespace} in any text.
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        pub some: BTreeMap<String, ObjectRef>,
         /// The object for `runs`, `pods`, `has` and `when`, in this check and its parts, if they name none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub of: Option<ObjectRef>,
@@ -116,6 +123,8 @@ verbs! {
         pub settles: bool,
         #[serde(skip)]
         pub has_generated_title: bool,
+        #[serde(skip)]
+        pub aliases: Option<UsedAliases>,
     }
     verbs {
         /// A workload has finished its rollout, and all its pods are ready.
@@ -222,14 +231,19 @@ impl Check {
         self.timing() == Timing::Sometime || (self.verb().1.deed().is_some() && !self.is_rule())
     }
 
-    /// The objects that the check reads in the student's cluster.
+    /// The objects that the check reads in the student's cluster. For an alias, the name is a template.
     pub fn objects(&self) -> Vec<&ObjectRef> {
         self.verb().1.objects()
     }
 
     /// Everything that the check selects in the student's cluster.
     pub fn selectors(&self) -> Vec<ObjectRef> {
-        self.verb().1.selectors()
+        let mut selectors = self.verb().1.selectors();
+        if self.aliases.is_some() {
+            selectors.retain(|objects| !contains_template(&serde_json::json!(objects)));
+        }
+        selectors.extend(self.some.values().cloned());
+        selectors
     }
 
     /// The points that the instructor can award for a written answer.
@@ -253,7 +267,10 @@ impl Check {
 
     /// See [`CheckVerb::deciding_state`].
     pub(crate) fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
-        if self.during.is_some() { None } else { self.verb().1.deciding_state(run) }
+        if self.during.is_some() || self.aliases.is_some() {
+            return None;
+        }
+        self.verb().1.deciding_state(run)
     }
 
     /// Whether the check looks at the messages of its task.

@@ -61,7 +61,7 @@ impl Check {
         }
         let parts = self.all.iter().flat_map(|all| &all.0).filter(|part| !part.has_trial());
         let all = Some(All(parts.cloned().collect()));
-        Cow::Owned(Check { all, eventually: self.eventually, ..self.hiding() })
+        Cow::Owned(Check { all, eventually: self.eventually, aliases: self.aliases.clone(), ..self.hiding() })
     }
 
     /// Passes `of` on to the verb, the parts and the steps that name no object.
@@ -138,6 +138,7 @@ impl Check {
         let outer = Check {
             id: self.id.clone(),
             title: self.title.clone(),
+            some: std::mem::take(&mut self.some),
             points: std::mem::take(&mut self.points),
             after: std::mem::take(&mut self.after),
             waived_for: std::mem::take(&mut self.waived_for),

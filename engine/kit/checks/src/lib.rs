@@ -3,6 +3,7 @@
 //! - [`CheckVerb`]: the trait of the verbs. `message_pattern`: the messages that one looks for.
 //! - `check`: [`Check`], with the list of all verbs. `verbs` has a file for each, with its fields and its behaviour.
 //! - `combined`, `trial`: the verbs that contain other checks. `completion`, `when` and `may_change` expand short forms.
+//! - `some`: aliases for the objects whose names a student chooses.
 //! - `titles`: a title for a check without one. `says`, `explanation`: the author's sentence and the cause of a failure.
 //! - `nearest_work`: the student's own work that a failed check shows.
 //! - `task`: [`Task`] and its hints.
@@ -23,6 +24,7 @@ mod message_pattern;
 mod nearest_work;
 mod program_trial;
 mod says;
+mod some;
 mod task;
 mod tested_program;
 mod timing;
@@ -42,6 +44,7 @@ pub use completion::Settling;
 pub use may_change::MAY_CHANGE;
 pub use message_pattern::MessagePattern;
 pub use program_trial::start_with_seed;
+pub use some::{CHOICE_EVIDENCE, Choice, alias_in, object_of_alias};
 pub use task::{Hint, Task, YOUR_TURN};
 pub use tested_program::{Tested, baseline};
 pub use timing::{Judgement, LIVE_READ_INTERVAL, Watches, begin_checks};

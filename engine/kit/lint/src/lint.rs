@@ -273,10 +273,11 @@ fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) -
 }
 
 /// A solution that meets a gap may not work on a real cluster. That is only a warning for a lab in the first format, and
-/// for an image or a repository, which the author knows better than labkit.
+/// for an image or a repository, which the author knows better than labkit, and for a stand-in that the lab allows.
 fn report_gaps(lab: &LabFolder, gaps: Vec<GapReport>, result: &mut LintResult) {
-    for GapReport { text: gap, is_offline, .. } in gaps {
-        let is_problem = lab.lab.api_version == ApiVersion::V1 && !is_offline;
+    for GapReport { text: gap, is_offline, is_stand_in, .. } in gaps {
+        let is_declared = is_stand_in && lab.lab.allows_stand_ins();
+        let is_problem = lab.lab.api_version == ApiVersion::V1 && !is_offline && !is_declared;
         let findings = if is_problem { &mut result.problems } else { &mut result.warnings };
         findings.push(text!("solution: labkit differs from a real system here: {gap}"));
     }

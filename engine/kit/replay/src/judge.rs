@@ -57,7 +57,7 @@ fn undecided<'a>(task: &'a Task, present: &'a [Judgement]) -> Vec<(&'a Check, &'
 }
 
 /// Returns the final verdicts of the current task of `run`, or `None` if labkit has failed to look ahead.
-pub async fn look_ahead(run: &Run, ending: Ending) -> Option<Vec<Judgement>> {
+pub async fn look_ahead(run: &Arc<Run>, ending: Ending) -> Option<Vec<Judgement>> {
     let task = &ending.script.lab.tasks[ending.earlier.len()];
     if !is_unfinished(run, task, &ending.present) && is_confirmed_by_copy(run, task, &ending.present).await {
         return Some(ending.present);
@@ -70,8 +70,13 @@ pub async fn look_ahead(run: &Run, ending: Ending) -> Option<Vec<Judgement>> {
         .await?
 }
 
-async fn is_confirmed_by_copy(run: &Run, task: &Task, present: &[Judgement]) -> bool {
-    let checks: Vec<Check> = undecided(task, present).into_iter().map(|(check, _)| check.clone()).collect();
+async fn is_confirmed_by_copy(run: &Arc<Run>, task: &Task, present: &[Judgement]) -> bool {
+    let mut checks = Vec::new();
+    for (check, _) in undecided(task, present) {
+        // A copy cannot tell the student's objects from those of the lab.
+        let Some(check) = check.with_objects_of(run).await else { return false };
+        checks.push(check);
+    }
     // A copy has neither the faults nor the history of its original.
     if run.has_active_fault() || !checks.iter().all(|check| check.verb().1.is_state()) {
         return false;

@@ -34,6 +34,11 @@ macro_rules! verbs {
                 self.verb().0
             }
 
+            /// Takes the verb of `other`, and keeps the common fields.
+            pub fn set_verb(&mut self, other: $Name) {
+                $( self.$field = other.$field; )*
+            }
+
             /// Returns the verb that is set, with its name.
             pub fn verb(&self) -> (&'static str, &dyn $Verb) {
                 $( if let Some(verb) = &self.$field { return ($name, verb); } )*

@@ -36,6 +36,11 @@ impl Lab {
         self
     }
 
+    /// Whether the author has declared that unknown images run as stand-ins.
+    pub fn allows_stand_ins(&self) -> bool {
+        self.cluster.unknown_images == Some(UnknownImages::StandIn)
+    }
+
     /// Whether the student has to find the cause of a failure in this task.
     pub fn is_puzzle(&self, task: &Task) -> bool {
         let is_drill = crate::drills::number_of(&self.metadata.name).is_some();
@@ -92,6 +97,7 @@ impl Lab {
                     }
                 }
             }
+            task.link_aliases();
             if let Some(rule) =
                 task.rule_of_changes(Secrets::of(&written["mayChange"], &hidden_in(&Value::Null)))
             {

@@ -3,13 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_checks::Task;
+use labkit_cluster::spec::Preset;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::manifests::{
     FoundObject, ManifestFile, Manifests, NeededFiles, has_manifest_ending, namespace_of, precedence,
 };
+use labkit_notation::objects::ObjectRef;
 use labkit_steps::{Apply, Manifest, Step};
 use labkit_text::{Text, text};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::lab::Lab;
 use crate::source::{Files, files_below, join};
@@ -74,6 +76,9 @@ impl Homework {
             homework.submission.steps.extend(steps);
         }
         create_undefined_namespaces(&mut homework.submission.steps);
+        if lab.cluster.preset == Some(Preset::Local) {
+            pause_after_volumes(&mut homework.submission.steps);
+        }
         let has_any = !homework.submission.steps.is_empty() || !homework.problems.is_empty();
         let looks_like_one = files.iter().any(mentions_api_version) && !homework.notes.is_empty();
         (has_any || looks_like_one).then_some(homework)
@@ -120,6 +125,18 @@ fn create_undefined_namespaces(steps: &mut [Step]) {
             defined.extend(object["metadata"]["name"].as_str().map(str::to_owned));
         }
         manifest.create_namespace = !defined.contains(&namespace_of(object));
+    }
+}
+
+/// A claim that arrives before its volume is Available gets a new one from the default class. Between two commands, there
+/// is enough time for that.
+fn pause_after_volumes(steps: &mut Vec<Step>) {
+    let is_volume = |step: &Step| {
+        step.found_object().is_some_and(|(object, _)| ObjectRef::of(object).kind == "PersistentVolume")
+    };
+    if let Some(last) = steps.iter().rposition(is_volume) {
+        let pause = serde_json::from_value(json!({"wait": "1s", "task": steps[last].task}));
+        steps.insert(last + 1, pause.expect("the step is valid"));
     }
 }
 

@@ -1,5 +1,6 @@
 //! Loads a course and its labs. The problems of all files are reported together.
 
+mod aliases;
 mod built_in;
 mod course_file;
 mod defaults;
@@ -551,6 +552,7 @@ fn version_of(mut played: Value) -> String {
 /// Fills variant values and the first inputs into a lab or a task.
 fn with_variants(document: &Value, values: &BTreeMap<String, Value>) -> Value {
     let mut value = document.clone();
+    aliases::write_out(&mut value);
     if let Some(tasks) = value.get_mut("tasks").filter(|_| document["inputs"].is_object()) {
         let inputs = variants::draw_inputs(&variants::parse_field(document, "inputs"), 0);
         template::substitute(tasks, &variants::template_values(&inputs), Pass::First);

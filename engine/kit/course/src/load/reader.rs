@@ -11,7 +11,7 @@ use labkit_notation::template::{self, Pass};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::scalars;
+use super::{aliases, scalars};
 use crate::schema;
 use crate::source::Files;
 use crate::variants::template_values;
@@ -107,6 +107,7 @@ pub(super) fn deserialize<T: DeserializeOwned>(
     variants: &BTreeMap<String, Value>,
 ) -> Result<T, Vec<Diagnostic>> {
     let mut drawn = value.clone();
+    aliases::fill_in_samples(&mut drawn);
     template::substitute(&mut drawn, &template_values(variants), Pass::First);
     let problems = schema.map_or_else(Vec::new, |kind| match kind {
         FileKind::Cause => CAUSE.check(document, &drawn),

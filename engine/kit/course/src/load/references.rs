@@ -14,6 +14,7 @@ use labkit_steps::{RequestTarget, Step};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
+use super::aliases;
 use super::names::known_names;
 use super::reader::LoadedFile;
 use super::task_references::validate_task;
@@ -199,6 +200,7 @@ fn validate_lab(validator: &mut Validator<'_>, lab: &Lab, value: &Value, folder:
     for (index, task) in lab.tasks.iter().enumerate() {
         validate_steps(validator, &format!("/tasks/{index}/setup"), &task.setup, lab, false);
         validate_task(validator, &format!("/tasks/{index}"), task, lab);
+        aliases::validate(validator, &format!("/tasks/{index}"), task, &value["tasks"][index], lab);
     }
 }
 
@@ -301,7 +303,8 @@ fn validate_templates(validator: &mut Validator<'_>, value: &Value, lab: &Lab) {
                 | [_, "tasks", _, "checks", _, "all" | "any", _, "when", ..]
         );
         let is_variant = validator.names.variants.iter().any(|name| is_template_of(&expression, name));
-        if is_variant || (expression == "n" && in_setup) {
+        let is_alias = aliases::is_template_of_alias(lab, &pointer, &expression);
+        if is_variant || is_alias || (expression == "n" && in_setup) {
             continue;
         }
         let problem = if in_setup {

@@ -57,6 +57,9 @@ pub struct GapReport {
     /// Whether the only difference is that labkit has not asked a server on the internet.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_offline: bool,
+    /// Whether a stand-in has replaced a program.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_stand_in: bool,
 }
 
 /// A gap in the timeline: messages that the report does not include.

@@ -4,7 +4,7 @@ use labkit_notation::template::plain_text;
 use serde_json::Value;
 
 use super::fields::{has_place, has_variants};
-use super::{Comparison, matches_at};
+use super::{Comparison, compare, matches_at};
 
 /// The fields that identify an item: the merge keys of Kubernetes' lists, and the owner in managedFields.
 const KEYS: [&str; 11] = [
@@ -35,9 +35,10 @@ impl Comparison {
             return self.differs(path, &expected.into(), Some(&actual.into()));
         }
         for (index, item) in expected.iter().enumerate() {
-            let mut free = (0..actual.len()).filter(|place| partners[*place].is_none());
-            let partner = partners.iter().position(|partner| *partner == Some(index));
-            match partner.or_else(|| free.find(|place| is_meant(path, item, &actual[*place]))) {
+            let free = (0..actual.len()).filter(|place| partners[*place].is_none());
+            let meant = free.filter(|place| is_meant(path, item, &actual[*place]));
+            let closest = || meant.min_by_key(|place| compare(item, &actual[*place]).0.len());
+            match partners.iter().position(|partner| *partner == Some(index)).or_else(closest) {
                 Some(place) => self.value(&path_of(path, &actual[place], place), item, Some(&actual[place])),
                 None => self.differs(&path_of(path, item, index), item, Some(&actual.into())),
             }

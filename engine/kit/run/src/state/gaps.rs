@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use labkit_cluster::{Cluster, Gaps, ObjectGap};
+use labkit_cluster::{Cluster, Gap, Gaps, ObjectGap};
 use labkit_reports::report::GapReport;
+use labkit_text::Text;
 use parking_lot::Mutex;
 
 /// The most gaps of objects that a run keeps.
@@ -35,21 +36,22 @@ impl MetGaps {
         let of_objects = self.of_objects.lock();
         let mut reports = Vec::new();
         for found in of_objects.iter() {
-            reports.push(GapReport {
-                text: found.text(),
-                hides_failure: found.gap.hides_failure(),
-                is_offline: found.gap.is_offline(),
-            });
+            reports.push(report_of(&found.gap, found.text()));
         }
         for gap in self.of_work.met() {
             if of_objects.iter().all(|found| found.gap != gap) {
-                reports.push(GapReport {
-                    text: gap.text(),
-                    hides_failure: gap.hides_failure(),
-                    is_offline: gap.is_offline(),
-                });
+                reports.push(report_of(&gap, gap.text()));
             }
         }
         reports
+    }
+}
+
+fn report_of(gap: &Gap, text: Text) -> GapReport {
+    GapReport {
+        text,
+        hides_failure: gap.hides_failure(),
+        is_offline: gap.is_offline(),
+        is_stand_in: matches!(gap, Gap::StandIn(_)),
     }
 }

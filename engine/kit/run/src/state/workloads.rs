@@ -4,15 +4,18 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::json::{Json, is_terminating};
 use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_api::{ObjectKey, Scope};
+
 use labkit_cluster::etcd::KeyValue;
 use labkit_cluster::image::is_ready;
 use labkit_cluster::node::Machine;
 use labkit_notation::objects::{ObjectRef, built_in_kind};
 use labkit_notation::template::plain_text;
 use labkit_text::Text;
+use serde::Deserialize;
 use serde_json::Value;
 
 use super::Run;
@@ -78,16 +81,7 @@ impl Run {
 
     /// Returns the objects of a kind in all namespaces that the lab has not created. Only their keys are read.
     pub fn created_by_student(&self, kind: &str) -> Vec<ObjectRef> {
-        let folder = match built_in_kind(kind) {
-            Some(built_in) => Some(format!("/registry/{}/", built_in.prefix)),
-            None => self
-                .cluster
-                .custom_kinds()
-                .into_iter()
-                .find(|custom| custom.name == kind)
-                .map(|custom| custom.folder),
-        };
-        let Some(folder) = folder else { return Vec::new() };
+        let Some(folder) = self.folder_of(kind) else { return Vec::new() };
         let object = |stored: KeyValue| {
             let key = String::from_utf8_lossy(&stored.key[folder.len()..]).into_owned();
             let (namespace, name) = match key.split_once('/') {
@@ -100,11 +94,49 @@ impl Run {
         stored.filter(|stored| !self.store.is_given(stored)).map(object).collect()
     }
 
+    /// Returns the selected objects that the student has created, as opposed to the lab or a controller.
+    pub fn own_objects(&self, of: &ObjectRef) -> Result<Vec<ObjectRef>, Text> {
+        let Some(folder) = self.folder_of(&of.kind) else { return Ok(Vec::new()) };
+        let namespace = of.namespace.as_deref().unwrap_or("default");
+        let mut found = Vec::new();
+        for stored in current(&self.cluster, &folder)?.iter().filter(|stored| !self.store.is_given(stored)) {
+            let object = self.store.decode(stored);
+            let Ok(metadata) = ObjectMeta::deserialize(&object["metadata"]) else { continue };
+            let is_in_place =
+                of.all_namespaces || metadata.namespace.as_deref().is_none_or(|name| name == namespace);
+            if is_in_place && selects(of, &object) && !is_made_by_controller(&of.kind, &metadata) {
+                found.push(ObjectRef::of(&object));
+            }
+        }
+        Ok(found)
+    }
+
+    /// The beginning of the keys of a kind.
+    fn folder_of(&self, kind: &str) -> Option<String> {
+        if let Some(built_in) = built_in_kind(kind) {
+            return Some(format!("/registry/{}/", built_in.prefix));
+        }
+        let custom = self.cluster.custom_kinds().into_iter().find(|custom| custom.name == kind)?;
+        Some(custom.folder)
+    }
+
     /// Returns the objects of a kind in the namespace of a name.
     fn stored(&self, kind: &str, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> {
         let Some(prefix) = prefix(kind, of) else { return Ok(Vec::new()) };
         Ok(current(&self.cluster, &prefix)?.iter().map(|stored| self.store.decode(stored)).collect())
     }
+}
+
+/// The service account `default` has no fields, and therefore no manager.
+fn is_made_by_controller(kind: &str, metadata: &ObjectMeta) -> bool {
+    let has_controller =
+        metadata.owner_references.iter().flatten().any(|owner| owner.controller == Some(true));
+    let managers: Vec<&str> =
+        metadata.managed_fields.iter().flatten().filter_map(|entry| entry.manager.as_deref()).collect();
+    if managers.is_empty() {
+        return has_controller || (kind == "ServiceAccount" && metadata.name.as_deref() == Some("default"));
+    }
+    has_controller || managers.iter().all(|manager| *manager == "kube-controller-manager")
 }
 
 pub fn key_of(object: &Value) -> ObjectKey {

@@ -1,0 +1,209 @@
+//! Decides which of the student's objects each alias stands for: those with which the checks of the task find the least
+//! to object to. Two aliases never stand for the same object.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use labkit_notation::objects::ObjectRef;
+use labkit_notation::template;
+use labkit_run::findings::{Fact, Finding, about_selection, listed, missing};
+use labkit_run::rest::stored_objects;
+use labkit_run::state::Run;
+use labkit_text::{Text, text};
+use serde_json::json;
+
+use super::{Choice, alias_in};
+use crate::check::Check;
+
+/// The aliases of a task.
+#[derive(Debug, PartialEq)]
+pub(super) struct Aliases {
+    /// Each alias with the objects that it selects from, in the order of the lab file.
+    definitions: Vec<(String, ObjectRef)>,
+    clues: Vec<Clue>,
+}
+
+/// A check, or a part of one, that tells candidates apart. A trial would be too expensive for that.
+#[derive(Debug, PartialEq)]
+struct Clue {
+    aliases: BTreeSet<String>,
+    check: Check,
+}
+
+/// How badly a choice fits. Earlier fields weigh more.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Misfit {
+    failed_clues: usize,
+    aliases_without_object: usize,
+    facts: usize,
+}
+
+/// The objects of each alias, in the order of their keys.
+type Candidates = BTreeMap<String, Vec<ObjectRef>>;
+
+/// The last choice, and the stored objects that it was made for.
+type LastChoice = Option<(Vec<Bytes>, Choice)>;
+
+impl Aliases {
+    pub fn new(definitions: Vec<(String, ObjectRef)>, checks: &[Check]) -> Aliases {
+        let mut aliases = Aliases { definitions, clues: Vec::new() };
+        for check in checks {
+            let conditions = check.all.as_ref().map_or(std::slice::from_ref(check), |all| &all.0);
+            for condition in conditions.iter().filter(|condition| !condition.has_trial()) {
+                aliases.clues.push(Clue { aliases: aliases.used_by(condition), check: condition.clone() });
+            }
+        }
+        aliases
+    }
+
+    /// The aliases that a check defines or refers to.
+    pub fn used_by(&self, check: &Check) -> BTreeSet<String> {
+        let mut templates = Vec::new();
+        template::expressions(&json!(check), "", &mut templates);
+        let is_used = |alias: &&String| {
+            check.some.contains_key(*alias)
+                || templates.iter().any(|(_, expression)| alias_in(expression) == **alias)
+        };
+        self.definitions.iter().map(|(alias, _)| alias).filter(is_used).cloned().collect()
+    }
+
+    pub async fn choose(&self, run: &Arc<Run>) -> Result<Choice, Text> {
+        let mut candidates = Candidates::new();
+        for (alias, objects) in &self.definitions {
+            candidates.insert(alias.clone(), run.own_objects(objects)?);
+        }
+        let first = self.first_come(&candidates);
+        let is_settled =
+            |alias: &String, objects: &[ObjectRef]| objects.len() <= usize::from(first.contains_key(alias));
+        if candidates.iter().all(|(alias, objects)| is_settled(alias, objects)) {
+            return Ok(first);
+        }
+        let state = stored_objects(run);
+        let folds = run.trace_folds();
+        let last = folds.update(&self.definitions, |last: &mut LastChoice, _| last.clone());
+        if let Some((last_state, choice)) = last
+            && last_state == state
+        {
+            return Ok(choice);
+        }
+        let search = Search { aliases: self, run, candidates, misfits: BTreeMap::new() };
+        let choice = search.improve(first).await;
+        folds.update(&self.definitions, |last: &mut LastChoice, _| *last = Some((state, choice.clone())));
+        Ok(choice)
+    }
+
+    /// Gives each alias the first of its objects that is still free.
+    fn first_come(&self, candidates: &Candidates) -> Choice {
+        let mut choice = Choice::new();
+        for (alias, _) in &self.definitions {
+            let is_free = |object: &&ObjectRef| !choice.values().any(|taken| taken == *object);
+            if let Some(object) = candidates[alias].iter().find(is_free) {
+                choice.insert(alias.clone(), object.clone());
+            }
+        }
+        choice
+    }
+
+    /// Says why an alias has no object.
+    pub fn shortage(&self, run: &Run, alias: &str) -> Finding {
+        let definition = self.definitions.iter().find(|(name, _)| name == alias);
+        let (_, objects) = definition.expect("a check uses only the aliases of its task");
+        let taken = run.own_objects(objects).unwrap_or_default();
+        if taken.is_empty() {
+            let anywhere = ObjectRef { all_namespaces: true, name: None, ..objects.clone() };
+            let others = run.own_objects(&anywhere).unwrap_or_default();
+            let mut finding = missing(run, objects);
+            if !others.is_empty() {
+                let names = listed(others.iter().map(ObjectRef::to_string));
+                finding =
+                    finding.and(about_selection(objects, vec![Fact::new(text!("your objects"), names)]));
+            }
+            return finding;
+        }
+        let names = listed(taken.iter().filter_map(|object| object.name.as_deref()));
+        about_selection(objects, vec![Fact::new(text!("your objects"), names).wanting(text!("one more"))])
+    }
+}
+
+/// Improves a choice by one exchange at a time. Trying all choices would take exponential time.
+struct Search<'a> {
+    aliases: &'a Aliases,
+    run: &'a Arc<Run>,
+    candidates: Candidates,
+    /// The results so far, by the index of the clue and the objects that it refers to.
+    misfits: BTreeMap<(usize, Choice), Misfit>,
+}
+
+impl Search<'_> {
+    async fn improve(mut self, mut choice: Choice) -> Choice {
+        let mut exchanges = Vec::new();
+        for (alias, objects) in &self.candidates {
+            exchanges.extend(objects.iter().map(|object| (alias.clone(), object.clone())));
+        }
+        let mut misfit = self.misfit(&choice).await;
+        loop {
+            let misfit_before = misfit;
+            for (alias, object) in &exchanges {
+                let other = self.exchanged(&choice, alias, object);
+                let other_misfit = self.misfit(&other).await;
+                if other_misfit < misfit {
+                    choice = other;
+                    misfit = other_misfit;
+                }
+            }
+            if misfit == misfit_before {
+                return choice;
+            }
+        }
+    }
+
+    /// Gives an object to an alias. If another alias has had it, that one gets the first one's object if it can.
+    fn exchanged(&self, choice: &Choice, alias: &str, object: &ObjectRef) -> Choice {
+        let mut other = choice.clone();
+        let released = other.remove(alias);
+        let holder = other.iter().find(|(_, taken)| *taken == object).map(|(holder, _)| holder.clone());
+        if let Some(holder) = holder {
+            match released.filter(|released| self.candidates[&holder].contains(released)) {
+                Some(released) => other.insert(holder, released),
+                None => other.remove(&holder),
+            };
+        }
+        other.insert(alias.to_owned(), object.clone());
+        other
+    }
+
+    async fn misfit(&mut self, choice: &Choice) -> Misfit {
+        let aliases_without_object = self.candidates.len() - choice.len();
+        let mut sum = Misfit { aliases_without_object, ..Misfit::default() };
+        for (index, clue) in self.aliases.clues.iter().enumerate() {
+            let mut objects = choice.clone();
+            objects.retain(|alias, _| clue.aliases.contains(alias));
+            let key = (index, objects);
+            if !self.misfits.contains_key(&key) {
+                let misfit = clue.misfit(self.run, &key.1).await;
+                self.misfits.insert(key.clone(), misfit);
+            }
+            sum.failed_clues += self.misfits[&key].failed_clues;
+            sum.facts += self.misfits[&key].facts;
+        }
+        sum
+    }
+}
+
+impl Clue {
+    async fn misfit(&self, run: &Arc<Run>, objects: &Choice) -> Misfit {
+        if self.aliases.is_empty() {
+            return Misfit::default();
+        }
+        if objects.len() < self.aliases.len() {
+            return Misfit { failed_clues: 1, ..Misfit::default() };
+        }
+        let result = self.check.with_objects(objects).verb().1.evaluate(run).await;
+        if result.holds() {
+            return Misfit::default();
+        }
+        let facts = result.finding.subjects.iter().map(|subject| subject.facts.len()).sum();
+        Misfit { failed_clues: 1, facts, ..Misfit::default() }
+    }
+}

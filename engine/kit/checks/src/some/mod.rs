@@ -1,0 +1,134 @@
+//! `some`: aliases for objects whose names the student chooses. The checks of a task refer to them with templates, which
+//! are filled in each time that a check is evaluated.
+//!
+//! - `choice`: decides which object an alias stands for.
+
+mod choice;
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use labkit_api::Scope;
+use labkit_notation::objects::{ObjectRef, built_in_kind};
+use labkit_notation::template::{self, Pass};
+use labkit_run::CheckResult;
+use labkit_run::state::Run;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+use crate::check::Check;
+use crate::task::Task;
+use choice::Aliases;
+
+/// The object that each alias stands for. An alias without an object has no entry.
+pub type Choice = BTreeMap<String, ObjectRef>;
+
+/// The field in the evidence of a check that has its [`Choice`].
+pub const CHOICE_EVIDENCE: &str = "some";
+
+/// The aliases that a check uses, among those of its task.
+#[derive(Debug, Clone, PartialEq)]
+pub struct UsedAliases {
+    names: BTreeSet<String>,
+    of_task: Arc<Aliases>,
+}
+
+/// The alias in a template such as `${web}`, `${web.name}` or `${web.namespace}`.
+pub fn alias_in(expression: &str) -> &str {
+    expression.strip_suffix(".name").or(expression.strip_suffix(".namespace")).unwrap_or(expression)
+}
+
+/// What `${ALIAS}` is short for: `deployment/${web.name} -n ${web.namespace}`.
+pub fn object_of_alias(alias: &str, objects: &ObjectRef) -> Value {
+    let is_namespaced =
+        built_in_kind(&objects.kind.to_lowercase()).is_none_or(|kind| kind.scope == Scope::Namespaced);
+    let object = ObjectRef {
+        kind: objects.kind.clone(),
+        api_version: objects.api_version.clone(),
+        name: Some(format!("${{{alias}.name}}")),
+        namespace: is_namespaced.then(|| format!("${{{alias}.namespace}}")),
+        ..ObjectRef::default()
+    };
+    if object.api_version.is_some() {
+        return json!(object);
+    }
+    let namespace = object.namespace.map_or_else(String::new, |namespace| format!(" -n {namespace}"));
+    format!("{}/${{{alias}.name}}{namespace}", object.kind).into()
+}
+
+impl Task {
+    /// Tells the checks which aliases they use. They must be complete.
+    pub fn link_aliases(&mut self) {
+        let definitions: Vec<(String, ObjectRef)> =
+            self.checks.iter().flat_map(|check| check.some.clone()).collect();
+        if definitions.is_empty() {
+            return;
+        }
+        let aliases = Arc::new(Aliases::new(definitions, &self.checks));
+        for check in &mut self.checks {
+            let names = aliases.used_by(check);
+            if !names.is_empty() {
+                check.aliases = Some(UsedAliases { names, of_task: aliases.clone() });
+            }
+        }
+    }
+}
+
+impl Check {
+    /// The objects that the check's aliases stand for now. The error is the check's result if one of them has none.
+    pub(crate) async fn choose_objects(&self, run: &Arc<Run>) -> Result<Choice, CheckResult> {
+        let Some(UsedAliases { names, of_task }) = &self.aliases else { return Ok(Choice::new()) };
+        let mut choice = of_task.choose(run).await.map_err(CheckResult::failed)?;
+        choice.retain(|alias, _| names.contains(alias));
+        match names.iter().find(|alias| !choice.contains_key(*alias)) {
+            Some(alias) => Err(CheckResult::one(false, of_task.shortage(run, alias))),
+            None => Ok(choice),
+        }
+    }
+
+    /// The check with the objects of this moment, for use in a copy of the cluster.
+    pub async fn with_objects_of(&self, run: &Arc<Run>) -> Option<Check> {
+        let choice = self.choose_objects(run).await.ok()?;
+        Some(self.with_objects(&choice).into_owned())
+    }
+
+    /// The check with the names of these objects in place of its templates.
+    pub fn with_objects(&self, choice: &Choice) -> Cow<'_, Check> {
+        if choice.is_empty() {
+            return Cow::Borrowed(self);
+        }
+        let mut values = BTreeMap::new();
+        for (alias, object) in choice {
+            values.insert(format!("{alias}.name"), json!(object.name));
+            values.insert(
+                format!("{alias}.namespace"),
+                json!(object.namespace.as_deref().unwrap_or("default")),
+            );
+        }
+        let mut check = Check { aliases: None, ..self.clone() };
+        check.fill_in(&values);
+        Cow::Owned(check)
+    }
+
+    fn fill_in(&mut self, values: &BTreeMap<String, Value>) {
+        if let Some(trial) = &mut self.trial {
+            trial.does = filled_in(&trial.does, values);
+            trial.setup = filled_in(&trial.setup, values);
+            trial.steps = filled_in(&trial.steps, values);
+        } else if self.parts().is_empty() {
+            self.set_verb(filled_in(self, values));
+        }
+        for inner in self.inner_mut() {
+            inner.fill_in(values);
+        }
+    }
+}
+
+/// If a name is not valid in its place, the template stays, and so matches no object.
+fn filled_in<T: Clone + Serialize + DeserializeOwned>(part: &T, values: &BTreeMap<String, Value>) -> T {
+    let mut written = json!(part);
+    template::substitute(&mut written, values, Pass::First);
+    serde_json::from_value(written).unwrap_or_else(|_| part.clone())
+}
