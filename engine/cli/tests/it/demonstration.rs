@@ -19,7 +19,7 @@ fn a_demonstration_becomes_a_lab_and_keeps_the_authors_edits() {
         .exits_with(0);
     type_in(&home, "labkit record --task Mistyped").exits_with(0).out_has(&["Task 1"]);
     type_in(&home, "labkit record --task 'Open the shop' && kubectl get pods && labkit node worker1 -- lsmod && kubectl scale deployment shop --replicas=1").exits_with(0);
-    type_in(&home, "labkit record").exits_with(0).out_has(&["runs: {of: deployment/shop"]);
+    type_in(&home, "labkit record").exits_with(0).out_has(&["Deployment shop runs"]);
     assert!(
         home.read("shop/lab.yaml").contains("- kubectl: create deployment shop --image=nginx --replicas=0\n")
     );

@@ -29,7 +29,7 @@ fn home_with_lab() -> Home {
     home.write("model/namespace.yaml", NAMESPACE);
     home.write("assignment.md", ASSIGNMENT);
     let drafted = home.run(&["new", "lab", "menu", "--solution", "model", "--instructions", "assignment.md"]);
-    drafted.exits_with(0).out_has(&["runs: {of: deployment/menu -n cafe, pods: 2, image: nginx}"]);
+    drafted.exits_with(0).out_has(&["Deployment menu runs"]);
     home
 }
 
@@ -66,13 +66,13 @@ fn a_class_gets_the_same_grade_in_every_form() {
         students.map(|one| (one["student"].as_str().unwrap(), one["points"].as_u64().unwrap())),
     );
     let expected = [
-        ("archive", 2),
-        ("broken", 2),
+        ("archive", 3),
+        ("broken", 3),
         ("link", 0),
-        ("one-file", 2),
-        ("repository", 2),
-        ("too-few", 0),
-        ("windows", 2),
+        ("one-file", 3),
+        ("repository", 3),
+        ("too-few", 2),
+        ("windows", 3),
     ];
     assert_eq!(points, expected.into(), "{graded}");
     assert!(graded.contains("notes.yaml:") && graded.contains("a link"), "{graded}");
@@ -152,7 +152,7 @@ fn manifests_serve_as_right_and_wrong_solutions() {
     let home = home_with_lab();
     let both = format!("{NAMESPACE}---\n{DEPLOYMENT}");
     home.write("menu/right/other-label.yaml", both.replace("app: menu", "tier: front"));
-    home.write("menu/wrong/httpd/all.yaml", both.replace("nginx", "httpd"));
+    home.write("menu/wrong/too-few/all.yaml", both.replace("replicas: 2", "replicas: 1"));
     home.run(&["lint", "menu", "--quick"]).exits_with(0);
     home.write("menu/wrong/same.zip", zipped(&[("all.yaml", both.as_bytes())]));
     home.run(&["lint", "menu", "--quick"]).exits_with(1).out_has(&["wrong/same", "full marks"]);

@@ -1,17 +1,23 @@
 //! The lab while it is being written. Every run loads it from the files that the author will get.
 
+use std::collections::BTreeSet;
+
 use labkit_api::json::Json;
 use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
-use labkit_lint::effect::Effect;
+use labkit_lint::effect::{Effect, without_templates};
+use labkit_lint::manifests;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::to_compact_yaml;
-use labkit_replay::{GradedRun, Grading, Keep, for_verdicts, steps_by_task};
+use labkit_replay::{GradedRun, Grading, Keep, for_verdicts, grade, steps_by_task, trusted};
 use labkit_reports::report::Report;
 use labkit_steps::Step;
 use labkit_text::{Language, Text, text};
 use serde_json::{Value, json};
 
+use crate::checks::WrittenCheck;
+use crate::cluster::Use;
 use crate::names::{slug, title_of_name};
+use crate::objects::{self, Naming, Object};
 use crate::work::Work;
 use crate::{Demonstration, DraftError, LabFiles, cluster};
 
@@ -20,6 +26,9 @@ const SETTLING_TIME: &str = "60s";
 
 /// The time after a setup in which its pods start.
 const SETUP_TIME: &str = "15s";
+
+/// Maximum number of steps that are left out to see whether a check needs them.
+const LEFT_OUT_MAX: usize = 20;
 
 const MINUTES_PER_TASK: usize = 10;
 
@@ -37,8 +46,8 @@ pub(crate) struct Bench {
 
 #[derive(Debug, Clone)]
 pub(crate) struct WrittenTask {
-    id: String,
-    pub checks: Vec<Value>,
+    pub id: String,
+    pub checks: Vec<WrittenCheck>,
     pub may_change: Option<Vec<String>>,
 }
 
@@ -71,7 +80,7 @@ impl Bench {
             let id = Vec::from_iter(words.take(ID_WORDS_MAX)).join("-");
             let is_free = id.starts_with(char::is_alphabetic) && tasks.iter().all(|earlier| earlier.id != id);
             let id = if is_free { id } else { format!("task-{number}") };
-            tasks.push(WrittenTask { id, checks: vec![placeholder()], may_change: None });
+            tasks.push(WrittenTask { id, checks: vec![WrittenCheck::placeholder()], may_change: None });
         }
         let cluster = cluster::for_demonstration(demonstration.cluster.as_ref());
         Bench { demonstration, cluster, add_ons: Vec::new(), tasks }
@@ -79,14 +88,20 @@ impl Bench {
 
     /// Gives the lab its own cluster. Returns a note if labkit does not know some of its images.
     pub fn shrink_cluster(&mut self) -> Result<Option<Text>, DraftError> {
-        let mut stored = Vec::new();
+        let mut objects = Vec::new();
         for index in 0..self.tasks.len() {
-            stored.extend(self.trial(index, &[])?.run_solution().objects);
+            objects.extend(self.solve(index)?.1);
         }
-        let needs = cluster::needs(self.demonstration.cluster.as_ref(), &stored);
-        self.cluster = needs.cluster;
-        self.add_ons = needs.add_ons;
-        Ok(needs.note)
+        let has_commands = self.demonstration.tasks.iter().any(|task| !task.solution.steps.is_empty());
+        let usage = if has_commands { Use::Lab } else { Use::Homework };
+        self.cluster = cluster::for_lab(self.demonstration.cluster.as_ref(), &objects, usage);
+        self.add_ons = cluster::missing_storage_classes(&objects);
+        let images: BTreeSet<String> =
+            objects.iter().flat_map(|object| cluster::unknown_images(&object.manifest)).collect();
+        let names = images.into_iter().collect::<Vec<_>>().join(", ");
+        Ok((!names.is_empty()).then(|| {
+            text!("labkit does not know the images {names}. A stand-in answers on their ports; if your tasks need more, declare them in lab.yaml.")
+        }))
     }
 
     /// All files, with a page that only names the tasks.
@@ -117,7 +132,7 @@ impl Bench {
         }
         let page: String = self.tasks.iter().map(|task| format!("{{{{task {}}}}}\n\n", task.id)).collect();
         files.insert(self.demonstration.language.markdown_file("README"), page.into_bytes());
-        files.insert("lab.yaml".to_owned(), to_compact_yaml(&self.document()).into_bytes());
+        files.insert("lab.yaml".to_owned(), self.lab_yaml().into_bytes());
         files
     }
 
@@ -129,9 +144,10 @@ impl Bench {
     }
 
     /// A text in the form that `lab.yaml` has for the author's language.
-    pub fn written(&self, text: &str) -> Value {
+    fn written(&self, text: &str) -> Value {
+        let text = without_templates(&json!(text));
         match self.demonstration.language {
-            Language::En => json!(text),
+            Language::En => text,
             language => json!({language.code(): text}),
         }
     }
@@ -140,7 +156,7 @@ impl Bench {
         self.written(&text.in_language(self.demonstration.language))
     }
 
-    fn document(&self) -> Value {
+    fn lab_yaml(&self) -> String {
         let mut lab = json!({
             "apiVersion": "labkit.dev/v1",
             "kind": "Lab",
@@ -149,25 +165,24 @@ impl Bench {
             "minutes": MINUTES_PER_TASK * self.tasks.len(),
             "cluster": self.cluster,
         });
-        let mut tasks = Vec::new();
-        for (demonstrated, written) in self.demonstration.tasks.iter().zip(&self.tasks) {
+        let mut tasks = String::new();
+        for (index, (demonstrated, written)) in self.demonstration.tasks.iter().zip(&self.tasks).enumerate() {
             let mut task = json!({"id": written.id, "title": self.written(&demonstrated.title)});
-            let add_ons = if tasks.is_empty() { &self.add_ons[..] } else { &[] };
-            let mut setup =
-                Vec::from_iter(add_ons.iter().map(|object| json!({"apply": {"manifest": object}})));
+            let add_ons = if index == 0 { &self.add_ons[..] } else { &[] };
+            let mut setup: Vec<Value> =
+                add_ons.iter().map(|object| json!({"apply": {"manifest": object}})).collect();
             setup.extend(setup_steps(&demonstrated.setup));
             if !setup.is_empty() {
-                let owner = if tasks.is_empty() { &mut lab } else { &mut task };
+                let owner = if index == 0 { &mut lab } else { &mut task };
                 owner["setup"] = json!(setup);
             }
             if let Some(may_change) = &written.may_change {
                 task["mayChange"] = json!(may_change);
             }
-            task["checks"] = json!(written.checks);
-            tasks.push(task);
+            let checks: String = written.checks.iter().map(|check| list_item(&check.to_yaml())).collect();
+            tasks += &list_item(&format!("{}checks:\n{checks}", to_compact_yaml(&task)));
         }
-        lab["tasks"] = json!(tasks);
-        lab
+        format!("{}tasks:\n{tasks}", to_compact_yaml(&lab))
     }
 
     pub fn load(&self) -> Result<LabFolder, DraftError> {
@@ -184,14 +199,15 @@ impl Bench {
     pub fn trial(&self, index: usize, checks: &[Value]) -> Result<Trial, DraftError> {
         let numbered = |(number, check): (usize, &Value)| {
             let mut tried = json!({"id": format!("try-{number}"), "title": "try", "points": 1});
-            if ["when", "always", "changed"].iter().all(|field| check.get(field).is_none()) {
+            if check.get("when").is_none() {
                 tried["eventually"] = json!("1s");
             }
             check.as_object().into_iter().flatten().for_each(|(key, value)| tried[key] = value.clone());
             tried
         };
         let mut bench = self.clone();
-        bench.tasks[index].checks = checks.iter().enumerate().map(numbered).chain([placeholder()]).collect();
+        let tried = checks.iter().enumerate().map(numbered).map(WrittenCheck::new);
+        bench.tasks[index].checks = tried.chain([WrittenCheck::placeholder()]).collect();
         loop {
             let problems = match bench.try_to_load() {
                 Ok(mut lab) => {
@@ -204,24 +220,41 @@ impl Bench {
             };
             let refused = Vec::from_iter(problems.iter().filter_map(id_of_check_at));
             let checks = &mut bench.tasks[index].checks;
-            if checks.extract_if(.., |check| refused.iter().any(|id| check["id"] == *id)).count() == 0 {
+            if checks.extract_if(.., |tried| refused.iter().any(|id| tried.check["id"] == *id)).count() == 0 {
                 return Err(DraftError::Files(problems));
             }
         }
     }
 
-    pub fn effect(&self, index: usize) -> Result<Effect, DraftError> {
+    /// Runs a task with and without its solution.
+    pub fn solve(&self, index: usize) -> Result<(Effect, Vec<Object>), DraftError> {
         let trial = self.trial(index, &[])?;
-        Ok(Effect::between(trial.run(Vec::new()).objects, trial.run_solution().objects))
+        let effect = Effect::between(trial.run(Vec::new()).objects, trial.run_solution().objects);
+        let typed: Vec<Value> = trial.solution().iter().flat_map(manifests).collect();
+        let naming = if index + 1 == self.tasks.len() { Naming::Student } else { Naming::Author };
+        let objects = objects::of_effect(&effect, &typed, naming);
+        Ok((effect, objects))
     }
 
-    /// Lint refuses a solution that meets a gap of the simulation.
-    pub fn gaps(&self) -> Result<Vec<Text>, DraftError> {
-        let gaps = self.trial(self.tasks.len() - 1, &[])?.run_solution().report.gaps;
+    /// Grades the solution with the finished lab, and returns what lint would refuse: failed checks, and gaps of the
+    /// simulation.
+    pub fn problems(&self) -> Result<Vec<Text>, DraftError> {
+        let lab = self.load()?;
+        let report = grade(&lab, &lab.solution, &trusted("draft", 1));
+        let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
+        let mut problems: Vec<Text> =
+            failed.map(|(_, check)| text!("your solution fails the check `{id}`", id = check.id)).collect();
         let note = |gap: Text| {
             text!("take this out of the solution and the text, because no check can test it: {gap}")
         };
-        Ok(gaps.into_iter().filter(|gap| !gap.is_offline).map(|gap| note(gap.text)).collect())
+        problems.extend(
+            report
+                .gaps
+                .into_iter()
+                .filter(|gap| !gap.is_offline && !gap.is_stand_in)
+                .map(|gap| note(gap.text)),
+        );
+        Ok(problems)
     }
 
     /// A command can fail in a new cluster, for example because it names a pod that has another name there.
@@ -246,12 +279,13 @@ impl Bench {
                 error.is_none()
             });
         }
-        match failed.first() {
-            Some((_, error)) if notes.is_empty() => {
-                Err(DraftError::Other(text!("the solution cannot be applied: {error}")))
-            }
-            _ => Ok(notes),
+        // A folder of manifests has no steps to leave out.
+        if notes.is_empty() {
+            notes.extend(failed.iter().map(|(_, error)| {
+                text!("a part of the solution cannot be applied, and has no check: {error}")
+            }));
         }
+        Ok(notes)
     }
 }
 
@@ -262,6 +296,22 @@ impl Trial {
 
     pub fn run_solution(&self) -> Run {
         self.run(self.solution().to_vec())
+    }
+
+    /// The commands of the solution without which all checks still pass. Each takes a run.
+    pub fn unneeded_commands(&self) -> Vec<String> {
+        let steps = self.solution();
+        let mut commands = Vec::new();
+        for (index, step) in steps.iter().enumerate().take(LEFT_OUT_MAX) {
+            if steps.len() == 1 || step.wait.is_some() {
+                continue;
+            }
+            let others = [&steps[..index], &steps[index + 1..]].concat();
+            if !self.run(others).passed.contains(&false) {
+                commands.push(step.command());
+            }
+        }
+        commands
     }
 
     /// Runs the solution of the earlier tasks, and then these steps.
@@ -281,9 +331,18 @@ impl Trial {
     }
 }
 
-/// A task needs a check.
-fn placeholder() -> Value {
-    json!({"id": "placeholder", "points": 1, "has": "namespace/default"})
+/// Indents the YAML of a mapping as an item of a list.
+fn list_item(mapping: &str) -> String {
+    let mut item = String::new();
+    for line in mapping.split_inclusive('\n') {
+        let indent = match line {
+            "\n" => "",
+            _ if item.is_empty() => "  - ",
+            _ => "    ",
+        };
+        item += &format!("{indent}{line}");
+    }
+    item
 }
 
 fn id_of_check_at(problem: &Diagnostic) -> Option<String> {

@@ -4,23 +4,24 @@
 //! - `work`: the author's commands and files, as steps. `typed` has the commands of kubectl as they were typed.
 //! - `cluster`: the smallest cluster that the lab needs. `names`: converts between titles and ids.
 //! - `bench`: runs the lab while it is being written.
-//! - `goals`: the checks of a task. `may_change`: its rule.
-//! - `page`: the instructions.
+//! - `objects`: what a task's solution has written. `goals`: what the task asks for. `may_change`: its rule.
+//! - `checks` writes the goals into `lab.yaml`, and `page` into the instructions.
 //! - `edits`: merges a new draft with the author's edits.
 //! - [`template`]: a lab or a course that starts from an example instead. `folder_name`: the names that they can have.
 //!
-//! Invariant: each check was seen to pass with the solution. Outcomes come first, and a check of a field is only added
-//! where they would let one of lint's mutants through. A student can learn each demanded value from the page or from the
-//! cluster. This crate opens no files.
+//! Invariants: each check was seen to pass with the solution. Each value of the solution is in a check or in a comment.
+//! Nothing reads the text of a task. This crate opens no files.
 
 mod assignment;
 mod bench;
+mod checks;
 mod cluster;
 mod edits;
 mod folder_name;
 mod goals;
 mod may_change;
 mod names;
+mod objects;
 mod page;
 mod plan;
 pub mod template;
@@ -31,7 +32,6 @@ mod work;
 
 use std::collections::BTreeMap;
 
-use labkit_lint::demands::Demands;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Language, Text, text};
 use serde_json::Value;
@@ -40,6 +40,7 @@ pub use assignment::{linked_files, title_of_assignment};
 use bench::Bench;
 pub use edits::Update;
 pub use folder_name::{is_name, suggested_name};
+use goals::{Goal, SolvedTask};
 pub use names::title_of_name;
 pub use plan::Plan;
 pub use typed::Typed;
@@ -61,7 +62,7 @@ pub struct Demonstration {
 #[derive(Debug, Clone, Default)]
 pub struct DemonstratedTask {
     pub title: String,
-    /// The task's text in Markdown. The page adds what else the goals ask for.
+    /// The task's text in Markdown. Without one, the page lists the goals.
     pub instructions: Option<String>,
     /// The files that the text links to.
     pub attachments: LabFiles,
@@ -85,57 +86,48 @@ pub enum DraftError {
     Other(Text),
 }
 
-impl DemonstratedTask {
-    fn demands(&self) -> Demands {
-        self.instructions.as_deref().map(Demands::of_text).unwrap_or_default()
-    }
-}
-
 pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
     let mut bench = Bench::new(demonstration);
     let mut notes = bench.leave_out_failing_steps()?;
     notes.extend(bench.shrink_cluster()?);
-    let mut sections = Vec::new();
-    for index in 0..bench.demonstration.tasks.len() {
-        let mut effect = bench.effect(index)?;
-        let task = bench.demonstration.tasks[index].clone();
-        let demands = task.demands();
-        goals::restore_stated_defaults(&mut effect, &demands);
-        let title = &task.title;
-        let nothing = || {
-            DraftError::Other(text!("the work in `{title}` changes nothing that labkit can write a goal for"))
-        };
-        let goals::Chosen { goals, has_only_fields, stalled } =
-            goals::choose(&bench, index, &effect, &demands)?.ok_or_else(nothing)?;
-        notes.extend(has_only_fields.then(|| {
-            text!("in labkit, the cluster behaves the same without the work in `{title}`, so its checks demand your own values. Declare what the images do, or loosen the checks.")
-        }));
-        notes.extend(stalled.iter().map(|workload| {
-            text!("{workload} does not run with your solution, so no goal checks that it runs. To see the cause, start the lab, apply the solution, and run labkit why.")
-        }));
-        bench.tasks[index].checks = goals::as_checks(&goals);
-        bench.tasks[index].may_change = may_change::of(&effect, &demands);
-        notes.extend(work::unchecked(&task));
-        sections.push(goals);
+    let mut goals_by_task = Vec::new();
+    for index in 0..bench.tasks.len() {
+        let (effect, objects) = bench.solve(index)?;
+        let task = SolvedTask { bench: &bench, index, effect: &effect, objects: &objects };
+        let (goals, unchecked) = task.goals()?;
+        notes.extend(notes_on(task, &goals)?);
+        bench.tasks[index].checks = checks::write(task, &goals, &unchecked);
+        bench.tasks[index].may_change = may_change::of(&effect, &objects);
+        goals_by_task.push(goals);
     }
-    notes.extend(bench.gaps()?);
-    let lab = bench.load()?;
-    for ((own, task), goals) in bench.demonstration.tasks.iter().zip(&lab.lab.tasks).zip(&sections) {
-        if own.instructions.is_some() && !page::additions(own, task, goals).is_empty() {
-            notes.push(text!(
-                "the checks of `{title}` require more than labkit has found in your text, and the page lists it. Delete a line if your text says the same in other words. If students may choose, also delete its check.",
-                title = own.title
-            ));
-        }
-    }
+    notes.extend(bench.problems()?);
     let mut files = bench.files();
     files.extend(bench.demonstration.tasks.iter().flat_map(|task| task.attachments.clone()));
-    let language = bench.demonstration.language;
-    files.insert(
-        language.markdown_file("README"),
-        page::write(&bench.demonstration, &lab, &sections).into_bytes(),
-    );
-    let titles = |task: &labkit_checks::Task| task.checks.iter().map(|check| check.title.clone()).collect();
-    let tasks = bench.demonstration.tasks.iter().zip(&lab.lab.tasks);
-    Ok(Draft { files, tasks: tasks.map(|(own, task)| (own.title.clone(), titles(task))).collect(), notes })
+    let page = page::write(&bench, &goals_by_task);
+    files.insert(bench.demonstration.language.markdown_file("README"), page.into_bytes());
+    let mut tasks = Vec::new();
+    for (task, goals) in bench.demonstration.tasks.iter().zip(goals_by_task) {
+        tasks.push((task.title.clone(), goals.into_iter().map(|goal| goal.title).collect()));
+    }
+    Ok(Draft { files, tasks, notes })
+}
+
+/// Names the work of a task that its goals miss.
+fn notes_on(task: SolvedTask<'_>, goals: &[Goal]) -> Result<Vec<Text>, DraftError> {
+    let demonstrated = &task.bench.demonstration.tasks[task.index];
+    let mut notes: Vec<Text> = work::unchecked(demonstrated).into_iter().collect();
+    if goals.is_empty() {
+        let title = &demonstrated.title;
+        notes.push(text!("the work in `{title}` changes nothing that labkit can write a goal for. Replace the check `placeholder`."));
+        return Ok(notes);
+    }
+    for workload in task.stalled_workloads(goals) {
+        notes.push(text!("{workload} does not run with your solution, so no goal checks that it runs. To see the cause, start the lab, apply the solution, and run labkit why."));
+    }
+    if !demonstrated.solution.steps.is_empty() {
+        for command in task.trial(goals)?.unneeded_commands() {
+            notes.push(text!("all checks pass without `{command}`. If it is a part of the task, add a check such as `changed`."));
+        }
+    }
+    Ok(notes)
 }

@@ -1,48 +1,47 @@
 //! The objects of the lab that a task lets a student change.
 
-use labkit_api::json::Json;
-use labkit_lint::demands::Demands;
-use labkit_lint::effect::workloads::{is_behind, pod_of, references};
-use labkit_lint::effect::{Effect, kubectl_name, written};
+use k8s_openapi::api::rbac::v1::RoleRef;
+use labkit_lint::effect::{Effect, is_same, kubectl_name};
+use serde::Deserialize;
 use serde_json::Value;
+
+use crate::goals::{routes_to, uses};
+use crate::objects::{Object, Origin};
 
 /// Besides the objects that the solution changes, these are their neighbours, because a problem can often be repaired at
 /// either end. Returns `None` if the lab has no objects to protect.
-pub(crate) fn of(effect: &Effect, demands: &Demands) -> Option<Vec<String>> {
-    let given = Vec::from_iter(effect.before.iter().filter_map(written));
-    let changed = Vec::from_iter(effect.changes.iter().filter(|change| !change.is_creation()));
-    let mut names = Vec::from_iter(changed.iter().map(|change| kubectl_name(change.object())));
-    for object in &given {
-        let name = kubectl_name(object);
-        let is_neighbour = changed
-            .iter()
-            .any(|change| are_linked(object, change.object()) || are_linked(change.object(), object));
-        // A workload has to be restarted to get a new value.
-        let needs_restart = effect.changes.iter().any(|change| uses(object, change.object()));
-        if (needs_restart || (is_neighbour && !demands.limit_changes())) && !names.contains(&name) {
-            names.push(name);
+pub(crate) fn of(effect: &Effect, objects: &[Object]) -> Option<Vec<String>> {
+    let changed = effect.changes.iter().filter(|change| !change.is_creation());
+    let mut names: Vec<String> = changed.map(|change| kubectl_name(change.object())).collect();
+    let given: Vec<&Object> = objects.iter().filter(|object| object.origin == Origin::Given).collect();
+    if names.is_empty() && given.iter().all(|object| object.kind == "Namespace") {
+        return None;
+    }
+    for object in given {
+        let is_linked = |other: &Object| match other.origin {
+            Origin::Given => false,
+            Origin::Changed(_) => refers_to(object, other) || refers_to(other, object),
+            // A workload has to be restarted to get a new value.
+            Origin::Created => uses(object, other),
+        };
+        if objects.iter().any(is_linked) || was_changed_back(object, effect) {
+            names.push(kubectl_name(&object.stored));
         }
     }
-    given.iter().any(|object| object["kind"] != "Namespace").then_some(names)
+    Some(names)
 }
 
-fn uses(workload: &Value, object: &Value) -> bool {
-    let used = pod_of(workload).map(references).unwrap_or_default();
-    workload.namespace() == object.namespace()
-        && used.iter().any(|used| object["kind"] == used.kind && object.name() == used.name)
+/// After a rollback, an object has its old values, but a new generation.
+fn was_changed_back(object: &Object, effect: &Effect) -> bool {
+    let generation = |stored: &Value| stored.pointer("/metadata/generation").and_then(Value::as_i64);
+    let before = effect.before.iter().find(|earlier| is_same(earlier, &object.stored));
+    before.is_some_and(|before| generation(before) != generation(&object.stored))
 }
 
-/// Whether the first object refers to the second.
-fn are_linked(object: &Value, other: &Value) -> bool {
-    match object["kind"].text() {
-        "Service" => is_behind(other, object),
-        "RoleBinding" | "ClusterRoleBinding" => {
-            object["roleRef"]["kind"] == other["kind"] && object["roleRef"]["name"] == other.name()
-        }
-        "Ingress" => {
-            other["kind"] == "Service"
-                && object["spec"].to_string().contains(&format!("\"{}\"", other.name()))
-        }
-        _ => uses(object, other),
-    }
+fn refers_to(object: &Object, other: &Object) -> bool {
+    let role = object.stored.get("roleRef").and_then(|role| RoleRef::deserialize(role).ok());
+    role.is_some_and(|role| role.kind == other.kind && role.name == other.name)
+        || object.selects(other)
+        || routes_to(object, other)
+        || uses(object, other)
 }

@@ -1,35 +1,44 @@
 //! Writes the lab's page. A task without instructions gets a list of its goals, which the author rewrites.
 
-use labkit_checks::Task;
-use labkit_course::LabFolder;
 use labkit_course::page::{Block, Kind, Page, without_title};
-use labkit_text::{Language, Text, text};
+use labkit_notation::document::to_compact_yaml;
+use labkit_text::{Language, text};
 
+use crate::bench::Bench;
 use crate::goals::Goal;
-use crate::{DemonstratedTask, Demonstration};
 
-pub(crate) fn write(demonstration: &Demonstration, lab: &LabFolder, goals: &[Vec<Goal>]) -> String {
-    let language = demonstration.language;
-    let mut blocks = vec![format!("# {}", lab.lab.title.in_language(language))];
-    for (index, (task, demonstrated)) in lab.lab.tasks.iter().zip(&demonstration.tasks).enumerate() {
-        blocks.push(format!("{{{{task {}}}}}", task.id));
-        match &demonstrated.instructions {
-            Some(instructions) => {
-                blocks.push(as_section(instructions));
-                let additions = additions(demonstrated, task, &goals[index]);
-                if !additions.is_empty() {
-                    blocks.push(text!("The checks also require the following:").in_language(language));
-                    blocks.push(list(additions.into_iter(), language));
-                }
-            }
-            None => {
-                blocks.push(text!("The task is done when all of this is true:").in_language(language));
-                blocks.push(list(goals[index].iter().flat_map(|goal| sentences(task, goal)), language));
-            }
+/// `goals` has the goals of each task.
+pub(crate) fn write(bench: &Bench, goals: &[Vec<Goal>]) -> String {
+    let language = bench.demonstration.language;
+    let mut blocks = vec![format!("# {}", bench.title())];
+    for (index, task) in bench.demonstration.tasks.iter().enumerate() {
+        let written = &bench.tasks[index];
+        blocks.push(format!("{{{{task {}}}}}", written.id));
+        if let Some(instructions) = &task.instructions {
+            blocks.push(as_section(instructions));
+            continue;
+        }
+        blocks.push(text!("The task is done when all of this is true:").in_language(language));
+        let items: Vec<String> = goals[index].iter().map(|goal| item(goal, language)).collect();
+        blocks.push(items.join("\n"));
+        if written.checks.iter().any(|written| written.check.get("some").is_some()) {
+            blocks.push(
+                text!("You can choose other names for the objects that you create.").in_language(language),
+            );
         }
     }
     blocks.push("{{results}}".to_owned());
     blocks.join("\n\n") + "\n"
+}
+
+/// The title of a goal, with the values that the title leaves out.
+fn item(goal: &Goal, language: Language) -> String {
+    let mut item = format!("- {}", goal.title.in_language(language));
+    if let Some(fields) = &goal.values {
+        let lines: Vec<String> = to_compact_yaml(fields).lines().map(|line| format!("  {line}\n")).collect();
+        item += &format!(":\n\n  ```yaml\n{}  ```\n", lines.concat());
+    }
+    item
 }
 
 /// A heading of the first two levels would end the task.
@@ -40,39 +49,4 @@ fn as_section(instructions: &str) -> String {
         _ => block.source.to_string(),
     };
     without_title(&page.blocks).iter().map(lower).collect::<String>().trim().to_owned()
-}
-
-/// What the checks of a task ask for, and its instructions do not say.
-pub(crate) fn additions(demonstrated: &DemonstratedTask, task: &Task, goals: &[Goal]) -> Vec<Text> {
-    let demands = demonstrated.demands();
-    let mut names = Vec::new();
-    let mut additions: Vec<Text> = Vec::new();
-    for goal in goals {
-        let new_names =
-            goal.names.iter().filter(|object @ (_, name)| !demands.mention(name) && !names.contains(object));
-        let mut lacking =
-            Vec::from_iter(new_names.map(|(kind, name)| text!("The {kind} has the name `{name}`")));
-        names.extend(&goal.names);
-        // A title that labkit writes names the objects, and also tells them apart.
-        if goal.is_unsaid || (!lacking.is_empty() && !goal.has_own_title()) {
-            lacking = sentences(task, goal);
-        } else {
-            lacking.extend(goal.unsaid.iter().cloned());
-        }
-        for sentence in lacking {
-            if !additions.contains(&sentence) {
-                additions.push(sentence);
-            }
-        }
-    }
-    additions
-}
-
-fn sentences(task: &Task, goal: &Goal) -> Vec<Text> {
-    let title = task.checks.iter().find(|check| check.id == goal.id).map(|check| check.title.clone());
-    if goal.facts.is_empty() { Vec::from_iter(title) } else { goal.facts.clone() }
-}
-
-fn list(items: impl Iterator<Item = Text>, language: Language) -> String {
-    Vec::from_iter(items.map(|item| format!("- {}", item.in_language(language)))).join("\n")
 }

@@ -35,7 +35,7 @@ pub struct DraftArguments {
     /// The manifests of the objects that students start with.
     #[arg(long, value_name = "PATH", requires = "solution")]
     pub setup: Option<PathBuf>,
-    /// The assignment, in Markdown. The page adds what else the checks ask for.
+    /// The assignment, in Markdown. It becomes the page of the lab.
     #[arg(long, value_name = "FILE", requires = "solution")]
     pub instructions: Option<PathBuf>,
     /// The lab's cluster as in lab.yaml, such as '{preset: standard, nodes: {count: 3}}' [default: what the work needs].

@@ -1,270 +1,179 @@
-//! Chooses the checks of a task.
+//! Chooses the checks of a task. Each value of the solution ends up in a check, or in a comment.
 //!
-//! - `outcomes`, `network`, `ingress` and `permissions` propose what could be observed. An outcome becomes a goal if it fails without
-//!   the solution, and holds with it.
-//! - `fields` adds goals for the fields that no outcome depends on. `choices` tells which of them the task requires. `pods`
-//!   and `patterns` write them so that other ways to say the same pass. `history` adds the work that was taken back, and
-//!   `literals` the values of the text that are still unchecked.
+//! - `outcomes`, `sources`, `services`, `policies` and `permissions` propose what could be observed: what runs, and how the
+//!   objects are linked. A proposal becomes a goal if it holds with the solution, and not without it.
+//! - `fields` adds a goal for the other values of each object. `values` sorts them into those that are checked and those that
+//!   are free, `references` finds the names of other objects among them, and `changes` finds those that a solution edits.
 
-mod choices;
+mod changes;
 mod fields;
-mod history;
-mod ingress;
-mod literals;
-mod network;
 mod outcomes;
-mod patterns;
 mod permissions;
-mod pods;
+mod policies;
+mod references;
+mod services;
+mod sources;
+mod values;
 
-use labkit_api::json::Json;
-use labkit_lint::demands::Demands;
-use labkit_lint::effect::workloads::keeps_running;
-use labkit_lint::effect::{Effect, kubectl_name, without_templates};
+use labkit_lint::effect::Effect;
+use labkit_notation::template::{Pass, substitute};
 use labkit_text::Text;
 use serde_json::{Value, json};
 
 use crate::DraftError;
-use crate::bench::Bench;
+use crate::bench::{Bench, Trial};
 use crate::names::slug;
-use choices::Choices;
-pub(crate) use choices::restore_stated_defaults;
+use crate::objects::{Object, Origin, own_names};
+pub(crate) use services::routes_to;
+pub(crate) use sources::uses;
+pub(crate) use values::Unchecked;
 
-const OUTCOME_POINTS: u32 = 2;
-
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone)]
 pub(crate) struct Goal {
     /// Goals with the same id become one check.
     pub id: String,
-    /// The verb of the check, and its title if labkit cannot write one.
-    check: Value,
-    role: Role,
-    /// What the page has to say, if the title does not say it.
-    pub facts: Vec<Text>,
-    /// The kinds and names of the new objects that the check refers to.
-    pub names: Vec<(String, String)>,
-    /// Whether the instructions lack this goal in any case.
-    pub is_unsaid: bool,
-    /// The facts that the instructions lack.
-    pub unsaid: Vec<Text>,
-    holds_at_start: bool,
+    pub title: Text,
+    /// The id of the object that the goal is mainly about. It is empty for one that no longer exists.
+    pub subject: String,
+    /// Each has a verb, and all must hold.
+    conditions: Vec<Value>,
+    /// The steps of a trial, if the conditions are about one.
+    when: Vec<Value>,
+    pub kind: GoalKind,
+    /// For the page: the values that the goal asks for, with the solution's names.
+    pub values: Option<Value>,
+    /// The values that need no check of their own if the goal is kept.
+    replaces: Vec<Place>,
+    pub holds_at_start: bool,
 }
 
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum Role {
-    #[default]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum GoalKind {
     Outcome,
-    Field,
+    Fields,
     /// It may hold from the start, and keeps a solution from going too far.
     Guard,
 }
 
-pub(crate) struct Chosen {
-    pub goals: Vec<Goal>,
-    /// Whether the changes have no effect in labkit, so that the goals can only repeat them.
-    pub has_only_fields: bool,
-    /// The workloads that the solution writes, but that do not run.
-    pub stalled: Vec<String>,
+/// A value in the manifest of an object.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Place {
+    object: String,
+    pointer: String,
+}
+
+/// A task that has been run with and without its solution.
+#[derive(Clone, Copy)]
+pub(crate) struct SolvedTask<'a> {
+    pub bench: &'a Bench,
+    pub index: usize,
+    pub effect: &'a Effect,
+    pub objects: &'a [Object],
 }
 
 impl Goal {
-    fn new(id: &str, check: Value) -> Goal {
-        Goal { id: slug(id), check, ..Goal::default() }
+    fn new(subject: &Object, aspect: &str, title: Text, condition: Value) -> Goal {
+        let goal = Goal::without_subject(&format!("{}-{aspect}", subject.id), title, condition);
+        Goal { subject: subject.id.clone(), ..goal }
     }
 
-    fn verb(&self) -> &str {
-        self.check
-            .entries()
-            .into_iter()
-            .map(|(key, _)| key)
-            .find(|key| !["title", "eventually", "when"].contains(key))
-            .unwrap_or_default()
+    fn without_subject(id: &str, title: Text, condition: Value) -> Goal {
+        Goal {
+            id: slug(id),
+            title,
+            subject: String::new(),
+            conditions: vec![condition],
+            when: Vec::new(),
+            kind: GoalKind::Outcome,
+            values: None,
+            replaces: Vec::new(),
+            holds_at_start: false,
+        }
     }
 
-    pub fn has_own_title(&self) -> bool {
-        self.check.get("title").is_some()
-    }
-
-    /// Notes that the check names an object, which the page must then name too if the student creates it.
-    fn naming(mut self, object: &Value, effect: &Effect) -> Goal {
-        let is_new = !effect.before.iter().any(|earlier| labkit_lint::effect::is_same(earlier, object));
-        self.names.extend(is_new.then(|| (object["kind"].text().to_owned(), object.name().to_owned())));
+    fn replacing(mut self, object: &Object, pointer: impl Into<String>) -> Goal {
+        self.replaces.push(Place { object: object.id.clone(), pointer: pointer.into() });
         self
     }
-}
 
-/// Returns `None` if the solution changes nothing that a check can see.
-pub(crate) fn choose(
-    bench: &Bench,
-    index: usize,
-    effect: &Effect,
-    demands: &Demands,
-) -> Result<Option<Chosen>, DraftError> {
-    let mut proposed = outcomes::propose(bench, effect, demands);
-    proposed.extend(network::propose(bench, effect, demands));
-    proposed.extend(ingress::propose(bench, effect, demands));
-    proposed.extend(permissions::propose(bench, effect, demands));
-    let holding = that_hold(bench, index, proposed)?;
-    let running = Vec::from_iter(
-        holding.iter().filter_map(|goal| goal.check["runs"]["of"].as_str().map(str::to_owned)),
-    );
-    let mut goals = network::condensed(bench, holding);
-    goals.retain(|goal| !goal.holds_at_start || goal.role == Role::Guard);
-    let trial = bench.trial(index, &checks_of(&goals))?;
-    let baseline = trial.run(effect.steps(|change| Some(&change.after))).passed;
-    let fields = fields::Fields {
-        bench,
-        choices: Choices { effect, demands },
-        outcomes: &trial,
-        baseline,
-        running: &running,
-    };
-    let has_work = |goals: &[Goal]| goals.iter().any(|goal| !goal.holds_at_start);
-    let proposed = goals.into_iter().chain(fields.propose()).chain(fields.of_revisions());
-    let mut goals = that_hold(bench, index, merged(proposed))?;
-    let checks = checks_of(&goals);
-    let so_far = bench.trial(index, &checks)?;
-    let missed = [fields.of_unneeded_steps(&so_far), fields.of_literals(&so_far, &checks)].concat();
-    if !missed.is_empty() {
-        goals = that_hold(bench, index, merged(goals.into_iter().chain(missed)))?;
+    fn as_guard(self) -> Goal {
+        Goal { kind: GoalKind::Guard, ..self }
     }
-    let has_only_fields = !has_work(&goals);
-    if has_only_fields {
-        goals = that_hold(bench, index, merged(goals.into_iter().chain(fields.of_all_changes())))?;
-    }
-    goals.sort_by_key(|goal| (goal.holds_at_start, goal.role));
-    let workloads = effect.changes.iter().map(|change| &change.after).filter(|object| keeps_running(object));
-    let is_lasting = |object: &&Value| {
-        object["spec"]["replicas"] != 0
-            && object["spec"]["restartPolicy"].as_str().is_none_or(|policy| policy == "Always")
-    };
-    let stalled =
-        workloads.filter(is_lasting).map(kubectl_name).filter(|name| !running.contains(name)).collect();
-    Ok(has_work(&goals).then_some(Chosen { goals, has_only_fields, stalled }))
-}
 
-/// Keeps the goals that hold with the solution, and notes which of them hold without it.
-fn that_hold(bench: &Bench, index: usize, goals: Vec<Goal>) -> Result<Vec<Goal>, DraftError> {
-    let trial = bench.trial(index, &checks_of(&goals))?;
-    let verdicts = trial.run(Vec::new()).passed.into_iter().zip(trial.run_solution().passed);
-    let holding = goals.into_iter().zip(verdicts).filter(|(_, (_, holds_at_end))| *holds_at_end);
-    Ok(holding.map(|(goal, (holds_at_start, _))| Goal { holds_at_start, ..goal }).collect())
-}
-
-fn checks_of(goals: &[Goal]) -> Vec<Value> {
-    goals.iter().map(|goal| without_templates(&shortened(&goal.check))).collect()
-}
-
-/// The checks as they are written in `lab.yaml`.
-pub(crate) fn as_checks(goals: &[Goal]) -> Vec<Value> {
-    let written = |(goal, verb): (&Goal, Value)| {
-        let mut check = json!({"id": goal.id});
-        if let Some(title) = verb.get("title") {
-            check["title"] = title.clone();
+    /// The verb of the check, with its steps and its time window.
+    pub fn check(&self) -> Value {
+        let mut check = if self.when.is_empty() { json!({}) } else { json!({"when": self.when}) };
+        match &self.conditions[..] {
+            [Value::Object(fields)] => fields.iter().for_each(|(key, value)| check[key] = value.clone()),
+            conditions => check["all"] = json!(conditions),
         }
-        check["points"] = json!(if goal.role == Role::Outcome { OUTCOME_POINTS } else { 1 });
-        if goal.holds_at_start {
-            check["after"] = json!([closest_work(goal, goals).id]);
-        }
-        verb.as_object().into_iter().flatten().for_each(|(key, value)| check[key] = value.clone());
         check
-    };
-    goals.iter().zip(checks_of(goals)).map(written).collect()
+    }
 }
 
-/// The goal that a guard depends on, so that it earns nothing by itself. Goals about one subject begin their ids alike.
-fn closest_work<'a>(guard: &Goal, goals: &'a [Goal]) -> &'a Goal {
-    let shared_words = |goal: &&Goal| {
-        goal.id.split('-').zip(guard.id.split('-')).take_while(|(one, other)| one == other).count()
-    };
-    goals.iter().filter(|goal| !goal.holds_at_start).rev().max_by_key(shared_words).expect("a task has work")
-}
+impl SolvedTask<'_> {
+    /// Returns the goals in the order of their objects, and the values that none of them checks.
+    pub fn goals(self) -> Result<(Vec<Goal>, Vec<Unchecked>), DraftError> {
+        let mut proposed = outcomes::propose(self);
+        proposed.extend(sources::propose(self.objects));
+        proposed.extend(services::propose(self.objects));
+        proposed.extend(policies::propose(self)?);
+        proposed.extend(permissions::propose(self));
+        let mut goals = self.confirmed(proposed)?;
+        let (of_fields, unchecked) = fields::of_objects(self, &goals)?;
+        goals.extend(of_fields);
+        if goals.iter().all(|goal| goal.holds_at_start) {
+            goals.clear();
+        }
+        goals.sort_by_key(|goal| (goal.holds_at_start, self.position_of(&goal.subject)));
+        Ok((goals, unchecked))
+    }
 
-fn merged(goals: impl Iterator<Item = Goal>) -> Vec<Goal> {
-    let mut merged: Vec<Goal> = Vec::new();
-    for mut goal in goals {
-        if merged.iter().any(|earlier| earlier.check == goal.check) {
-            continue;
-        }
-        if merged.iter().any(|earlier| earlier.id == goal.id && earlier.verb() != goal.verb()) {
-            goal.id = format!("{}-{}", goal.id, goal.verb());
-        }
-        let Some(earlier) = merged.iter_mut().find(|earlier| earlier.id == goal.id) else {
-            merged.push(goal);
-            continue;
+    /// The titles of the workloads that the solution writes, but that neither run nor complete.
+    pub fn stalled_workloads(self, goals: &[Goal]) -> Vec<String> {
+        let is_stalled = |workload: &&Object| {
+            let ids = ["runs", "completes"].map(|aspect| slug(&format!("{}-{aspect}", workload.id)));
+            workload.origin == Origin::Created
+                && workload.keeps_running()
+                && goals.iter().all(|goal| !ids.contains(&goal.id))
         };
-        merge(&mut earlier.check, &goal.check);
-        earlier.facts.extend(goal.facts);
-        earlier.facts.dedup();
-        earlier.is_unsaid |= goal.is_unsaid;
-        earlier.unsaid.extend(goal.unsaid);
+        self.objects.iter().filter(is_stalled).map(Object::title).collect()
     }
-    merged
-}
 
-/// In a list of a pattern, null keeps the place of an item that another goal may have.
-fn merge(target: &mut Value, other: &Value) {
-    match (&mut *target, other) {
-        (Value::Object(fields), Value::Object(others)) if !others.keys().any(|key| key.starts_with('$')) => {
-            fields.retain(|key, _| !key.starts_with('$'));
-            others.iter().for_each(|(key, field)| merge(fields.entry(key).or_insert(Value::Null), field));
-        }
-        // A command and its arguments are searched together.
-        (Value::Object(fields), _)
-            if let (Some(own), Some(more)) = (fields.get("$contains"), other.get("$contains")) =>
-        {
-            let texts =
-                |operand: &Value| operand.as_array().cloned().unwrap_or_else(|| vec![operand.clone()]);
-            let mut all = texts(own);
-            all.extend(texts(more).into_iter().filter(|text| !texts(own).contains(text)));
-            *target = json!({"$contains": all});
-        }
-        (Value::Array(items), Value::Array(others)) => {
-            items.resize(items.len().max(others.len()), Value::Null);
-            items.iter_mut().zip(others).for_each(|(item, other)| merge(item, other));
-        }
-        (_, Value::Null) => {}
-        // A value says more than that there is one.
-        (target, _) if !target.is_null() && *other == json!({"$not": null}) => {}
-        _ => *target = other.clone(),
+    pub fn position_of(self, id: &str) -> Option<usize> {
+        self.objects.iter().position(|object| object.id == id)
     }
-}
 
-/// Removes the empty places in lists, and writes `runs: {of: NAME}` as `runs: NAME`.
-fn shortened(check: &Value) -> Value {
-    match check {
-        Value::Array(items) => items.iter().filter(|item| !item.is_null()).map(shortened).collect(),
-        Value::Object(fields) => {
-            let short = |(key, field): (&String, &Value)| match field.entries()[..] {
-                [("of", name)] if name.is_string() && ["runs", "has"].contains(&key.as_str()) => {
-                    (key.clone(), name.clone())
-                }
-                // There, null is an alternative.
-                _ if key == "$oneOf" => (key.clone(), field.clone()),
-                _ => (key.clone(), shortened(field)),
+    /// Keeps the goals that hold with the solution, and joins those with the same id. Only a guard may hold without it.
+    fn confirmed(self, proposed: Vec<Goal>) -> Result<Vec<Goal>, DraftError> {
+        let trial = self.trial(&proposed)?;
+        let at_start = trial.run(Vec::new()).passed;
+        let at_end = trial.run_solution().passed;
+        let mut goals: Vec<Goal> = Vec::new();
+        for (index, goal) in proposed.into_iter().enumerate().filter(|(index, _)| at_end[*index]) {
+            let Some(earlier) = goals.iter_mut().find(|earlier| earlier.id == goal.id) else {
+                goals.push(Goal { holds_at_start: at_start[index], ..goal });
+                continue;
             };
-            Value::Object(fields.iter().map(short).collect())
+            earlier.holds_at_start &= at_start[index];
+            earlier.replaces.extend(goal.replaces);
+            for condition in goal.conditions {
+                if !earlier.conditions.contains(&condition) {
+                    earlier.conditions.push(condition);
+                }
+            }
         }
-        scalar => scalar.clone(),
+        goals.retain(|goal| !goal.holds_at_start || goal.kind == GoalKind::Guard);
+        Ok(goals)
     }
-}
 
-/// A name for the goals about an object: `web` for a workload, and `web-service` for another object.
-fn stem(object: &Value, effect: &Effect) -> String {
-    let (name, kind) = (object.name(), object["kind"].text().to_lowercase());
-    let is_clear = labkit_lint::effect::workloads::pod_pointer(object).is_some()
-        || name.replace('-', "").ends_with(&kind);
-    let stem = if is_clear { name.to_owned() } else { format!("{name}-{kind}") };
-    let is_namesake = |other: &Value| {
-        other.name() == name && other["kind"] == object["kind"] && other.namespace() != object.namespace()
-    };
-    if effect.after.iter().any(is_namesake) { format!("{}-{stem}", object.namespace()) } else { stem }
-}
-
-/// Whether a student knows the name of a Service. If a workload has the same name, the text may only mean that one.
-fn is_named_in_text(service: &Value, effect: &Effect, demands: &Demands) -> bool {
-    let name = service.name();
-    let is_given = effect.before.iter().any(|earlier| labkit_lint::effect::is_same(earlier, service));
-    let has_namesake = effect.after.iter().any(|other| keeps_running(other) && other.name() == name);
-    is_given || if has_namesake { demands.mention_near(name, &["service"]) } else { demands.mention(name) }
+    /// The lab with these goals, for the solution's own names.
+    pub fn trial(self, goals: &[Goal]) -> Result<Trial, DraftError> {
+        let names = own_names(self.objects);
+        let mut checks: Vec<Value> = goals.iter().map(Goal::check).collect();
+        for check in &mut checks {
+            substitute(check, &names, Pass::First);
+        }
+        self.bench.trial(self.index, &checks)
+    }
 }

@@ -1,228 +1,185 @@
 //! Proposes what runs, what has finished, and what is gone.
 
-use std::collections::BTreeSet;
-
+use k8s_openapi::api::apps::v1::ReplicaSet;
+use k8s_openapi::api::batch::v1::Job;
+use k8s_openapi::api::core::v1::{Node, PersistentVolumeClaim};
+use k8s_openapi::api::policy::v1::PodDisruptionBudget;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::json::Json;
-use labkit_lint::demands::Demands;
-use labkit_lint::effect::workloads::{has_crashed, is_behind, is_pod_of, keeps_running, pod_of, references};
-use labkit_lint::effect::{Change, Effect, decoded, is_same, kubectl_name, title_of, written};
+use labkit_cluster::client::Decode;
+use labkit_lint::effect::{Change, Effect, is_same, kubectl_name};
+use labkit_notation::objects::ObjectRef;
 use labkit_text::text;
 use serde_json::{Value, json};
 
-use super::{Goal, Role, ingress, is_named_in_text, stem};
-use crate::bench::Bench;
+use super::{Goal, SolvedTask};
 use crate::cluster::repository;
+use crate::objects::{Object, Origin, find, short_kind};
 
+/// Marks a Job that `kubectl create job --from` has given to its CronJob.
 const INSTANTIATE: &str = "cronjob.kubernetes.io/instantiate";
 
-/// Words with which a text asks for a Job that fails.
-const FAILURE: [&str; 4] = ["fail", "fails", "failed", "실패"];
-
-pub(super) fn propose(bench: &Bench, effect: &Effect, demands: &Demands) -> Vec<Goal> {
-    let objects = Vec::from_iter(effect.after.iter().filter_map(written));
+pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
     let mut goals = Vec::new();
-    for object in &objects {
-        let change = effect.changes.iter().find(|change| is_same(&change.after, object));
-        let of_object = of_object(object, change, &objects, effect, demands);
-        goals.extend(of_object.into_iter().map(|goal| goal.naming(object, effect)));
+    for object in task.objects {
+        match object.kind.as_str() {
+            "CronJob" => goals.extend(started_job(object, task.effect)),
+            "Job" => goals.extend(end_of_job(object)),
+            "Node" => goals.extend(drained(object, task.objects)),
+            "PersistentVolumeClaim" => goals.extend(bound(object, task.objects)),
+            "PodDisruptionBudget" => goals.extend(covered_pods(object)),
+            _ if object.keeps_running() => {
+                goals.push(runs(object));
+                goals.extend(succeeds(object));
+                goals.extend(rollback(object, task.effect));
+            }
+            _ => {}
+        }
     }
-    goals.extend(objects.iter().flat_map(|workload| left_nodes(workload, effect, demands)));
-    goals.extend(effect.after.iter().filter_map(|job| started_by_hand(bench, job, effect, demands)));
-    for change in &effect.changes {
-        goals.extend(new_variables(change, &objects, effect, demands));
-        goals.extend(covered_pods(bench, change, effect));
-        goals.extend(orphans(bench, change, effect));
-        let object = &change.before;
-        let is_in_deleted_namespace = effect.changes.iter().any(|other| {
-            other.is_deletion() && other.kind() == "Namespace" && other.before.name() == object.namespace()
-        });
-        if change.is_deletion() && !is_in_deleted_namespace {
-            goals.push(Goal::new(
-                &format!("{}-gone", stem(object, effect)),
-                json!({"gone": kubectl_name(object)}),
-            ));
+    let deletions: Vec<&Change> = task.effect.changes.iter().filter(|change| change.is_deletion()).collect();
+    for deleted in deletions.iter().map(|change| &change.before) {
+        let is_its_namespace =
+            |other: &&Change| other.kind() == "Namespace" && other.before.name() == deleted.namespace();
+        if !deletions.iter().any(is_its_namespace) {
+            goals.push(gone(deleted));
+            goals.extend(orphans(deleted));
         }
     }
     goals
 }
 
-fn of_object(
-    object: &Value,
-    change: Option<&Change>,
-    objects: &[Value],
-    effect: &Effect,
-    demands: &Demands,
-) -> Vec<Goal> {
-    let of = kubectl_name(object);
-    let goal = |aspect: &str, check: Value| Goal::new(&format!("{}-{aspect}", stem(object, effect)), check);
-    let is_new = change.is_some_and(Change::is_creation);
-    match object["kind"].text() {
-        "Job" => {
-            let stored = effect.find("Job", object.namespace(), object.name()).unwrap_or(object);
-            let fails = json!({"eventually": "5m", "condition": {"of": of, "type": "Failed"}});
-            let may_fail = stored["status"]["failed"].integer() > 0 && demands.mention_any(&FAILURE);
-            let mut goals = vec![goal("completes", json!({"condition": {"of": of, "type": "Complete"}}))];
-            goals.extend(may_fail.then(|| goal("fails", fails)));
-            goals
+/// A workload of the lab keeps its image, because another one would be a way around most repairs.
+fn runs(workload: &Object) -> Goal {
+    let title = text!("{object} runs", object = workload.title());
+    let image = workload.containers().first().and_then(|container| container.image.as_deref());
+    let runs = match image {
+        Some(image) if workload.origin != Origin::Created => {
+            json!({"of": workload.reference(), "image": repository(image)})
         }
-        "PersistentVolumeClaim" => {
-            vec![goal("bound", json!({"has": {"of": of, "fields": {"status": {"phase": "Bound"}}}}))]
-        }
-        "Service" if change.is_some() && !ingress::is_free_link(object, effect, demands) => {
-            let behind = Vec::from_iter(objects.iter().filter(|workload| is_behind(workload, object)));
-            let selects = |workload: &&Value| {
-                let owner = kubectl_name(workload);
-                let selects = match behind.len() {
-                    1 => goal("selects", json!({"runs": {"of": of, "ownedBy": owner}})),
-                    _ => {
-                        let pods = json!({"of": of, "ownedBy": owner, "count": {"atLeast": 1}});
-                        goal(&format!("selects-{}", workload.name()), json!({"pods": pods}))
-                    }
-                };
-                Goal { is_unsaid: !is_named_in_text(object, effect, demands), ..selects }
-            };
-            behind.iter().map(selects).collect()
-        }
-        // Its pods show on which nodes it runs.
-        "DaemonSet" => {
-            let stored = effect.find("DaemonSet", object.namespace(), object.name()).unwrap_or(object);
-            let mut runs = if is_new { json!({"of": of}) } else { as_it_was(object, effect) };
-            runs["pods"] = stored["status"]["desiredNumberScheduled"].clone();
-            vec![goal("runs", json!({"runs": runs}))]
-        }
-        _ if keeps_running(object) => {
-            let mut goals = vec![goal(
-                "runs",
-                json!({"runs": if is_new { json!({"of": of}) } else { as_it_was(object, effect) }}),
-            )];
-            if object["spec"]["restartPolicy"].as_str().is_some_and(|policy| policy != "Always") {
-                goals.push(goal("completes", json!({"pods": {"of": of, "are": "Succeeded"}})));
-            }
-            let mut parts = change.into_iter().flat_map(Change::parts);
-            let is_about_hangs = ["hang", "hangs", "responding", "unresponsive", "응답"]
-                .iter()
-                .any(|word| demands.mention(word));
-            if is_about_hangs && parts.any(|part| part.key() == "livenessProbe") {
-                goals.push(goal(
-                    "recovers",
-                    json!({"when": ["hang"], "eventually": "5m", "pods": {"of": of, "are": "Restarted"}}),
-                ));
-            }
-            goals
-        }
-        _ => Vec::new(),
-    }
+        _ => workload.reference(),
+    };
+    Goal::new(workload, "runs", title, json!({"runs": runs}))
 }
 
-/// A drain changes no workload, but its pods leave a node.
-fn left_nodes(workload: &Value, effect: &Effect, demands: &Demands) -> Vec<Goal> {
-    let nodes_in = |objects: &[Value]| {
-        let pods = objects.iter().filter(|pod| keeps_running(workload) && is_pod_of(pod, workload));
-        BTreeSet::from_iter(pods.filter_map(|pod| pod["spec"]["nodeName"].as_str().map(str::to_owned)))
-    };
-    let is_changed = effect.changes.iter().any(|change| is_same(change.object(), workload));
-    let before = nodes_in(&effect.before);
-    let after = nodes_in(&effect.after);
-    let left = before.difference(&after).filter(|node| !is_changed && demands.mention(node));
-    let goal = |node: &String| {
-        let pods = json!({"of": kubectl_name(workload), "on": node, "count": 0});
-        Goal::new(&format!("{}-left-{node}", stem(workload, effect)), json!({"pods": pods}))
-    };
-    left.map(goal).collect()
-}
-
-/// `kubectl create job --from` gives a Job to its CronJob, so it looks like the work of a controller.
-fn started_by_hand(bench: &Bench, job: &Value, effect: &Effect, demands: &Demands) -> Option<Goal> {
-    let is_manual = job["metadata"]["annotations"][INSTANTIATE] == "manual";
-    if !is_manual || job["kind"] != "Job" {
+fn succeeds(pod: &Object) -> Option<Goal> {
+    if pod.pod_spec()?.restart_policy.as_deref() == Some("Always") {
         return None;
     }
-    let owner = job["metadata"]["ownerReferences"][0]["name"].as_str()?;
-    let fields =
-        json!({"metadata": {"annotations": {INSTANTIATE: "manual"}, "ownerReferences": [{"name": owner}]}});
-    let name = kubectl_name(job);
-    let of =
-        if demands.mention(job.name()) { name } else { name.replacen(&format!("/{}", job.name()), "s", 1) };
-    let title = bench.title_of(&text!("A Job was started from CronJob {owner}"));
-    let has = json!({"of": of, "count": {"atLeast": 1}, "fields": fields});
-    Some(Goal::new(&format!("{}-started", stem(job, effect)), json!({"title": title, "has": has})))
+    let title = text!("{object} completes", object = pod.title());
+    Some(Goal::new(pod, "completes", title, json!({"pods": {"of": pod.reference(), "are": "Succeeded"}})))
 }
 
-/// A budget counts the pods that it selects, whichever way its selector is written.
-fn covered_pods(bench: &Bench, change: &Change, effect: &Effect) -> Option<Goal> {
-    let budget = effect
-        .find("PodDisruptionBudget", change.after.namespace(), change.after.name())
-        .filter(|budget| is_same(budget, &change.after))?;
-    let count = budget["status"]["expectedPods"].as_u64().filter(|count| *count > 0)?;
-    let title = text!("{object} covers the required pods", object = title_of(budget));
-    let has = json!({"of": kubectl_name(budget), "fields": {"status": {"expectedPods": count}}});
-    let check = json!({"title": bench.title_of(&title), "has": has});
-    Some(Goal::new(&format!("{}-covers", stem(budget, effect)), check).naming(budget, effect))
+fn end_of_job(job: &Object) -> Vec<Goal> {
+    let object = job.title();
+    let completes = json!({"condition": {"of": job.reference(), "type": "Complete"}});
+    let mut goals = vec![Goal::new(job, "completes", text!("{object} completes"), completes)];
+    if job.typed::<Job>().and_then(|job| job.status?.failed).is_some() {
+        let fails = json!({"eventually": "5m", "condition": {"of": job.reference(), "type": "Failed"}});
+        goals.push(Goal::new(job, "fails", text!("{object} fails"), fails));
+    }
+    goals
+}
+
+fn started_job(cron_job: &Object, effect: &Effect) -> Option<Goal> {
+    let is_manual = |metadata: &ObjectMeta| {
+        metadata.annotations.as_ref().is_some_and(|annotations| annotations.contains_key(INSTANTIATE))
+    };
+    created::<Job>(effect, "Job")
+        .find(|job| is_manual(&job.metadata) && is_owned_by(&job.metadata, cron_job))?;
+    let owners = json!([{"name": cron_job.name_in_checks()}]);
+    let has = json!({
+        "of": format!("jobs -n {}", cron_job.namespace_in_checks()),
+        "count": {"atLeast": 1},
+        "fields": {"metadata": {"annotations": {INSTANTIATE: "manual"}, "ownerReferences": owners}},
+    });
+    let title = text!("A Job was started from CronJob {owner}", owner = cron_job.name);
+    Some(Goal::new(cron_job, "started", title, json!({"has": has})))
+}
+
+/// Only the ReplicaSets of a Deployment show the images that it has had before its present ones.
+fn rollback(deployment: &Object, effect: &Effect) -> Vec<Goal> {
+    let mut goals = Vec::new();
+    let revisions = created::<ReplicaSet>(effect, "ReplicaSet");
+    for revision in revisions.filter(|revision| is_owned_by(&revision.metadata, deployment)) {
+        let containers = revision.spec.and_then(|spec| Some(spec.template?.spec?.containers));
+        for image in containers.into_iter().flatten().filter_map(|container| container.image) {
+            if deployment.containers().iter().any(|container| container.image.as_ref() == Some(&image)) {
+                continue;
+            }
+            let has = json!({
+                "of": format!("replicasets -n {}", deployment.namespace_in_checks()),
+                "count": {"atLeast": 1},
+                "fields": {"spec": {"template": {"spec": {"containers": [{"image": image}]}}}},
+            });
+            let title = text!("{object} has run each image in turn", object = deployment.title());
+            goals.push(Goal::new(deployment, "revisions", title, json!({"has": has})));
+        }
+    }
+    if let Some(earlier) = goals.first() {
+        let image = deployment.containers().first().and_then(|container| container.image.as_ref());
+        let runs = json!({"runs": {"of": deployment.reference(), "image": image}});
+        goals.push(Goal { conditions: vec![runs], ..earlier.clone() });
+    }
+    goals
+}
+
+/// A drain changes no workload, but its pods leave the node.
+fn drained(node: &Object, objects: &[Object]) -> Vec<Goal> {
+    if node.typed::<Node>().and_then(|node| node.spec?.unschedulable) != Some(true) {
+        return Vec::new();
+    }
+    let has_left = |workload: &Object| {
+        let pods = json!({"of": workload.reference(), "on": node.name, "count": 0});
+        Goal::new(node, "drained", text!("{object} is drained", object = node.title()), json!({"pods": pods}))
+    };
+    objects.iter().filter(|object| object.keeps_running()).map(has_left).collect()
+}
+
+fn bound(claim: &Object, objects: &[Object]) -> Option<Goal> {
+    let volume_name = claim.typed::<PersistentVolumeClaim>()?.spec?.volume_name?;
+    let mut fields = json!({"status": {"phase": "Bound"}});
+    let mut title = text!("{object} is bound", object = claim.title());
+    if let Some(volume) = find(objects, "PersistentVolume", "", &volume_name) {
+        fields["spec"] = json!({"volumeName": volume.name_in_checks()});
+        title = text!("{object} is bound to {volume}", object = claim.title(), volume = volume.title());
+    }
+    let goal = Goal::new(claim, "bound", title, json!({"has": {"of": claim.reference(), "fields": fields}}));
+    Some(goal.replacing(claim, "/spec/volumeName").replacing(claim, "/spec/selector"))
+}
+
+/// A budget counts the pods that it selects, whichever labels they have.
+fn covered_pods(budget: &Object) -> Option<Goal> {
+    let count = budget.typed::<PodDisruptionBudget>()?.status?.expected_pods;
+    let title = text!("{object} covers the required pods", object = budget.title());
+    let has = json!({"of": budget.reference(), "fields": {"status": {"expectedPods": count}}});
+    Some(Goal::new(budget, "covers", title, json!({"has": has})))
+}
+
+fn gone(deleted: &Value) -> Goal {
+    let kind = ObjectRef::of(deleted).kind;
+    let title = text!("{object} is deleted", object = format!("{kind} {}", deleted.name()));
+    let id = format!("{}-{}-gone", deleted.name(), short_kind(&kind));
+    Goal::without_subject(&id, title, json!({"gone": kubectl_name(deleted)}))
 }
 
 /// `--cascade=orphan` deletes a workload, but not its pods.
-fn orphans(bench: &Bench, change: &Change, effect: &Effect) -> Option<Goal> {
-    let workload = &change.before;
-    let is_left =
-        |pod: &&Value| is_pod_of(pod, workload) && effect.before.iter().any(|old| is_same(old, pod));
-    let count = effect.after.iter().filter(is_left).count();
-    let labels = workload["spec"]["selector"]["matchLabels"].entries();
-    if !change.is_deletion() || count == 0 {
-        return None;
-    }
-    let (key, value) = labels.first()?;
-    let of = format!("pods -l {key}={} -n {}", value.text(), workload.namespace());
-    let title = bench.title_of(&text!("The pods of {object} keep running", object = title_of(workload)));
-    let check = json!({"title": title, "pods": {"of": of, "are": "Ready", "count": count}, "always": "45s"});
-    Some(Goal { role: Role::Guard, ..Goal::new(&format!("{}-pods-stay", stem(workload, effect)), check) })
+fn orphans(deleted: &Value) -> Option<Goal> {
+    let (key, value) = deleted.pointer("/spec/selector/matchLabels")?.as_object()?.iter().next()?;
+    let of = format!("pods -l {key}={} -n {}", value.text(), deleted.namespace());
+    let title = text!("The pods of {object} keep running", object = deleted.name());
+    let id = format!("{}-pods-stay", deleted.name());
+    Some(Goal::without_subject(&id, title, json!({"pods": {"of": of, "are": "Ready"}})).as_guard())
 }
 
-/// A repair keeps the application: another image, fewer pods or a command that only sleeps would be a way around it.
-fn as_it_was(workload: &Value, effect: &Effect) -> Value {
-    let mut runs = json!({"of": kubectl_name(workload)});
-    if let Some(container) = pod_of(workload).and_then(|pod| pod["spec"]["containers"].get(0)) {
-        runs["image"] = repository(container["image"].text()).into();
-        if has_crashed(workload, &effect.before) && !container["command"].to_string().contains("sleep") {
-            runs["container"] = json!({"command": {"$not": {"$contains": "sleep"}}});
-        }
-    }
-    if let Some(replicas) = workload["spec"]["replicas"].as_u64().filter(|replicas| *replicas > 1) {
-        runs["pods"] = json!({"atLeast": replicas});
-    }
-    runs
+/// The new objects of a kind, including those that a controller manages.
+fn created<'a, T: Decode>(effect: &'a Effect, kind: &'a str) -> impl Iterator<Item = T> + 'a {
+    let of_kind = effect.after.iter().filter(move |object| ObjectRef::of(object).kind == kind);
+    let new = of_kind.filter(|object| !effect.before.iter().any(|earlier| is_same(earlier, object)));
+    new.filter_map(|object| T::from_value(object).ok())
 }
 
-/// A container gets the new value of a ConfigMap or a Secret only when it starts again.
-fn new_variables(change: &Change, objects: &[Value], effect: &Effect, demands: &Demands) -> Vec<Goal> {
-    let source = &change.after;
-    let is_source = |part: &Value| {
-        references(part).iter().any(|used| source["kind"] == used.kind && source.name() == used.name)
-    };
-    let mut goals = Vec::new();
-    for part in change
-        .parts()
-        .iter()
-        .filter(|part| !change.is_creation() && part.parent() == "data" && demands.ask_for(part))
-    {
-        let value =
-            if part.is_encoded() { decoded(part.after.text()) } else { Some(part.after.text().to_owned()) };
-        for workload in
-            objects.iter().filter(|object| keeps_running(object) && object.namespace() == source.namespace())
-        {
-            let containers = pod_of(workload).map_or(&[][..], |pod| pod["spec"]["containers"].items());
-            let has_key = |variable: &&Value| {
-                is_source(variable)
-                    && variable["valueFrom"].entries().iter().any(|(_, from)| from["key"] == part.key())
-            };
-            let named = containers.iter().flat_map(|container| container["env"].items()).find(has_key);
-            let has_all = containers.iter().any(|container| is_source(&container["envFrom"]));
-            if let Some(name) =
-                named.map(|variable| variable["name"].text()).or(has_all.then_some(part.key()))
-            {
-                let check = json!({"runs": {"of": kubectl_name(workload), "env": {name: value}}});
-                goals.push(Goal::new(&format!("{}-{}", stem(workload, effect), name.to_lowercase()), check));
-            }
-        }
-    }
-    goals
+fn is_owned_by(metadata: &ObjectMeta, owner: &Object) -> bool {
+    let mut owners = metadata.owner_references.iter().flatten();
+    metadata.namespace.as_ref() == Some(&owner.namespace)
+        && owners.any(|reference| reference.kind == owner.kind && reference.name == owner.name)
 }

@@ -1,21 +1,18 @@
-//! Proposes who may do what.
+//! Proposes who may do what, whichever roles and bindings grant it.
 
+use k8s_openapi::api::rbac::v1::{PolicyRule, RoleRef, Subject};
 use labkit_api::Scope;
-use labkit_api::json::Json;
-use labkit_lint::demands::Demands;
-use labkit_lint::effect::{Effect, is_same, written};
 use labkit_notation::objects::built_in_kind;
 use labkit_text::text;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::{Goal, Role};
-use crate::bench::Bench;
+use super::{Goal, SolvedTask};
+use crate::names::slug;
+use crate::objects::{Object, Origin, find};
 
 /// A namespace that does not exist has no bindings, so only one for the whole cluster grants a permission there.
 const OTHER_NAMESPACE: &str = "anywhere";
-
-/// Maximum number of permissions that are tried for one binding.
-const PERMISSIONS_MAX: usize = 8;
 
 /// The usual built-in roles have too many rules to list. Each is told by a permission that it has, and by one that only
 /// the next stronger role has.
@@ -25,176 +22,234 @@ const BUILT_IN_ROLES: [(&str, [(&str, &str); 2]); 3] = [
     ("admin", [("create", "rolebindings"), ("create", "resourcequotas")]),
 ];
 
-#[derive(Clone, Copy)]
-struct Grant<'a> {
-    binding: &'a Value,
-    role: &'a Value,
+/// Each of these shows a user the content of an object, so a role with one of them may have all.
+const READING_VERBS: [&str; 3] = ["get", "list", "watch"];
+
+/// The fields that a RoleBinding and a ClusterRoleBinding have in common.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Binding {
+    #[serde(default)]
+    subjects: Vec<Subject>,
+    role_ref: RoleRef,
 }
 
-pub(super) fn propose(bench: &Bench, effect: &Effect, demands: &Demands) -> Vec<Goal> {
-    let bindings = effect
-        .after
-        .iter()
-        .filter(|object| object["kind"].text().ends_with("RoleBinding") && written(object).is_some());
-    let grants = Vec::from_iter(bindings.filter_map(|binding| {
-        let role = effect.find(
-            binding["roleRef"]["kind"].text(),
-            binding.namespace(),
-            binding["roleRef"]["name"].text(),
-        )?;
-        Some(Grant { binding, role })
-    }));
-    let is_changed = |object: &Value| effect.changes.iter().any(|change| is_same(&change.after, object));
+/// The same for a Role and a ClusterRole.
+#[derive(Deserialize)]
+struct Role {
+    rules: Vec<PolicyRule>,
+}
+
+/// What one binding grants one user.
+struct Grant<'a> {
+    user: User,
+    binding: &'a Object,
+    role_name: String,
+    /// `None` for a built-in role.
+    role: Option<&'a Object>,
+    /// `None` for the whole cluster.
+    namespace: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+struct User {
+    #[serde(rename = "as")]
+    name: String,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    groups: Vec<String>,
+    #[serde(skip)]
+    title: String,
+    #[serde(skip)]
+    id: String,
+}
+
+#[derive(Debug, Clone, Default, Serialize)]
+struct Permission {
+    verb: String,
+    resource: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    subresource: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    namespace: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    name: Option<String>,
+}
+
+#[derive(Serialize)]
+struct Request<'a> {
+    #[serde(flatten)]
+    user: &'a User,
+    #[serde(flatten)]
+    permission: Permission,
+}
+
+pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
+    let grants = grants(task.objects);
+    let is_written = |grant: &&Grant<'_>| {
+        grant.binding.origin != Origin::Given || grant.role.is_some_and(|role| role.origin != Origin::Given)
+    };
     let mut goals = Vec::new();
-    for grant in grants.iter().filter(|grant| is_changed(grant.binding) || is_changed(grant.role)) {
-        for subject in grant.binding["subjects"].items() {
-            let (name, user) =
-                (subject["name"].text().trim_start_matches("system:"), user(subject, grant.binding));
-            goals.extend(grant.requests().into_iter().map(|request| can(bench, name, &user, request)));
-            goals.extend(nothing_more(name, &user, &grants, demands));
-        }
-    }
-    // An account that gets no permissions must not have any.
-    for account in effect
-        .changes
-        .iter()
-        .filter(|change| change.is_creation() && change.kind() == "ServiceAccount" && demands.restrict())
-    {
-        let subject = json!({"kind": "ServiceAccount", "name": account.after.name()});
-        goals.extend(nothing_more(account.after.name(), &user(&subject, &account.after), &grants, demands));
+    for grant in grants.iter().filter(is_written) {
+        goals.extend(grant.allowed().into_iter().map(|permission| grant.can(permission)));
+        goals.extend(grant.denied());
+        goals.extend(nothing_more(grant, &grants));
     }
     goals
 }
 
-fn can(bench: &Bench, name: &str, user: &Value, request: Value) -> Goal {
-    let is_denied = request["is"] == false;
-    let verb = request["verb"].text().split(',').next().unwrap_or_default();
-    let resource = request["resource"].text().split('.').next().unwrap_or_default();
-    let id = format!(
-        "{name}-{}-{verb}-{resource}-{}-{}",
-        if is_denied { "cannot" } else { "can" },
-        request["subresource"].text(),
-        request["name"].text()
-    );
-    let role = if is_denied { Role::Guard } else { Role::Outcome };
-    let mut check = json!({"can": joined(user.clone(), &request)});
-    if request["namespace"] == OTHER_NAMESPACE {
-        let verbs = request["verb"].text().replace(',', ", ");
-        check["title"] = bench.title_of(&text!("{name} may {verbs} {resource} in every namespace"));
+fn grants(objects: &[Object]) -> Vec<Grant<'_>> {
+    let mut grants = Vec::new();
+    for binding in objects.iter().filter(|object| object.kind.ends_with("RoleBinding")) {
+        let Ok(Binding { subjects, role_ref }) = Binding::deserialize(&binding.stored) else { continue };
+        let role = find(objects, &role_ref.kind, &binding.namespace, &role_ref.name);
+        for subject in &subjects {
+            let namespace = subject.namespace.as_deref().unwrap_or(&binding.namespace);
+            let account = find(objects, &subject.kind, namespace, &subject.name);
+            // A binding beside its account is wherever the student has put that.
+            let place = account.filter(|account| account.namespace == binding.namespace);
+            let place = place.map_or_else(|| binding.namespace.clone(), Object::namespace_in_checks);
+            grants.push(Grant {
+                user: user(subject, namespace, account),
+                binding,
+                role_name: role_ref.name.clone(),
+                role,
+                namespace: (!place.is_empty()).then_some(place),
+            });
+        }
     }
-    Goal { role, ..Goal::new(&id, check) }
+    grants
 }
 
-/// Returns `None` if a built-in role applies to the whole cluster, because then nothing limits it.
-fn nothing_more(name: &str, wanted: &Value, grants: &[Grant<'_>], demands: &Demands) -> Option<Goal> {
-    let mut rules = Vec::new();
-    for Grant { binding, role } in grants {
-        if !binding["subjects"].items().iter().any(|subject| user(subject, binding) == *wanted) {
-            continue;
-        }
-        match written(role) {
-            Some(_) => rules.extend(permissions(binding, role).into_iter().map(as_rule)),
-            None => rules.push(json!({"namespace": binding["metadata"].get("namespace")?})),
-        }
+fn user(subject: &Subject, namespace: &str, account: Option<&Object>) -> User {
+    let name = &subject.name;
+    let mut user = User {
+        name: name.clone(),
+        groups: Vec::new(),
+        title: format!("{} {name}", subject.kind),
+        id: slug(name),
+    };
+    if let Some(account) = account {
+        user.name =
+            format!("system:serviceaccount:{}:{}", account.namespace_in_checks(), account.name_in_checks());
+        user.id.clone_from(&account.id);
+    } else if subject.kind == "ServiceAccount" {
+        user.name = format!("system:serviceaccount:{namespace}:{name}");
+    } else if subject.kind == "Group" {
+        user.name = format!("member-of-{}", user.id);
+        user.groups.push(name.clone());
     }
-    let check = json!({"canOnly": joined(wanted.clone(), &json!({"rules": rules}))});
-    Some(Goal {
-        role: Role::Guard,
-        is_unsaid: !demands.restrict(),
-        ..Goal::new(&format!("{name}-nothing-more"), check)
-    })
+    user
 }
 
 impl Grant<'_> {
-    /// The requests that show what is granted.
-    fn requests(self) -> Vec<Value> {
-        let built_in = BUILT_IN_ROLES
-            .iter()
-            .find(|(name, _)| self.role["kind"] == "ClusterRole" && self.role.name() == *name);
-        let Some((_, [allowed, denied])) = built_in else {
-            return permissions(self.binding, self.role)
-                .into_iter()
-                .take(PERMISSIONS_MAX)
-                .map(as_request)
-                .collect();
-        };
-        let request = |(verb, resource): &(&str, &str)| {
-            let namespace =
-                self.binding["metadata"].get("namespace").map(|namespace| json!({"namespace": namespace}));
-            joined(json!({"verb": verb, "resource": resource}), &namespace.unwrap_or_default())
-        };
-        vec![as_request(request(allowed)), joined(request(denied), &json!({"is": false}))]
-    }
-}
-
-fn joined(mut first: Value, second: &Value) -> Value {
-    second.as_object().into_iter().flatten().for_each(|(key, value)| first[key] = value.clone());
-    first
-}
-
-fn user(subject: &Value, binding: &Value) -> Value {
-    let name = subject["name"].text();
-    match subject["kind"].text() {
-        "ServiceAccount" => {
-            json!({"as": format!("system:serviceaccount:{}:{name}", subject["namespace"].as_str().unwrap_or(binding.namespace()))})
+    fn can(&self, permission: Permission) -> Goal {
+        let title = text!("{user} has the required permissions", user = self.user.title);
+        let mut goal = self.goal("can", title, json!({"can": self.request(permission)}));
+        goal = goal.replacing(self.binding, "/subjects").replacing(self.binding, "/roleRef");
+        match self.role {
+            Some(role) => goal.replacing(role, "/rules"),
+            None => goal,
         }
-        "Group" if let Some(namespace) = name.strip_prefix("system:serviceaccounts:") => {
-            json!({"as": format!("system:serviceaccount:{namespace}:default")})
-        }
-        "Group" => json!({"as": format!("member-of-{name}"), "groups": [name]}),
-        _ => json!({"as": name}),
     }
-}
 
-/// One permission for each resource, and for each name if the rule has some.
-fn permissions(binding: &Value, role: &Value) -> Vec<Value> {
-    let mut permissions = Vec::new();
-    for rule in role["rules"].items() {
-        let verbs = Vec::from_iter(rule["verbs"].items().iter().map(Json::text)).join(",");
-        let names = if rule["resourceNames"].items().is_empty() {
-            &[Value::Null][..]
-        } else {
-            rule["resourceNames"].items()
+    fn limit(&self, condition: Value) -> Goal {
+        self.goal("nothing-more", text!("{user} has no other permissions", user = self.user.title), condition)
+            .as_guard()
+    }
+
+    fn goal(&self, aspect: &str, title: labkit_text::Text, condition: Value) -> Goal {
+        let goal = Goal::without_subject(&format!("{}-{aspect}", self.user.id), title, condition);
+        Goal { subject: self.binding.id.clone(), ..goal }
+    }
+
+    fn request(&self, mut permission: Permission) -> Value {
+        let is_namespaced =
+            built_in_kind(&permission.resource).is_some_and(|kind| kind.scope == Scope::Namespaced);
+        if permission.namespace.is_none() && is_namespaced {
+            permission.namespace = Some(OTHER_NAMESPACE.to_owned());
+        }
+        json!(Request { user: &self.user, permission })
+    }
+
+    fn allowed(&self) -> Vec<Permission> {
+        let Some(role) = self.role else { return self.of_built_in_role().into_iter().take(1).collect() };
+        let rules = Role::deserialize(&role.stored).map(|role| role.rules).unwrap_or_default();
+        rules.iter().flat_map(|rule| self.of_rule(rule)).collect()
+    }
+
+    fn denied(&self) -> Option<Goal> {
+        let mut request = self.request(self.of_built_in_role().into_iter().nth(1)?);
+        request["is"] = json!(false);
+        Some(self.limit(json!({"can": request})))
+    }
+
+    /// A permission that a built-in role has, and one that it lacks.
+    fn of_built_in_role(&self) -> Vec<Permission> {
+        let known = BUILT_IN_ROLES.iter().filter(|(name, _)| self.role.is_none() && *name == self.role_name);
+        let permission = |(verb, resource): &(&str, &str)| Permission {
+            verb: (*verb).to_owned(),
+            resource: (*resource).to_owned(),
+            namespace: self.namespace.clone(),
+            ..Permission::default()
         };
-        for resource in rule["resources"].items().iter().map(Json::text) {
-            let (plural, subresource) =
-                resource.split_once('/').map_or((resource, None), |(plural, part)| (plural, Some(part)));
-            let groups = Vec::from_iter(rule["apiGroups"].items().iter().map(Json::text));
-            let built_in = built_in_kind(plural)
-                .map(|kind| kind.group)
-                .filter(|group| groups.contains(group) || groups == ["*"]);
-            let resource = match built_in.or(groups.first().copied()) {
-                None | Some("" | "*") => plural.to_owned(),
-                Some(group) => format!("{plural}.{group}"),
+        known.flat_map(|(_, pair)| pair).map(permission).collect()
+    }
+
+    /// One permission for each resource, and for each name if the rule has some.
+    fn of_rule(&self, rule: &PolicyRule) -> Vec<Permission> {
+        let mut names: Vec<Option<String>> =
+            rule.resource_names.iter().flatten().cloned().map(Some).collect();
+        if names.is_empty() {
+            names.push(None);
+        }
+        let mut permissions = Vec::new();
+        for resource in rule.resources.iter().chain(&rule.non_resource_urls).flatten() {
+            let (plural, subresource) = match resource.split_once('/') {
+                Some((plural, subresource)) if !plural.is_empty() => (plural, Some(subresource.to_owned())),
+                _ => (resource.as_str(), None),
             };
-            for name in names {
-                let namespace = binding["metadata"].get("namespace");
-                let mut permission = json!({"verb": verbs, "resource": resource, "subresource": subresource, "namespace": namespace, "name": name});
-                permission
-                    .as_object_mut()
-                    .into_iter()
-                    .for_each(|fields| fields.retain(|_, field| !field.is_null()));
-                permissions.push(permission);
+            permissions.extend(names.iter().map(|name| Permission {
+                verb: rule.verbs.join(","),
+                resource: with_group(plural, rule.api_groups.as_deref().unwrap_or_default()),
+                subresource: subresource.clone(),
+                namespace: self.namespace.clone(),
+                name: name.clone(),
+            }));
+        }
+        permissions
+    }
+}
+
+/// `deployments.apps`
+fn with_group(plural: &str, groups: &[String]) -> String {
+    let is_listed = |group: &&str| groups.iter().any(|listed| listed == group || listed == "*");
+    let built_in = built_in_kind(plural).map(|kind| kind.group).filter(is_listed);
+    match built_in.or(groups.first().map(String::as_str)) {
+        None | Some("" | "*") => plural.to_owned(),
+        Some(group) => format!("{plural}.{group}"),
+    }
+}
+
+/// Returns `None` if a built-in role applies to the whole cluster, because then nothing limits the user.
+fn nothing_more(grant: &Grant<'_>, grants: &[Grant<'_>]) -> Option<Goal> {
+    let mut rules = Vec::new();
+    for other in grants.iter().filter(|other| other.user == grant.user) {
+        if other.role.is_none() {
+            rules.push(json!({"namespace": other.namespace.as_ref()?}));
+            continue;
+        }
+        for mut permission in other.allowed() {
+            if let Some(subresource) = permission.subresource.take() {
+                permission.resource = format!("{}/{subresource}", permission.resource);
             }
+            if permission.verb.split(',').any(|verb| READING_VERBS.contains(&verb)) {
+                let writing = permission.verb.split(',').filter(|verb| !READING_VERBS.contains(verb));
+                permission.verb = READING_VERBS.into_iter().chain(writing).collect::<Vec<_>>().join(",");
+            }
+            rules.push(json!(permission));
         }
     }
-    permissions
-}
-
-fn as_request(mut permission: Value) -> Value {
-    let is_namespaced =
-        built_in_kind(permission["resource"].text()).is_some_and(|kind| kind.scope == Scope::Namespaced);
-    match permission["namespace"].as_str() {
-        Some("default") => drop(permission.remove("namespace")),
-        None if is_namespaced => permission["namespace"] = OTHER_NAMESPACE.into(),
-        _ => {}
-    }
-    permission
-}
-
-fn as_rule(mut permission: Value) -> Value {
-    if let Some(subresource) = permission.remove("subresource") {
-        permission["resource"] = format!("{}/{}", permission["resource"].text(), subresource.text()).into();
-    }
-    permission
+    let mut can_only = json!(grant.user);
+    can_only["rules"] = rules.into();
+    Some(grant.limit(json!({"canOnly": can_only})))
 }

@@ -1,0 +1,243 @@
+//! The objects that a person has written by the end of a task, and how checks refer to them.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::api::core::v1::{Container, PodSpec, PodTemplateSpec, Service};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use labkit_api::json::Json;
+use labkit_api::selector::LabelSelector;
+use labkit_cluster::client::Decode;
+use labkit_lint::effect::workloads::pod_pointer;
+use labkit_lint::effect::{Effect, is_same, kubectl_name, without_defaults, written};
+use labkit_notation::objects::{ObjectRef, built_in_kind, is_built_in};
+use serde_json::{Map, Value, json};
+
+use crate::names::slug;
+
+/// A longer kind has its short name in ids: `pvc`.
+const KIND_LENGTH_MAX: usize = 12;
+
+#[derive(Debug, Clone)]
+pub(crate) struct Object {
+    /// The beginning of the ids of its checks, and its alias.
+    pub id: String,
+    pub kind: String,
+    pub name: String,
+    /// Empty for an object without a namespace.
+    pub namespace: String,
+    /// What the author has written. For a new object, this has no default that the author has not stated.
+    pub manifest: Value,
+    pub stored: Value,
+    pub origin: Origin,
+    /// Whether checks find the object with `some`, so that students can choose its name.
+    pub has_alias: bool,
+    /// The pod, or the template of the pods.
+    pub pod: Option<PodTemplateSpec>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum Origin {
+    /// The solution leaves it as it is.
+    Given,
+    /// With its manifest at the start of the task.
+    Changed(Value),
+    Created,
+}
+
+/// Who chooses the names of the new objects.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Naming {
+    Student,
+    /// Later tasks build on the objects.
+    Author,
+}
+
+/// `typed` are the manifests in the solution's files. The objects are in an order in which they can be created.
+pub(crate) fn of_effect(effect: &Effect, typed: &[Value], naming: Naming) -> Vec<Object> {
+    let mut objects = Vec::new();
+    for stored in &effect.after {
+        let Some(mut manifest) = written(stored) else { continue };
+        let origin = match effect.changes.iter().find(|change| is_same(&change.after, stored)) {
+            None => Origin::Given,
+            Some(change) if change.is_creation() => {
+                let is_source =
+                    |file: &&Value| file["kind"] == stored["kind"] && file.name() == stored.name();
+                let source = typed.iter().rfind(is_source).unwrap_or(&Value::Null);
+                manifest = with_stated_defaults(&manifest, &without_defaults(&manifest), source);
+                Origin::Created
+            }
+            Some(change) => {
+                manifest = change.after.clone();
+                Origin::Changed(change.before.clone())
+            }
+        };
+        let kind = ObjectRef::of(stored).kind;
+        let pod = pod_pointer(stored).and_then(|pointer| stored.pointer(pointer));
+        objects.push(Object {
+            id: String::new(),
+            // A namespace is where an assignment wants the work, and Kubernetes dictates the name of a definition.
+            has_alias: origin == Origin::Created
+                && naming == Naming::Student
+                && !matches!(kind.as_str(), "Namespace" | "CustomResourceDefinition"),
+            kind,
+            name: stored.name().to_owned(),
+            namespace: stored.namespace().to_owned(),
+            manifest,
+            stored: stored.clone(),
+            origin,
+            pod: pod.and_then(|pod| PodTemplateSpec::from_value(pod).ok()),
+        });
+    }
+    objects.sort_by_key(|object| labkit_notation::manifests::stage(&object.stored));
+    assign_ids(&mut objects);
+    objects
+}
+
+/// Keeps the fields of `whole` that are in `short`, or in the author's own file.
+fn with_stated_defaults(whole: &Value, short: &Value, source: &Value) -> Value {
+    match whole {
+        Value::Object(fields) => {
+            let mut kept = Map::new();
+            for (key, field) in fields {
+                if short.get(key).is_some() || source.get(key).is_some() {
+                    kept.insert(key.clone(), with_stated_defaults(field, &short[key], &source[key]));
+                }
+            }
+            kept.into()
+        }
+        Value::Array(items) => {
+            let items = items.iter().enumerate();
+            items.map(|(index, item)| with_stated_defaults(item, &short[index], &source[index])).collect()
+        }
+        scalar => scalar.clone(),
+    }
+}
+
+/// The only object of a kind is called by its kind, and the others by their names.
+fn assign_ids(objects: &mut [Object]) {
+    for index in 0..objects.len() {
+        let object = &objects[index];
+        let kind = short_kind(&object.kind);
+        let name = slug(&object.name);
+        let is_only = objects.iter().filter(|other| other.kind == object.kind).count() == 1;
+        let plain = if is_only || name.is_empty() { kind.clone() } else { name.clone() };
+        let numbered = (2..).map(|number| format!("{kind}-{number}"));
+        let mut ids = [plain, slug(&format!("{name} {kind}"))].into_iter().chain(numbered);
+        let id = ids.find(|id| objects.iter().all(|other| other.id != *id));
+        objects[index].id = id.expect("the numbers do not end");
+    }
+}
+
+pub(crate) fn short_kind(kind: &str) -> String {
+    let kind = kind.to_lowercase();
+    match built_in_kind(&kind).and_then(|built_in| built_in.short_names.first()) {
+        Some(short) if kind.len() > KIND_LENGTH_MAX => (*short).to_owned(),
+        _ => kind,
+    }
+}
+
+/// Finds an object that one in this namespace can refer to.
+pub(crate) fn find<'a>(objects: &'a [Object], kind: &str, namespace: &str, name: &str) -> Option<&'a Object> {
+    objects
+        .iter()
+        .find(|object| object.kind == kind && object.name == name && object.is_visible_in(namespace))
+}
+
+/// The values of the templates of all aliases, for the solution's own names.
+pub(crate) fn own_names(objects: &[Object]) -> BTreeMap<String, Value> {
+    let mut values = BTreeMap::new();
+    for object in objects.iter().filter(|object| object.has_alias) {
+        values.insert(object.id.clone(), object.by_name());
+        values.insert(format!("{}.name", object.id), json!(object.name));
+        values.insert(format!("{}.namespace", object.id), json!(object.namespace));
+    }
+    values
+}
+
+impl Object {
+    pub fn typed<T: Decode>(&self) -> Option<T> {
+        T::from_value(&self.stored).ok()
+    }
+
+    pub fn is_visible_in(&self, namespace: &str) -> bool {
+        self.namespace.is_empty() || self.namespace == namespace
+    }
+
+    /// `Deployment web`
+    pub fn title(&self) -> String {
+        format!("{} {}", self.kind, self.name)
+    }
+
+    /// The object as a check refers to it: `${web}`, or `deployment/web`.
+    pub fn reference(&self) -> Value {
+        if self.has_alias { json!(format!("${{{}}}", self.id)) } else { self.by_name() }
+    }
+
+    pub fn name_in_checks(&self) -> String {
+        if self.has_alias { format!("${{{}.name}}", self.id) } else { self.name.clone() }
+    }
+
+    pub fn namespace_in_checks(&self) -> String {
+        if self.has_free_namespace() { format!("${{{}.namespace}}", self.id) } else { self.namespace.clone() }
+    }
+
+    /// If the author has chosen no namespace, students can use any.
+    fn has_free_namespace(&self) -> bool {
+        self.has_alias && self.namespace == "default"
+    }
+
+    fn by_name(&self) -> Value {
+        match self.custom_version() {
+            Some(version) => json!(ObjectRef { api_version: Some(version), ..ObjectRef::of(&self.stored) }),
+            None => json!(kubectl_name(&self.stored)),
+        }
+    }
+
+    /// The objects that the alias selects from: `deployment -A`.
+    pub fn selection(&self) -> Value {
+        let mut objects = ObjectRef { name: None, ..ObjectRef::of(&self.stored) };
+        if self.has_free_namespace() {
+            objects.namespace = None;
+            objects.all_namespaces = true;
+        }
+        match self.custom_version() {
+            Some(version) => json!(ObjectRef { api_version: Some(version), ..objects }),
+            None => json!(objects.to_string()),
+        }
+    }
+
+    /// A lab can name a kind that students define only with its version.
+    fn custom_version(&self) -> Option<String> {
+        let version = self.stored["apiVersion"].text();
+        (!is_built_in(version)).then(|| version.to_owned())
+    }
+
+    pub fn pod_spec(&self) -> Option<&PodSpec> {
+        self.pod.as_ref()?.spec.as_ref()
+    }
+
+    pub fn containers(&self) -> &[Container] {
+        self.pod_spec().map_or(&[], |spec| &spec.containers)
+    }
+
+    /// Whether the object has pods that are meant to keep running.
+    pub fn keeps_running(&self) -> bool {
+        self.pod.is_some() && !matches!(self.kind.as_str(), "Job" | "CronJob")
+    }
+
+    /// Whether the object has pods with labels that match.
+    pub fn has_pods_for(&self, selector: &LabelSelector) -> bool {
+        let Some(pod) = &self.pod else { return false };
+        let labels = pod.metadata.as_ref().and_then(|ObjectMeta { labels, .. }| labels.clone());
+        selector.matches(&labels.unwrap_or_default())
+    }
+
+    /// Whether the object is a Service for the pods of a workload.
+    pub fn selects(&self, workload: &Object) -> bool {
+        if self.kind != "Service" || self.namespace != workload.namespace {
+            return false;
+        }
+        let labels = self.typed::<Service>().and_then(|service| service.spec?.selector);
+        labels.is_some_and(|labels| workload.has_pods_for(&LabelSelector::from_labels(&labels)))
+    }
+}
