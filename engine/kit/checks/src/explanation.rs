@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use labkit_api::ObjectKey;
 use labkit_notation::objects::ObjectRef;
-use labkit_run::Secrets;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
+use labkit_run::{CheckResult, Secrets};
 use labkit_text::{Text, text};
 
 use crate::check::Check;
@@ -19,11 +19,19 @@ impl Check {
         if judged.passed || std::mem::replace(&mut judged.is_explained, true) {
             return judged;
         }
-        let says = self.sentence(run, &judged.result).await;
-        let finding = &mut judged.result.finding;
+        match self.as_evaluated(&judged.result.evidence) {
+            Some(check) => check.explain(run, &mut judged.result).await,
+            None => judged.result.finding.work = self.nearest_work(run, &judged.result.finding),
+        }
+        judged
+    }
+
+    async fn explain(&self, run: &Arc<Run>, result: &mut CheckResult) {
+        let says = self.sentence(run, result).await;
+        let finding = &mut result.finding;
         finding.says = says.or(finding.says.take());
         // After an error, such as a timeout of the API server, each further part would wait for the same.
-        if judged.result.error.is_none() {
+        if result.error.is_none() {
             self.add_further_failures(run, finding).await;
         }
         let shows_cause = !self.hides_cause && self.hide.is_none();
@@ -36,7 +44,6 @@ impl Check {
             let secrets = self.secrets.knowing(&finding.known_words);
             add_problem_of_work(run, finding, &secrets).await;
         }
-        judged
     }
 }
 

@@ -44,7 +44,7 @@ pub use completion::Settling;
 pub use may_change::MAY_CHANGE;
 pub use message_pattern::MessagePattern;
 pub use program_trial::start_with_seed;
-pub use some::{CHOICE_EVIDENCE, Choice, alias_in, object_of_alias};
+pub use some::{alias_in, object_of_alias};
 pub use task::{Hint, Task, YOUR_TURN};
 pub use tested_program::{Tested, baseline};
 pub use timing::{Judgement, LIVE_READ_INTERVAL, Watches, begin_checks};

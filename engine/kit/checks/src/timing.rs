@@ -15,7 +15,6 @@ use tokio::time::Instant;
 
 use crate::check::{Check, Timing};
 use crate::check_verb::Input;
-use crate::some::CHOICE_EVIDENCE;
 use crate::task::Task;
 use crate::verbs::outcomes::SETTLING_TIME;
 
@@ -88,7 +87,7 @@ pub(crate) async fn evaluate_once(run: &Arc<Run>, check: &Check) -> Judgement {
 
 /// Evaluates the verb of a check. Outside the situation in `while`, `throughout` holds and `sometime` does not.
 async fn evaluate(run: &Arc<Run>, check: &Check) -> CheckResult {
-    let evaluation = || run.gaps.of_work.collect(evaluate_verb(run, check));
+    let evaluation = || run.gaps.of_work.collect(check.evaluate_verb(run));
     let Some(during) = &check.during else { return evaluation().await };
     let folds = run.trace_folds();
     let key = (&check.id, during);
@@ -105,18 +104,6 @@ async fn evaluate(run: &Arc<Run>, check: &Check) -> CheckResult {
         None => Finding::of_note(during.absence()),
     };
     CheckResult::one(false, Finding { stuck: None, ..finding })
-}
-
-async fn evaluate_verb(run: &Arc<Run>, check: &Check) -> CheckResult {
-    let choice = match check.choose_objects(run).await {
-        Ok(choice) => choice,
-        Err(shortage) => return shortage,
-    };
-    let mut result = check.with_objects(&choice).verb().1.evaluate(run).await;
-    if !choice.is_empty() && (result.evidence.is_null() || result.evidence.is_object()) {
-        Arc::make_mut(&mut result.evidence)[CHOICE_EVIDENCE] = serde_json::json!(choice);
-    }
-    result
 }
 
 /// Starts what the checks of the task that has just begun need in the background. Returns the watches by check id.

@@ -315,9 +315,11 @@ fn permissions_are_graded_by_what_they_allow() {
         ]
     };
     let lab = drafted(Work::default(), commands(&grant("reader", "get,list").each_ref().map(String::as_str)));
-    for (verbs, failed) in
-        [("list,get,watch", &[][..]), ("get,list,delete", &["sa-nothing-more"]), ("get", &["sa-can", "sa-nothing-more"])]
-    {
+    for (verbs, failed) in [
+        ("list,get,watch", &[][..]),
+        ("get,list,delete", &["sa-nothing-more"]),
+        ("get", &["sa-can", "sa-nothing-more"]),
+    ] {
         lab.check(&grant("other", verbs).each_ref().map(String::as_str), failed);
     }
 }

@@ -2,13 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use labkit_checks::{CHOICE_EVIDENCE, Choice};
 use labkit_course::{Lab, Submission};
 use labkit_reports::finding::Finding;
 use labkit_reports::report::{CheckReport, Report, Verdict};
 use labkit_steps::Step;
 use labkit_text::Text;
-use serde::Deserialize;
 
 /// Maximum number of places for one check.
 const PLACES_MAX: usize = 3;
@@ -17,8 +15,7 @@ pub(crate) fn add_places(report: &mut Report, lab: &Lab, submission: &Submission
     let objects = Vec::from_iter(submission.steps.iter().filter_map(Step::found_object));
     let reports = report.tasks.iter_mut().flat_map(|task| &mut task.checks);
     for (check, report) in lab.checks().zip(reports).filter(|(_, report)| report.verdict == Verdict::Failed) {
-        let choice = Choice::deserialize(&report.evidence[CHOICE_EVIDENCE]).unwrap_or_default();
-        let check = check.with_objects(&choice);
+        let Some(check) = check.as_evaluated(&report.evidence) else { continue };
         let places = objects
             .iter()
             .filter_map(|(object, origin)| Some(origin.place(&check.verb().1.place_in(object)?)));

@@ -68,27 +68,22 @@ impl Aliases {
         self.definitions.iter().map(|(alias, _)| alias).filter(is_used).cloned().collect()
     }
 
+    /// All checks of a task ask after each change in the cluster, so the last choice is kept.
     pub async fn choose(&self, run: &Arc<Run>) -> Result<Choice, Text> {
+        let state = stored_objects(run);
+        let folds = run.trace_folds();
+        let if_current = |last: &mut LastChoice, _| {
+            last.as_ref().filter(|(last_state, _)| *last_state == state).map(|(_, choice)| choice.clone())
+        };
+        if let Some(choice) = folds.update(&self.definitions, if_current) {
+            return Ok(choice);
+        }
         let mut candidates = Candidates::new();
         for (alias, objects) in &self.definitions {
             candidates.insert(alias.clone(), run.own_objects(objects)?);
         }
         let first = self.first_come(&candidates);
-        let is_settled =
-            |alias: &String, objects: &[ObjectRef]| objects.len() <= usize::from(first.contains_key(alias));
-        if candidates.iter().all(|(alias, objects)| is_settled(alias, objects)) {
-            return Ok(first);
-        }
-        let state = stored_objects(run);
-        let folds = run.trace_folds();
-        let last = folds.update(&self.definitions, |last: &mut LastChoice, _| last.clone());
-        if let Some((last_state, choice)) = last
-            && last_state == state
-        {
-            return Ok(choice);
-        }
-        let search = Search { aliases: self, run, candidates, misfits: BTreeMap::new() };
-        let choice = search.improve(first).await;
+        let choice = Search::new(self, run, candidates).improve(first).await;
         folds.update(&self.definitions, |last: &mut LastChoice, _| *last = Some((state, choice.clone())));
         Ok(choice)
     }
@@ -128,21 +123,32 @@ impl Aliases {
 
 /// Improves a choice by one exchange at a time. Trying all choices would take exponential time.
 struct Search<'a> {
-    aliases: &'a Aliases,
+    /// The clues about aliases that have a choice of objects, or a rival.
+    clues: Vec<&'a Clue>,
     run: &'a Arc<Run>,
     candidates: Candidates,
     /// The results so far, by the index of the clue and the objects that it refers to.
     misfits: BTreeMap<(usize, Choice), Misfit>,
 }
 
-impl Search<'_> {
+impl<'a> Search<'a> {
+    fn new(aliases: &'a Aliases, run: &'a Arc<Run>, candidates: Candidates) -> Search<'a> {
+        let claims =
+            |object: &ObjectRef| candidates.values().filter(|objects| objects.contains(object)).count();
+        let is_open = |alias: &String| {
+            candidates[alias].len() > 1 || candidates[alias].iter().any(|object| claims(object) > 1)
+        };
+        let clues = aliases.clues.iter().filter(|clue| clue.aliases.iter().any(is_open)).collect();
+        Search { clues, run, candidates, misfits: BTreeMap::new() }
+    }
+
     async fn improve(mut self, mut choice: Choice) -> Choice {
         let mut exchanges = Vec::new();
         for (alias, objects) in &self.candidates {
             exchanges.extend(objects.iter().map(|object| (alias.clone(), object.clone())));
         }
         let mut misfit = self.misfit(&choice).await;
-        loop {
+        while misfit != Misfit::default() {
             let misfit_before = misfit;
             for (alias, object) in &exchanges {
                 let other = self.exchanged(&choice, alias, object);
@@ -153,9 +159,10 @@ impl Search<'_> {
                 }
             }
             if misfit == misfit_before {
-                return choice;
+                break;
             }
         }
+        choice
     }
 
     /// Gives an object to an alias. If another alias has had it, that one gets the first one's object if it can.
@@ -176,7 +183,7 @@ impl Search<'_> {
     async fn misfit(&mut self, choice: &Choice) -> Misfit {
         let aliases_without_object = self.candidates.len() - choice.len();
         let mut sum = Misfit { aliases_without_object, ..Misfit::default() };
-        for (index, clue) in self.aliases.clues.iter().enumerate() {
+        for (index, clue) in self.clues.iter().enumerate() {
             let mut objects = choice.clone();
             objects.retain(|alias, _| clue.aliases.contains(alias));
             let key = (index, objects);
@@ -193,9 +200,6 @@ impl Search<'_> {
 
 impl Clue {
     async fn misfit(&self, run: &Arc<Run>, objects: &Choice) -> Misfit {
-        if self.aliases.is_empty() {
-            return Misfit::default();
-        }
         if objects.len() < self.aliases.len() {
             return Misfit { failed_clues: 1, ..Misfit::default() };
         }

@@ -14,8 +14,8 @@ use labkit_notation::objects::{ObjectRef, built_in_kind};
 use labkit_notation::template::{self, Pass};
 use labkit_run::CheckResult;
 use labkit_run::state::Run;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::check::Check;
@@ -23,10 +23,10 @@ use crate::task::Task;
 use choice::Aliases;
 
 /// The object that each alias stands for. An alias without an object has no entry.
-pub type Choice = BTreeMap<String, ObjectRef>;
+type Choice = BTreeMap<String, ObjectRef>;
 
 /// The field in the evidence of a check that has its [`Choice`].
-pub const CHOICE_EVIDENCE: &str = "some";
+const CHOICE_EVIDENCE: &str = "some";
 
 /// The aliases that a check uses, among those of its task.
 #[derive(Debug, Clone, PartialEq)]
@@ -78,7 +78,7 @@ impl Task {
 
 impl Check {
     /// The objects that the check's aliases stand for now. The error is the check's result if one of them has none.
-    pub(crate) async fn choose_objects(&self, run: &Arc<Run>) -> Result<Choice, CheckResult> {
+    async fn choose_objects(&self, run: &Arc<Run>) -> Result<Choice, CheckResult> {
         let Some(UsedAliases { names, of_task }) = &self.aliases else { return Ok(Choice::new()) };
         let mut choice = of_task.choose(run).await.map_err(CheckResult::failed)?;
         choice.retain(|alias, _| names.contains(alias));
@@ -88,6 +88,27 @@ impl Check {
         }
     }
 
+    /// Evaluates the verb for the objects of this moment, and notes these in the evidence.
+    pub(crate) async fn evaluate_verb(&self, run: &Arc<Run>) -> CheckResult {
+        let choice = match self.choose_objects(run).await {
+            Ok(choice) => choice,
+            Err(shortage) => return shortage,
+        };
+        let mut result = self.with_objects(&choice).verb().1.evaluate(run).await;
+        if !choice.is_empty() && (result.evidence.is_null() || result.evidence.is_object()) {
+            Arc::make_mut(&mut result.evidence)[CHOICE_EVIDENCE] = json!(choice);
+        }
+        result
+    }
+
+    /// The check with the objects that a result was about. Returns `None` if an alias had no object.
+    pub fn as_evaluated(&self, evidence: &Value) -> Option<Cow<'_, Check>> {
+        if self.aliases.is_none() {
+            return Some(Cow::Borrowed(self));
+        }
+        Some(self.with_objects(&Choice::deserialize(evidence.get(CHOICE_EVIDENCE)?).ok()?))
+    }
+
     /// The check with the objects of this moment, for use in a copy of the cluster.
     pub async fn with_objects_of(&self, run: &Arc<Run>) -> Option<Check> {
         let choice = self.choose_objects(run).await.ok()?;
@@ -95,7 +116,7 @@ impl Check {
     }
 
     /// The check with the names of these objects in place of its templates.
-    pub fn with_objects(&self, choice: &Choice) -> Cow<'_, Check> {
+    fn with_objects(&self, choice: &Choice) -> Cow<'_, Check> {
         if choice.is_empty() {
             return Cow::Borrowed(self);
         }

@@ -4,7 +4,6 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::json::{Json, is_terminating};
 use labkit_api::selector::{FieldSelector, LabelSelector};
 use labkit_api::{ObjectKey, Scope};
@@ -14,8 +13,8 @@ use labkit_cluster::image::is_ready;
 use labkit_cluster::node::Machine;
 use labkit_notation::objects::{ObjectRef, built_in_kind};
 use labkit_notation::template::plain_text;
+use labkit_notation::written::written;
 use labkit_text::Text;
-use serde::Deserialize;
 use serde_json::Value;
 
 use super::Run;
@@ -101,11 +100,11 @@ impl Run {
         let mut found = Vec::new();
         for stored in current(&self.cluster, &folder)?.iter().filter(|stored| !self.store.is_given(stored)) {
             let object = self.store.decode(stored);
-            let Ok(metadata) = ObjectMeta::deserialize(&object["metadata"]) else { continue };
+            let reference = ObjectRef::of(&object);
             let is_in_place =
-                of.all_namespaces || metadata.namespace.as_deref().is_none_or(|name| name == namespace);
-            if is_in_place && selects(of, &object) && !is_made_by_controller(&of.kind, &metadata) {
-                found.push(ObjectRef::of(&object));
+                of.all_namespaces || reference.namespace.as_deref().is_none_or(|name| name == namespace);
+            if is_in_place && selects(of, &object) && written(&object).is_some() {
+                found.push(reference);
             }
         }
         Ok(found)
@@ -125,18 +124,6 @@ impl Run {
         let Some(prefix) = prefix(kind, of) else { return Ok(Vec::new()) };
         Ok(current(&self.cluster, &prefix)?.iter().map(|stored| self.store.decode(stored)).collect())
     }
-}
-
-/// The service account `default` has no fields, and therefore no manager.
-fn is_made_by_controller(kind: &str, metadata: &ObjectMeta) -> bool {
-    let has_controller =
-        metadata.owner_references.iter().flatten().any(|owner| owner.controller == Some(true));
-    let managers: Vec<&str> =
-        metadata.managed_fields.iter().flatten().filter_map(|entry| entry.manager.as_deref()).collect();
-    if managers.is_empty() {
-        return has_controller || (kind == "ServiceAccount" && metadata.name.as_deref() == Some("default"));
-    }
-    has_controller || managers.iter().all(|manager| *manager == "kube-controller-manager")
 }
 
 pub fn key_of(object: &Value) -> ObjectKey {
