@@ -163,6 +163,9 @@ pub(crate) fn node_configs(spec: &ClusterSpec) -> impl Iterator<Item = NodeConfi
     masters.chain(workers).map(|mut config| {
         config.version = spec.version();
         config.has_packages = spec.has_packages();
+        if spec.runs_pods_on_control_plane() {
+            config.taints.clear();
+        }
         if spec.cloud.is_some() {
             let (key, value) = (labkit_network::cloud::UNINITIALIZED.to_owned(), Some("true".to_owned()));
             config.taints.push(Taint { key, value, effect: "NoSchedule".to_owned(), ..Taint::default() });

@@ -45,7 +45,7 @@ pub struct ClusterSpec {
     /// If a component has several replicas, there are as many nodes: master1, master2, and so on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub control_plane: Option<ControlPlaneSpec>,
-    /// Worker nodes with their kubelets.
+    /// Worker nodes with their kubelets. Without them, a cluster with `network` runs its pods on the control-plane nodes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub nodes: Option<NodesSpec>,
     /// Service networking: kube-proxy on each node, CoreDNS and network policies. Without it, a pod reaches other pods
@@ -335,6 +335,11 @@ impl ClusterSpec {
             let controllers = &mut self.controller_manager.get_or_insert_default().flags;
             controllers.entry("enable-hostpath-provisioner".to_owned()).or_insert_with(|| "true".to_owned());
         }
+    }
+
+    /// Whether the nodes of the control plane have no taint, as in a cluster of kind with one node.
+    pub(crate) fn runs_pods_on_control_plane(&self) -> bool {
+        self.control_plane.is_some() && self.network.is_some() && self.nodes.is_none()
     }
 
     /// Returns the spec of a small cluster with all components, for `labkit tour`, benchmarks and tests.

@@ -134,9 +134,9 @@ impl ClusterSpec {
         let missing = [
             (self.controller_manager.is_none(), "controllerManager"),
             (self.scheduler.is_none(), "scheduler"),
-            (self.nodes.is_none(), "nodes"),
+            (self.nodes.is_none() && !self.runs_pods_on_control_plane(), "nodes"),
         ];
-        if self.network.is_some() && self.nodes.is_none() {
+        if self.network.is_some() && self.nodes.is_none() && self.control_plane.is_none() {
             report("/network", text!("kube-proxy runs on nodes: add `nodes: {{}}`"));
         }
         if self.cloud.is_some() && self.network.is_none() {
@@ -164,7 +164,8 @@ impl ClusterSpec {
         {
             report("/network/proxyMode", message.into());
         }
-        if self.nodes.is_some() && self.network.as_ref().is_some_and(|network| network.dns) {
+        let runs_pods = self.nodes.is_some() || self.runs_pods_on_control_plane();
+        if runs_pods && self.network.as_ref().is_some_and(|network| network.dns) {
             for (_, name) in missing.iter().filter(|(is_missing, _)| *is_missing) {
                 report(
                     "/network/dns",
