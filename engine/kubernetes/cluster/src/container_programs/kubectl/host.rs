@@ -9,6 +9,7 @@ use bytes::Bytes;
 use futures::StreamExt;
 use futures::future::BoxFuture;
 use jiff::Timestamp;
+use labkit_gaps::Gap;
 use labkit_kubectl::{Connection, Endpoint, FileInfo, Host, Listener};
 use labkit_shell::{FileError, Io, Listening, ProcessContext, Sink, Stdin};
 use rand::RngCore;
@@ -139,6 +140,9 @@ impl Host for ShellHost {
                 Some(cluster) if !is_in_pod => shelf::download(&cluster.spec, url),
                 _ => None,
             };
+            if file.is_none() {
+                Gap::feature(format!("kubectl -f {url}")).report();
+            }
             file.map(http::Response::new).ok_or_else(|| NO_DOWNLOAD.to_owned())
         })
     }
