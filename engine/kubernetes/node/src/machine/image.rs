@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use labkit_shell::{Content, Volume, parent};
 
+use super::log::FinishedLogs;
 use super::log_files::SYSLOG;
 use super::{Machine, StoredImage};
 
@@ -16,6 +17,7 @@ pub struct MachineImage {
     files: Volume,
     has_usual_files: bool,
     images: BTreeMap<String, StoredImage>,
+    finished_logs: FinishedLogs,
 }
 
 impl Machine {
@@ -27,7 +29,12 @@ impl Machine {
             let _ = files.remove(path, true);
         }
         let has_usual_files = self.inner.usual_files.is_completed();
-        MachineImage { files, has_usual_files, images: state.images.clone() }
+        MachineImage {
+            files,
+            has_usual_files,
+            images: state.images.clone(),
+            finished_logs: state.finished_logs(),
+        }
     }
 
     /// Returns a number that changes with the machine's files, apart from its logs.
@@ -42,6 +49,7 @@ impl Machine {
         }
         let mut state = self.inner.state.lock();
         (state.host_files, state.images) = (image.files.copy(), image.images.clone());
+        state.copied_logs = image.finished_logs.clone();
     }
 
     /// Copies a file or a directory from an image.

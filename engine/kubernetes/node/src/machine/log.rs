@@ -1,18 +1,19 @@
 //! Container logs, and the kubelet's responses to `kubectl logs`.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write as _;
 use std::sync::Arc;
 
 use bytes::Bytes;
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::core::v1::PodStatus;
+use labkit_api::ObjectKey;
 use labkit_client::{Body, Chunk};
 use labkit_sim::watch;
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 
-use super::{Machine, PodContainer};
+use super::{Machine, PodContainer, State};
 use labkit_shell::FileView;
 
 /// Maximum length of a line, as in containerd. A longer line becomes several lines.
@@ -74,6 +75,26 @@ struct Lines {
     /// Each line with its newline, which the last one may lack.
     kept: VecDeque<(Timestamp, String)>,
     bytes: usize,
+}
+
+/// The logs of pods that have succeeded or failed, by pod and container. These pods do not run again in a copy.
+#[derive(Debug, Clone, Default)]
+pub(super) struct FinishedLogs(BTreeMap<(ObjectKey, String), Arc<Mutex<Lines>>>);
+
+impl State {
+    pub(super) fn finished_logs(&self) -> FinishedLogs {
+        let mut logs = FinishedLogs::default();
+        for (uid, (key, status)) in &self.reported {
+            if !matches!(status.phase.as_deref(), Some("Succeeded" | "Failed")) {
+                continue;
+            }
+            // A later run replaces an earlier one.
+            for run in self.pods.get(uid).into_iter().flat_map(|pod| &pod.containers) {
+                logs.0.insert((key.clone(), run.name.clone()), run.log.lines.clone());
+            }
+        }
+        logs
+    }
 }
 
 /// The CRI's format of log files. `P` marks a part of a line, `F` its end.
@@ -227,26 +248,28 @@ impl Machine {
         container: &str,
         options: &LogOptions,
     ) -> Result<Body, LogError> {
-        let (uid, id) = self.find_log(namespace, pod, container, options.previous)?;
         let now = self.world().clock().now();
         let oldest = options
             .since_seconds
             .and_then(|seconds| now.checked_sub(SignedDuration::from_secs(seconds)).ok())
             .or(options.since_time);
-        let missing = || LogError::NoContainer { container: container.to_owned(), pod: pod.to_owned() };
-        let (mut text, next) = self
-            .with_log(&uid, &id, |log| {
-                let tail = options.tail_lines.and_then(|lines| usize::try_from(lines).ok());
-                let skipped = tail.map_or(0, |tail| log.lines().kept.len().saturating_sub(tail));
-                log.read(log.dropped + skipped, oldest, options.timestamps)
-            })
-            .ok_or_else(missing)?;
+        let selected = |log: &Log| {
+            let tail = options.tail_lines.and_then(|lines| usize::try_from(lines).ok());
+            let skipped = tail.map_or(0, |tail| log.lines().kept.len().saturating_sub(tail));
+            log.read(log.dropped + skipped, oldest, options.timestamps)
+        };
         let left = options.limit_bytes.and_then(|bytes| usize::try_from(bytes).ok()).unwrap_or(usize::MAX);
+        let (uid, id) = match self.find_log(namespace, pod, container, options.previous) {
+            Err(error @ (LogError::NoPod | LogError::NoContainer { .. })) if !options.previous => {
+                let log = self.copied_log(namespace, pod, container).ok_or(error)?;
+                return Ok(truncated(selected(&log).0, left));
+            }
+            found => found?,
+        };
+        let missing = || LogError::NoContainer { container: container.to_owned(), pod: pod.to_owned() };
+        let (text, next) = self.with_log(&uid, &id, selected).ok_or_else(missing)?;
         if !options.follow || text.len() >= left {
-            // Upstream also truncates at any byte.
-            let mut bytes = std::mem::take(&mut text).into_bytes();
-            bytes.truncate(left);
-            return Ok(Body::Full(Bytes::from(bytes)));
+            return Ok(truncated(text, left));
         }
         Ok(Body::Stream(Box::pin(self.follow(uid, id, (text, next, left), options.timestamps))))
     }
@@ -294,6 +317,14 @@ impl Machine {
         })
     }
 
+    fn copied_log(&self, namespace: &str, pod: &str, container: &str) -> Option<Log> {
+        let state = self.inner.state.lock();
+        let mut logs = state.copied_logs.0.iter();
+        let (_, lines) =
+            logs.find(|((key, name), _)| key.namespace == namespace && key.name == pod && name == container)?;
+        Some(Log { lines: lines.clone(), ended: true, ..Log::default() })
+    }
+
     fn with_log<T>(&self, uid: &str, id: &str, read: impl FnOnce(&Log) -> T) -> Option<T> {
         let state = self.inner.state.lock();
         let container = state.pods.get(uid)?.containers.iter().find(|container| container.id == id)?;
@@ -309,7 +340,7 @@ impl Machine {
         previous: bool,
     ) -> Result<(String, String), LogError> {
         let state = self.inner.state.lock();
-        let named = |key: &labkit_api::ObjectKey| key.namespace == namespace && key.name == pod;
+        let named = |key: &ObjectKey| key.namespace == namespace && key.name == pod;
         let reported = state.reported.iter().find(|(_, (key, _))| named(key));
         let running = state.pods.iter().find(|(_, known)| named(&known.id.key));
         let uid = reported.map(|(uid, _)| uid).or(running.map(|(uid, _)| uid)).ok_or(LogError::NoPod)?;
@@ -326,6 +357,13 @@ impl Machine {
             },
         }
     }
+}
+
+/// Upstream also truncates at any byte.
+fn truncated(text: String, bytes_max: usize) -> Body {
+    let mut bytes = text.into_bytes();
+    bytes.truncate(bytes_max);
+    Body::Full(Bytes::from(bytes))
 }
 
 fn waiting_reason(status: &PodStatus, container: &str) -> Option<String> {

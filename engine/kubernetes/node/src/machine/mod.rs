@@ -132,6 +132,8 @@ struct State {
     shows_log_files: bool,
     /// The links and directories that were created for the logs.
     log_paths: Vec<String>,
+    /// In a copy of a machine, the logs of the pods that had finished in the original.
+    copied_logs: log::FinishedLogs,
     interventions: VecDeque<Intervention>,
     reasons: BTreeMap<ObjectKey, Noted>,
     /// The gaps of static pods that their files cause.
@@ -168,6 +170,7 @@ impl Machine {
             other_usage: (0, 0),
             shows_log_files: false,
             log_paths: Vec::new(),
+            copied_logs: log::FinishedLogs::default(),
             interventions: VecDeque::new(),
             reasons: BTreeMap::new(),
             manifest_gaps: Vec::new(),
