@@ -6,10 +6,11 @@ use std::borrow::Cow;
 const OFFICIAL: &str = "docker.io/library/";
 
 /// Registries with copies of official images.
-const COPIES: [&str; 4] = [
+const COPIES: [&str; 5] = [
     "ecr-public.aws.com/docker/library/",
     "mirror.gcr.io/library/",
     "public.ecr.aws/docker/library/",
+    "public.ecr.aws/nginx/",
     "registry.k8s.io/e2e-test-images/",
 ];
 
@@ -121,6 +122,7 @@ mod tests {
         for (repository, expected) in [
             ("registry.k8s.io/e2e-test-images/busybox", "docker.io/library/busybox"),
             ("public.ecr.aws/docker/library/nginx", "docker.io/library/nginx"),
+            ("public.ecr.aws/nginx/nginx", "docker.io/library/nginx"),
             ("k8s.gcr.io/pause", "registry.k8s.io/pause"),
             ("k8s.gcr.io/e2e-test-images/httpd", "docker.io/library/httpd"),
             ("registry.k8s.io/e2e-test-images/agnhost", "registry.k8s.io/e2e-test-images/agnhost"),

@@ -13,6 +13,12 @@ use crate::call::{Call, CommandResult};
 use crate::options::Options;
 use crate::sockets::{ConnectError, HttpsError, Unreached};
 
+/// The statuses that `--retry` takes for transient.
+const TRANSIENT_STATUSES: [u16; 6] = [408, 429, 500, 502, 503, 504];
+
+/// Without `--retry-delay`, the pause doubles from one second up to this.
+const RETRY_PAUSE_MAX: Duration = Duration::from_secs(600);
+
 pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
     let options = match curl_options::parse(call).await {
         Ok(options) => options,
@@ -38,7 +44,7 @@ pub(crate) async fn run(call: &Call<'_>) -> CommandResult {
 /// Requests one URL, and writes the response to a file or to stdout.
 async fn transfer(call: &Call<'_>, options: &Options, target: &str, output: Option<&str>) -> CommandResult {
     let began = Instant::now();
-    let response = match request(call, options, target).await {
+    let response = match request_with_retries(call, options, target).await {
         Ok(response) => response,
         Err(CurlError(code, message)) => {
             if !options.has("s") || options.has("S") {
@@ -83,6 +89,43 @@ async fn transfer(call: &Call<'_>, options: &Options, target: &str, output: Opti
     }
     write_out(call, options, Some(&response), began).await?;
     Ok(0)
+}
+
+async fn request_with_retries(
+    call: &Call<'_>,
+    options: &Options,
+    target: &str,
+) -> Result<http::Response<Bytes>, CurlError> {
+    let delay = Duration::from_secs(whole_number(options, "retry-delay")?.into());
+    let mut backoff = Duration::from_secs(1);
+    for _ in 0..whole_number(options, "retry")? {
+        let result = request(call, options, target).await;
+        if !is_transient(&result, options) {
+            return result;
+        }
+        tokio::time::sleep(if delay.is_zero() { backoff } else { delay }).await;
+        backoff = RETRY_PAUSE_MAX.min(backoff * 2);
+    }
+    request(call, options, target).await
+}
+
+fn is_transient(result: &Result<http::Response<Bytes>, CurlError>, options: &Options) -> bool {
+    let retries_all = options.has("retry-all-errors");
+    match result {
+        Ok(response) => {
+            let status = response.status().as_u16();
+            TRANSIENT_STATUSES.contains(&status) || (retries_all && options.has("f") && status >= 400)
+        }
+        Err(CurlError(6 | 28, _)) => true,
+        Err(CurlError(7, _)) => retries_all || options.has("retry-connrefused"),
+        Err(_) => retries_all,
+    }
+}
+
+/// Returns 0 if the option is absent.
+fn whole_number(options: &Options, name: &str) -> Result<u32, CurlError> {
+    let invalid = |_| CurlError(2, format!("option --{name}: expected a proper numerical parameter"));
+    options.value(name).map_or(Ok(0), |text| text.parse().map_err(invalid))
 }
 
 async fn request(

@@ -43,6 +43,10 @@ const OPTIONS: &[OptionSpec] = &[
     // No request uses a proxy.
     ("", "noproxy", true),
     ("", "resolve", true),
+    ("", "retry", true),
+    ("", "retry-all-errors", false),
+    ("", "retry-connrefused", false),
+    ("", "retry-delay", true),
 ];
 
 /// An error of curl: its exit code and message.
