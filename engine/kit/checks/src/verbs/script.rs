@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use labkit_cluster::{CommandOutput, Gap, Gaps};
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Validator};
@@ -17,6 +18,9 @@ use crate::check_verb::{CheckVerb, Input};
 
 /// The pauses before a script that fails runs again. Together they are the time that an outcome gets to settle.
 const PAUSES_SECONDS: [u64; 3] = [5, 15, 40];
+
+/// The most gaps that a finding names.
+const GAPS_MAX: usize = 2;
 
 impl CheckVerb for Script {
     fn input(&self) -> Input {
@@ -39,18 +43,30 @@ impl CheckVerb for Script {
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         self.validate_fields(at, validator);
+        if self.may_fail {
+            validator.report(&format!("{at}/mayFail"), text!("only a step can have `mayFail`"));
+        }
     }
 }
 
 async fn problem_of(script: &Script, run: &Run) -> Option<Finding> {
-    let output = match script.execute(run).await {
+    let gaps = Gaps::silent();
+    let mut finding = match gaps.collect(script.execute(run)).await {
         Ok(output) if output.code == 0 => return None,
-        Ok(output) => output,
-        Err(why) => return Some(Finding::of_note(why)),
+        Ok(output) => failure(script, &output),
+        Err(why) => Finding::of_note(why),
     };
-    if let Some(line) = last_line(&output) {
-        return Some(Finding::of_note(Text::plain(line)));
+    // Scripts often discard the errors of their commands, and then blame the student.
+    let met = gaps.met();
+    let lacking = met.iter().filter(|gap| !gap.hides_failure()).take(GAPS_MAX).map(Gap::text);
+    finding.notes.extend(lacking.map(|gap| text!("The script has met a limit of labkit: {gap}")));
+    Some(finding)
+}
+
+fn failure(script: &Script, output: &CommandOutput) -> Finding {
+    if let Some(line) = last_line(output) {
+        return Finding::of_note(Text::plain(line));
     }
     let code = Fact::new(text!("exit code of labkit's test"), json!(output.code)).evidently_wanting(json!(0));
-    Some(Finding::about(script.file.clone(), vec![code]))
+    Finding::about(script.file.clone(), vec![code])
 }

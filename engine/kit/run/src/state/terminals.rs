@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::Gaps;
@@ -18,6 +19,12 @@ use crate::file_edit::{EditError, FileEdit};
 
 /// Maximum size of the text that a terminal keeps, in bytes.
 const TEXT_MAX: usize = 64 * 1024;
+
+/// The time in which a person reads the output of a command, and enters the next one.
+const READING_TIME: Duration = Duration::from_secs(2);
+
+/// The time that a command gets to end after Ctrl-C.
+const INTERRUPT_TIME: Duration = Duration::from_secs(10);
 
 /// The terminals of a run by their number.
 #[derive(Debug, Default)]
@@ -95,11 +102,47 @@ impl Screen {
         self.has_ended || self.is_editing || self.text.ends_with(b"# ")
     }
 
+    /// Whether the shell asks for the rest of a command.
+    fn is_continued(&self) -> bool {
+        self.text.ends_with(b"> ")
+    }
+
+    /// Whether a shell has taken the typed line, and waits for the next one. It may be that of a user in a container.
+    fn has_prompt(&self) -> bool {
+        let is_prompt = self.is_continued() || self.text.ends_with(b"# ") || self.text.ends_with(b"$ ");
+        self.has_ended || (is_prompt && self.text.contains(&b'\n'))
+    }
+
     /// Returns the text between the typed command and the next prompt.
     fn output(&self) -> String {
         let text = String::from_utf8_lossy(&self.text).replace('\r', "");
         let printed = text.split_once('\n').map_or("", |(_, printed)| printed);
         printed.rsplit_once('\n').map_or("", |(printed, _)| printed).to_owned()
+    }
+}
+
+impl Terminal {
+    /// Returns whether a prompt has followed the keys in time. An editor that opens meanwhile fails.
+    async fn press(&self, keys: String, patience: Duration) -> bool {
+        self.screen.send_modify(|screen| screen.text.clear());
+        // The shell may have exited, which the screen shows.
+        let _ = self.keys.send(Input::Stdin(keys.into())).await;
+        let mut shown = self.screen.subscribe();
+        let prompt = async {
+            loop {
+                // This cannot fail: `self` holds the sender.
+                let _ = shown.wait_for(|screen| screen.has_prompt() || screen.is_editing).await.map(drop);
+                if !self.screen.borrow().is_editing {
+                    return;
+                }
+                self.screen.send_modify(|screen| screen.is_editing = false);
+            }
+        };
+        tokio::time::timeout(patience, prompt).await.is_ok()
+    }
+
+    async fn interrupt(&self) -> bool {
+        self.press("\x03".to_owned(), INTERRUPT_TIME).await
     }
 }
 
@@ -169,6 +212,43 @@ impl Run {
                 }
                 (_, output) => return terminal.screen.borrow().edit_error.clone().map_or(Ok(output), Err),
             }
+        }
+    }
+
+    /// Enters each line at a prompt, as a person does. Ctrl-C ends a command that takes longer than `patience`, and one
+    /// that the lines leave unfinished. A new shell replaces one that has exited or hangs. Returns the commands' output.
+    pub async fn enter_lines(
+        &self,
+        node: &str,
+        number: u32,
+        lines: &str,
+        patience: Duration,
+    ) -> Result<String, Text> {
+        let mut outputs = Vec::new();
+        for line in lines.lines() {
+            let terminal = self.responding_terminal(node, number).await?;
+            let has_prompt = terminal.press(format!("{line}\r"), patience).await;
+            outputs.push(terminal.screen.borrow().output());
+            if !has_prompt && !terminal.interrupt().await {
+                self.close_terminal(number);
+            }
+            if !terminal.screen.borrow().is_continued() {
+                tokio::time::sleep(READING_TIME).await;
+            }
+        }
+        let terminal = self.responding_terminal(node, number).await?;
+        if terminal.screen.borrow().is_continued() {
+            terminal.interrupt().await;
+        }
+        outputs.retain(|output| !output.is_empty());
+        Ok(outputs.join("\n"))
+    }
+
+    async fn responding_terminal(&self, node: &str, number: u32) -> Result<Terminal, Text> {
+        let known = self.state.lock().terminals.open.get(&number).cloned();
+        match known {
+            Some(terminal) if !terminal.screen.borrow().has_ended => Ok(terminal),
+            _ => self.open_terminal(node, number).await,
         }
     }
 

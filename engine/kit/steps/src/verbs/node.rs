@@ -34,7 +34,8 @@ pub struct NodeCommand {
     /// editor that an earlier step has opened.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub edits: Vec<FileEdit>,
-    /// The time after which the command is interrupted.
+    /// The time after which the command is interrupted. In a terminal, each line of the input waits for a prompt, and
+    /// each command gets this time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interrupt_after: Option<LabDuration>,
     /// The number of a terminal whose shell stays open for later steps. The step types its standard input into the
@@ -103,6 +104,11 @@ impl StepVerb for NodeCommand {
                     run.close_terminal(number);
                     Ok(String::new())
                 }
+                Some(number) if let Some(patience) = self.interrupt_after => {
+                    let lines = self.stdin.as_ref().and_then(Content::text).unwrap_or_default();
+                    let output = run.enter_lines(&self.name, number, lines, patience.0).await?;
+                    Ok(as_text(&output.as_bytes()[..output.len().min(OUTPUT_MAX)]))
+                }
                 Some(number) => {
                     let keys = self.stdin.as_ref().map(|keys| keys.0.as_slice());
                     Ok(run.type_into_terminal((&self.name, number), keys, &self.edits).await?)
@@ -129,10 +135,16 @@ impl StepVerb for NodeCommand {
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
         validator.one_of(&format!("{at}/name"), &text!("node"), &self.name, &validator.node_names());
-        let given =
-            [("command", !self.command.is_empty()), ("interruptAfter", self.interrupt_after.is_some())];
-        for (field, _) in given.into_iter().filter(|(_, is_given)| *is_given && self.terminal.is_some()) {
-            validator.report(at, exclusive_fields("terminal", field));
+        if self.terminal.is_none() {
+            return;
+        }
+        if !self.command.is_empty() {
+            validator.report(at, exclusive_fields("terminal", "command"));
+        }
+        let has_lines = self.edits.is_empty() && self.stdin.as_ref().and_then(Content::text).is_some();
+        if self.interrupt_after.is_some() && !has_lines {
+            validator
+                .report(at, text!("in a terminal, `interruptAfter` needs text in `stdin`, and no `edits`"));
         }
     }
 

@@ -43,6 +43,9 @@ pub struct Script {
     /// Environment variables, in addition to one for each variant.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub env: BTreeMap<String, Value>,
+    /// Whether the step succeeds even if the script fails or does not end. A check cannot have this field.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub may_fail: bool,
     /// The content of the file in base64. labkit fills it in.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base64: Option<String>,
@@ -185,9 +188,12 @@ async fn in_container(
 impl StepVerb for Script {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
-            let ended = self.execute(run).await?;
+            let ended = match self.execute(run).await {
+                Err(_) if self.may_fail => return Ok(String::new()),
+                ended => ended?,
+            };
             let output = ended.stdout.trim_end().to_owned();
-            if ended.code == 0 {
+            if ended.code == 0 || self.may_fail {
                 return Ok(output);
             }
             let error = match last_line(&ended) {
