@@ -42,7 +42,10 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>, errors: &mut Vec<Text
             expanded.push_str(DETAILS_END);
         }
         let mut body: &[Block<'_>] = &[];
+        let next = rest.iter().find(|next| next.kind != Kind::Blank);
         match block.directive() {
+            // The element collapses itself.
+            Some(Directive::Fold) if next.is_some_and(Block::opens_details) => continue,
             Some(Directive::Fold | Directive::Solution | Directive::Afterwards) => open.push(block.scope.end),
             _ => (body, rest) = rest.split_at(rest.partition_point(|next| next.start < block.scope.end)),
         }

@@ -62,6 +62,9 @@ pub struct Lab {
     /// affects neither the lab's version nor saved work.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<PictureView>,
+    /// The node on which students work. The terminals of the lab's page log in to it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub terminal: Option<String>,
     /// Steps that run before the first task begins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub setup: Vec<Step>,

@@ -68,8 +68,11 @@ pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>
 
 async fn run(live: &Arc<LiveLab>, script: String, gaps: &Arc<Gaps>) {
     let patience = if script.contains("labkit clock") { PATIENCE_WITH_CLOCK } else { PATIENCE };
-    let options =
-        SessionOptions { gaps: Some(gaps.clone()), ..SessionOptions::on_machine(vec![script], false) };
+    let command = match &live.session().lab().terminal {
+        Some(node) => ["labkit", "node", node, "--", &script].map(str::to_owned).to_vec(),
+        None => vec![script],
+    };
+    let options = SessionOptions { gaps: Some(gaps.clone()), ..SessionOptions::on_machine(command, false) };
     let Session { input, mut output } = workstation::open(live, Language::En, None).open_session(options);
     let ended = labkit_sim::spawn(async move {
         let _ = input.send(Input::StdinEnd).await;

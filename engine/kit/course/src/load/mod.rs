@@ -176,6 +176,7 @@ impl LabFolder {
             any_order: false,
             allow_undo: false,
             picture: None,
+            terminal: None,
             setup: Vec::new(),
             tasks: Vec::new(),
             exam: None,

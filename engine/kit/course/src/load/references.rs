@@ -173,6 +173,9 @@ fn validate_lab(validator: &mut Validator<'_>, lab: &Lab, value: &Value, folder:
             validator.kind(&format!("/cluster/programs/{}", escaped(name)), kind, None);
         }
     }
+    if let Some(node) = &lab.terminal {
+        validator.one_of("/terminal", &text!("node"), node, &validator.node_names());
+    }
     validate_submission_rules(validator, lab, value);
     validate_variants(validator, lab);
     validate_combinations(validator, lab);

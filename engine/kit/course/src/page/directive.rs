@@ -17,7 +17,7 @@ pub enum Directive<'a> {
         lab: Option<&'a str>,
         options: &'a str,
     },
-    /// Applies to the next code block.
+    /// Applies to the next code block or `<details>` element.
     Fold,
     /// Applies to a question, its options, and a quotation with the outcome.
     Quiz,

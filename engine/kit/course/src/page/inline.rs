@@ -15,6 +15,7 @@ pub fn without_markup(line: &str, mut cite: impl FnMut(&str) -> String) -> Strin
             Event::Code(_) => plain += &line[span],
             Event::SoftBreak | Event::HardBreak => plain.push(' '),
             Event::InlineHtml(tag) if tag.starts_with("<br") => plain.push(' '),
+            Event::InlineHtml(tag) if is_of_details(&tag) => {}
             Event::InlineHtml(tag) if !tag.starts_with("<!--") => plain += &tag,
             Event::Start(Tag::Link { link_type, dest_url, .. } | Tag::Image { link_type, dest_url, .. }) => {
                 targets.push((link_type == LinkType::Inline).then_some(dest_url));
@@ -26,6 +27,11 @@ pub fn without_markup(line: &str, mut cite: impl FnMut(&str) -> String) -> Strin
         }
     }
     plain.strip_prefix(LEAD).unwrap_or_default().trim().to_owned()
+}
+
+fn is_of_details(tag: &str) -> bool {
+    let name = tag.trim_start_matches(['<', '/']).split([' ', '>']).next();
+    matches!(name, Some("details" | "summary"))
 }
 
 #[cfg(test)]

@@ -142,6 +142,11 @@ impl<'a> Block<'a> {
         if let Some(Directive::Task(id)) = self.directive() { Some(id) } else { None }
     }
 
+    /// Whether the line begins with a `<details>` element.
+    pub fn opens_details(&self) -> bool {
+        self.kind == Kind::Prose && self.source.trim_start().starts_with("<details")
+    }
+
     /// Returns the language and the code of a fenced block.
     pub fn fenced_code(&self) -> Option<(&str, &str)> {
         if let Kind::Code { language, code } = &self.kind { Some((language.as_ref()?, code)) } else { None }

@@ -197,6 +197,29 @@ fn paragraph_length(blocks: &[Block<'_>]) -> Result<usize, Text> {
     Ok(end)
 }
 
+/// Returns the number of blocks up to the end of the first code block or `<details>` element.
+fn folded_length(blocks: &[Block<'_>]) -> Result<usize, Text> {
+    let start = blocks.iter().take_while(|block| block.kind == Kind::Blank).count();
+    match blocks.get(start) {
+        Some(Block { kind: Kind::Code { .. }, .. }) => return Ok(start + 1),
+        Some(block) if block.opens_details() => {}
+        _ => return Err(text!("`fold` must be followed by a code block")),
+    }
+    let mut depth = 0;
+    for (index, block) in blocks.iter().enumerate().skip(start) {
+        if block.opens_details() {
+            depth += 1;
+        }
+        if block.kind == Kind::Prose && block.source.trim_end().ends_with("</details>") {
+            depth -= 1;
+        }
+        if depth == 0 {
+            return Ok(index + 1);
+        }
+    }
+    Err(text!("the `<details>` after this `fold` needs a line that ends with `</details>`"))
+}
+
 /// Extends the scope of a directive to the blocks that it applies to.
 fn apply(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
     let level =
@@ -212,12 +235,7 @@ fn apply(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
             }
             after.iter().take_while(|block| level(block).is_none_or(|level| level > section)).count()
         }
-        Some(Directive::Fold) => {
-            let next = after.iter().position(|block| block.kind != Kind::Blank);
-            1 + next
-                .filter(|next| matches!(after[*next].kind, Kind::Code { .. }))
-                .ok_or_else(|| text!("`fold` must be followed by a code block"))?
-        }
+        Some(Directive::Fold) => folded_length(after)?,
         Some(directive @ (Directive::Quiz | Directive::Notes)) => {
             let name = if directive == Directive::Quiz { "quiz" } else { "notes" };
             let is_lead = |kind: &Kind<'_>| {

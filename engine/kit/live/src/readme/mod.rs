@@ -70,6 +70,9 @@ impl<'a> Readme<'a> {
                 None => writer.blocks(run, &self.lab.objectives, self.unfolds),
             }
         }
+        if let (Part::Introduction, Some(node)) = (part, &self.lab.terminal) {
+            writer.login(node);
+        }
         writer.finish()
     }
 

@@ -55,12 +55,20 @@ impl Writer {
                 Kind::Directive(Directive::Objectives) => self.objectives(objectives),
                 Kind::Directive(Directive::Figure { .. } | Directive::Timeline) => self.figure(),
                 Kind::Directive(Directive::Fold) if !unfolds => {
-                    text!("(To see the commands, run `labkit task --commands`.)").in_language(self.language)
+                    self.notice(&text!("(To see the commands, run `labkit task --commands`.)"))
                 }
                 _ => continue,
             };
             self.paragraphs.push(paragraph);
         }
+    }
+
+    /// Says how to reach the node on which the student works.
+    pub fn login(&mut self, node: &str) {
+        let advice = text!(
+            "Do this lab on the node {node}: run `labkit node {node}`. To use labkit's commands, such as `labkit check`, return with `exit`."
+        );
+        self.paragraphs.push(advice.in_language(self.language));
     }
 
     /// Writes a quiz without its outcome.
@@ -164,9 +172,12 @@ impl Writer {
         if items.is_empty() { items } else { text!("Learning objectives").in_language(language) + &items }
     }
 
-    /// Returns the notice for a figure, unless the previous paragraph is the same notice.
     fn figure(&self) -> String {
-        let notice = text!("(The lab's page has a figure here. To see your own run, use `labkit timeline`.)");
+        self.notice(&text!("(The lab's page has a figure here. To see your own run, use `labkit timeline`.)"))
+    }
+
+    /// Returns a notice, unless the previous paragraph is the same notice.
+    fn notice(&self, notice: &Text) -> String {
         let notice = notice.in_language(self.language);
         if self.paragraphs.iter().rfind(|it| !it.is_empty()) == Some(&notice) {
             String::new()

@@ -102,7 +102,9 @@ impl Connection {
         let download = move |name, text| outbox.send(&ToPage::Download { name, text });
         let workstation = workstation::open(&self.lab, self.outbox.language, Some(Arc::new(download)));
         let editor = self.edits.editor(number, self.outbox.clone());
-        self.terminals.insert(number, terminal::open(number, size, workstation, editor, self.outbox.clone()));
+        let node = self.lab.session().lab().terminal.clone();
+        let events = terminal::open(number, size, workstation, node, editor, self.outbox.clone());
+        self.terminals.insert(number, events);
     }
 
     /// The terminal may have closed while the message was on its way.

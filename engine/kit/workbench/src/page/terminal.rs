@@ -32,18 +32,21 @@ pub(super) enum Event {
     Ack,
 }
 
-/// Starts a shell. It ends when the returned sender is dropped.
+/// Starts a shell, which first logs in to `node` if there is one. It ends when the returned sender is dropped.
 pub(super) fn open(
     number: u32,
     size: (u16, u16),
     workstation: Workstation,
+    node: Option<String>,
     editor: Arc<dyn Editor>,
     outbox: Outbox,
 ) -> UnboundedSender<Event> {
+    // `exit` on the node leads to the workstation, which has the command `labkit`.
+    let login = node.map(|node| format!("ssh {node}; exec sh"));
     let options = SessionOptions {
         editor: Some(editor),
         language: outbox.language,
-        ..SessionOptions::on_machine(Vec::new(), true)
+        ..SessionOptions::on_machine(login.into_iter().collect(), true)
     };
     let shell = Shell::start(workstation.open_session(options.clone()), size);
     let (sender, events) = unbounded_channel();
