@@ -31,6 +31,7 @@ mod random_play;
 mod released;
 mod replay;
 mod rest;
+mod scenarios;
 mod some;
 mod store;
 mod task_setup;

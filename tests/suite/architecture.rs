@@ -67,6 +67,7 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("workbench", &["commands", "practice"]),
             ("lint", &["live"]),
             ("draft", &["lint"]),
+            ("scenario", &["replay"]),
             ("operator-trials", &["live"]),
             ("storage", &["commands"]),
             ("handout", &["storage"]),
@@ -80,7 +81,7 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("daemon", &["workbench", "course-files", "class-client"]),
         ],
     ),
-    ("", &[("web", &["workbench"]), ("cli", &["daemon", "book", "draft", "class"])]),
+    ("", &[("web", &["workbench"]), ("cli", &["daemon", "book", "draft", "scenario", "class"])]),
 ];
 
 /// The most lines of a crate of the kit, and of the command line, without their tests.

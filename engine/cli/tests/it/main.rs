@@ -54,6 +54,7 @@ mod reports;
 mod resume;
 mod running_lab;
 mod sandbox_errors;
+mod scenario;
 mod scripts;
 mod semester;
 mod shell;

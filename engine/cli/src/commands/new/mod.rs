@@ -2,6 +2,7 @@
 
 mod copy;
 mod course;
+mod scenario;
 mod template;
 mod translation;
 
@@ -42,6 +43,7 @@ pub enum NewCommand {
     #[command(after_help = examples(&[
         "labkit new lab wrong-port --demonstrate",
         "labkit new lab guestbook --solution model/ --instructions assignment.md",
+        "labkit new lab rollback --scenario killercoda/rollback",
         "labkit new lab lease-expires --dir labs/session-2",
         "labkit new lab my-controller --program",
         "labkit new lab my-leader --from kill-the-leader",
@@ -79,6 +81,9 @@ pub struct NewLabArguments {
     /// Copy this lab, which can be built in, in your course, or a folder.
     #[arg(long, value_name = "LAB", conflicts_with = "program")]
     pub from: Option<String>,
+    /// Import this killercoda or Katacoda scenario: the folder with its index.json.
+    #[arg(long, value_name = "FOLDER", conflicts_with_all = ["program", "from", "demonstrate", "solution", "cluster"])]
+    pub scenario: Option<PathBuf>,
     #[command(flatten)]
     pub draft: DraftArguments,
 }
@@ -97,6 +102,9 @@ pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Out
     let name = &arguments.new_name;
     let parent = arguments.dir.as_deref().unwrap_or(Path::new("."));
     let folder = new_folder("lab", name, arguments.dir.as_deref())?;
+    if let Some(scenario) = &arguments.scenario {
+        return scenario::import(screen, name, &folder, scenario);
+    }
     if let Some(solution) = &arguments.draft.solution {
         return draft::of_solution(screen, name, &folder, solution, &arguments.draft);
     }

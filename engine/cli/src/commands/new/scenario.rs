@@ -1,0 +1,110 @@
+//! `labkit new lab NAME --scenario FOLDER`: writes a lab from a killercoda or Katacoda scenario.
+
+use std::path::Path;
+
+use labkit_course_files::FolderFiles;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_scenario::{ImportError, ImportedLab, Scenario, TaskOutcome};
+use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::files::write_file;
+use labkit_text::text;
+use serde_json::json;
+
+use crate::commands::course_file::add_to_its_course;
+use crate::commands::schema::schema;
+use crate::progress_bar::Progress;
+
+pub(super) fn import(screen: &Screen, name: &str, folder: &Path, source: &Path) -> Outcome {
+    let source = match source.parent() {
+        Some(parent) if source.ends_with("index.json") => Path::new(".").join(parent),
+        _ => source.to_owned(),
+    };
+    let scenario =
+        Scenario::read(&FolderFiles::new(&source)).map_err(|problems| within(&source, problems))?;
+    let progress = Progress::spinning(screen);
+    progress.set_message(text!("trying the scenario in the simulation"));
+    let imported = scenario.import(name);
+    drop(progress);
+    let imported = imported.map_err(|error| match error {
+        ImportError::Load(problems) => within(folder, problems),
+        ImportError::Boot(error) => Failure::failed(error.to_string()),
+    })?;
+    if !screen.json {
+        print_outcome(screen, &imported);
+    }
+
+    let mut written = Vec::new();
+    for (file, content) in &imported.files.0 {
+        let path = folder.join(file);
+        let header = if file == "lab.yaml" { schema("lab", &path) } else { None };
+        let first_line = header.map(|header| header + "\n").unwrap_or_default();
+        write_file(&path, [first_line.as_bytes(), content].concat())?;
+        written.push(path);
+    }
+    let session = add_to_its_course(folder);
+    if screen.json {
+        let ImportedLab { tasks, gaps, warnings, .. } = &imported;
+        screen.print_json(&json!({
+            "lab": name, "folder": folder, "files": written, "session": session,
+            "tasks": tasks, "gaps": gaps, "warnings": warnings,
+        }));
+    } else {
+        print_next_steps(screen, folder, &imported);
+    }
+    Ok(Exit::Passed)
+}
+
+fn within(folder: &Path, mut problems: Vec<Diagnostic>) -> Failure {
+    for problem in &mut problems {
+        problem.file = folder.join(&problem.file).display().to_string();
+    }
+    Failure::diagnostics(problems)
+}
+
+fn print_outcome(screen: &Screen, imported: &ImportedLab) {
+    if !imported.gaps.is_empty() {
+        screen.print_prose(text!("The scenario has met these limits of labkit:"));
+        for gap in &imported.gaps {
+            screen.print_indented("  ", text!("{shown}: {problem}", shown = gap.file, problem = gap.text));
+        }
+        screen.print("");
+    }
+    imported.warnings.iter().for_each(|warning| screen.warn(warning));
+    for task in &imported.tasks {
+        print_task(screen, task);
+    }
+    screen.print("");
+}
+
+fn print_task(screen: &Screen, task: &TaskOutcome) {
+    let mark = if task.works() { screen.paint(Style::Green, "✓") } else { screen.paint(Style::Red, "✗") };
+    let separator = if task.title.is_empty() { "" } else { ": " };
+    screen.print_prose(format!("{mark} {}{separator}{}", task.id, task.title));
+    if task.works() {
+        screen.print_indented("    ", text!("It fails at first, and passes after the commands of its page."));
+    }
+    if !task.fails_at_start {
+        screen.print_indented("    ", text!("It passes before the student has done anything."));
+    }
+    if let Some(failure) = &task.failure {
+        screen.print_indented("    ", failure);
+    }
+}
+
+fn print_next_steps(screen: &Screen, folder: &Path, imported: &ImportedLab) {
+    let shown = folder.display().to_string();
+    if imported.tasks.iter().all(|task| task.failure.is_none()) {
+        screen.print_prose(text!("Wrote {shown}."));
+    } else {
+        screen
+            .print_prose(text!("Wrote {shown}. Its solution/submission.yaml does not solve every task yet."));
+    }
+    let path = Path::new(".").join(shown.trim_start_matches("./"));
+    super::steps(
+        screen,
+        &[
+            (format!("labkit shell {}", path.display()), text!("starts it")),
+            (format!("labkit run {} --solution", path.display()), text!("grades its solution")),
+        ],
+    );
+}

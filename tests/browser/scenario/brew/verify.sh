@@ -1,0 +1,2 @@
+#!/bin/bash
+grep -q tea /root/cup || { echo "The cup is empty."; exit 1; }

@@ -1,0 +1,2 @@
+#!/bin/bash
+kubectl -n shop wait pod/counter --for=condition=Ready
