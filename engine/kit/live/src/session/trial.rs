@@ -14,7 +14,7 @@ use labkit_notation::duration::millis;
 use labkit_reports::picture::{Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key};
 use labkit_reports::program_timeline::program_timeline;
 use labkit_reports::query::Query;
-use labkit_reports::report::{Report, TaskReport, timeline_excerpt};
+use labkit_reports::report::{Report, StepKind, TaskReport, timeline_excerpt};
 use labkit_reports::store_history::{self, READ_TIMEOUT};
 use labkit_run::Secrets;
 use labkit_run::state::Run;
@@ -110,7 +110,7 @@ async fn open(outcome: Outcome, view: View, hides_states: bool) -> OpenedTrial {
         opened.count_from(millis(run.task_start().at));
     }
     // The condition of a wait is CEL, which is not for students.
-    opened.report.steps.retain(|step| !step.command.starts_with("# wait until"));
+    opened.report.steps.retain(|step| step.kind != StepKind::WaitUntil);
     opened.report.steps.iter_mut().for_each(|step| step.command = step.with_objects());
     opened
 }

@@ -8,7 +8,7 @@ use labkit_checks::WRITTEN_MAX;
 use labkit_course::{Lab, LabFolder, Submission};
 use labkit_notation::one_line::one_line;
 use labkit_notation::template::plain_text;
-use labkit_reports::report::{Report, StepReport, Tries, Verdict, Work, WorkStep, WrittenAnswer};
+use labkit_reports::report::{Report, StepKind, StepReport, Tries, Verdict, Work, WorkStep, WrittenAnswer};
 use serde_json::Value;
 
 /// Maximum number of steps in a summary.
@@ -86,7 +86,7 @@ fn tries(lab: &LabFolder, submission: &Submission, report: &Report, id: &str) ->
 
 /// Describes a step. For a recorded request, kubectl's message such as `pod/web created` says more than the URL.
 fn action(step: &StepReport) -> String {
-    let is_request = step.command.contains(" --raw '") || step.command.starts_with("curl -X ");
+    let is_request = step.kind == StepKind::Request;
     if is_request && !step.output.is_empty() { step.output.clone() } else { step.command.clone() }
 }
 

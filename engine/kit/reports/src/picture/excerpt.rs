@@ -13,7 +13,7 @@ use super::label::cut;
 use super::scene::Scene;
 use super::{Frame, FrameKind, Part, Writes, is_program};
 use crate::clients::GRADER;
-use crate::report::{FaultReport, Report, StepReport};
+use crate::report::{FaultReport, Report, StepKind, StepReport};
 use crate::store_history::StoreHistory;
 
 /// Maximum number of messages in an excerpt. The latest are kept.
@@ -241,14 +241,13 @@ fn fault_frames(faults: &[FaultReport], known: &mut BTreeSet<(String, bool)>) ->
 /// fault are left out, because the fault itself is shown.
 fn commands(report: &Report) -> impl Iterator<Item = (Position, Frame)> {
     let is_shown = |step: &&StepReport| {
-        let prefixes = ["labkit fault stop ", "labkit fault start ", "labkit clock "];
-        step.error.is_some() || prefixes.iter().any(|prefix| step.command.starts_with(prefix))
+        step.error.is_some() || matches!(step.kind, StepKind::Power | StepKind::ClockJump)
     };
     report.steps.iter().filter(is_shown).map(|step| {
         let (text, error) = (cut(&step.command), cut(step.error.as_deref().unwrap_or_default()));
         let frame = Frame { at_ms: step.at_ms, kind: FrameKind::Command, text, error, ..Frame::default() };
         // The changes that a fault has just caused belong to that fault.
-        let stage = if step.command.starts_with("labkit clock ") { Stage::State } else { Stage::Step };
+        let stage = if step.kind == StepKind::ClockJump { Stage::State } else { Stage::Step };
         ((step.after, stage), frame)
     })
 }

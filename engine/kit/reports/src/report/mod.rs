@@ -28,7 +28,7 @@ pub use timeline::{relevant_messages, timeline_excerpt};
 pub use translations::is_translated;
 pub use translations::{Translations, Values};
 pub use types::{
-    CheckReport, ComponentRow, FaultReport, GapReport, Report, StepReport, Tables, TaskReport, TimelineGap,
-    Verdict, score,
+    CheckReport, ComponentRow, FaultReport, GapReport, Report, StepKind, StepReport, Tables, TaskReport,
+    TimelineGap, Verdict, score,
 };
 pub use work::{Tries, Work, WorkStep, WrittenAnswer};

@@ -219,6 +219,9 @@ pub enum Verdict {
 pub struct StepReport {
     /// Equivalent command line.
     pub command: String,
+    /// Known only in the process that has run the step.
+    #[serde(skip)]
+    pub kind: StepKind,
     pub at_ms: u64,
     /// Id of the last message before the step.
     #[serde(default)]
@@ -229,6 +232,20 @@ pub struct StepReport {
     /// `error` in every language, if it is labkit's own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub localized_error: Option<Text>,
+}
+
+/// The kinds of steps that summaries and pictures treat differently.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum StepKind {
+    /// An HTTP request to the API server.
+    Request,
+    /// Stops or starts a component.
+    Power,
+    ClockJump,
+    /// Waits for a condition.
+    WaitUntil,
+    #[default]
+    Other,
 }
 
 impl StepReport {

@@ -8,7 +8,7 @@ use labkit_api::duration::format_duration;
 use labkit_notation::cel::{Cel, Condition};
 use labkit_notation::duration::{SkippedTime, millis};
 use labkit_notation::template;
-use labkit_reports::report::{StepReport, shortened};
+use labkit_reports::report::{StepKind, StepReport, shortened};
 use labkit_run::state::Run;
 use labkit_run::{StepResult, set_outcome};
 use labkit_sim::Difference;
@@ -18,7 +18,7 @@ use tokio::task::{JoinError, JoinHandle};
 
 use super::outcome::run_and_compare;
 use crate::step_verb::RequestTarget;
-use crate::verbs::{RequestMethod, Step};
+use crate::verbs::{RequestMethod, Step, Wait};
 
 /// Output of a step that has not finished.
 const PENDING_OUTPUT: &str = "(no response yet)";
@@ -69,8 +69,13 @@ pub async fn run_step(
         Err(error) => (step.command(), Err(error.into())),
     };
     let error = outcome.as_ref().err().map(|failure| failure.error.clone());
-    let mut report =
-        StepReport { command: shortened(command), at_ms: millis(at), after, ..StepReport::default() };
+    let mut report = StepReport {
+        command: shortened(command),
+        kind: kind_of(step),
+        at_ms: millis(at),
+        after,
+        ..StepReport::default()
+    };
     set_outcome(&mut report, outcome);
     let index = run.record_step(report);
     if let Some(answer) = waits {
@@ -83,6 +88,16 @@ pub async fn run_step(
         });
     }
     error.map_or(Ok(()), Err)
+}
+
+fn kind_of(step: &Step) -> StepKind {
+    match step {
+        Step { request: Some(_), .. } => StepKind::Request,
+        Step { stop: Some(_), .. } | Step { start: Some(_), .. } => StepKind::Power,
+        Step { fast_forward: Some(_), .. } => StepKind::ClockJump,
+        Step { wait: Some(Wait::Until { .. }), .. } => StepKind::WaitUntil,
+        _ => StepKind::Other,
+    }
 }
 
 /// Lets a deletion finish before a step that was recorded in the same millisecond. The live client has waited for the
