@@ -1,6 +1,6 @@
 //! Courses that refer to built-in labs.
 
-use labkit_course::page::{Page, lab_numbers};
+use labkit_course::page::{Page, mentions};
 use labkit_course::{
     BuiltInCourse, Files, LoadedCourse, Lock, MemoryFiles, files_below, load_course, load_course_file,
     load_drills, load_lab, load_outline, renamed_copy, with_built_in,
@@ -88,17 +88,14 @@ fn numbers_and_figures_follow_the_course() {
     assert_eq!(exam.digest(), load("[builtin:final-exam]").labs["builtin/final-exam"].digest());
     let pages = &course.sessions["one"];
     let pages = [&pages.chapter, &pages.lecturer].map(|page| &page.as_ref().unwrap().text);
-    for page in pages.into_iter().chain([&exam.readme]).flat_map(|texts| texts.values()) {
-        assert!(
-            lab_numbers(page).into_iter().all(|number| ["1.1", "1.2"].contains(&&page[number])),
-            "{page}"
-        );
+    for page in pages.into_iter().chain([&exam.with_mentions().readme]).flat_map(|texts| texts.values()) {
+        assert!(mentions(page).iter().all(|mention| ["1.1", "1.2"].contains(&mention.number)), "{page}");
     }
     let chapter = &pages[0][&Language::En];
     assert!(chapter.contains("{{picture kill-the-leader") && !chapter.contains("{{diagram replace-a-member"));
 }
 
-/// A number without the word "lab" would stay as it is in another course, and be wrong there.
+/// A number without `{{lab}}` would stay as it is in another course, and be wrong there.
 #[test]
 fn chapters_and_notes_write_the_numbers_of_labs_so_that_they_are_found() {
     let (files, number) = (course_files(), regex::Regex::new(r"\d+(\.\d+)+").unwrap());
@@ -107,8 +104,10 @@ fn chapters_and_notes_write_the_numbers_of_labs_so_that_they_are_found() {
     for id in course.sessions.iter().map(|session| &session.id) {
         for name in files.list(id).iter().filter(|name| name.ends_with(".md")) {
             let page = String::from_utf8(files.read(&format!("{id}/{name}")).unwrap()).unwrap();
-            let found = lab_numbers(&page);
-            let missed = number.find_iter(&page).filter(|number| !found.contains(&number.range()));
+            let found = mentions(&page);
+            let missed = number
+                .find_iter(&page)
+                .filter(|number| !found.iter().any(|mention| mention.span.contains(&number.start())));
             let missed = missed.filter(|number| of_labs.iter().any(|own| own == number.as_str()));
             others.extend(missed.map(|number| format!("{id} {}", number.as_str())));
         }
@@ -186,7 +185,9 @@ fn a_copy_has_its_comments_and_links_but_no_old_name_or_number() {
     let definition = String::from_utf8(exam.read("lab.yaml").unwrap()).unwrap();
     assert_eq!((loaded.name(), &loaded.lab.metadata.number), ("mine", &None));
     assert!(definition.starts_with("# yaml-language-server"), "{definition}");
-    assert!(loaded.readme.values().chain([&definition]).all(|text| lab_numbers(text).is_empty()));
+    assert!(
+        loaded.with_mentions().readme.values().chain([&definition]).all(|text| mentions(text).is_empty())
+    );
     let page = String::from_utf8(copy("write-a-controller").read("README.md").unwrap()).unwrap();
     assert_eq!(Page::parse(&page).links[0].target, "../../students/programs.md");
 }

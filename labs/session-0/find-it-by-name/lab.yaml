@@ -46,6 +46,7 @@ tasks:
               ko: 답은 수프의 이름입니다. 영어 한 단어로 쓰세요.
           equals: "'${soup}'"
   - id: your-turn
+    deletes: [service/orders -n counter]
     setup:
       - kubectl: create namespace counter
       - kubectl: >-

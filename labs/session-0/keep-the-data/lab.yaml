@@ -22,6 +22,7 @@ tasks:
         points: 1
         has: {of: pvc/notes, fields: {status: {phase: Bound}}}
   - id: mount
+    deletes: [pod/notes]
     checks:
       - id: written
         points: 1
@@ -29,6 +30,7 @@ tasks:
           - runs: {of: pod/notes, mounts: {/data: pvc/notes}}
           - file: {in: pod/notes, path: /data/todo}
   - id: replace
+    deletes: [pod/notes]
     checks:
       - id: new
         points: 1
@@ -41,6 +43,7 @@ tasks:
           en: If you deleted the claim, its files are gone. Apply both manifests, create the file again, and replace only the pod.
           ko: 클레임을 삭제했다면 파일도 없어졌습니다. 두 매니페스트를 적용하고 파일을 다시 만든 다음 Pod만 교체하세요.
   - id: your-turn
+    deletes: [pod/orders, pvc/orders]
     puzzle: false
     setup:
       - apply:

@@ -14,6 +14,7 @@ variants:
   faulty: {choice: [till-1, till-2, till-3]}
 tasks:
   - id: run
+    deletes: [pod/web]
     checks:
       - id: running
         points: 1
@@ -37,6 +38,7 @@ tasks:
         after: [run/running]
         gone: pod/web
   - id: your-turn
+    deletes: ["pod/${faulty}"]
     setup:
       - kubectl: run ${faulty} --image=cafe/till:1.0 --labels=app=till
       - {only: {faulty: [till-2, till-3]}, kubectl: "run till-1 --image=cafe/till:2.0 --labels=app=till"}

@@ -38,6 +38,7 @@ tasks:
         after: [balanced]
         answer: {form: {type: text, shape: name}, equals: "'service.kubernetes.io/load-balancer-cleanup'"}
   - id: machine
+    deletes: [node/worker2]
     checks:
       - id: deleted
         points: 4
@@ -60,6 +61,7 @@ tasks:
           penalty: 2
           freeTries: 1
   - id: your-turn
+    deletes: [service/tickets]
     setup:
       - kubectl: delete service tickets --ignore-not-found
       - apply: setup/tickets.yaml

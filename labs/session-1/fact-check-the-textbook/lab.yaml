@@ -62,6 +62,7 @@ tasks:
         points: 4
         answer: {form: {type: text, shape: key}, equals: "'/registry/services/specs/default/kubernetes'"}
   - id: your-turn
+    deletes: [deployment/reports]
     setup:
       - kubectl: delete pod checkout --ignore-not-found
       - only: {page: variable}

@@ -55,6 +55,7 @@ setup:
           END
 tasks:
   - id: staging
+    showsSetup: true
     checks:
       - id: runs
         points: 2

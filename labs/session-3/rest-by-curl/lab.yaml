@@ -21,6 +21,7 @@ setup:
         spec: {containers: [{name: web, image: nginx}]}
 tasks:
   - id: create
+    deletes: [pod/shop]
     checks:
       - id: anonymous
         points: 1
@@ -39,6 +40,7 @@ tasks:
         after: [anonymous, invalid, taken]
         answer: {form: {type: list, of: number, length: 3}, equals: "[403, 422, 409]", penalty: 2, freeTries: 2}
   - id: kubectl
+    deletes: [pod/web]
     checks:
       - id: labelled
         points: 1

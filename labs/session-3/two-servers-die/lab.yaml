@@ -19,6 +19,7 @@ tasks:
         points: 5
         changed: {of: configmap/margherita, how: created, while: {down: apiServer, atLeast: 2}}
   - id: continue
+    deletes: [configmap/margherita]
     checks:
       - id: funghi
         points: 0

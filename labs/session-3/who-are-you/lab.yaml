@@ -79,6 +79,7 @@ tasks:
         after: [reads]
         can: {as: "system:serviceaccount:default:ci-bot", verb: "create,update,patch,delete", resource: pods, is: false}
   - id: admit
+    deletes: [pod/safe -n vault]
     checks:
       - id: bound
         points: 0

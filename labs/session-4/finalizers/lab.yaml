@@ -53,6 +53,7 @@ setup:
       atMost: 60s
 tasks:
   - id: owner
+    deletes: [deployment/web -n shop]
     checks:
       - id: foreground
         points: 0
@@ -101,6 +102,7 @@ tasks:
           - has: crd/databases.shop.example
           - gone: Database/orders -n shop
   - id: your-turn
+    deletes: ["pod/${user} -n billing"]
     setup:
       - apply: {manifest: {apiVersion: v1, kind: Namespace, metadata: {name: billing}}}
       - kubectl: run export -n billing --image=nginx:1.27 --labels=team=billing

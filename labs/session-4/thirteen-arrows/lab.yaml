@@ -14,6 +14,7 @@ setup:
   - wait: 3s
 tasks:
   - id: follow
+    showsSetup: true
     checks:
       - id: all-cut
         points: 0

@@ -12,6 +12,7 @@ setup:
   - apply: {file: websites.yaml}
 tasks:
   - id: run
+    deletes: [deployment/shop]
     checks:
       - id: scaled
         points: 1

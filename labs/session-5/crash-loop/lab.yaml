@@ -18,6 +18,7 @@ variants:
   cause: {choice: [memory, probe, variable]}
 tasks:
   - id: coffee
+    deletes: [pod/newsletter]
     checks:
       - id: restarted
         points: 2
@@ -41,6 +42,7 @@ tasks:
         after: [restarted]
         answer: {form: {type: number, unit: seconds}, equals: "300", tolerance: 2, penalty: 2, freeTries: 2}
   - id: once
+    deletes: [pod/newsletter]
     checks:
       - id: completed
         points: 5

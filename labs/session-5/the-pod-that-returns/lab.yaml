@@ -20,6 +20,7 @@ setup:
   - wait: 5m
 tasks:
   - id: delete
+    deletes: [pod/sale-worker1]
     checks:
       - id: deleted
         points: 2

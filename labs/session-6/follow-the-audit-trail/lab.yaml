@@ -46,6 +46,7 @@ setup:
       atMost: 60s
 tasks:
   - id: follow
+    deletes: [pod/web]
     checks:
       - id: deleted
         points: 1

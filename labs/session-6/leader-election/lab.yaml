@@ -18,6 +18,7 @@ setup:
   - wait: 3s
 tasks:
   - id: race
+    showsSetup: true
     checks:
       - id: taken-over
         points: 2

@@ -17,6 +17,7 @@ setup:
       manifest: {apiVersion: supply.example.com/v1, kind: Delivery, metadata: {name: milk}, spec: {product: milk, kilograms: 20}}
 tasks:
   - id: find
+    showsSetup: true
     checks:
       - id: ordered
         points: 3

@@ -59,6 +59,7 @@ variants:
   branch: {choice: [harbor, park, station]}
 tasks:
   - id: init
+    deletes: [pod/menu]
     checks:
       - id: served
         points: 2
@@ -75,6 +76,7 @@ tasks:
         after: [restarted]
         answer: {form: {type: number}, equals: "1", penalty: 1}
   - id: sidecar
+    deletes: [job/payroll]
     checks:
       - id: done
         points: 2

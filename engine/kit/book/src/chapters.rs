@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use handlebars::html_escape;
-use labkit_course::page::{Directive, Page, without_title};
+use labkit_course::page::{Directive, Page, without_mentions, without_title};
 use labkit_text::{Text, text};
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
 use serde_json::{Value, json};
@@ -77,6 +77,8 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
         // In a custom course, the numbers in labkit's chapters do not refer to the labs of that course.
         if contents.pages.is_none() || chapter.source_path.is_none() {
             chapter.content = lab_numbers::link(&chapter.content, course, &"../".repeat(depth(path)));
+        } else {
+            chapter.content = without_mentions(&chapter.content);
         }
         chapter.content.insert_str(0, &language_switch(path, contents));
     });

@@ -160,7 +160,7 @@ fn lab_page(
     run: Option<&ReferenceRun>,
     language: Language,
 ) -> LabPage {
-    let folder = folder.with_placeholders();
+    let folder = folder.with_mentions().with_placeholders();
     let (lab, readme) = (&folder.lab, choose(&folder.readme, language));
     let mut name = lab.title.in_language(language);
     // A translator may have written only the README. Its heading is then the only title in that language.

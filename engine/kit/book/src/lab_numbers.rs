@@ -1,18 +1,22 @@
-//! Links the numbers of labs to their pages, as in "lab 2.2".
+//! Links each `{{lab 2.2}}` to the page of that lab.
 
-use labkit_course::page::lab_numbers;
+use labkit_course::page::{Mention, mentions};
 
 use crate::glossary::{covers, prose};
 use crate::page::CoursePage;
 
-/// Links the labs that a page mentions. `up` is the relative path from the page's folder to the book's root.
+/// Links the labs that a page mentions. Where there can be no link, a mention becomes its number. `up` is the relative path
+/// from the page's folder to the book's root.
 pub(crate) fn link(page: &str, course: &CoursePage, up: &str) -> String {
-    let (prose, mut linked) = (prose(page), page.to_owned());
-    for span in lab_numbers(page).into_iter().rev().filter(|span| covers(&prose, span.start)) {
-        let (number, mut labs) =
-            (&page[span.clone()], course.sessions.iter().flat_map(|session| &session.labs));
-        if let Some(lab) = labs.find(|lab| lab.number.as_deref() == Some(number)) {
-            linked.replace_range(span, &format!("[{number}](<{up}{}>)", lab.chapter()));
+    let prose = prose(page);
+    let mut linked = page.to_owned();
+    for Mention { span, number } in mentions(page).into_iter().rev() {
+        let mut labs = course.sessions.iter().flat_map(|session| &session.labs);
+        match labs.find(|lab| lab.number.as_deref() == Some(number)) {
+            Some(lab) if covers(&prose, span.start) => {
+                linked.replace_range(span, &format!("[{number}](<{up}{}>)", lab.chapter()));
+            }
+            _ => linked.replace_range(span, number),
         }
     }
     linked
@@ -31,18 +35,14 @@ mod tests {
     }
 
     #[test]
-    fn numbers_of_labs_become_links() {
-        check("See lab 2.4. Labs\n2.3, 2.4 and 2.4 take 2.4 s.", "See lab @. Labs\n2.3, @ and @ take 2.4 s.");
-        check("실습 2.4와 2.4를, 2.4 실습에서", "실습 @와 @를, @ 실습에서");
-        check("| Lab | s |\n|-|-|\n| 2.1, 2.4 | 2.4 |\n", "| Lab | s |\n|-|-|\n| 2.1, @ | 2.4 |\n");
+    fn mentions_of_labs_become_links() {
+        check("Labs {{lab 9.9}} and {{lab 2.4}} take 2.4 s.", "Labs 9.9 and @ take 2.4 s.");
+        check("| Lab | s |\n|-|-|\n| {{lab 2.4}} | 2.4 |\n", "| Lab | s |\n|-|-|\n| @ | 2.4 |\n");
     }
 
     #[test]
-    fn other_numbers_code_headings_and_links_stay_as_they_are() {
-        for page in
-            ["etcd 2.4, lab 2.41, lab 2.4.1", "# Lab 2.4\n\n`lab 2.4` [lab 2.4](a.md)\n\n```\nlab 2.4\n```\n"]
-        {
-            check(page, page);
-        }
+    fn headings_links_and_code_get_no_link() {
+        check("# Lab {{lab 2.4}}\n\n[lab {{lab 2.4}}](a.md)", "# Lab 2.4\n\n[lab 2.4](a.md)");
+        check("`{{lab 2.4}}`", "`{{lab 2.4}}`");
     }
 }

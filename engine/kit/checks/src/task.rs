@@ -44,6 +44,14 @@ pub struct Task {
     /// the student has created, and those that a controller manages, are always free.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub may_change: Option<Vec<Selection>>,
+    /// The objects that the student is meant to delete on the way, such as `pod/web` in order to create it again. If another
+    /// object that a failing check names is deleted, labkit offers to undo that. This field does not affect the points.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deletes: Vec<Selection>,
+    /// Whether the timeline and the picture show the task's setup before the task is done. Ignored in an exam and with
+    /// `hidesFaults`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub shows_setup: bool,
     /// Whether finding the cause of a failure is the task. Failed checks then do not name it, and `labkit why` gives it in
     /// steps that count as hints. That is the default for the task your-turn, and in a lab with `hidesFaults`.
     #[serde(default, skip_serializing_if = "Option::is_none")]

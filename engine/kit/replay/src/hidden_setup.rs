@@ -37,7 +37,7 @@ impl SetupPolicy {
             } else if !lab.mode().shows_results() || (lab.hides_faults && has_lab_setup) {
                 // In an exam, a student could move on, read the setup, and then reset the task.
                 Shown::AfterLab
-            } else if !lab.hides_faults && folder.reads_timeline(task) {
+            } else if !lab.hides_faults && task.shows_setup {
                 Shown::AtOnce
             } else {
                 Shown::AfterTask

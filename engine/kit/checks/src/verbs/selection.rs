@@ -54,7 +54,7 @@ impl Selection {
         Ok(Selection { kind, api_version, name, namespace, label_selector, field_selector, fields })
     }
 
-    pub(super) fn matches(&self, object: &Value) -> bool {
+    pub(crate) fn matches(&self, object: &Value) -> bool {
         let is_in = |namespace: &str| match object["metadata"]["namespace"].as_str() {
             Some(own) => own == namespace,
             // As for kubectl, `node/worker1` is not limited by the default namespace.

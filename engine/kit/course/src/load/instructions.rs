@@ -1,39 +1,16 @@
-//! What the instructions of a task mean for the rest of the lab: advice must not show the commands that they fold away,
-//! and a task that sends the student to the timeline needs all of it.
+//! What the instructions of a task mean for the rest of the lab: advice must not show the commands that they fold away.
 
 use std::collections::BTreeMap;
 
-use labkit_checks::{Hint, Task};
-use labkit_text::{Language, Text, text};
+use labkit_checks::Hint;
+use labkit_text::{Text, text};
 use serde_json::Value;
 
-use super::LabFolder;
 use crate::lab::Lab;
 use crate::page::{Block, Directive, Kind, Page, Reader, by_task, up_to_next_section};
 
 /// Commands that only look or wait. They are no secret if a folded block has others, too.
 const ACCOMPANYING: [&str; 3] = ["kubectl get ", "labkit check", "labkit clock "];
-
-impl LabFolder {
-    /// Returns the English Markdown of each task.
-    pub fn instructions(&self) -> Vec<String> {
-        let page = Page::parse(self.readme_in(Language::En).map_or("", String::as_str));
-        let source = |task: &Task| section(&page, &task.id).iter().map(|block| &*block.source).collect();
-        self.lab.tasks.iter().map(source).collect()
-    }
-
-    /// Whether the instructions or the hints of a task refer to `labkit timeline`.
-    pub fn reads_timeline(&self, task: &Task) -> bool {
-        let page = Page::parse(self.readme_in(Language::En).map_or("", String::as_str));
-        let hints = task
-            .hints
-            .iter()
-            .map(Hint::text)
-            .chain(task.checks.iter().filter_map(|check| check.hint.clone()));
-        let texts = section(&page, &task.id).iter().map(|block| block.source.to_string());
-        texts.chain(hints.map(String::from)).any(|text| text.contains("labkit timeline"))
-    }
-}
 
 /// Replaces advice that shows a folded command by a reference to `labkit hint`, which then gives it.
 pub(super) fn with_folded_advice(mut lab: Lab, readme: &str) -> Lab {

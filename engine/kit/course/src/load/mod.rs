@@ -68,6 +68,8 @@ pub struct LabFolder {
     pub lab: Lab,
     /// README text by language, without the hints and the other texts that it defines for the lab.
     pub readme: BTreeMap<Language, String>,
+    /// The same pages before each `{{lab 2.4}}` has become its number.
+    readme_with_mentions: BTreeMap<Language, String>,
     /// The lines of each README file that `readme` lacks, from 0 and in ascending order.
     removed_lines: BTreeMap<Language, Vec<usize>>,
     /// The sources from which students start, by the names of the programs.
@@ -186,6 +188,7 @@ impl LabFolder {
             dir: PathBuf::new(),
             lab,
             readme: BTreeMap::new(),
+            readme_with_mentions: BTreeMap::new(),
             removed_lines: BTreeMap::new(),
             skeletons: BTreeMap::new(),
             command_files: BTreeMap::new(),
@@ -262,6 +265,11 @@ impl LabFolder {
         Some(lab.completed(&document, &low, &self.readme))
     }
 
+    /// The lab for the book, which turns the mentions of other labs into links.
+    pub fn with_mentions(&self) -> LabFolder {
+        LabFolder { readme: self.readme_with_mentions.clone(), ..self.clone() }
+    }
+
     /// The lab for a page that all students read. In its texts, the variant `port` appears as `PORT`.
     pub fn with_placeholders(&self) -> LabFolder {
         let placeholder = |name: &String| {
@@ -293,7 +301,7 @@ impl LabFolder {
     /// Hash of the lab and the files that it refers to. It changes whenever a grade could change.
     pub fn digest(&self) -> u64 {
         let mut document = self.document.clone();
-        remove(Some(&mut document), &["picture"]);
+        remove_presentation(&mut document);
         labkit_sim::seed::fnv1a(document.to_string().as_bytes())
     }
 
@@ -488,6 +496,7 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
         dir,
         lab,
         readme: readme.pages,
+        readme_with_mentions: readme.pages_with_mentions,
         removed_lines: readme.removed_lines,
         skeletons,
         command_files,
@@ -520,8 +529,10 @@ fn read_first_sample(
 /// the parts that could not be merged.
 fn read_lab(files: &dyn Files, folder: &str) -> Result<(LoadedFile<Lab>, Vec<Diagnostic>), Vec<Diagnostic>> {
     let mut of_parts = Vec::new();
-    let first =
-        read_first_sample(files, folder, |lab| of_parts = parts::merge_texts_and_lock(files, folder, lab))?;
+    let first = read_first_sample(files, folder, |lab| {
+        of_parts = parts::merge_texts_and_lock(files, folder, lab);
+        resolve_mentions(lab);
+    })?;
     if reader::is_validated(files, &join(folder, "lab.yaml"), FileKind::Lab) {
         return Ok((first, of_parts));
     }
@@ -531,12 +542,28 @@ fn read_lab(files: &dyn Files, folder: &str) -> Result<(LoadedFile<Lab>, Vec<Dia
     Ok((first, of_parts))
 }
 
+/// Replaces each `{{lab 2.4}}` in the texts of a lab by its number.
+fn resolve_mentions(value: &mut Value) {
+    match value {
+        Value::String(text) => *text = crate::page::without_mentions(text),
+        Value::Array(items) => items.iter_mut().for_each(resolve_mentions),
+        Value::Object(fields) => fields.values_mut().for_each(resolve_mentions),
+        _ => {}
+    }
+}
+
+/// Removes the fields of `lab.yaml` that only decide what labkit shows, so that saved work outlasts a change of them.
+fn remove_presentation(lab: &mut Value) {
+    remove(Some(lab), &["picture"]);
+    for task in items(lab, "tasks") {
+        remove(Some(task), &["deletes", "showsSetup"]);
+    }
+}
+
 /// Computes [`LabFolder::version`] from the content of `lab.yaml`.
 fn version_of(mut played: Value) -> String {
-    remove(
-        Some(&mut played),
-        &["metadata", "title", "minutes", "objectives", "anyOrder", "allowUndo", "picture"],
-    );
+    remove_presentation(&mut played);
+    remove(Some(&mut played), &["metadata", "title", "minutes", "objectives", "anyOrder", "allowUndo"]);
     for pointer in scalars::check_pointers(&played) {
         remove(played.pointer_mut(&pointer), &["hide"]);
     }

@@ -11,7 +11,7 @@ use labkit_reports::picture::{Figure, Selection};
 use labkit_text::{Language, Text, text};
 
 use crate::lab::Lab;
-use crate::page::{Block, Directive, Kind, Link, Page, within};
+use crate::page::{Block, Directive, Kind, Link, Page, within, without_mentions};
 use crate::source::{Files, join};
 use crate::translations::languages_of;
 
@@ -19,6 +19,7 @@ use crate::translations::languages_of;
 #[derive(Debug, Default)]
 pub(super) struct Readme {
     pub pages: BTreeMap<Language, String>,
+    pub pages_with_mentions: BTreeMap<Language, String>,
     /// The lines of each file that its page lacks, from 0 and in ascending order.
     pub removed_lines: BTreeMap<Language, Vec<usize>>,
 }
@@ -37,7 +38,8 @@ pub(super) fn load(files: &dyn Files, folder: &str, lab: &Lab) -> (Readme, Vec<D
     let mut readme = Readme::default();
     for (language, text) in texts {
         let instructions = Page::parse(&text).without_lab_texts();
-        readme.pages.insert(language, instructions.text);
+        readme.pages.insert(language, without_mentions(&instructions.text));
+        readme.pages_with_mentions.insert(language, instructions.text);
         readme.removed_lines.insert(language, instructions.removed_lines);
     }
     (readme, problems)

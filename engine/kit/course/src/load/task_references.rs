@@ -36,6 +36,9 @@ pub(super) fn validate_task(validator: &mut Validator<'_>, at: &str, task: &Task
         selection.validate(&at, validator);
         selection.fields.iter().for_each(|path| validator.field_path(&at, path, &selection.reference()));
     }
+    for (index, selection) in task.deletes.iter().enumerate() {
+        selection.validate(&format!("{at}/deletes/{index}"), validator);
+    }
     if task.may_change.is_some() && checks.contains(&MAY_CHANGE) {
         validator.report(
             &format!("{at}/mayChange"),

@@ -2,6 +2,7 @@
 
 use labkit_text::text;
 
+use super::mentions::is_number;
 use super::{Kind, LabText};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -130,6 +131,13 @@ impl<'a> Directive<'a> {
         let directive = match (name, argument) {
             ("task" | "hints", "") => {
                 return invalid(text!("`{name}` requires a task id: {{{{{name} ID}}}}"));
+            }
+            ("lab" | "session", number) if is_number(number) => return None,
+            ("lab" | "session", _) => {
+                return invalid(text!(
+                    "`{name}` requires a number: {example}",
+                    example = "{{lab 2.4}}, {{session 2}}"
+                ));
             }
             ("task", id) => Self::Task(id),
             ("hints", id) => Self::Hints(id),

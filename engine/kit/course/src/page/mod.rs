@@ -5,7 +5,7 @@
 //! - `directive`: the directives, such as `{{task ID}}`, and who sees each.
 //! - `links`: the links and images. `inline`: a line without its markup.
 //! - `lab_text`: the hints and other texts that a page defines for its lab.
-//! - `quiz`: the parts of a quiz. `mentions`: the numbers of labs in a text.
+//! - `quiz`: the parts of a quiz. `mentions`: `{{lab 2.4}}` and `{{session 2}}` within a text.
 //!
 //! Invariant: the blocks cover the page, so a page from which nothing is left out keeps its text.
 
@@ -30,8 +30,8 @@ pub use directive::{Directive, Reader};
 pub use inline::without_markup;
 pub use lab_text::LabText;
 pub use links::{Link, within};
-pub use mentions::lab_numbers;
-pub(crate) use mentions::renumber;
+pub use mentions::{Mention, mentions, without_mentions};
+pub(crate) use mentions::{Renamed, renumber};
 pub use quiz::{Quiz, QuizOption};
 
 #[derive(Debug)]

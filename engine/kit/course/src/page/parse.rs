@@ -52,7 +52,11 @@ impl<'a> Page<'a> {
 
         let own_line = text!("a directive must be on its own line");
         let inline = inline.into_iter().filter(|(_, span)| !is_in_code(span));
-        let mut misplaced: Vec<_> = inline.map(|(_, span)| (span, own_line.clone())).collect();
+        let with_reason = |(kind, span)| match kind {
+            Kind::Invalid(reason) => (span, reason),
+            _ => (span, own_line.clone()),
+        };
+        let mut misplaced: Vec<_> = inline.map(with_reason).collect();
         let mut found = markdown_blocks(text, &events, &alone);
         for (kind, span) in alone {
             let is_secret =

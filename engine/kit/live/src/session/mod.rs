@@ -12,7 +12,6 @@ mod forms;
 mod hints;
 mod judge;
 mod look_ahead;
-mod needs;
 mod next_task;
 mod picture;
 mod points;
@@ -68,7 +67,6 @@ use picture::LivePicture;
 pub use application::ApplicationUpdate;
 pub use catch_up::WorkPosition;
 pub use commands::CommandStart;
-pub use needs::task_needs;
 pub use next_task::TaskPace;
 pub use picture::NewFrames;
 pub use restore::boot_cluster;
@@ -93,8 +91,6 @@ struct Inner {
     /// Version of the lab.
     version: String,
     variants: BTreeMap<String, Value>,
-    /// The English Markdown of each task.
-    instructions: Vec<String>,
     recorder: Recorder,
     setup_policy: SetupPolicy,
     state: Mutex<State>,
@@ -205,7 +201,6 @@ impl Session {
                     run,
                     seed,
                     version,
-                    instructions: lab.instructions().iter().map(|text| fill_in(text, &variants)).collect(),
                     variants,
                     recorder,
                     setup_policy: SetupPolicy::of(&lab),

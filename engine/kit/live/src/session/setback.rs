@@ -1,5 +1,5 @@
 //! Notices that the student has made the current task harder than its hints assume: a rule is broken, or an object that
-//! the task [needs](super::needs) is gone.
+//! the task [needs](labkit_checks::Task::needs) is gone.
 
 use std::time::Duration;
 
@@ -10,7 +10,6 @@ use labkit_text::{Text, text};
 use labkit_why::Deletion;
 
 use super::Session;
-use super::needs::Needs;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Setback {
@@ -61,11 +60,9 @@ impl Session {
         });
         deletions.sort_by_key(|deletion| deletion.record);
         let judged = self.task().checks.iter().zip(checks);
-        let (earlier_texts, rest) = self.inner.instructions.split_at(self.task_index());
-        let open = judged.filter(|(_, report)| !report.verdict.is_good()).map(|(check, _)| check).collect();
-        let needs = Needs { task: self.task(), text: &rest[0], earlier_texts, open };
+        let open = judged.filter(|(_, report)| !report.verdict.is_good()).map(|(check, _)| check);
         let Deletion { object, at, .. } =
-            deletions.iter().find(|deletion| needs.include(&deletion.object))?;
+            deletions.iter().find(|deletion| self.task().needs(&deletion.object, open.clone()))?;
         let kind = object["kind"].as_str()?;
         let name = object["metadata"]["name"].as_str()?;
         Some(Setback {

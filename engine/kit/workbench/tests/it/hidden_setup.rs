@@ -60,8 +60,8 @@ fn a_lab_that_hides_its_faults_hides_its_own_setup_to_the_end() {
 }
 
 #[test]
-fn a_task_that_refers_to_the_timeline_shows_its_setup() {
-    let lab = LAB.replace("  - id: first\n", "  - id: first\n    hints: [Run labkit timeline]\n");
+fn a_task_can_show_its_setup() {
+    let lab = LAB.replace("  - id: first\n", "  - id: first\n    showsSetup: true\n");
     play(&lab, None, async |student| assert_eq!(shown(student).await, [true, false, false]));
 }
 

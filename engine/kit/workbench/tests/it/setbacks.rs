@@ -8,7 +8,6 @@ submission: {allow: [kubectl, etcdctl]}
 setup:
   - kubectl: create configmap menu
   - kubectl: create configmap prices
-  - kubectl: create configmap unused
 tasks:
   - id: menu
     hints: [Look at the menu.]
@@ -30,14 +29,13 @@ fn check(script: &str, expected: Option<&str>) {
 }
 
 #[test]
-fn an_object_that_the_text_or_a_check_names_is_missed() {
-    check("kubectl delete configmap menu", Some("You have deleted the ConfigMap menu"));
+fn an_object_that_a_check_names_is_missed() {
     check("kubectl delete configmap prices", Some("You have deleted the ConfigMap prices"));
 }
 
 #[test]
 fn an_object_that_is_unused_or_back_is_not_missed() {
-    check("kubectl delete configmap unused menu; kubectl create configmap menu", None);
+    check("kubectl delete configmap menu prices; kubectl create configmap prices", None);
 }
 
 #[test]
@@ -55,10 +53,11 @@ fn the_advised_undo_reaches_back_to_the_write_that_broke_a_rule() {
 fn the_advised_undo_reaches_back_to_the_deletion() {
     let mut laptop = Laptop::new(LAB);
     laptop.check(
-        "etcdctl put a 1; sleep 1; kubectl delete configmap menu; sleep 1; etcdctl put a 2; etcdctl put a 3; labkit check; labkit undo 3",
-        &["run labkit undo 3", "Undid: kubectl delete configmap menu, and 2 later commands"],
+        "etcdctl put a 1; sleep 1; kubectl delete configmap prices; sleep 1; etcdctl put a 2; etcdctl put a 3; labkit check; labkit undo 3",
+        &["run labkit undo 3", "Undid: kubectl delete configmap prices, and 2 later commands"],
     );
-    laptop.check("kubectl get configmap menu -o name; etcdctl get a; labkit redo", &["configmap/menu a 1"]);
+    laptop
+        .check("kubectl get configmap prices -o name; etcdctl get a; labkit redo", &["configmap/prices a 1"]);
     laptop.check("etcdctl get a", &["a 3"]);
 }
 
@@ -73,9 +72,11 @@ fn a_broken_rule_is_reported_while_it_waits_for_another_check() {
 }
 
 #[test]
-fn a_deletion_that_a_hint_suggests_is_no_mistake() {
-    Laptop::new(&LAB.replace("Look at the menu.", "Replace one of the ConfigMaps.")).in_world(async |lab| {
-        let printed = run(lab, "kubectl delete configmap menu; labkit check", None).await;
-        assert!(!printed.contains("If that was a mistake"), "{printed}");
-    });
+fn a_deletion_that_the_task_declares_is_no_mistake() {
+    Laptop::new(&LAB.replace("    hints:", "    deletes: [configmap/prices]\n    hints:")).in_world(
+        async |lab| {
+            let printed = run(lab, "kubectl delete configmap prices; labkit check", None).await;
+            assert!(!printed.contains("If that was a mistake"), "{printed}");
+        },
+    );
 }

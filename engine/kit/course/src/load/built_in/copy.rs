@@ -57,8 +57,6 @@ fn definition(text: &str, name: &str, built_in: Option<&BuiltInCourse>) -> Optio
     }
     if let Some(course) = built_in {
         replace_numbers(&mut lab, course);
-        let language = |line: &str| if line.contains("실습") { Language::Ko } else { Language::En };
-        edited = edited.split_inclusive('\n').map(|line| course.with_titles(line, language(line))).collect();
     }
     // If the layout is unusual, the content matters more than the comments.
     Some(if parse_lab(&edited).as_ref() == Some(&lab) { edited } else { to_yaml(&lab) })

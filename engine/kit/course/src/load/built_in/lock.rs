@@ -11,8 +11,8 @@ use serde_json::Value;
 use super::BuiltInCourse;
 use crate::course::{BUILT_IN_PREFIX, Course, LabEntry};
 use crate::drills;
-use crate::load::handout::remove;
 use crate::load::parts::with_merged_definitions;
+use crate::load::remove_presentation;
 use crate::load::scalars::parse_lab;
 use crate::source::{MemoryFiles, files_below};
 
@@ -94,7 +94,7 @@ fn hashes(built_in: &BuiltInCourse, name: &str) -> Hashes {
                 for pointer in ["/metadata/number", "/minutes", "/submission/continues"] {
                     value.pointer_mut(pointer).map(Value::take);
                 }
-                remove(Some(&mut value), &["picture"]);
+                remove_presentation(&mut value);
                 take_texts(&mut value, &mut texts);
                 grading.extend(value.to_string().bytes());
             }

@@ -28,7 +28,7 @@ use super::reader::{self, FileKind};
 use super::{drill_files, load_course_file, parse_lab};
 use crate::course::{BUILT_IN_FOLDER, Course, CourseSession, LabEntry};
 use crate::drills;
-use crate::page::renumber;
+use crate::page::{Renamed, renumber};
 use crate::source::{Files, MemoryFiles, files_below, join};
 use crate::translations::languages_of;
 
@@ -87,7 +87,7 @@ impl BuiltInCourse {
 
     /// Replaces the numbers of labs by their titles, which are right in every course.
     fn with_titles(&self, text: &str, language: Language) -> String {
-        renumber(text, |number| self.quoted_title(number, language))
+        renumber(text, |number| self.quoted_title(number, language).map(Renamed::Title))
     }
 }
 

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::definition::left_out;
 use super::{CourseFiles, ReferredLab, definition_in, text_of};
-use crate::page::{Block, Directive, Kind, Page, renumber, up_to_next_section, without_title};
+use crate::page::{Block, Directive, Kind, Page, Renamed, renumber, up_to_next_section, without_title};
 use crate::source::Files;
 
 impl CourseFiles {
@@ -53,9 +53,9 @@ impl CourseFiles {
             _ => block.source.to_string(),
         };
         let text: String = Page::parse(text).blocks.iter().map(source).collect();
-        renumber(&text, |number| {
-            let here = self.built_in.name_of(number).and_then(|name| self.number(name));
-            here.cloned().or_else(|| self.built_in.quoted_title(number, language))
+        renumber(&text, |number| match self.built_in.name_of(number).and_then(|name| self.number(name)) {
+            Some(here) => Some(Renamed::Number(here.clone())),
+            None => self.built_in.quoted_title(number, language).map(Renamed::Title),
         })
     }
 

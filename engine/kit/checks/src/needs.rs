@@ -1,0 +1,33 @@
+//! Decides whether a task needs an object, so that its deletion is probably a mistake.
+
+use labkit_api::json::Json;
+use labkit_notation::objects::ObjectRef;
+use serde_json::Value;
+
+use crate::check::Check;
+use crate::task::Task;
+
+impl Task {
+    /// Whether one of the `open` checks names an object, and the task expects no deletion of it in `deletes` or `gone`.
+    pub fn needs<'a>(&self, object: &Value, open: impl IntoIterator<Item = &'a Check>) -> bool {
+        let is_expected = self.deletes.iter().any(|selection| selection.matches(object))
+            || self.checks.iter().any(|check| wants_gone(check, object));
+        !is_expected && open.into_iter().any(|check| reads(check, object))
+    }
+}
+
+fn reads(check: &Check, object: &Value) -> bool {
+    if !check.parts().is_empty() {
+        return check.parts().iter().any(|part| reads(part, object));
+    }
+    check.gone.is_none() && check.objects().iter().any(|reference| is_named_by(reference, object))
+}
+
+fn wants_gone(check: &Check, object: &Value) -> bool {
+    check.gone.as_ref().is_some_and(|gone| is_named_by(&gone.0, object))
+        || check.parts().iter().any(|part| wants_gone(part, object))
+}
+
+fn is_named_by(reference: &ObjectRef, object: &Value) -> bool {
+    object["kind"] == reference.kind && reference.name.as_deref() == Some(object.name())
+}
