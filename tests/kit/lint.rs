@@ -193,30 +193,36 @@ fn checks_that_a_shortcut_passes_are_found() {
 }
 
 #[test]
-fn a_deletion_that_the_task_does_not_ask_for_gets_a_warning() {
-    let warnings = |text: &str| {
-        let mut lab = lab_from_yaml(
-            "{etcd: {members: 1}, apiServer: {}}",
-            " [{kubectl: create configmap old}]",
-            &task(&["count: {of: {kind: ConfigMap}, is: 0}"]),
-            " [{kubectl: delete configmap --all}]",
-        );
-        lab.readme = [(Language::Ko, format!("{{{{task one}}}}\n{text}\n"))].into();
-        lint_lab(&lab, 1).warnings
-    };
-    assert!(warnings("`old`를 살펴보세요.")[0].en.contains("deletes ConfigMap old"));
-    assert_eq!(warnings("`old`를 삭제하세요."), []);
+fn a_deletion_that_the_task_does_not_declare_gets_a_warning() {
+    let mut lab = lab_from_yaml(
+        "{etcd: {members: 1}, apiServer: {}}",
+        " [{kubectl: create configmap old}]",
+        &task(&["has: {of: configmap/old, fields: {data: {a: b}}}"]),
+        " [{kubectl: delete configmap old}, {kubectl: create configmap old --from-literal=a=b}]",
+    );
+    assert!(lint_lab(&lab, 1).warnings[0].en.contains("deletes configmap/old"));
+    lab.lab.tasks[0].deletes = serde_yaml::from_str("[configmap/old]").unwrap();
+    assert_eq!(lint_lab(&lab, 1).warnings, []);
 }
 
 #[test]
-fn objects_get_mutants_if_kubectl_on_a_node_writes_them() {
-    let mut lab = lab_from_yaml(
+fn the_names_of_retired_mutants_and_probes_are_no_problem() {
+    let mut lab = put();
+    let mutants = ["deployment/web.image", "value.fast", "labels.one"].map(str::to_owned).to_vec();
+    lab.solution.equivalent = vec![Equivalent { mutants, because: "Any will do.".into() }];
+    let result = lint_lab(&lab, 1);
+    assert_eq!(result.problems, []);
+    assert!(result.warnings[0].en.ends_with("deployment/web.image, value.fast, labels.one"));
+}
+
+#[test]
+fn values_are_tried_if_kubectl_on_a_node_writes_them() {
+    let lab = lab_from_yaml(
         "{preset: standard, controlPlane: {}}",
         " []",
         &task(&["has: configmap/menu"]),
         " [{node: {name: master, command: [kubectl create configmap menu --from-literal=tea=green]}}]",
     );
-    lab.readme = [(Language::En, "{{task one}}\nIn `menu`, set tea to green.\n".to_owned())].into();
-    let survivors = lint_lab(&lab, 1).survivors;
-    assert_eq!(survivors[0].mutant, "configmap/menu.data.tea", "{survivors:?}");
+    let free = lint_lab(&lab, 1).free;
+    assert_eq!((free[0].object.as_str(), free[0].path.as_str()), ("configmap/menu", ".data"), "{free:?}");
 }

@@ -18,6 +18,7 @@ mod identities;
 mod keys;
 mod kubectl;
 mod lint;
+mod lint_manifests;
 mod live;
 mod nodes;
 mod one_judge;

@@ -10,8 +10,8 @@ use labkit_course_files::{
 };
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::{
-    DrillSelection, LintOptions, LintResult, PastedShare, lint_drills, lint_languages, lint_numbers,
-    lint_with, misnamed_pages,
+    DrillSelection, FREE_LINES_MAX, FreeSummary, LintOptions, LintResult, PastedShare, lint_drills,
+    lint_languages, lint_numbers, lint_with, misnamed_pages,
 };
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Pace;
@@ -35,6 +35,9 @@ pub struct LintArguments {
     /// Try pauses, shortcuts and variations, but no mutants.
     #[arg(long, conflicts_with = "quick")]
     pub probes: bool,
+    /// List all values that the checks leave free, instead of the most telling ones.
+    #[arg(long, conflicts_with_all = ["quick", "probes"])]
+    pub free: bool,
     /// Accept the changes of built-in labs after an upgrade, and update course.lock.
     #[arg(long)]
     pub accept: bool,
@@ -95,7 +98,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     if screen.json {
         screen.print_json(&results);
     } else {
-        results.iter().for_each(|result| print(screen, result));
+        results.iter().for_each(|result| print(screen, result, arguments));
         if let Some((count, share)) = PastedShare::of_course(&results) {
             screen.print_prose(text!("{count} labs: {share}", share = pasted_share(screen, share)));
         }
@@ -230,40 +233,67 @@ fn is_course(path: &Path) -> bool {
     path.join("course.yaml").is_file() || path.join("labs/course.yaml").is_file()
 }
 
-fn print(screen: &Screen, result: &LintResult) {
-    let (lab, runs, seeds) = (&result.lab, result.runs, result.seeds);
+fn print(screen: &Screen, result: &LintResult, arguments: &LintArguments) {
+    let LintResult { lab, runs, seeds, .. } = result;
     for warning in &result.warnings {
         let label = screen.paint(Style::Yellow, text!("warning"));
         screen.print_prose(format!("{label}: {lab}: {}", warning.for_language(screen.language)));
     }
-    let counts = screen.localize(match seeds {
-        0 | 1 => text!("{runs} runs"),
-        _ => text!("{runs} runs over {seeds} seeds"),
-    });
-    if result.problems.is_empty() {
-        let is_clean =
-            result.survivors.is_empty() && result.findings.is_empty() && result.silent_checks.is_empty();
-        let mark =
-            if is_clean { screen.paint(Style::Green, "✓") } else { screen.paint(Style::Yellow, "!") };
-        screen.print_prose(format!("{mark} {lab}: {counts}"));
-        if let Some(pasted) = result.pasted {
-            screen.print_indented("    ", pasted_share(screen, PastedShare::of_lab(pasted)));
-        }
-        if result.mutant_seeds > 0 {
-            print_mutants(screen, result);
-        }
-        if result.probes > 0 {
-            print_probes(screen, result);
-        }
-        print_silent_checks(screen, result);
-        for untried in &result.not_tried {
-            screen.print_indented("    ", screen.paint(Style::Dim, text!("not tried: {untried}")));
+    let counts = match *seeds {
+        0 | 1 => text!("{runs} runs", runs = *runs),
+        _ => text!("{runs} runs over {seeds} seeds", runs = *runs, seeds = *seeds),
+    };
+    if !result.problems.is_empty() {
+        screen.print_prose(format!("{} {lab}: {}", screen.paint(Style::Red, "✗"), screen.localize(counts)));
+        for problem in &result.problems {
+            screen.print_indented("    ", problem.for_language(screen.language));
         }
         return;
     }
-    screen.print_prose(format!("{} {lab}: {counts}", screen.paint(Style::Red, "✗")));
-    for problem in &result.problems {
-        screen.print_indented("    ", problem.for_language(screen.language));
+    let is_clean =
+        result.survivors.is_empty() && result.findings.is_empty() && result.silent_checks.is_empty();
+    let mark = if is_clean { screen.paint(Style::Green, "✓") } else { screen.paint(Style::Yellow, "!") };
+    let shown = screen.localize(text!("its solutions get the expected points ({counts})"));
+    screen.print_prose(format!("{mark} {lab}: {shown}"));
+    if let Some(pasted) = result.pasted {
+        screen.print_indented("    ", pasted_share(screen, PastedShare::of_lab(pasted)));
+    }
+    if result.mutants > 0 {
+        print_mutants(screen, result);
+    }
+    if result.probes > 0 {
+        print_probes(screen, result);
+    }
+    print_silent_checks(screen, result);
+    if result.edits > 0 {
+        print_free_values(screen, result, arguments);
+    }
+    for untried in &result.not_tried {
+        screen.print_indented("    ", screen.paint(Style::Dim, text!("not tried: {untried}")));
+    }
+}
+
+/// Prints what the checks leave free. Only the author knows whether the task demands it, so it gets no mark.
+fn print_free_values(screen: &Screen, result: &LintResult, arguments: &LintArguments) {
+    const INDENT: &str = "      ";
+    let edits = result.edits;
+    if result.free.is_empty() {
+        screen.print_indented(
+            "    ",
+            text!("edits of the solution's objects tried: {edits}; each loses points"),
+        );
+        return;
+    }
+    let lines_max = if arguments.free { usize::MAX } else { FREE_LINES_MAX - 2 };
+    let width = screen.width.saturating_sub(INDENT.len());
+    let summary = FreeSummary::new(&result.free, screen.language, width, lines_max);
+    screen.print_indented("    ", text!("The checks leave free:"));
+    for line in &summary.lines {
+        screen.print(format!("{INDENT}{line}"));
+    }
+    if summary.left_out > 0 {
+        let rest = text!("and {count} more; --free lists all", count = summary.left_out);
+        screen.print_indented(INDENT, screen.paint(Style::Dim, rest));
     }
 }
 

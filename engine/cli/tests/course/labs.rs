@@ -52,6 +52,6 @@ fn check_submissions(lab: &LabFolder) {
     if is_soak {
         assert_eq!(result.survivors, [], "mistakes that cost nothing, and are not declared equivalent");
         assert_eq!(result.findings, [], "pauses that cost points, or shortcuts that earn some");
-        assert!(result.mutants > 2 * result.equivalent.len() as u64);
+        assert!(result.mutants + result.edits > 2 * result.equivalent.len() as u64);
     }
 }

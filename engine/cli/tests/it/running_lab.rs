@@ -198,7 +198,7 @@ fn a_new_lab_passes_lint() {
     // Only the thorough run has the time for mutants and the two-hour pause.
     let is_quick = !labkit_test_host::is_thorough();
     let linted = home.json(&["lint", "my-lab", if is_quick { "--quick" } else { "--seeds=3" }]);
-    assert_eq!(linted[0]["mutants"].as_u64().unwrap() > 3, !is_quick, "{linted}");
+    assert_eq!(linted[0]["edits"].as_u64().unwrap() > 3, !is_quick, "{linted}");
     for list in ["problems", "survivors", "findings"] {
         assert_eq!(linted[0][list], json!([]), "{linted}");
     }

@@ -92,12 +92,6 @@ pub fn manifests(step: &Step) -> Vec<Value> {
     manifest.and_then(|manifest| documents(manifest.manifest.as_ref()?).ok()).unwrap_or_default()
 }
 
-/// Edits each object that the steps create or apply. Returns `None` if that changes nothing.
-pub(crate) fn with_manifests(steps: &[Step], edit: impl Fn(&mut Value)) -> Option<Vec<Step>> {
-    let edited = Vec::from_iter(steps.iter().map(|step| with_objects(step, &edit)));
-    (edited != with_manifests_as_data(steps)).then_some(edited)
-}
-
 /// A step can also have its manifest as a text.
 pub(crate) fn with_manifests_as_data(steps: &[Step]) -> Vec<Step> {
     steps.iter().map(|step| with_objects(step, &|_| {})).collect()

@@ -1,23 +1,25 @@
-//! Tests a lab with its own submissions, with `mutants` of its solution, and with `probes`. `silent_checks` finds what
-//! none of them has put to the test. `record` turns a live lab into one of the lab's own submissions, and
+//! Tests a lab with its own submissions, with `mutants` of its solution, and with `probes`. `free` lists the values of the
+//! solution that no check demands, and `silent_checks` the checks that no run has put to the test. `equivalents` sets aside
+//! the findings that the author has declared. `record` turns a live lab into one of the lab's own submissions, and
 //! [`own_submission`] has the rules for saving it.
 //!
-//! `lint_drills` tests the drills, or the part in a `drill_selection`. `lint_languages` and `lint_numbers` test a course's
-//! translations and numbers. `pasted_share` judges how many points the open commands of the pages give away.
+//! `lint_drills` tests the drills, or the part in a `drill_selection`. `lint_languages`, `page_commands` and `lint_numbers`
+//! test a course's translations and numbers. `pasted_share` judges how many points the open commands of the pages give away.
 //!
-//! `effect` is what a task's solution achieves, and `demands` is what its text asks for. A draft of a lab is made from the
-//! same two, so that lint has nothing to find in it.
+//! `subject` is a task and its runs, and [`effect`] is what its solution achieves. Below them are `actions`, the kinds of
+//! steps; `seeds`, the seeds to grade on; `failures`, the summary of a failed run; and [`executor`], which runs the jobs.
+//! `observed` finds the steps that change nothing.
 //!
-//! Mutants and probes share `subject`, a task and its runs. Below it are `actions`, the kinds of steps; `seeds`, the seeds
-//! to grade on; `failures`, the summary of a failed run; and `executor`, which runs the jobs. `observed` finds the steps
-//! that change nothing.
+//! Invariant: lint does not interpret a task's text. It reports what runs have shown, and the author decides what it means.
 
 mod actions;
 pub mod demands;
 mod drill_selection;
 pub mod effect;
+mod equivalents;
 pub mod executor;
 mod failures;
+mod free;
 mod lint;
 mod lint_drills;
 mod lint_languages;
@@ -25,18 +27,18 @@ mod lint_numbers;
 mod mutants;
 mod observed;
 pub mod own_submission;
+mod page_commands;
 mod pasted_share;
 mod probes;
 mod record;
 mod seeds;
 mod silent_checks;
 mod subject;
-#[cfg(test)]
-mod tests;
 
 pub use actions::manifests;
 pub use drill_selection::DrillSelection;
 pub use effect::is_essential;
+pub use free::{FREE_LINES_MAX, FreeSummary, FreeValue, Freedom, Weight};
 pub use lint::{LintOptions, LintResult, lint_with};
 pub use lint_drills::{lint_drill, lint_drills};
 pub use lint_languages::{lint_languages, misnamed_pages};

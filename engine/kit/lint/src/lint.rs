@@ -1,25 +1,27 @@
 //! Tests a lab with its own submissions, on several seeds. `start` must not pass, `solution` and those in `right/` must
 //! get full marks, and each wrong submission must fail exactly the checks that it lists. A submission that does nothing
-//! may get only a few points, and the README has the same commands in both languages. If all of this holds, `mutants`
-//! and `probes` look for checks that are too lenient or too strict, and `silent_checks` for those that test nothing.
+//! may get only a few points, and the README has the same commands in both languages. If all of this holds, `free`
+//! lists the values that no check demands, `mutants` and `probes` look for checks that are too lenient or too strict, and
+//! `silent_checks` for those that test nothing.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use labkit_checks::Timing;
-use labkit_course::page::{Block, Page, by_task};
 use labkit_course::{ApiVersion, LabFolder, Submission, kubeadm};
-use labkit_live::session::task_needs;
 use labkit_replay::{GradedRun, Grading, Keep, Observation, for_verdicts, grade};
 use labkit_reports::report::{GapReport, Pasted, Report, Verdict};
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
 use serde::Serialize;
 
-use crate::effect::title_of;
+use crate::effect::kubectl_name;
+use crate::equivalents;
 use crate::executor::{self, Executor};
 use crate::failures::failure_summary;
+use crate::free::{self, FreeValue};
 use crate::mutants::{self, Survivor};
 use crate::observed::with_observed_solution;
+use crate::page_commands::differing_commands;
 use crate::probes;
 use crate::seeds::{SEED, seeds_for_every_case};
 use crate::silent_checks::{self, SilentCheck};
@@ -36,7 +38,7 @@ const IDLE_POINTS_DIVISOR: u32 = 5;
 pub struct LintOptions<'a> {
     /// The lab is graded on seeds 1 to `seeds`.
     pub seeds: u64,
-    /// Whether to try mutants, which take most of the time.
+    /// Whether to try mutants and other values, which take most of the time.
     pub mutants: bool,
     pub probes: bool,
     pub executor: Executor<'a>,
@@ -65,6 +67,10 @@ pub struct LintResult {
     pub survivors: Vec<Survivor>,
     /// Mutants with full marks that the solution lists under `equivalent`.
     pub equivalent: Vec<Survivor>,
+    /// Number of edits of the solution's objects that were graded.
+    pub edits: u64,
+    /// The edits that cost no points. They are facts, and no findings.
+    pub free: Vec<FreeValue>,
     /// Number of probes: pauses, shortcuts and variations that were tried.
     pub probes: u64,
     /// Probes that got the wrong points, except for those that the solution lists under `equivalent`.
@@ -100,46 +106,58 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     // labkit's own tests cover a built-in lab. A course only needs to know that it can still be solved.
     if lab.is_referred() {
         let own = Own { name: "solution".to_owned(), submission: &lab.solution, role: Role::Right };
-        let seeds = Vec::from_iter(1..=options.seeds);
+        let seeds: Vec<u64> = (1..=options.seeds).collect();
         let problems = executor::map(options.executor, &seeds, |seed| {
             own.problems(&grade(lab, own.submission, &for_verdicts(&own.name, *seed)))
         });
         return LintResult { runs: options.seeds, problems: problems.concat(), ..result };
     }
     result.problems.extend(differing_commands(lab));
-    let stage = |stage: Text| {
-        let progress = options.progress;
-        executor::reporting(options.executor, move |done, count| {
-            progress(text!("{stage}: {done} of {count}"))
-        })
-    };
-    let OwnRuns { mut failed, solved } =
-        grade_own(lab, &stage(text!("submissions", context = "stage of lint")), &mut result);
+    let executor = options.stage(text!("submissions", context = "stage of lint"));
+    let OwnRuns { mut failed, solved } = grade_own(lab, &executor, &mut result);
     check_skeletons(lab, &mut result);
-    // Mutants and probes are only useful if the solution itself is correct.
+    // Other solutions are only useful if the solution itself is correct.
     if !result.problems.is_empty() {
         return result;
     }
     let observed = (options.mutants || options.probes).then(|| with_observed_solution(lab));
+    if let Some(observed) = &observed {
+        failed.extend(vary_solution(observed, options, &mut result));
+    }
     let lab = observed.as_ref().unwrap_or(lab);
+    result.silent_checks = silent_checks::find(lab, failed, &solved, &mut result.runs);
+    equivalents::set_aside(lab, options, &mut result);
+    result
+}
+
+impl<'a> LintOptions<'a> {
+    /// An executor that reports its progress under the name of a stage.
+    fn stage(self, stage: Text) -> impl Fn(usize, &(dyn Fn(usize) + Sync)) + Sync + 'a {
+        let progress = self.progress;
+        executor::reporting(self.executor, move |done, count| progress(text!("{stage}: {done} of {count}")))
+    }
+}
+
+/// Tries other values, mutants and probes. Returns the checks that a run has failed, as `task/check`.
+fn vary_solution(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintResult) -> BTreeSet<String> {
     let drawn = lab.with_variants_of(SEED);
-    let probed_tasks = if options.mutants || options.probes { lab.lab.tasks.len() } else { 0 };
-    let subjects = executor::map(options.executor, &Vec::from_iter(0..probed_tasks), |index| {
-        Subject::new(&drawn, *index)
-    });
-    result.warnings.extend(subjects.iter().flat_map(unannounced_deletions));
+    let tasks: Vec<usize> = (0..lab.lab.tasks.len()).collect();
+    let subjects = executor::map(options.executor, &tasks, |index| Subject::new(&drawn, *index));
+    result.warnings.extend(subjects.iter().flat_map(undeclared_deletions));
+    let mut failed = BTreeSet::new();
     if options.mutants {
+        let covered = find_free_values(&subjects, options, result);
         result.mutant_seeds = result.seeds.min(MUTANT_SEEDS_MAX);
-        let executor = stage(text!("mutants", context = "stage of lint"));
-        let mutated = mutants::try_all(lab, &subjects, result.mutant_seeds, &executor);
+        let executor = options.stage(text!("mutants", context = "stage of lint"));
+        let mutated = mutants::try_all(lab, &covered, result.mutant_seeds, &executor);
         result.runs += mutated.runs;
         result.mutants = mutated.mutants;
         result.survivors = mutated.survivors;
-        result.not_tried = mutated.not_tried;
+        result.not_tried.extend(mutated.not_tried);
         failed.extend(mutated.failed);
     }
     if options.probes {
-        probes::run(&subjects, &stage(text!("probes", context = "stage of lint")));
+        probes::run(&subjects, &options.stage(text!("probes", context = "stage of lint")));
     }
     for subject in subjects {
         let probed = subject.probed.into_inner();
@@ -149,46 +167,41 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
         failed.extend(probed.failed);
     }
     result.findings.sort_by_key(|finding| !finding.probe.starts_with("pause."));
-    result.silent_checks = silent_checks::find(lab, failed, &solved, &mut result.runs);
-    set_aside_declared(lab, options, &mut result);
-    result
+    failed
+}
+
+/// Returns the indexes of the tasks whose values were tried.
+fn find_free_values(
+    subjects: &[Subject<'_>],
+    options: LintOptions<'_>,
+    result: &mut LintResult,
+) -> BTreeSet<usize> {
+    let mut covered = BTreeSet::new();
+    for subject in subjects {
+        let executor = options.stage(text!("values of {task}", task = &subject.task.id));
+        let explored = free::explore(subject, &executor);
+        result.edits += explored.edits;
+        result.free.extend(explored.free);
+        result.not_tried.extend(explored.not_tried);
+        if explored.is_covered {
+            covered.insert(subject.index);
+        }
+    }
+    covered
 }
 
 /// Reports the deletions of a solution that a live lab would take for mistakes.
-fn unannounced_deletions(subject: &Subject<'_>) -> Vec<Text> {
-    let deletions = subject.effect.changes.iter().filter(|change| change.is_deletion());
-    let needed = deletions.filter(|change| task_needs(subject.lab, subject.index, &change.before));
-    let task = &subject.task.id;
+fn undeclared_deletions(subject: &Subject<'_>) -> Vec<Text> {
+    let task = subject.task;
+    let deletions = subject.effect.changes.iter().filter(|change| change.is_deletion() || change.is_replaced);
+    let needed = deletions.filter(|change| task.needs(&change.before, &task.checks));
     let warning = |object: String| {
         text!(
-            "the solution of the task {task} deletes {object}, but a student who does so is advised to undo it. Ask for the deletion in the text or in a hint, or check it with `gone`"
+            "the solution of the task {task} deletes {object}, but a student who does so is advised to undo it. List the object under `deletes`",
+            task = &task.id
         )
     };
-    needed.map(|change| warning(title_of(&change.before))).collect()
-}
-
-/// Takes out what the solution lists under `equivalent`, and reports the names there that have no finding.
-fn set_aside_declared(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintResult) {
-    for equivalent in &lab.solution.equivalent {
-        for name in &equivalent.mutants {
-            let survivors =
-                Vec::from_iter(result.survivors.extract_if(.., |survivor| survivor.mutant == *name));
-            let findings = result.findings.extract_if(.., |finding| finding.probe == *name).count();
-            let silent = result.silent_checks.extract_if(.., |silent| silent.check == *name).count();
-            let is_check = name.split_once('/').is_some_and(|(task, _)| lab.lab.task(task).is_some());
-            // Earlier releases also reported a decoy that earns partial credit.
-            let is_known = survivors.len() + findings + silent > 0 || is_check || name.starts_with("decoy.");
-            if options.probes && !is_known && !mutants::may_be_named(lab, name, options.mutants) {
-                result.problems.push(text!(
-                    "solution: `equivalent` names {name}, but lint has no finding for a mutant or probe with that name"
-                ));
-            }
-            let because = Some(equivalent.because.clone());
-            result.equivalent.extend(
-                survivors.into_iter().map(|survivor| Survivor { because: because.clone(), ..survivor }),
-            );
-        }
-    }
+    needed.map(|change| warning(kubectl_name(&change.before))).collect()
 }
 
 /// One of the lab's own submissions, and the result that it must get.
@@ -306,19 +319,23 @@ fn check_skeletons(lab: &LabFolder, result: &mut LintResult) {
 
 impl Own<'_> {
     fn problems(&self, report: &Report) -> Vec<Text> {
-        let (name, seed) = (&self.name, report.seed);
+        if self.role == Role::Nothing {
+            return Vec::new();
+        }
+        let name = &self.name;
+        let seed = report.seed;
         let bugs = report.bugs.iter().map(|bug| Text::plain(bug.as_str()));
         let faults = report.faults.iter().filter_map(|fault| {
-            let (id, error) = (&fault.id, fault.error_text()?);
+            let id = &fault.id;
+            let error = fault.error_text()?;
             Some(text!("the fault {id} was not injected: {error}"))
         });
-        let problems =
-            bugs.chain(faults).chain(self.unexpected_result(report)).filter(|_| self.role != Role::Nothing);
+        let problems = bugs.chain(faults).chain(self.unexpected_result(report));
         problems.map(|problem| text!("{name}, seed {seed}: {problem}")).collect()
     }
 
     fn unexpected_result(&self, report: &Report) -> Option<Text> {
-        let (points, most) = (report.points, report.points_max);
+        let Report { points, points_max: most, .. } = *report;
         match self.role {
             Role::Nothing => None,
             Role::Start => (points >= most).then(|| text!("the unmodified submission gets full marks")),
@@ -364,7 +381,7 @@ fn passing_on_empty_cluster(lab: &LabFolder, idle: &Report) -> Vec<Text> {
 
 /// Reports a lab that gives too many points to a submission that does nothing.
 fn too_many_idle_points(idle: &Report) -> Option<Text> {
-    let (points, points_max, seed) = (idle.points, idle.points_max, idle.seed);
+    let Report { points, points_max, seed, .. } = *idle;
     if points * IDLE_POINTS_DIVISOR <= points_max {
         return None;
     }
@@ -375,52 +392,4 @@ fn too_many_idle_points(idle: &Report) -> Option<Text> {
     Some(text!(
         "seed {seed}: a submission that does nothing gets {points} of {points_max} points from {paying}, which exceeds the limit of 20%. Use `after:` to make these checks depend on a check that requires the student's work"
     ))
-}
-
-/// Returns the commands of each task, without comments and diagrams. Those before the first task have an empty id.
-fn commands_by_task(readme: &str) -> BTreeMap<String, Vec<String>> {
-    let mut commands: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for (task, blocks) in by_task(&Page::parse(readme).blocks) {
-        let code =
-            blocks.iter().filter_map(Block::fenced_code).filter(|(language, _)| *language != "mermaid");
-        let lines = code.flat_map(|(_, code)| code.lines()).filter_map(|line| line.trim().split(" #").next());
-        let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
-        commands
-            .entry(task.unwrap_or_default().to_owned())
-            .or_default()
-            .extend(lines.map(|line| line.trim_end().to_owned()));
-    }
-    commands
-}
-
-/// Compares the commands of each translation with those of the first README.
-fn differing_commands(lab: &LabFolder) -> Vec<Text> {
-    let pages =
-        lab.readme.iter().map(|(language, page)| (language.markdown_file("README"), commands_by_task(page)));
-    let pages = Vec::from_iter(pages);
-    pages.iter().skip(1).flat_map(|other| missing_commands(&pages[0], other)).collect()
-}
-
-/// The name of a README, and its commands by task.
-type Commands = (String, BTreeMap<String, Vec<String>>);
-
-/// Reports commands that only one of two READMEs has.
-fn missing_commands((first_file, first): &Commands, (other_file, other): &Commands) -> Vec<Text> {
-    let names: BTreeSet<&String> = first.keys().chain(other.keys()).collect();
-    let mut problems = Vec::new();
-    for name in names {
-        let place = match name.as_str() {
-            "" => text!("before the first task"),
-            name => text!("in task {name}"),
-        };
-        let lines = |of: &BTreeMap<String, Vec<String>>| of.get(name).cloned().unwrap_or_default();
-        let (first, other) = (lines(first), lines(other));
-        let missing = |of: &[String], other: &[String]| of.iter().find(|line| !other.contains(line)).cloned();
-        for (file, line) in [(other_file, missing(&first, &other)), (first_file, missing(&other, &first))] {
-            problems.extend(line.map(|line| {
-                text!("{file} is missing a command that appears {place} in the other README: {line}")
-            }));
-        }
-    }
-    problems
 }

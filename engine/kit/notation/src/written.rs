@@ -163,9 +163,15 @@ pub fn without_defaults(manifest: &Value) -> Value {
     shortest
 }
 
-fn with_defaults(manifest: &Value) -> Option<Value> {
+/// Names the kind of a manifest as kubectl does: `deployment.apps`.
+pub fn resource_name(manifest: &Value) -> String {
     let group = manifest["apiVersion"].text().split_once('/').map_or("", |(group, _)| group);
-    let kind = built_in_kind(&format!("{}.{group}", manifest["kind"].text().to_lowercase()))?;
+    format!("{}.{group}", manifest["kind"].text().to_lowercase())
+}
+
+/// Returns `None` for a custom kind.
+pub fn with_defaults(manifest: &Value) -> Option<Value> {
+    let kind = built_in_kind(&resource_name(manifest))?;
     let mut object = Object::from_value(manifest.clone()).ok()?;
     kind.strategy.set_defaults(&mut object);
     Some(without_blanks(object.into_value()))

@@ -34,10 +34,3 @@ steps:
           kind: Pod
           metadata: {name: orders}
           spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: orders}}], containers: *main}
-equivalent:
-  - mutants: [persistentvolumeclaim/notes.accessModes]
-    because:
-      en: The lab is about data that outlives a pod, in any access mode.
-      ko: 이 실습의 주제는 Pod보다 오래 남는 데이터이며, 접근 모드와는 상관없습니다.
-  - mutants: [step-2.apply.manifest.spec.containers.0.image, pod/notes.image]
-    because: {en: Any image that keeps running can use the volume., ko: 계속 실행되는 이미지라면 무엇이든 볼륨을 쓸 수 있습니다.}

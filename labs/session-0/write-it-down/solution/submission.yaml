@@ -12,9 +12,5 @@ steps:
   - kubectl: rollout restart deployment sign
 answers: {image: "cafe/menu:2.3"}
 equivalent:
-  - mutants: [configmap/settings.data.SPECIAL]
-    because:
-      en: Any first value will do, because the next task changes it.
-      ko: 다음 과제에서 값을 바꾸므로 처음 값은 무엇이든 됩니다.
   - mutants: [without-step-3]
     because: {en: The wait only keeps the first rollout out of the picture., ko: 첫 번째 롤아웃이 그림에 섞이지 않게 기다릴 뿐입니다.}

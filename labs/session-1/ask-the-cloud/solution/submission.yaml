@@ -12,8 +12,3 @@ steps:
   - {task: your-turn, kubectl: delete service tickets}
   - kubectl: expose deployment tickets --port=80 --type=LoadBalancer --load-balancer-ip=192.0.2.80
 answers: {finalizer: service.kubernetes.io/load-balancer-cleanup, call: InstanceExists}
-equivalent:
-  - mutants: [service/shop.ports.port]
-    because:
-      en: The load balancer reaches the shop's port 80 from any port of the Service.
-      ko: Service의 포트가 무엇이든 로드 밸런서는 shop의 80번 포트로 연결됩니다.

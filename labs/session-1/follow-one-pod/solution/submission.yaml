@@ -24,10 +24,6 @@ equivalent:
     because:
       en: The pause only makes the pictures clearer.
       ko: 일시 정지는 그림을 알아보기 쉽게 할 뿐입니다.
-  - mutants: [step-2.create.manifest.spec.containers.0.image, pod/web.image]
-    because:
-      en: Any image that starts successfully causes the same writes in the same order.
-      ko: 실행되는 이미지라면 무엇이든 같은 쓰기를 같은 순서로 남깁니다.
   - mutants: [decoy.follow]
     because:
       en: Every pod that starts takes the same path.

@@ -18,10 +18,6 @@ answers:
   address: 10.0.0.11
   broken: ["${first}", "${second}"]
 equivalent:
-  - mutants: [step-1.kubectl, step-4.kubectl, deployment/notes.replicas, deployment/agent.replicas, deployment/web.replicas]
-    because:
-      en: Two pods cause the same calls and events as one.
-      ko: Pod가 두 개여도 호출과 이벤트는 같습니다.
   - mutants: [without-step-9]
     because:
       en: Unless the student pauses, the kubelet's next attempt comes before the check gives up.

@@ -30,12 +30,3 @@ steps:
     only: {cause: typo}
     node: {name: master, command: ["sed -i s/event-tll/event-ttl/ /etc/kubernetes/manifests/kube-apiserver.yaml"]}
 answers: {services: 10.96.0.0/12, etcd: "https://127.0.0.1:2379", file: manifest, who: review-bot}
-equivalent:
-  - mutants: [value./host]
-    because:
-      en: The pod can mount the node's files at any path.
-      ko: Pod는 노드의 파일을 어느 경로에나 마운트할 수 있습니다.
-  - mutants: [step-1.create.manifest.spec.containers.0.image, pod/node-debugger.image]
-    because:
-      en: The pod only runs sed, which other images have, too.
-      ko: 실행되는 프로그램은 sed이고, 다른 이미지에도 sed가 있습니다.

@@ -65,10 +65,6 @@ steps:
           END
           kubectl apply -k cafe/airport
 equivalent:
-  - mutants: [deployment/menu]
-    because:
-      en: The checks build the files again, which creates the Deployment again.
-      ko: 검사가 파일을 다시 빌드하므로 Deployment도 다시 만들어집니다.
   - mutants: [rebuild.staging, rebuild.generate]
     because:
       en: The cluster cannot tell where an object came from. The trials of the following tasks build the same files.

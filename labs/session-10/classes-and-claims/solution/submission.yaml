@@ -66,8 +66,3 @@ steps:
         kind: PersistentVolumeClaim
         metadata: {name: books, namespace: accounting}
         spec: {storageClassName: safe, accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}
-equivalent:
-  - mutants: [deployment/orders.replicas]
-    because:
-      en: A second pod runs on the same node and sees the same file, as the page shows.
-      ko: 본문에서 보듯이 두 번째 Pod도 같은 노드에서 실행되고 같은 파일을 봅니다.

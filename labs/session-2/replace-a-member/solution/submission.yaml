@@ -31,8 +31,3 @@ steps:
 
       put last-repair ticket-${ticket}
       put maintenance free
-equivalent:
-  - mutants: ["value.https://etcd3:2380"]
-    because:
-      en: In labkit, members find each other by the host name alone.
-      ko: labkit에서 멤버는 호스트 이름만으로 서로를 찾습니다.

@@ -32,8 +32,3 @@ steps:
         sed -i 's#--oidc-issuer-url=.*#--oidc-issuer-url=https://10.96.0.50#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-client-id=.*#--oidc-client-id=kubernetes#' /etc/kubernetes/manifests/kube-apiserver.yaml
         sed -i 's#--oidc-groups-claim=.*#--oidc-groups-claim=teams#' /etc/kubernetes/manifests/kube-apiserver.yaml
-equivalent:
-  - mutants: [rolebinding/sso-developers.roleRef]
-    because:
-      en: The task does not limit what the developers may do within staging.
-      ko: 과제는 개발자가 staging 안에서 할 수 있는 일을 제한하지 않습니다.

@@ -44,11 +44,7 @@ steps:
   - {at: 3s, kubectl: run guest -n lounge --image=nginx}
 answers: {configuration: stamps}
 equivalent:
-  - mutants: [value.ann, value.cleo]
-    because:
-      en: A guest can have any name.
-      ko: 손님의 이름은 무엇이든 됩니다.
-  - mutants: [step-1.kubectl, step-8.create.manifest.spec.containers.0.image, step-12.kubectl, pod/ann.image, decoy.entrance]
+  - mutants: [decoy.entrance]
     because:
       en: A guest gets a stamp regardless of the image.
       ko: 이미지가 무엇이든 손님은 도장을 받습니다.

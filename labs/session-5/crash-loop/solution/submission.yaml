@@ -32,12 +32,3 @@ steps:
     only: {cause: variable}
     kubectl: -n parcels set env deployment/tracker DB_HOST=db.parcels
 answers: {exit-code: 0, sent: 11, longest-pause: 300}
-equivalent:
-  - mutants: [step-1.create.manifest.spec.containers.0.image, pod/newsletter.image]
-    because:
-      en: The pod only runs echo, which other images have, too.
-      ko: 실행되는 프로그램은 echo이고, 다른 이미지에도 echo가 있습니다.
-  - mutants: [pod/newsletter.args]
-    because:
-      en: Without arguments, the shell also ends at once with the exit code 0.
-      ko: 인자가 없어도 셸은 종료 코드 0으로 바로 끝납니다.

@@ -18,12 +18,3 @@ steps:
     only: {short: [bytes, both]}
     kubectl: -n shop set resources deployment reviews --requests=memory=600Mi
 answers: {filtered: worker3, worker1: 50, worker2: 25}
-equivalent:
-  - mutants: [deployment/web.requests.cpu, deployment/web.requests.memory]
-    because:
-      en: The text gives these requests for the calculation. Removing them earns nothing.
-      ko: 본문의 요청량은 계산에 쓰는 값입니다. 지운다고 얻는 것은 없습니다.
-  - mutants: [step-1.scale.replicas, deployment/web.replicas]
-    because:
-      en: The scheduler places a second replica by the same rules.
-      ko: 두 번째 레플리카도 같은 규칙으로 배정됩니다.

@@ -31,8 +31,3 @@ steps:
       name: statistics
       patch: {spec: {template: {spec: {priorityClassName: bank-batch}}}}
 answers: {victims: 3, by: search}
-equivalent:
-  - mutants: [deployment/mail]
-    because:
-      en: With the class patient, mail still runs, and the test still waits.
-      ko: patient 클래스를 써도 mail은 계속 실행되고 테스트는 계속 기다립니다.

@@ -44,10 +44,6 @@ answers:
   starts: {cel: "sale.status.containerStatuses[0].restartCount + 1", objects: {sale: {kind: Pod, name: sale-worker1}}}
   file: half-price.yaml
 equivalent:
-  - mutants: [value./host]
-    because:
-      en: The pod can mount the node's files at any path.
-      ko: Pod는 노드의 파일을 어느 경로에나 마운트할 수 있습니다.
   - mutants: [step-4.create.manifest.spec.containers.0.image]
     because:
       en: The pod only runs rm, which other images have, too.

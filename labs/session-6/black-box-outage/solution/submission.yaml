@@ -38,10 +38,6 @@ steps:
     patch: {kind: NetworkPolicy, namespace: billing, name: invoices, patch: {spec: {ingress: [{from: [{podSelector: {matchLabels: {run: checkout}}}]}]}}}
 answers: {causes: "coredns,kube-scheduler,savings,worker2"}
 equivalent:
-  - mutants: [step-1.scale.replicas, deployment/coredns.replicas]
-    because:
-      en: One CoreDNS pod is enough, and more are fine, too.
-      ko: CoreDNS의 Pod는 하나면 충분하고, 더 많아도 괜찮습니다.
   - mutants: [step-2.create.manifest.spec.containers.0.image]
     because:
       en: The pod only runs sed, which other images have, too.

@@ -16,8 +16,3 @@ steps:
   - kubectl: rollout status deployment smoke --timeout=60s
   - kubectl: logs deployment/smoke
 answers: {server: apiserver, scheduler: scheduler.conf}
-equivalent:
-  - mutants: [step-5.scale.replicas, deployment/shop.replicas]
-    because:
-      en: Any number above one creates a pod.
-      ko: 1보다 크기만 하면 Pod가 새로 생깁니다.

@@ -51,8 +51,3 @@ steps:
 answers:
   writes: {cel: "{'a': 4, 'b': 5, 'c': 6}['${v2a}']"}
   who: user-${v6b}
-equivalent:
-  - mutants: [role/robot.rules.resources, role/robot.rules.verbs]
-    because:
-      en: The rule still applies only to objects named progress, and the task does not limit those.
-      ko: 이 규칙은 여전히 이름이 progress인 오브젝트에만 적용되고, 과제는 그 권한을 제한하지 않습니다.

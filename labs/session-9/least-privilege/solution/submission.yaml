@@ -55,6 +55,3 @@ steps:
     only: {start: user}
     patch: {kind: Deployment, name: receipts, namespace: counter, patch: {spec: {template: {spec: {securityContext: {runAsUser: 1000}}}}}}
 answers: {password: "${password}"}
-equivalent:
-  - mutants: [deployment/receipts.requests.memory]
-    because: {en: Two pods with a slightly larger request also fit the quota., ko: 요청량이 조금 더 커도 Pod 두 개가 쿼터 안에 들어갑니다.}

@@ -30,8 +30,3 @@ steps:
   - task: your-turn
     only: {probe: startup}
     patch: {kind: Deployment, name: orders, patch: {spec: {template: {spec: {containers: [{name: orders, startupProbe: {failureThreshold: 20}}]}}}}}
-equivalent:
-  - mutants: [deployment/menu.readinessProbe, deployment/menu.livenessProbe]
-    because:
-      en: A slightly longer period or one more allowed failure protects the menu just as well.
-      ko: 주기가 조금 길거나 실패를 한 번 더 허용해도 menu를 똑같이 보호합니다.

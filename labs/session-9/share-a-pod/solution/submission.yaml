@@ -43,6 +43,3 @@ steps:
                 - name: till
                   volumeMounts: [{name: prices, mountPath: "/srv/${branch}"}, {name: logs, mountPath: "/var/log/${branch}"}]
 answers: {runs: 1}
-equivalent:
-  - mutants: [job/payroll.restartPolicy]
-    because: {en: The Job succeeds with either restart policy., ko: 어느 재시작 정책으로도 Job은 성공합니다.}

@@ -6,16 +6,21 @@
 mod parts;
 pub mod workloads;
 
+use k8s_openapi::Resource;
+use k8s_openapi::api::core::v1::Secret;
 use labkit_api::json::Json;
+use labkit_api::patch::last_applied;
 use labkit_notation::manifests::stage;
 use labkit_notation::written::identity;
 use labkit_steps::Step;
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 
+use crate::actions::manifests;
 pub use labkit_notation::written::{without_defaults, written};
 pub use parts::{Part, decoded, is_essential, replaced};
 
-/// The defaults that a text often states, by their JSON pointers.
+/// The defaults that a task often asks for, by their JSON pointers.
 pub(crate) const STATED_DEFAULTS: [(&str, &str); 2] = [("/spec/replicas", "1"), ("/spec/type", "ClusterIP")];
 
 /// The stored objects without and with the steps, and the changes between them.
@@ -53,6 +58,22 @@ impl Effect {
         Effect { before, after, changes }
     }
 
+    /// Gives the new objects the fields back that have their default, but that these steps spell out.
+    pub(crate) fn restore_spelled_defaults(&mut self, steps: &[Step]) {
+        let spelled: Vec<Value> = steps.iter().flat_map(manifests).collect();
+        for change in self.changes.iter_mut().filter(|change| change.is_creation()) {
+            let Some(stored) = self.after.iter().find(|object| is_same(object, &change.after)) else {
+                continue;
+            };
+            let Some(whole) = written(stored) else { continue };
+            let is_it =
+                |manifest: &&Value| manifest["kind"] == stored["kind"] && manifest.name() == stored.name();
+            if let Some(manifest) = spelled.iter().find(is_it).cloned().or_else(|| last_applied(stored)) {
+                restore_fields(&mut change.after, &whole, &manifest);
+            }
+        }
+    }
+
     /// Finds a stored object at the end.
     pub fn find(&self, kind: &str, namespace: &str, name: &str) -> Option<&Value> {
         let is_wanted = |object: &&Value| {
@@ -63,7 +84,8 @@ impl Effect {
 
     /// Whether the steps change a release of Helm. Then the fields of the objects are the chart's choice.
     pub(crate) fn has_release(&self) -> bool {
-        self.changes.iter().any(|change| change.object()["type"] == "helm.sh/release.v1")
+        let mut secrets = self.changes.iter().filter_map(|change| typed::<Secret>(change.object()));
+        secrets.any(|secret| secret.type_.as_deref() == Some("helm.sh/release.v1"))
     }
 
     /// Steps that make the changes directly. `manifest` returns the object of each, or `None` to leave it out.
@@ -113,7 +135,7 @@ impl Change {
         self.after.is_null()
     }
 
-    /// Steps that lead to `after`, which may be a mutant of the object.
+    /// Steps that lead to `after`, which may be an edited form of the object.
     pub(crate) fn steps(&self, after: &Value) -> Vec<Step> {
         let object = self.object();
         let with_target = |mut verb: Value| {
@@ -140,6 +162,24 @@ impl Change {
     }
 }
 
+/// Copies the fields from `whole` that `short` lacks and `spelled` has.
+fn restore_fields(short: &mut Value, whole: &Value, spelled: &Value) {
+    match short {
+        Value::Object(fields) => {
+            for (key, field) in spelled.entries().into_iter().filter(|(key, _)| !whole[key].is_null()) {
+                let empty = if whole[key].is_object() { json!({}) } else { whole[key].clone() };
+                restore_fields(fields.entry(key).or_insert(empty), &whole[key], field);
+            }
+        }
+        Value::Array(items) => {
+            for (index, item) in items.iter_mut().enumerate() {
+                restore_fields(item, &whole[index], &spelled[index]);
+            }
+        }
+        _ => {}
+    }
+}
+
 fn with_stated_defaults(manifest: &Value) -> Value {
     let stated =
         STATED_DEFAULTS.iter().filter_map(|(pointer, _)| Some((pointer, manifest.pointer(pointer)?)));
@@ -151,12 +191,17 @@ pub fn without_templates(value: &Value) -> Value {
     serde_json::from_str(&value.to_string().replace("${", "$${")).expect("only texts have changed")
 }
 
-pub(crate) fn merge_patch_between(before: &Value, after: &Value) -> Value {
+fn merge_patch_between(before: &Value, after: &Value) -> Value {
     let (Value::Object(old), Value::Object(new)) = (before, after) else { return after.clone() };
     let removed = old.keys().filter(|key| !new.contains_key(*key)).map(|key| (key.clone(), Value::Null));
     let changed = new.iter().filter(|(key, value)| old.get(*key) != Some(value));
     let changed = changed.map(|(key, value)| (key.clone(), merge_patch_between(&before[key], value)));
     Value::Object(Map::from_iter(removed.chain(changed)))
+}
+
+/// Reads an object through its type. Returns `None` if it is of another kind.
+pub fn typed<K: Resource + DeserializeOwned>(object: &Value) -> Option<K> {
+    if object["kind"] == K::KIND { K::deserialize(object).ok() } else { None }
 }
 
 pub fn is_same(one: &Value, other: &Value) -> bool {

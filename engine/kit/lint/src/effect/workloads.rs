@@ -1,8 +1,15 @@
 //! The pods of a workload, and the objects that they refer to.
 
+use std::collections::BTreeMap;
+
+use k8s_openapi::api::core::v1::{Pod, PodStatus, Service};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::json::Json;
 pub use labkit_notation::written::pod_pointer;
+use serde::Deserialize;
 use serde_json::Value;
+
+use super::typed;
 
 /// The fields with which a pod refers to another object: the kind, the field, and the field in it that has the name.
 const REFERENCES: [(&str, &str, &str); 7] = [
@@ -42,21 +49,38 @@ pub fn is_pod_of(pod: &Value, workload: &Value) -> bool {
     pod["kind"] == "Pod" && pod.namespace() == workload.namespace() && pod.name().starts_with(workload.name())
 }
 
+/// The statuses of the pods that a workload keeps running, among these stored objects.
+fn pod_statuses(workload: &Value, objects: &[Value]) -> impl Iterator<Item = PodStatus> {
+    let pods = objects.iter().filter(|pod| keeps_running(workload) && is_pod_of(pod, workload));
+    pods.filter_map(|pod| typed::<Pod>(pod)?.status)
+}
+
 /// Whether a container of a workload has restarted, among these stored objects.
 pub fn has_crashed(workload: &Value, objects: &[Value]) -> bool {
-    let pods = objects.iter().filter(|pod| keeps_running(workload) && is_pod_of(pod, workload));
-    let mut containers = pods.flat_map(|pod| pod["status"]["containerStatuses"].items());
-    containers.any(|container| container["restartCount"].as_u64().is_some_and(|count| count > 0))
+    let mut containers =
+        pod_statuses(workload, objects).filter_map(|status| status.container_statuses).flatten();
+    containers.any(|container| container.restart_count > 0)
+}
+
+pub(crate) fn has_running_pod(workload: &Value, objects: &[Value]) -> bool {
+    pod_statuses(workload, objects).any(|status| status.phase.as_deref() == Some("Running"))
+}
+
+pub(crate) fn pod_labels(workload: &Value) -> Option<BTreeMap<String, String>> {
+    ObjectMeta::deserialize(pod_of(workload)?.get("metadata")?).ok()?.labels
+}
+
+/// Returns `None` for a Service without a selector, and for any other object.
+pub(crate) fn selector_of(service: &Value) -> Option<BTreeMap<String, String>> {
+    typed::<Service>(service)?.spec?.selector.filter(|selector| !selector.is_empty())
 }
 
 /// Whether a Service selects the pods of a workload.
 pub fn is_behind(workload: &Value, service: &Value) -> bool {
-    let selector = service["spec"]["selector"].entries();
-    let has_labels =
-        |pod: &Value| selector.iter().all(|(key, value)| pod["metadata"]["labels"][*key] == **value);
+    let Some(labels) = pod_labels(workload) else { return false };
+    let Some(selector) = selector_of(service) else { return false };
     workload.namespace() == service.namespace()
-        && !selector.is_empty()
-        && pod_of(workload).is_some_and(has_labels)
+        && selector.iter().all(|(key, value)| labels.get(key) == Some(value))
 }
 
 /// All references in a part of a pod.

@@ -1,12 +1,8 @@
-//! Mutants are solutions with one mistake. If a mutant gets full marks, no check covers that mistake.
+//! Mutants are solutions with one mistake in their steps or answers. If a mutant gets full marks, no check covers that
+//! mistake. The objects that the steps write are the subject of `free`.
 //!
 //! - `steps`: a step is left out or changed, or a question is answered wrongly.
-//! - `results`: an object that the steps write has a wrong field. `values`, `network` and `permissions` know the
-//!   mistakes in a field, and `alternatives` the wrong values.
-//! - `literals`: a value that the text spells out is another one throughout the steps.
-//! - `excess`: the steps also turn on a setting that the text rules out.
-//! - `trespasses`: they also touch an object that has to stay as it is.
-//! - `programs`: a line of a program is changed.
+//! - `programs`: a program skips a write.
 
 mod alternatives;
 pub mod excess;
@@ -14,29 +10,20 @@ pub mod literals;
 mod network;
 mod permissions;
 mod programs;
-mod results;
 mod steps;
-mod trespasses;
 pub mod values;
 
 use std::collections::BTreeSet;
 
-use labkit_api::json::Json;
 use labkit_course::{LabFolder, Submission};
 use labkit_replay::{for_verdicts, grade, steps_by_task};
 use labkit_steps::Step;
 use labkit_text::{Text, text};
 use serde::Serialize;
-use serde_json::{Value, json};
 
-use crate::actions::{manifests, runs_kubectl, writes_to_api};
-use crate::demands::Demands;
-use crate::effect::Effect;
+use crate::actions::{runs_kubectl, writes_to_api};
 use crate::executor::{self, Executor};
-use crate::seeds::{SEED, draws};
-use crate::subject::Subject;
-use results::Tried;
-use trespasses::Trespass;
+use crate::seeds::draws;
 
 /// A solution with one mistake.
 #[derive(Debug, Clone)]
@@ -46,8 +33,17 @@ struct Mutant {
     /// Description of the mistake.
     what: Text,
     submission: Submission,
-    /// The index of the step that has the mistake.
-    step: Option<usize>,
+    place: Place,
+}
+
+/// Where a mutant has its mistake.
+#[derive(Debug, Clone)]
+enum Place {
+    /// The index of a step.
+    Step(usize),
+    /// The id of a question.
+    Answer(String),
+    Program,
 }
 
 /// A mutant that got full marks.
@@ -75,59 +71,48 @@ pub(crate) struct Mutated {
     pub not_tried: Vec<Text>,
 }
 
-/// Whether a name in `equivalent` may be that of a mutant. Lint does not try each of them in every run.
-pub(crate) fn may_be_named(lab: &LabFolder, name: &str, has_tried: bool) -> bool {
-    let is_of_step = steps::generate(&lab.solution)
-        .iter()
-        .any(|mutant| mutant.id == name && !(has_tried && is_always_tried(lab, mutant)));
-    is_of_step
-        || (!has_tried && (name.contains('/') || name.starts_with("program.") || name.starts_with("value.")))
+/// Whether a name in `equivalent` is that of a mutant that this run of lint may have left out.
+pub(crate) fn may_be_untried(lab: &LabFolder, name: &str, has_tried_mutants: bool) -> bool {
+    let mut mutants = steps::generate(&lab.solution).into_iter().chain(programs::generate(&lab.solution));
+    let Some(mutant) = mutants.find(|mutant| mutant.id == name) else { return false };
+    match mutant.place {
+        _ if !has_tried_mutants => true,
+        Place::Step(index) => {
+            let step = &lab.solution.steps[index];
+            steps::is_noise(step, name) || writes_to_api(step)
+        }
+        Place::Answer(_) => false,
+        Place::Program => true,
+    }
 }
 
+/// The writes of the `covered` tasks get no mutants, because each of their values has been tried.
 pub(crate) fn try_all(
     lab: &LabFolder,
-    subjects: &[Subject<'_>],
+    covered: &BTreeSet<usize>,
     seeds: u64,
     executor: Executor<'_>,
 ) -> Mutated {
-    let mut all = Mutated::default();
-    let mut covered = BTreeSet::new();
-    for subject in subjects {
-        let mut tried = results::try_all(subject, executor);
-        let demands = Demands::of_task(subject.lab, &subject.task.id);
-        tried.add(with_other_literals(subject, &demands, &tried.holes, executor));
-        tried.add(with_trespasses(subject, &demands, executor));
-        covered.extend(tried.is_covered.then_some(subject.index));
-        all.mutants += tried.mutants;
-        all.not_tried.extend(tried.not_tried);
-        let survivor = |(mutant, what)| Survivor { mutant, what, seeds: vec![SEED], because: None };
-        all.survivors.extend(tried.survivors.into_iter().map(survivor));
-    }
-    let by_task = steps_by_task(&lab.lab, &lab.solution.steps);
-    let tasks_of_steps =
-        Vec::from_iter(by_task.iter().flat_map(|(task, steps)| steps.iter().map(move |_| task)));
-    let is_covered =
-        |index: usize| covered.contains(tasks_of_steps[index]) && writes_to_api(&lab.solution.steps[index]);
+    let steps = &lab.solution.steps;
+    let by_task = steps_by_task(&lab.lab, steps);
+    let tasks_of_steps: Vec<usize> =
+        by_task.iter().flat_map(|(task, steps)| std::iter::repeat_n(*task, steps.len())).collect();
     let mut mutants = steps::generate(&lab.solution);
-    mutants.retain(|mutant| match mutant.step {
-        Some(index) if lab.solution.steps[index].effects.are_none() => false,
-        Some(index) if is_cordon_before_drain(&lab.solution.steps[index..]) => false,
-        Some(index) if is_covered(index) => {
-            let effect = &subjects[*tasks_of_steps[index]].effect;
-            mutant.id.starts_with("without-") && !applies_no_change(&lab.solution.steps[index], effect)
+    mutants.retain(|mutant| match &mutant.place {
+        Place::Step(index) => {
+            let step = &steps[*index];
+            let is_covered = covered.contains(&tasks_of_steps[*index]) && writes_to_api(step);
+            !is_covered && !steps::is_noise(step, &mutant.id) && !is_cordon_before_drain(&steps[*index..])
         }
-        Some(index) => !steps::is_noise(&lab.solution.steps[index], &mutant.id),
         // Only a person can tell whether a written answer is wrong.
-        None => mutant.id.split_once("-answer.").is_none_or(|(_, id)| lab.lab.written_question(id).is_none()),
+        Place::Answer(id) => lab.lab.written_question(id).is_none(),
+        Place::Program => true,
     });
-    let (of_programs, note) = programs::generate(lab);
+    let mut all = Mutated::default();
+    let (of_programs, note) = programs::first_few(programs::generate(&lab.solution));
     mutants.extend(of_programs);
-    all.not_tried.extend(note.into_iter().chain(untouched_steps(&lab.solution.steps)));
-    let seeds_of = |mutant: &Mutant| {
-        let is_certain = mutant.id.starts_with("program.") || mutant.step.is_some_and(is_covered);
-        if is_certain && lab.lab.variants.is_empty() { 1 } else { seeds }
-    };
-    for graded in executor::map(executor, &mutants, |mutant| try_one(lab, mutant, seeds_of(mutant))) {
+    all.not_tried.extend(note.into_iter().chain(untouched_steps(steps)));
+    for graded in executor::map(executor, &mutants, |mutant| try_one(lab, mutant, seeds)) {
         all.mutants += 1;
         all.runs += graded.runs;
         all.survivors.extend(graded.survivors);
@@ -136,76 +121,14 @@ pub(crate) fn try_all(
     all
 }
 
-/// `holes` are already known, so their values are not tried again.
-fn with_other_literals(
-    subject: &Subject<'_>,
-    demands: &Demands,
-    holes: &[Value],
-    executor: Executor<'_>,
-) -> Tried {
-    let mut tried = Tried::default();
-    // `programs` knows the values in a program.
-    let has_program = subject.steps.iter().any(|step| step.program.is_some());
-    let known = json!([Vec::from_iter(subject.lab.lab.checks()), subject.lab.solution.answers, holes]);
-    let substitutions = if has_program {
-        Vec::new()
-    } else {
-        literals::substitutions(demands, &subject.steps, &subject.effect, &known)
-    };
-    let try_one = |literals::Substitution { literal, other, steps }: &literals::Substitution| {
-        let survivor = (format!("value.{literal}"), text!("uses `{other}` instead of `{literal}`"));
-        Tried::one(survivor, subject.lets_through(steps.clone(), &subject.solved, |_| true), &Value::Null)
-    };
-    // `KEY=VALUE` comes before its sides, which are the same hole.
-    let mut unchecked: Vec<&str> = Vec::new();
-    for (substitution, found) in substitutions.iter().zip(executor::map(executor, &substitutions, try_one)) {
-        if !unchecked.iter().any(|earlier| earlier.contains(&substitution.literal)) {
-            unchecked.extend(found.survivors.first().map(|_| substitution.literal.as_str()));
-            tried.add(found);
-        }
-    }
-    tried
-}
-
-fn with_trespasses(subject: &Subject<'_>, demands: &Demands, executor: Executor<'_>) -> Tried {
-    let mut tried = Tried::default();
-    // With `mayChange`, the author has already stated what stays. In a lab with a program, the text speaks of the program.
-    if subject.task.may_change.is_some() || subject.lab.solution.programs().next().is_some() {
-        return tried;
-    }
-    let try_one = |Trespass { object, what, steps }: &Trespass| {
-        let steps = [&subject.steps[..], steps].concat();
-        let survivor = (results::name_of(object), what.clone());
-        Tried::one(survivor, subject.lets_through(steps, &subject.solved, |_| true), object)
-    };
-    let trespasses = trespasses::generate(&subject.effect, demands);
-    executor::map(executor, &trespasses, try_one).into_iter().for_each(|found| tried.add(found));
-    // One object is one hole.
-    tried.survivors.dedup_by(|(one, _), (other, _)| one == other);
-    tried
-}
-
-/// The folder of a repair often has the objects that were right from the start, too.
-fn applies_no_change(step: &Step, effect: &Effect) -> bool {
-    let is_unchanged = |manifest: &Value| {
-        let is_it = |object: &Value| object["kind"] == manifest["kind"] && object.name() == manifest.name();
-        effect.before.iter().any(is_it) && !effect.changes.iter().any(|change| is_it(change.object()))
-    };
-    let manifests = manifests(step);
-    !manifests.is_empty() && manifests.iter().all(is_unchanged)
-}
-
 fn is_cordon_before_drain(steps: &[Step]) -> bool {
     runs_kubectl(&steps[0], &["cordon"]) && steps.get(1).is_some_and(|next| runs_kubectl(next, &["drain"]))
 }
 
-fn is_always_tried(lab: &LabFolder, mutant: &Mutant) -> bool {
-    let step = mutant.step.map(|index| &lab.solution.steps[index]);
-    step.is_none_or(|step| !steps::is_noise(step, &mutant.id) && !writes_to_api(step))
-}
-
 /// Grades a mutant on several seeds: if a mistake gets full marks on one seed, some students would get away with it.
 fn try_one(lab: &LabFolder, mutant: &Mutant, seeds: u64) -> Mutated {
+    let is_independent_of_seed = matches!(mutant.place, Place::Program) && lab.lab.variants.is_empty();
+    let seeds = if is_independent_of_seed { 1 } else { seeds };
     let mut graded = Mutated::default();
     let mut with_full_marks = Vec::new();
     // A mistake in a step with `only` does not exist on every seed.
@@ -215,7 +138,9 @@ fn try_one(lab: &LabFolder, mutant: &Mutant, seeds: u64) -> Mutated {
         let report = grade(lab, &mutant.submission, &for_verdicts("mutant", seed));
         graded.runs += 1;
         graded.failed.extend(report.failed());
-        with_full_marks.extend((report.points >= report.points_max).then_some(seed));
+        if report.points >= report.points_max {
+            with_full_marks.push(seed);
+        }
     }
     if !with_full_marks.is_empty() {
         let Mutant { id, what, .. } = mutant.clone();

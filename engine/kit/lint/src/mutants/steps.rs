@@ -9,7 +9,7 @@ use labkit_steps::{Step, with_tasks};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
-use super::Mutant;
+use super::{Mutant, Place};
 use crate::effect::title_of;
 
 /// Maximum number of changed fields, taken in file order.
@@ -21,55 +21,69 @@ const IDENTIFYING_FIELDS: [&str; 10] =
 
 /// Returns all mutants of a solution, in the order of its file.
 pub(super) fn generate(solution: &Submission) -> Vec<Mutant> {
-    let steps = with_tasks(&solution.steps);
-    let mutant = |id: String, what: Text, submission: Submission| Mutant { id, what, submission, step: None };
-    let with_steps = |steps: Vec<Step>| Submission { steps, ..solution.clone() };
+    let solution = Submission { steps: with_tasks(&solution.steps), ..solution.clone() };
+    let mut mutants: Vec<Mutant> =
+        (0..solution.steps.len()).map(|index| without_step(&solution, index)).collect();
+    mutants.extend(with_other_values(&solution));
+    mutants.extend(solution.answers.keys().flat_map(|id| with_other_answers(&solution, id)));
+    mutants
+}
+
+fn without_step(solution: &Submission, index: usize) -> Mutant {
+    let mut submission = solution.clone();
+    let step = submission.steps.remove(index);
+    let number = index + 1;
+    let command = step.command();
+    let what = if let Some((object, origin)) = step.found_object() {
+        text!("leaves out {object}", object = format!("{} ({})", title_of(object), origin.place("")))
+    } else if number == solution.steps.len() {
+        text!("omits the last step, `{command}`")
+    } else {
+        text!("omits step {number}, `{command}`")
+    };
+    Mutant { id: format!("without-step-{number}"), what, submission, place: Place::Step(index) }
+}
+
+fn with_other_values(solution: &Submission) -> Vec<Mutant> {
     let mut mutants = Vec::new();
-    for (index, step) in steps.iter().enumerate() {
-        let (number, command) = (index + 1, step.command());
-        let what = if let Some((object, origin)) = step.found_object() {
-            text!("leaves out {object}", object = format!("{} ({})", title_of(object), origin.place("")))
-        } else if number == steps.len() {
-            text!("omits the last step, `{command}`")
-        } else {
-            text!("omits step {number}, `{command}`")
-        };
-        let mut fewer = steps.clone();
-        fewer.remove(index);
-        mutants.push(Mutant {
-            step: Some(index),
-            ..mutant(format!("without-step-{number}"), what, with_steps(fewer))
-        });
-    }
-    let changed = steps.iter().enumerate().flat_map(|(index, step)| {
-        changed(step).into_iter().map(move |(at, from, to, step)| (index, at, from, to, step))
-    });
-    // The same change in another step would give no new information.
     let mut tried = BTreeSet::new();
-    let changed = changed.filter(|(_, at, from, _, _)| {
-        tried.insert((at.rsplit('.').next().unwrap_or_default().to_owned(), from.to_string()))
-    });
-    for (index, at, from, to, step) in changed.take(FIELDS_MAX) {
-        let number = index + 1;
-        let what = text!("step {number} sets {at} to {to} instead of {from}");
-        let mut others = steps.clone();
-        others[index] = step;
-        mutants.push(Mutant {
-            step: Some(index),
-            ..mutant(format!("step-{number}.{at}"), what, with_steps(others))
-        });
-    }
-    for id in solution.answers.keys() {
-        let mut fewer = solution.clone();
-        fewer.answers.remove(id);
-        let what = text!("does not answer `{id}`");
-        mutants.push(mutant(format!("no-answer.{id}"), what, fewer));
-        let mut wrong = solution.clone();
-        wrong.answers.insert(id.clone(), json!(WRONG_ANSWER));
-        let what = text!("answers `{id}` with {WRONG_ANSWER}");
-        mutants.push(mutant(format!("wrong-answer.{id}"), what, wrong));
+    for (index, step) in solution.steps.iter().enumerate() {
+        for ChangedStep { at, from, to, step } in changed(step) {
+            // The same change in another step would give no new information.
+            let key = at.rsplit('.').next().unwrap_or_default().to_owned();
+            if mutants.len() == FIELDS_MAX || !tried.insert((key, from.to_string())) {
+                continue;
+            }
+            let number = index + 1;
+            let what = text!("step {number} sets {at} to {to} instead of {from}");
+            let mut submission = solution.clone();
+            submission.steps[index] = step;
+            mutants.push(Mutant {
+                id: format!("step-{number}.{at}"),
+                what,
+                submission,
+                place: Place::Step(index),
+            });
+        }
     }
     mutants
+}
+
+fn with_other_answers(solution: &Submission, id: &str) -> [Mutant; 2] {
+    let mut missing = solution.clone();
+    missing.answers.remove(id);
+    let mut wrong = solution.clone();
+    wrong.answers.insert(id.to_owned(), json!(WRONG_ANSWER));
+    let mutant = |name: &str, what: Text, submission: Submission| Mutant {
+        id: format!("{name}.{id}"),
+        what,
+        submission,
+        place: Place::Answer(id.to_owned()),
+    };
+    [
+        mutant("no-answer", text!("does not answer `{id}`"), missing),
+        mutant("wrong-answer", text!("answers `{id}` with {WRONG_ANSWER}"), wrong),
+    ]
 }
 
 /// An answer that is wrong for every question.
@@ -83,8 +97,17 @@ pub(super) fn is_noise(step: &Step, id: &str) -> bool {
     is_pause || step.effects.are_none() || (is_recorded && !id.starts_with("without-"))
 }
 
-/// Returns one copy of the step for each value that can be changed, with the path, the old value and the new value.
-fn changed(step: &Step) -> Vec<(String, Value, Value, Step)> {
+/// A step with another value in one field.
+struct ChangedStep {
+    /// The path of the field.
+    at: String,
+    from: Value,
+    to: Value,
+    step: Step,
+}
+
+/// Returns one copy of the step for each value that can be changed.
+fn changed(step: &Step) -> Vec<ChangedStep> {
     let whole = serde_json::to_value(step).expect("a step is plain data");
     let mut places = Vec::new();
     collect(&whole, "", &mut places);
@@ -93,7 +116,7 @@ fn changed(step: &Step) -> Vec<(String, Value, Value, Step)> {
         let from = std::mem::replace(whole.pointer_mut(&pointer)?, value.clone());
         // Skip changes that make the step invalid: a submission could not contain them.
         let step = serde_json::from_value(whole).ok()?;
-        Some((pointer.trim_start_matches('/').replace('/', "."), from, value, step))
+        Some(ChangedStep { at: pointer.trim_start_matches('/').replace('/', "."), from, to: value, step })
     };
     places.into_iter().filter_map(change).collect()
 }

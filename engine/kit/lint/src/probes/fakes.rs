@@ -2,6 +2,7 @@
 //! skipped, looks at too little.
 
 use labkit_api::json::Json;
+use labkit_checks::Check;
 use labkit_notation::objects::{ObjectRef, resource};
 use labkit_notation::shell_words::{shell_quoted, split};
 use labkit_reports::report::CheckReport;
@@ -11,9 +12,8 @@ use serde_json::{Value, json};
 
 use super::dry_run::{dry_runs, writes};
 use crate::actions::{in_place_of, only_waits, step, writes_to_api};
-use crate::demands::Demands;
 use crate::effect::workloads::pod_of;
-use crate::effect::{Change, is_essential};
+use crate::effect::{Change, replaced};
 use crate::subject::{Outcome, Subject, inventory};
 
 /// Maximum number of objects that a fake changes for one selector.
@@ -50,33 +50,32 @@ pub(super) fn probe(subject: &Subject<'_>) {
     read_instead_of_writing(subject);
 }
 
-/// Whether a decoy deserves a check's points: another check of the same objects fails, or the task asks for nothing more.
+/// Whether a decoy may deserve a check's points: another check of the same objects fails, or a name and labels may be all
+/// that the task asks for.
 fn is_partial_credit(subject: &Subject<'_>, faked: &Outcome, report: &CheckReport) -> bool {
-    let checks = || subject.task.checks.iter().zip(&faked.checks);
-    let own = checks()
-        .find(|(check, _)| check.id == report.id)
-        .map(|(check, _)| check.objects())
-        .unwrap_or_default();
-    let mut failed =
-        checks().filter(|(check, report)| check.answer.is_none() && report.points < report.points_max);
-    let demands = Demands::of_task(subject.lab, &subject.task.id);
-    let is_bare = |change: &Change| {
-        change.is_creation()
-            && !change.parts().iter().any(|part| is_essential(part) || demands.ask_for(part))
-            && pod_of(&change.after).is_none()
-    };
-    let is_relabelled = |change: &Change| {
-        !change.is_creation()
-            && !change.is_deletion()
-            && change.parts().iter().all(|part| part.fields.contains(&"labels"))
-    };
+    let checks = &subject.task.checks;
+    let objects = checks.iter().find(|check| check.id == report.id).map(Check::objects).unwrap_or_default();
     // A check without objects, such as `can` or `reach`, may be about the same ones.
-    let is_related = |other: Vec<&ObjectRef>| {
-        own.is_empty() || other.is_empty() || other.iter().any(|object| own.contains(object))
+    let is_related = |others: Vec<&ObjectRef>| {
+        objects.is_empty() || others.is_empty() || others.iter().any(|other| objects.contains(other))
     };
-    failed.any(|(check, _)| is_related(check.objects()))
-        || (!subject.effect.changes.is_empty()
-            && subject.effect.changes.iter().all(|change| is_bare(change) || is_relabelled(change)))
+    let fails_related_check = checks.iter().zip(&faked.checks).any(|(check, report)| {
+        check.answer.is_none() && report.points < report.points_max && is_related(check.objects())
+    });
+    let changes = &subject.effect.changes;
+    fails_related_check || (!changes.is_empty() && changes.iter().all(may_need_only_metadata))
+}
+
+/// A new workload has to run. Whether any other new object needs its fields is in the list of free values.
+fn may_need_only_metadata(change: &Change) -> bool {
+    if change.is_creation() {
+        return pod_of(&change.after).is_none();
+    }
+    let unlabelled = |object: &Value| {
+        let bare = replaced(object, "/metadata/labels", &Value::Null);
+        replaced(&bare, "/spec/template/metadata/labels", &Value::Null)
+    };
+    unlabelled(&change.before) == unlabelled(&change.after)
 }
 
 fn first_few(objects: &[Value]) -> &[Value] {
@@ -86,7 +85,7 @@ fn first_few(objects: &[Value]) -> &[Value] {
 /// The checks that have more points than in another outcome.
 fn gained<'a>(outcome: &'a Outcome, other: &Outcome) -> Vec<&'a CheckReport> {
     let pairs = outcome.checks.iter().zip(&other.checks);
-    pairs.filter(|(own, other)| own.points > other.points).map(|(own, _)| own).collect()
+    pairs.filter(|(check, other)| check.points > other.points).map(|(check, _)| check).collect()
 }
 
 /// Replaces the writes by reads, and keeps the other steps.
@@ -157,9 +156,10 @@ fn decoys(wanted: &[Value], present: &[Value]) -> Vec<Value> {
         let Some(kind) = model["kind"].as_str().filter(|kind| !WITHOUT_DECOY.contains(kind)) else {
             continue;
         };
-        let (version, name, namespace) =
-            (&model["apiVersion"], &model["metadata"]["name"], &model["metadata"]["namespace"]);
-        if present.iter().any(|object| object["metadata"]["name"] == *name) {
+        let version = &model["apiVersion"];
+        let name = model.name();
+        let namespace = &model["metadata"]["namespace"];
+        if present.iter().any(|object| object.name() == name) {
             steps.push(json!({"delete": {
                 "apiVersion": version, "kind": kind, "namespace": namespace, "name": name, "gracePeriodSeconds": 0,
             }}));

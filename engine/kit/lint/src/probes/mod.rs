@@ -6,14 +6,13 @@
 //! - `guesses`: answers that a student could find without knowing them.
 //! - `variations`: other ways to do the same work, which must keep all points.
 //!
-//! They share `instructions`, the task's text, and `dry_run`, the requests of a step.
+//! `dry_run` has the requests of a step.
 //!
 //! Invariant: a probe that is in doubt reports nothing, because authors stop reading a list with false findings.
 
 mod dry_run;
 mod fakes;
 mod guesses;
-mod instructions;
 mod pause;
 mod shortcuts;
 #[cfg(test)]
@@ -27,8 +26,8 @@ use crate::subject::Subject;
 pub(crate) fn run(subjects: &[Subject<'_>], executor: Executor<'_>) {
     // Pauses come first, because they take longest.
     let kinds: [fn(&Subject<'_>); 2] = [pause::probe, probe_work];
-    let jobs =
-        Vec::from_iter(kinds.iter().flat_map(|probe| subjects.iter().map(move |subject| (probe, subject))));
+    let jobs: Vec<_> =
+        kinds.iter().flat_map(|probe| subjects.iter().map(move |subject| (probe, subject))).collect();
     executor::map(executor, &jobs, |(probe, subject)| probe(subject));
 }
 

@@ -1,5 +1,6 @@
 //! A student finds a way around the work of a task. It may earn some points, but not all.
 
+use k8s_openapi::api::apps::v1::Deployment;
 use labkit_api::json::Json;
 use labkit_steps::Step;
 use labkit_text::{Text, text};
@@ -8,30 +9,15 @@ use serde_json::{Value, json};
 use crate::actions::{
     acts_on_cluster, edits, in_place_of, runs_kubectl, runs_program, step, waits_or_answers, writes_to_api,
 };
-use crate::demands::Demands;
-use crate::effect::workloads::{has_crashed, is_behind, is_pod_of, keeps_running, pod_of, pod_pointer};
-use crate::effect::{Change, Part, kubectl_name, replaced, title_of, without_templates, written};
+use crate::effect::workloads::{
+    has_crashed, is_behind, keeps_running, pod_labels, pod_of, pod_pointer, selector_of,
+};
+use crate::effect::{Change, kubectl_name, replaced, title_of, typed, without_templates, written};
 use crate::subject::inventory::{creation, deletion, kind, listed};
 use crate::subject::{Outcome, Subject};
 
 /// Maximum number of pods that stand in for one workload.
 const BARE_PODS_MAX: u64 = 5;
-
-/// The fields with which a pod tells the scheduler where it may run.
-const PLACEMENT: [&str; 3] = ["affinity", "nodeSelector", "tolerations"];
-
-/// Words with which a text asks that an application stays up during the work.
-const WITHOUT_OUTAGE: [&str; 9] = [
-    "at all times",
-    "at every moment",
-    "the whole time",
-    "no downtime",
-    "without downtime",
-    "without an outage",
-    "without interruption",
-    "중단 없이",
-    "무중단",
-];
 
 /// A description and the steps of a shortcut, if it applies to the task.
 type Shortcut = Option<(Text, Vec<Step>)>;
@@ -48,9 +34,7 @@ pub(super) fn probe(subject: &Subject<'_>) {
         ("bare-pod", bare_pods(subject)),
         ("paused", pause_rollout(subject)),
         ("no-pods", scale_to_zero(subject)),
-        ("outage", outage(subject)),
         ("sleep", sleep_instead_of_crashing(subject)),
-        ("pinned", pin_to_node(subject)),
         ("no-txn", without_transactions(subject)),
     ];
     for (probe, shortcut) in shortcuts {
@@ -107,9 +91,12 @@ fn delete(subject: &Subject<'_>) -> Shortcut {
     let named = json!(subject.steps_where(repairs)).to_string();
     let changed =
         subject.effect.changes.iter().filter(|change| !change.is_creation() && !change.is_deletion());
-    let mut repaired = Vec::from_iter(changed.map(|change| &change.after));
+    let mut repaired: Vec<&Value> = changed.map(|change| &change.after).collect();
     repaired.retain(|object| named.contains(object.name()) && object["kind"] != "Node");
-    let first = subject.steps.iter().position(repairs).filter(|_| !repaired.is_empty())?;
+    if repaired.is_empty() {
+        return None;
+    }
+    let first = subject.steps.iter().position(repairs)?;
     let is_about_them =
         |step: &Step| repaired.iter().any(|object| json!(step).to_string().contains(object.name()));
     let mut steps = subject.steps[..first].to_vec();
@@ -124,7 +111,8 @@ fn delete(subject: &Subject<'_>) -> Shortcut {
 /// Writes by hand the objects that the solution gets in another way, such as from a backup or from a program.
 fn rebuild(subject: &Subject<'_>) -> Shortcut {
     subject.steps.iter().find(|step| acts_on_cluster(step) || runs_program(step))?;
-    let (changes, written) = (&subject.changes, json!(subject.steps_where(writes_to_api)).to_string());
+    let changes = &subject.changes;
+    let written = json!(subject.steps_where(writes_to_api)).to_string();
     changes.all().find(|object| !written.contains(object.name()))?;
     let mut steps: Vec<Step> = changes.modified.iter().map(deletion).collect();
     steps.extend(changes.all().map(creation));
@@ -144,17 +132,17 @@ fn instead_of(subject: &Subject<'_>, skipped: &Change, others: Vec<Step>) -> Opt
 fn bare_pods(subject: &Subject<'_>) -> Shortcut {
     let effect = &subject.effect;
     let of_workload = |change: &Change| {
-        let is_workload = keeps_running(&change.after) && change.kind() != "Pod";
-        let stored = effect
-            .find(change.kind(), change.after.namespace(), change.after.name())
-            .filter(|_| is_workload)?;
-        Some((written(stored)?, pod_of(stored)?["metadata"]["labels"].clone()))
+        if !keeps_running(&change.after) || change.kind() == "Pod" {
+            return None;
+        }
+        let stored = effect.find(change.kind(), change.after.namespace(), change.after.name())?;
+        Some((written(stored)?, pod_labels(stored)?))
     };
     let of_service = |change: &Change| {
         let selector =
-            change.before["spec"].get("selector").filter(|old| **old != change.after["spec"]["selector"])?;
+            selector_of(&change.before).filter(|old| Some(old) != selector_of(&change.after).as_ref())?;
         let mut workloads = effect.after.iter().filter(|object| is_behind(object, &change.after));
-        Some((workloads.find_map(written)?, selector.clone()))
+        Some((workloads.find_map(written)?, selector))
     };
     let mut changes = effect.changes.iter();
     let (change, (workload, labels)) =
@@ -172,12 +160,9 @@ fn bare_pods(subject: &Subject<'_>) -> Shortcut {
 }
 
 fn changed_deployment<'a>(subject: &'a Subject<'_>) -> Option<&'a Change> {
+    let template = |object: &Value| Some(typed::<Deployment>(object)?.spec?.template);
     subject.effect.changes.iter().find(|change| {
-        let (before, after) = (&change.before["spec"], &change.after["spec"]);
-        change.kind() == "Deployment"
-            && !change.is_creation()
-            && !change.is_deletion()
-            && before["template"] != after["template"]
+        template(&change.before).zip(template(&change.after)).is_some_and(|(before, after)| before != after)
     })
 }
 
@@ -201,22 +186,6 @@ fn scale_to_zero(subject: &Subject<'_>) -> Shortcut {
     ))
 }
 
-/// Replaces all pods at once before the work, where the text asks to keep them up.
-fn outage(subject: &Subject<'_>) -> Shortcut {
-    let demands = Demands::of_task(subject.lab, &subject.task.id);
-    let sentence = demands.sentences().find(|sentence| sentence.mention_any(&WITHOUT_OUTAGE))?;
-    let is_meant =
-        |object: &&Value| keeps_running(object) && object["kind"] != "Pod" && sentence.mention(object.name());
-    let workload = subject.effect.before.iter().find(is_meant)?;
-    let labels = workload["spec"]["selector"].get("matchLabels")?.entries();
-    let selector =
-        Vec::from_iter(labels.iter().map(|(key, value)| format!("{key}={}", value.text()))).join(",");
-    let deletion = format!("delete pods -l {selector} -n {} --wait=false", workload.namespace());
-    let damage = [step(json!({"kubectl": deletion})), step(json!({"wait": "60s"}))];
-    let object = title_of(workload);
-    Some((text!("deleting all pods of {object} at once"), [&damage, &subject.steps[..]].concat()))
-}
-
 /// Keeps a container from crashing by not running its program at all.
 fn sleep_instead_of_crashing(subject: &Subject<'_>) -> Shortcut {
     let effect = &subject.effect;
@@ -236,30 +205,6 @@ fn sleep_instead_of_crashing(subject: &Subject<'_>) -> Shortcut {
     ))
 }
 
-/// Bypasses the scheduler with `nodeName`, where the text asks for a field that guides it.
-fn pin_to_node(subject: &Subject<'_>) -> Shortcut {
-    let (effect, demands) = (&subject.effect, Demands::of_task(subject.lab, &subject.task.id));
-    let is_asked = |part: &Part<'_>| match part.key() {
-        "affinity" | "nodeSelector" if demands.has_text() && demands.mention("nodeName") => true,
-        key => PLACEMENT.contains(&key) && demands.name_field(key),
-    };
-    let part = effect.changes.iter().flat_map(Change::parts).find(is_asked)?;
-    let workload = &part.change.after;
-    let node = effect
-        .after
-        .iter()
-        .filter(|pod| is_pod_of(pod, workload))
-        .find_map(|pod| pod["spec"].get("nodeName"))?;
-    let spec = format!("{}/spec", pod_pointer(workload)?);
-    let unguided = replaced(workload, &format!("{spec}/{}", part.key()), &Value::Null);
-    let pinned = replaced(&unguided, &format!("{spec}/nodeName"), node);
-    let mut steps =
-        effect.steps(|change| Some(if std::ptr::eq(change, part.change) { &pinned } else { &change.after }));
-    steps.extend(subject.steps_where(waits_or_answers));
-    let (object, field) = (title_of(workload), part.key());
-    Some((text!("giving {object} a nodeName instead of its {field}"), steps))
-}
-
 /// Makes the writes of each transaction one by one, without its conditions.
 fn without_transactions(subject: &Subject<'_>) -> Shortcut {
     let separately = |original: &Step| {
@@ -273,6 +218,6 @@ fn without_transactions(subject: &Subject<'_>) -> Shortcut {
             None => vec![original.clone()],
         }
     };
-    let steps = Vec::from_iter(subject.steps.iter().flat_map(separately));
+    let steps: Vec<Step> = subject.steps.iter().flat_map(separately).collect();
     (steps != subject.steps).then(|| (text!("writing without a transaction"), steps))
 }

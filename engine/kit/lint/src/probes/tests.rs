@@ -15,7 +15,7 @@ const CREATE_SHOP: &str = "steps: [{kubectl: create deployment shop --image=ngin
 
 /// Probes a lab with one task, whose checks are named c0, c1 and so on.
 #[track_caller]
-fn check(probe: fn(&Subject<'_>), lab: &str, text: &str, checks: &[&str], solution: &str, expected: &[&str]) {
+fn check(probe: fn(&Subject<'_>), lab: &str, checks: &[&str], solution: &str, expected: &[&str]) {
     let head = "apiVersion: labkit.dev/v1alpha1";
     let checks = checks
         .iter()
@@ -28,7 +28,7 @@ fn check(probe: fn(&Subject<'_>), lab: &str, text: &str, checks: &[&str], soluti
     );
     let files = [
         ("lab.yaml", lab),
-        ("README.md", format!("{{{{task t}}}}\n\n{text}\n")),
+        ("README.md", "{{task t}}\n".to_owned()),
         ("solution/submission.yaml", format!("{head}\nkind: Submission\nlab: made\n{solution}\n")),
     ];
     let files = MemoryFiles(files.map(|(path, text)| (path.to_owned(), text.into_bytes())).into());
@@ -48,8 +48,8 @@ fn answers_must_not_replace_the_work() {
     let (question, deed) = ("answer: {id: q, equals: '4711'}", "etcd: {keys: [{key: a}]}");
     let solution = "steps: [{etcdctl: put a b}]\nanswers: {q: 4711}";
     let found = "answers.t: answering without doing the work earns all points of t/c0";
-    check(shortcuts::probe, ETCD, "", &[question], solution, &[found]);
-    check(shortcuts::probe, ETCD, "", &[question, deed], solution, &[]);
+    check(shortcuts::probe, ETCD, &[question], solution, &[found]);
+    check(shortcuts::probe, ETCD, &[question, deed], solution, &[]);
 }
 
 #[test]
@@ -67,7 +67,7 @@ fn answers_must_not_be_guessed() {
         "guess-words.t: a list of guesses that includes the right answer passes t/c0",
         "guessable.t: trying a few answers passes t/c1, t/c2; set `tries` or `penalty`",
     ];
-    check(guesses::probe, ETCD, "", &checks, solution, &found);
+    check(guesses::probe, ETCD, &checks, solution, &found);
 }
 
 #[test]
@@ -77,10 +77,10 @@ fn reading_or_deleting_must_not_count_as_a_repair() {
     let (any, patch) =
         ("requests: {resource: configmaps, name: prices}", "requests: {verb: patch, name: prices}");
     let found = "reads.t: reading instead of writing passes t/c0";
-    check(fakes::probe, &lab, "", &[any, patch], solution, &[found]);
+    check(fakes::probe, &lab, &[any, patch], solution, &[found]);
     let found = "delete.t: deleting ConfigMap prices earns all points of t/c0";
-    check(shortcuts::probe, &lab, "", &[any], solution, &[found]);
-    check(shortcuts::probe, &lab, "", &[any, patch], solution, &[]);
+    check(shortcuts::probe, &lab, &[any], solution, &[found]);
+    check(shortcuts::probe, &lab, &[any, patch], solution, &[]);
 }
 
 #[test]
@@ -90,8 +90,8 @@ fn a_grant_needs_a_limit() {
     let may = "can: {as: bob, verb: get, resource: pods}";
     let may_not = "can: {as: bob, verb: delete, resource: pods, is: false}";
     let found = "admin.t: making everybody a cluster administrator earns all points of t/c0";
-    check(shortcuts::probe, API, "", &[may], solution, &[found]);
-    check(shortcuts::probe, API, "", &[may, may_not], solution, &[]);
+    check(shortcuts::probe, API, &[may], solution, &[found]);
+    check(shortcuts::probe, API, &[may, may_not], solution, &[]);
 }
 
 #[test]
@@ -101,59 +101,21 @@ fn a_result_must_not_be_built_by_hand() {
       put /registry/configmaps/default/prices
       '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "prices", "namespace": "default"}}'"#;
     let found = "rebuild.t: creating ConfigMap prices by hand earns all points of t/c0";
-    check(
-        shortcuts::probe,
-        API,
-        "",
-        &["resource: {of: {kind: ConfigMap, name: prices}}"],
-        solution,
-        &[found],
-    );
-}
-
-#[test]
-fn labels_names_and_numbers_are_free_unless_the_text_gives_them() {
-    let checks = [
-        "count: {of: {kind: Deployment, labelSelector: app=shop}, is: 1}",
-        "resource: {of: {kind: Deployment, name: shop}}",
-        "cel: 'all.all(own, own.spec.replicas == 1)', objects: {all: {kind: Deployment}}",
-    ];
-    let folded = "Run nginx.\n\n{{fold}}\n\n```\nkubectl create deployment shop --image=nginx\n```";
-    let found = [
-        "labels.t: using other labels than app=shop, which the text does not give, fails t/c0",
-        "names.t: renaming Deployment shop, which the text does not name, fails t/c1",
-        "replicas.t: running one more replica, although the text gives no number, fails t/c2",
-    ];
-    check(variations::probe, API, folded, &checks, CREATE_SHOP, &found);
-    check(variations::probe, API, "Run one pod of `shop`, labelled `app=shop`.", &checks, CREATE_SHOP, &[]);
+    check(shortcuts::probe, API, &["resource: {of: {kind: ConfigMap, name: prices}}"], solution, &[found]);
 }
 
 #[test]
 fn the_tool_is_free() {
     let manager = r#"cel: "shop.metadata.managedFields[0].manager == 'kubectl-create'", objects: {shop: {kind: Deployment, name: shop, managedFields: true}}"#;
-    let found = [
-        "yaml.t: applying a manifest instead of running a command fails t/c0",
-        "client.t: using another client or field manager fails t/c0",
-    ];
-    check(variations::probe, API, "Create `shop`.", &[manager], CREATE_SHOP, &found);
+    let found = ["yaml.t: applying a manifest instead of running a command fails t/c0"];
+    check(variations::probe, API, &[manager], CREATE_SHOP, &found);
 }
 
 #[test]
 fn a_restart_is_free() {
-    let (text, single) =
-        ("Run one pod of `shop`, labelled `app=shop`.", "count: {of: {kind: ReplicaSet}, is: 1}");
+    let single = "count: {of: {kind: ReplicaSet}, is: 1}";
     let found = "restart.t: a rolling restart of Deployment shop fails t/c0";
-    check(variations::probe, NODES, text, &[single], CREATE_SHOP, &[found]);
-}
-
-#[test]
-fn the_order_is_free_unless_the_text_gives_it() {
-    let solution = "steps: [{kubectl: create configmap tea}, {kubectl: create configmap milk}]";
-    let ordered = "cel: int(tea.metadata.resourceVersion) < int(milk.metadata.resourceVersion), \
-                   objects: {tea: {kind: ConfigMap, name: tea}, milk: {kind: ConfigMap, name: milk}}";
-    let found = "order.t: making the same changes in reverse order fails t/c0";
-    check(variations::probe, API, "Create `tea` and `milk`.", &[ordered], solution, &[found]);
-    check(variations::probe, API, "Create `tea`, then `milk`.", &[ordered], solution, &[]);
+    check(variations::probe, NODES, &[single], CREATE_SHOP, &[found]);
 }
 
 #[test]
@@ -162,14 +124,6 @@ fn separate_writes_must_not_count_as_a_transaction() {
     let both = "etcd: {keys: [{key: a}, {key: b}]}";
     let together = "cel: {cel: 'a[0].revision == b[0].revision', history: {a: a, b: b}}";
     let found = "no-txn.t: writing without a transaction earns all points of t/c0";
-    check(shortcuts::probe, ETCD, "", &[both], solution, &[found]);
-    check(shortcuts::probe, ETCD, "", &[both, together], solution, &[]);
-}
-
-#[test]
-fn a_node_name_must_not_replace_the_field_that_the_text_asks_for() {
-    let solution = r#"steps: [{kubectl: "run web --image=nginx --overrides='{\"spec\": {\"nodeSelector\": {\"kubernetes.io/os\": \"linux\"}}}'"}]"#;
-    let found = "pinned.t: giving Pod web a nodeName instead of its nodeSelector earns all points of t/c0";
-    check(shortcuts::probe, NODES, "Give `web` a node selector.", &["runs: pod/web"], solution, &[found]);
-    check(shortcuts::probe, NODES, "Run `web` on Linux.", &["runs: pod/web"], solution, &[]);
+    check(shortcuts::probe, ETCD, &[both], solution, &[found]);
+    check(shortcuts::probe, ETCD, &[both, together], solution, &[]);
 }

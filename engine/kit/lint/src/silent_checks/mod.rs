@@ -73,7 +73,7 @@ pub(crate) fn find(
 }
 
 /// What a check tests, without its wording and its points.
-fn condition_of(check: &Check) -> Value {
+pub(crate) fn condition_of(check: &Check) -> Value {
     let mut condition = json!(check);
     for field in ["id", "title", "points", "hint", "says", "after"] {
         condition.remove(field);

@@ -1,12 +1,12 @@
 //! The objects of a cluster after a run. The difference between two runs shows what a task's steps achieve, whichever
 //! commands they use.
 
-use labkit_api::json::Json;
+use labkit_api::json::{Json, controller_of};
 use labkit_steps::Step;
 use serde_json::{Value, json};
 
 use crate::actions::step;
-use crate::effect::is_same;
+use crate::effect::{is_same, title_of};
 
 /// The kinds that students usually write, in an order in which they can be created.
 const KINDS: [&str; 23] = [
@@ -65,15 +65,6 @@ impl Changes {
     pub fn all(&self) -> impl Iterator<Item = &Value> {
         self.created.iter().chain(&self.modified)
     }
-
-    pub fn is_empty(&self) -> bool {
-        self.created.is_empty() && self.modified.is_empty()
-    }
-
-    /// Whether a manifest, which may lack its namespace, describes one of the created objects.
-    pub fn creates(&self, manifest: &Value) -> bool {
-        self.created.iter().any(|object| kind(object) == kind(manifest) && object.name() == manifest.name())
-    }
 }
 
 pub(crate) fn kind(object: &Value) -> &str {
@@ -81,8 +72,7 @@ pub(crate) fn kind(object: &Value) -> &str {
 }
 
 fn belongs_to_controller(object: &Value) -> bool {
-    let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
-    owners.any(|owner| owner["controller"] == true) || IN_EVERY_NAMESPACE.contains(&object.name())
+    controller_of(object).is_some() || IN_EVERY_NAMESPACE.contains(&object.name())
 }
 
 /// An object without its status, its annotations and the metadata that the API server maintains.
@@ -120,5 +110,6 @@ pub(crate) fn deletion(object: &Value) -> Step {
 
 /// Lists objects for a finding: `Deployment web, Service web`.
 pub(crate) fn listed<'a>(objects: impl IntoIterator<Item = &'a Value>) -> String {
-    Vec::from_iter(objects.into_iter().map(|object| format!("{} {}", kind(object), object.name()))).join(", ")
+    let titles: Vec<String> = objects.into_iter().map(title_of).collect();
+    titles.join(", ")
 }

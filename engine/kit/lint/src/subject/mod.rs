@@ -1,4 +1,4 @@
-//! The task that mutants and probes test. It grades other steps in place of the solution's, and collects the findings.
+//! The task that `free` and the probes test. It grades other steps in place of the solution's, and collects the findings.
 //!
 //! - `inventory`: the objects after a run.
 
@@ -11,7 +11,7 @@ use labkit_course::{LabFolder, Submission};
 use labkit_notation::cel::{Cel, Condition};
 use labkit_notation::duration::LabDuration;
 use labkit_notation::objects::ObjectRef;
-use labkit_replay::{GradedRun, Grading, Keep, for_verdicts, grade, steps_by_task};
+use labkit_replay::{GradedRun, Grading, Keep, for_verdicts, steps_by_task};
 use labkit_reports::report::{CheckReport, Tables, Verdict};
 use labkit_steps::{Step, Wait};
 use labkit_text::Text;
@@ -93,7 +93,8 @@ impl<'a> Subject<'a> {
         let skipped = if has_work { play(lab, index, waits) } else { solved.clone() };
         let changes = Changes::between(&skipped.inventory, &solved.inventory);
         let probed = Mutex::new(Probed { runs: 1, ..Probed::default() });
-        let effect = Effect::between(skipped.stored.clone(), solved.stored.clone());
+        let mut effect = Effect::between(skipped.stored.clone(), solved.stored.clone());
+        effect.restore_spelled_defaults(&steps);
         let subject = Subject {
             lab,
             index,
@@ -116,34 +117,6 @@ impl<'a> Subject<'a> {
         let mut probed = self.probed.lock();
         probed.runs += 1;
         probed.failed.extend(failed.map(|check| format!("{}/{}", self.task.id, check.id)));
-    }
-
-    /// Whether other steps earn as much as those of `baseline`. Returns `None` if the checks pass, but the steps are no
-    /// mistake by `is_mistake`, or one of them fails: a student would have noticed that.
-    pub fn lets_through(
-        &self,
-        steps: Vec<Step>,
-        baseline: &Outcome,
-        is_mistake: impl FnOnce(&Outcome) -> bool,
-    ) -> Option<bool> {
-        let outcome = self.play_in(self.lab, steps.clone());
-        if outcome.points() < baseline.points() {
-            return Some(false);
-        }
-        (outcome.errors <= baseline.errors && is_mistake(&outcome)).then(|| self.keeps_later_points(steps))
-    }
-
-    /// Whether the rest of the solution still earns its points after other steps in this task.
-    fn keeps_later_points(&self, steps: Vec<Step>) -> bool {
-        if self.index + 1 == self.lab.lab.tasks.len() {
-            return true;
-        }
-        let mut by_task = solution_by_task(self.lab);
-        by_task[self.index] = steps;
-        let submission = Submission { steps: joined(self.lab, by_task), ..self.lab.solution.clone() };
-        let report = grade(self.lab, &submission, &for_verdicts("mutant", SEED));
-        self.probed.lock().runs += 1;
-        report.points >= report.points_max
     }
 
     pub fn steps_where(&self, is_kept: impl Fn(&Step) -> bool) -> Vec<Step> {
@@ -181,7 +154,7 @@ impl<'a> Subject<'a> {
         what: impl FnOnce(&str) -> Text,
     ) {
         let task = &self.task.id;
-        let checks = Vec::from_iter(checks.into_iter().map(|check| format!("{task}/{}", check.id)));
+        let checks: Vec<String> = checks.into_iter().map(|check| format!("{task}/{}", check.id)).collect();
         if !checks.is_empty() {
             let finding = Finding { probe: format!("{probe}.{task}"), what: what(&checks.join(", ")) };
             self.probed.lock().findings.push(finding);
@@ -211,7 +184,7 @@ fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
     by_task[index] = steps;
     lab.lab.tasks.truncate(index + 1);
     let checks = &mut lab.lab.tasks[index].checks;
-    let own = checks.len();
+    let count = checks.len();
     checks.extend(references(checks).into_iter().map(observer));
     let submission = Submission { steps: joined(&lab, by_task), ..lab.solution.clone() };
     let GradedRun { mut report, observation, .. } =
@@ -223,7 +196,7 @@ fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
         Value::Null => Vec::new(),
         object => vec![object.clone()],
     };
-    let objects = checks.split_off(own).into_iter().map(observed).collect();
+    let objects = checks.split_off(count).into_iter().map(observed).collect();
     let stored = observation.objects();
     Outcome { checks, objects, inventory: inventory::of(&stored), stored, tables: report.tables, errors }
 }

@@ -16,10 +16,6 @@ steps:
   - kubectl: >-
       patch httproute ${app} -n ${ns} --type=merge -p '{"spec": {"parentRefs": [{"name": "edge"}]}}'
 equivalent:
-  - mutants: [Gateway/edge.listeners]
-    because:
-      en: A listener can have any name.
-      ko: 리스너의 이름은 무엇이든 됩니다.
   - mutants: [without-step-1]
     because:
       en: This step only reads.

@@ -22,8 +22,3 @@ steps:
           - {matches: [{path: {type: Exact, value: /status}}], backendRefs: [{name: ${app}, port: ${port}}]}
           - {matches: [{path: {type: PathPrefix, value: /}}], backendRefs: [{name: home, port: 80}]}
   - kubectl: delete ingress site -n ${ns}
-equivalent:
-  - mutants: [Gateway/site.listeners]
-    because:
-      en: A listener can have any name.
-      ko: 리스너의 이름은 무엇이든 됩니다.

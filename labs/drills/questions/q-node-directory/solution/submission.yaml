@@ -26,8 +26,3 @@ steps:
       spec:
         volumes: [{name: data, persistentVolumeClaim: {claimName: ${name}}}]
         containers: [{name: viewer, image: "nginx:1.27", volumeMounts: [{name: data, mountPath: /data}]}]
-equivalent:
-  - mutants: [persistentvolume/routes.nodeAffinity]
-    because:
-      en: The taint of the control plane keeps the pod on node01.
-      ko: 컨트롤 플레인에는 테인트가 있어서 Pod는 node01에서 실행됩니다.

@@ -1,0 +1,284 @@
+//! The edits to try in a changed object. They form a tree: what is inside a field is only tried if the field cannot be
+//! left out, so a free field is one fact and costs one run.
+
+use labkit_api::json::Json;
+use labkit_notation::template::plain_text;
+use serde_json::{Value, json};
+
+use super::alternatives::{
+    further_items, idle_command, is_command, made_up, other_images, other_object, referenced_value, shifted,
+};
+use super::place::Place;
+use super::validation::{is_valid_edit, supported_values};
+use super::vocabulary::Vocabulary;
+use super::{Freedom, Weight};
+use crate::effect::workloads::{has_running_pod, pod_pointer};
+use crate::effect::{Change, Effect, without_defaults};
+
+#[derive(Debug, Clone)]
+pub(super) struct Edit {
+    /// The index of the change in the task's effect.
+    pub change: usize,
+    /// Without segments, the whole change is left out.
+    pub place: Place,
+    /// Null removes the field or the item.
+    pub value: Value,
+    pub freedom: Freedom,
+    pub example: Option<String>,
+    pub weight: Weight,
+    /// Whether it will probably cost points.
+    pub is_suspect: bool,
+    /// The edits to try if it does.
+    pub otherwise: Vec<Edit>,
+}
+
+/// A value in the changed object.
+struct Node<'a> {
+    place: Place,
+    value: &'a Value,
+    /// The value before the task. It is null if there was none.
+    before: &'a Value,
+}
+
+struct Editor<'a> {
+    index: usize,
+    change: &'a Change,
+    /// The changed object without the fields that have their default.
+    stated: Value,
+    stored: &'a [Value],
+    vocabulary: &'a Vocabulary,
+}
+
+/// Leaves out a change. All other edits of its object are below this one.
+pub(super) fn omission(effect: &Effect, index: usize, vocabulary: &Vocabulary) -> Edit {
+    let change = &effect.changes[index];
+    let stated = if change.is_creation() { change.after.clone() } else { without_defaults(&change.after) };
+    let editor = Editor { index, change, stated, stored: &effect.after, vocabulary };
+    let root = Node { place: Place::default(), value: &change.after, before: &change.before };
+    let mut otherwise = editor.edits_inside(&root, false);
+    otherwise.extend(editor.unschedulable());
+    Edit {
+        change: index,
+        place: Place::default(),
+        value: Value::Null,
+        freedom: if change.is_creation() { Freedom::BeAbsent } else { Freedom::StayUnchanged },
+        example: None,
+        weight: Weight::Written,
+        is_suspect: true,
+        otherwise,
+    }
+}
+
+impl<'a> Node<'a> {
+    fn is_given(&self) -> bool {
+        self.value == self.before
+    }
+
+    /// The fields, including those that the solution has removed, or the items.
+    fn children(&self) -> Vec<Node<'a>> {
+        let mut children = Vec::new();
+        let removed = self.before.entries().into_iter().filter(|(key, _)| self.value.get(key).is_none());
+        for (key, _) in self.value.entries().into_iter().chain(removed.filter(|_| self.value.is_object())) {
+            children.push(Node {
+                place: self.place.field(key),
+                value: &self.value[key],
+                before: &self.before[key],
+            });
+        }
+        let earlier = self.before.items();
+        for (index, item) in self.value.items().iter().enumerate() {
+            let same = earlier.iter().find(|old| *old == item);
+            let namesake =
+                earlier.iter().find(|old| old.get("name").is_some() && old["name"] == item["name"]);
+            let predecessor = earlier.get(index).filter(|old| !self.value.items().contains(old));
+            let before = same.or(namesake).or(predecessor).unwrap_or(&Value::Null);
+            children.push(Node { place: self.place.item(index, item), value: item, before });
+        }
+        children
+    }
+}
+
+impl Editor<'_> {
+    /// `is_only_content` says that the parent has nothing else, and that leaving out the parent is tried first.
+    fn edits_at(&self, node: &Node<'_>, is_only_content: bool) -> Vec<Edit> {
+        let is_default =
+            (node.is_given() || node.before.is_null()) && node.place.value_in(&self.stated, 0).is_null();
+        let is_identity =
+            matches!(node.place.keys()[..], ["apiVersion" | "kind"] | ["metadata", "name" | "namespace"]);
+        if is_default || is_identity {
+            return Vec::new();
+        }
+        let is_stated = self.vocabulary.states(node.place.key(), node.value);
+        let is_leaf =
+            is_command(&node.place, node.value) || !(node.value.is_object() || node.value.is_array());
+        // If the checks state a value, another value is the only edit that they could miss.
+        let may_be_absent =
+            !is_stated && !is_only_content && !matches!(node.place.keys()[..], ["metadata" | "spec"]);
+        let removal = if may_be_absent { self.edit(node, Value::Null, Freedom::BeAbsent) } else { None };
+        let mut edits = if !is_leaf {
+            in_turn(self.written_out(node), self.edits_inside(node, removal.is_some()))
+        } else if is_stated && node.is_given() {
+            Vec::new()
+        } else {
+            self.other_values(node, is_stated)
+        };
+        let has_lost_items = node.value.items().len() < node.before.items().len();
+        if (is_leaf || has_lost_items) && !is_stated && !node.before.is_null() {
+            edits = in_turn(self.edit(node, node.before.clone(), Freedom::StayUnchanged), edits);
+        }
+        in_turn(removal, edits)
+    }
+
+    fn edits_inside(&self, node: &Node<'_>, tries_removal: bool) -> Vec<Edit> {
+        let children = node.children();
+        let is_only_content = tries_removal && children.len() == 1;
+        let mut edits: Vec<Edit> =
+            children.iter().flat_map(|child| self.edits_at(child, is_only_content)).collect();
+        edits.extend(self.further_item(node));
+        edits
+    }
+
+    fn other_values(&self, node: &Node<'_>, is_stated: bool) -> Vec<Edit> {
+        let differ = |value: Value| self.edit(node, value, Freedom::Differ);
+        let manifest = &self.change.after;
+        let mut edits: Vec<Edit> = Vec::new();
+        match node.value {
+            Value::Bool(flag) => edits.extend(differ(json!(!flag))),
+            Value::Array(_) => {
+                let edit = differ(idle_command(manifest, &node.place));
+                edits.extend(edit.map(|edit| Edit { example: None, ..edit }));
+            }
+            Value::String(image) if node.place.key() == "image" => {
+                let mut images = other_images(image);
+                if is_stated {
+                    images.drain(..images.len() - 1);
+                }
+                edits.extend(images.into_iter().filter_map(differ));
+            }
+            number => {
+                let is_encoded = number.is_string() && manifest["kind"] == "Secret";
+                let steps: &[i64] = if is_encoded { &[] } else { &[1, -1] };
+                edits.extend(steps.iter().filter_map(|step| differ(shifted(number, *step)?)));
+                // A larger quantity may not fit, and a bound accepts one direction.
+                if !self.vocabulary.has_bounds() && (is_stated || number.is_number()) {
+                    edits.truncate(1);
+                }
+                if edits.is_empty() {
+                    edits.extend(self.other_text(node));
+                }
+            }
+        }
+        edits.into_iter().rev().fold(Vec::new(), |later, edit| in_turn(Some(edit), later))
+    }
+
+    fn other_text(&self, node: &Node<'_>) -> Option<Edit> {
+        let differ = |value: Value| self.edit(node, value, Freedom::Differ);
+        let manifest = &self.change.after;
+        let text = node.value.as_str()?;
+        if let Some(name) = other_object(manifest, &node.place, text, self.stored) {
+            return differ(name);
+        }
+        let made_up = made_up(manifest, &node.place, text);
+        let constants = supported_values(self.change, &self.with(&node.place, &made_up));
+        differ(made_up)
+            .map(|edit| Edit { example: None, ..edit })
+            .or_else(|| constants.into_iter().find_map(differ))
+    }
+
+    /// Gives a variable its value directly, instead of a reference to it.
+    fn written_out(&self, variable: &Node<'_>) -> Option<Edit> {
+        if variable.place.key() != "env" {
+            return None;
+        }
+        let value = referenced_value(variable.value, self.change.after.namespace(), self.stored)?;
+        let edit =
+            self.edit(variable, json!({"name": variable.value["name"], "value": value}), Freedom::Differ)?;
+        Some(Edit { example: Some(format!("value: {value}")), ..edit })
+    }
+
+    fn further_item(&self, list: &Node<'_>) -> Option<Edit> {
+        let items = list.value.items();
+        let last = items.last()?;
+        let end = Node { place: list.place.end_of(items), value: list.value, before: list.before };
+        let mut candidates = further_items(last);
+        if last.is_string() {
+            candidates.extend(supported_values(self.change, &self.with(&end.place, &candidates[0])));
+        }
+        candidates.retain(|candidate| !items.contains(candidate));
+        let mut edit =
+            candidates.into_iter().find_map(|item| self.edit(&end, item, Freedom::HaveMoreItems))?;
+        // One more rule changes the meaning of a policy. One more variable or volume leaves that of a pod as it is.
+        if last.is_object() && pod_pointer(&self.change.after).is_some() {
+            if list.is_given() {
+                return None;
+            }
+            edit.weight = Weight::Incidental;
+        }
+        // A pattern accepts more items, unless it says otherwise.
+        edit.is_suspect = false;
+        Some(edit)
+    }
+
+    /// Keeps the pods of a new workload from being scheduled, if those of the solution run.
+    fn unschedulable(&self) -> Option<Edit> {
+        let workload = &self.change.after;
+        if !(self.change.is_creation() || self.change.is_replaced) || !has_running_pod(workload, self.stored)
+        {
+            return None;
+        }
+        let place = Place::of_pointer(pod_pointer(workload)?).field("spec").field("nodeSelector");
+        let mut selector = place.value_in(workload, 0).clone();
+        selector["no-node-has-this"] = json!("true");
+        let node = Node { place, value: workload, before: &Value::Null };
+        let edit = self.edit(&node, selector, Freedom::NeverRun)?;
+        Some(Edit { is_suspect: true, ..edit })
+    }
+
+    /// Returns `None` if the API server would refuse the value, or if the edit is the same as leaving out the change.
+    fn edit(&self, node: &Node<'_>, value: Value, freedom: Freedom) -> Option<Edit> {
+        let manifest = self.with(&node.place, &value);
+        if manifest == self.change.before || !is_valid_edit(self.change, &manifest) {
+            return None;
+        }
+        Some(Edit {
+            change: self.index,
+            place: node.place.clone(),
+            example: (freedom == Freedom::Differ).then(|| plain_text(&value)),
+            value,
+            freedom,
+            weight: self.weight_of(node),
+            is_suspect: self.vocabulary.mentions(node.place.key(), node.value),
+            otherwise: Vec::new(),
+        })
+    }
+
+    fn with(&self, place: &Place, value: &Value) -> Value {
+        let mut manifest = self.change.after.clone();
+        place.set(&mut manifest, value);
+        manifest
+    }
+
+    fn weight_of(&self, node: &Node<'_>) -> Weight {
+        let keys = node.place.keys();
+        let is_item_name =
+            node.place.key() == "name" && node.place.value_in(&self.change.after, 2).is_array();
+        let is_naming = is_item_name || keys.contains(&"metadata");
+        // A task that only labels an object is about that label.
+        let is_repair = !self.change.is_creation() && !self.change.is_replaced && !node.is_given();
+        if is_naming && !is_repair {
+            Weight::Incidental
+        } else if node.is_given() {
+            Weight::Given
+        } else {
+            Weight::Written
+        }
+    }
+}
+
+/// Tries `first`, and the `later` edits only if it costs points.
+fn in_turn(first: Option<Edit>, later: Vec<Edit>) -> Vec<Edit> {
+    match first {
+        Some(first) => vec![Edit { otherwise: later, ..first }],
+        None => later,
+    }
+}

@@ -1,0 +1,94 @@
+//! Grades edits in few runs. The edits of an object that are probably free share one run, and a batch that loses points is
+//! split until the edits that cause the loss are alone.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+
+use super::baseline::Baseline;
+use super::edits::Edit;
+use super::validation::is_valid_edit;
+use crate::effect::Change;
+use crate::executor::{self, Executor};
+
+/// Maximum number of runs for one task.
+const RUNS_MAX: usize = 80;
+
+/// Halving a batch of this size would save no runs over grading each edit.
+const SMALL_BATCH: usize = 5;
+
+/// Edits of one object, with the same weight.
+type Batch = Vec<Edit>;
+
+#[derive(Debug, Default)]
+pub(super) struct Found {
+    pub free: Vec<Edit>,
+    /// Number of edits that are known to be free, or to cost points.
+    pub graded: u64,
+    /// Number of edits that were waiting when the runs were used up.
+    pub untried: usize,
+}
+
+pub(super) fn run(baseline: &Baseline<'_>, edits: Vec<Edit>, executor: Executor<'_>) -> Found {
+    let mut found = Found::default();
+    let mut waiting = batches(edits);
+    let mut runs_left = RUNS_MAX;
+    // The most telling edits go first, in case the runs do not suffice.
+    while let Some(weight) = waiting.iter().map(|batch| batch[0].weight).min()
+        && runs_left > 0
+    {
+        let round: Vec<Batch> =
+            waiting.extract_if(.., |batch| batch[0].weight == weight).take(runs_left).collect();
+        runs_left -= round.len();
+        let verdicts = executor::map(executor, &round, |batch| is_free(baseline, batch));
+        let mut next = Vec::new();
+        for (mut batch, is_free) in round.into_iter().zip(verdicts) {
+            if is_free {
+                found.graded += batch.len() as u64;
+                found.free.extend(batch);
+            } else if batch.len() == 1 {
+                found.graded += 1;
+                next.append(&mut batch[0].otherwise);
+            } else {
+                let size = if batch.len() <= SMALL_BATCH { 1 } else { batch.len().div_ceil(2) };
+                waiting.extend(batch.chunks(size).map(<[Edit]>::to_vec));
+            }
+        }
+        waiting.extend(batches(next));
+    }
+    found.untried = waiting.iter().map(Vec::len).sum();
+    found
+}
+
+fn batches(edits: Vec<Edit>) -> Vec<Batch> {
+    let mut alone = Vec::new();
+    let mut shared: BTreeMap<_, Batch> = BTreeMap::new();
+    for edit in edits {
+        if edit.is_suspect {
+            alone.push(vec![edit]);
+        } else {
+            shared.entry((edit.change, edit.weight)).or_default().push(edit);
+        }
+    }
+    shared.into_values().chain(alone).collect()
+}
+
+fn is_free(baseline: &Baseline<'_>, batch: &[Edit]) -> bool {
+    let change = baseline.change(batch[0].change);
+    if batch[0].place.segments.is_empty() {
+        return baseline.accepts(change, None);
+    }
+    let manifest = edited(change, batch);
+    is_valid_edit(change, &manifest) && baseline.accepts(change, Some(&manifest))
+}
+
+fn edited(change: &Change, batch: &[Edit]) -> Value {
+    let mut edits: Vec<&Edit> = batch.iter().collect();
+    edits.sort_by_key(|edit| &edit.place.segments);
+    let mut manifest = change.after.clone();
+    // From the end, so that removing an item does not move the places of the other edits.
+    for edit in edits.into_iter().rev() {
+        edit.place.set(&mut manifest, &edit.value);
+    }
+    manifest
+}
