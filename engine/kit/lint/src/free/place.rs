@@ -5,6 +5,8 @@ use serde_json::Value;
 
 use crate::effect::workloads::{containers, pod_pointer};
 
+const SHORT_PATH_MAX: usize = 48;
+
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Segment {
     Key(String),
@@ -105,7 +107,22 @@ impl Place {
         match short {
             // Alone, it would be taken for the name of the object.
             Some("name") => "container.name".to_owned(),
-            short => short.unwrap_or_default().to_owned(),
+            short => without_middle(short.unwrap_or_default()),
         }
     }
+}
+
+/// Shortens a long path to its first field and as many of the last ones as fit.
+fn without_middle(path: &str) -> String {
+    if path.len() <= SHORT_PATH_MAX {
+        return path.to_owned();
+    }
+    let Some((first, rest)) = path.split_once('.') else { return path.to_owned() };
+    let mut end = rest;
+    while first.len() + end.len() > SHORT_PATH_MAX
+        && let Some((_, shorter)) = end.split_once('.')
+    {
+        end = shorter;
+    }
+    if end == rest { path.to_owned() } else { format!("{first}…{end}") }
 }
