@@ -291,19 +291,6 @@ impl Check {
             || self.inner().iter().any(|check| check.reads_variable(variable))
     }
 
-    /// Whether the result can depend on the client that has sent a request, or on its field manager.
-    pub fn sees_clients(&self) -> bool {
-        let has = self.has.as_ref().and_then(|has| has.fields.as_ref());
-        let pattern = has.or(self.resource.as_ref().and_then(|resource| resource.object.as_ref()));
-        self.trace.is_some()
-            || self.requests.is_some()
-            || self.wrote.is_some()
-            || self.reads_variable("requests")
-            || self.cel.as_ref().is_some_and(|check| check.0.cel.source().contains("managedFields"))
-            || pattern.is_some_and(|pattern| pattern.pointer("/metadata/managedFields").is_some())
-            || self.inner().iter().any(Check::sees_clients)
-    }
-
     /// Whether the expected value is an expression or a command.
     pub fn expects_code(&self) -> bool {
         self.verb().1.code().is_some()
