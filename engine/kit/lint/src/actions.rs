@@ -92,25 +92,6 @@ pub fn manifests(step: &Step) -> Vec<Value> {
     manifest.and_then(|manifest| documents(manifest.manifest.as_ref()?).ok()).unwrap_or_default()
 }
 
-/// A step can also have its manifest as a text.
-pub(crate) fn with_manifests_as_data(steps: &[Step]) -> Vec<Step> {
-    steps.iter().map(|step| with_objects(step, &|_| {})).collect()
-}
-
-fn with_objects(step: &Step, edit: &dyn Fn(&mut Value)) -> Step {
-    let mut objects = manifests(step);
-    objects.iter_mut().for_each(edit);
-    let mut step = step.clone();
-    let manifest =
-        step.create.as_mut().map(|create| &mut create.0).or(step.apply.as_mut().map(|apply| &mut apply.0));
-    if let Some(manifest) = manifest
-        && !objects.is_empty()
-    {
-        manifest.manifest = Some(Value::Array(objects));
-    }
-    step
-}
-
 /// Gives a step the time and the user of the step that it replaces.
 pub(crate) fn in_place_of(replaced: &Step, step: Step) -> Step {
     Step { identity: replaced.identity.clone(), at: replaced.at, ..step }

@@ -13,7 +13,6 @@
 //! Invariant: lint does not interpret a task's text. It reports what runs have shown, and the author decides what it means.
 
 mod actions;
-pub mod demands;
 mod drill_selection;
 pub mod effect;
 mod equivalents;
@@ -37,16 +36,12 @@ mod subject;
 
 pub use actions::manifests;
 pub use drill_selection::DrillSelection;
-pub use effect::is_essential;
 pub use free::{FREE_LINES_MAX, FreeSummary, FreeValue, Freedom, Weight};
 pub use lint::{LintOptions, LintResult, lint_with};
 pub use lint_drills::{lint_drill, lint_drills};
 pub use lint_languages::{lint_languages, misnamed_pages};
 pub use lint_numbers::lint_numbers;
 pub use mutants::Survivor;
-pub use mutants::excess::{Switch, switches};
-pub use mutants::literals::{Substitution, substitutions};
-pub use mutants::values::{Mistake, mistakes};
 pub use observed::observed_steps;
 pub use pasted_share::PastedShare;
 pub use record::{Recorded, readable, record};

@@ -1,9 +1,7 @@
 //! What the steps of a task achieve, whichever commands they use: the objects that differ from a run without them.
 //!
-//! - `parts`: cuts a change into the parts that a task can ask for.
-//! - `workloads`: the pods of an object, and what they refer to.
+//! - `workloads`: the pods of an object.
 
-mod parts;
 pub mod workloads;
 
 use k8s_openapi::Resource;
@@ -18,10 +16,9 @@ use serde_json::{Map, Value, json};
 
 use crate::actions::manifests;
 pub use labkit_notation::written::{without_defaults, written};
-pub use parts::{Part, decoded, is_essential, replaced};
 
 /// The defaults that a task often asks for, by their JSON pointers.
-pub(crate) const STATED_DEFAULTS: [(&str, &str); 2] = [("/spec/replicas", "1"), ("/spec/type", "ClusterIP")];
+const STATED_DEFAULTS: [(&str, &str); 2] = [("/spec/replicas", "1"), ("/spec/type", "ClusterIP")];
 
 /// The stored objects without and with the steps, and the changes between them.
 #[derive(Debug, Clone, Default)]
@@ -189,6 +186,21 @@ fn with_stated_defaults(manifest: &Value) -> Value {
 /// In the course's own steps, `${` would start a template.
 pub fn without_templates(value: &Value) -> Value {
     serde_json::from_str(&value.to_string().replace("${", "$${")).expect("only texts have changed")
+}
+
+/// Returns a copy with another value at a JSON pointer. Null removes the field or the item.
+pub(crate) fn replaced(whole: &Value, pointer: &str, value: &Value) -> Value {
+    let mut whole = whole.clone();
+    let Some((parent, last)) = pointer.rsplit_once('/') else { return value.clone() };
+    let key = last.replace("~1", "/").replace("~0", "~");
+    match (whole.pointer_mut(parent), key.parse::<usize>()) {
+        (Some(Value::Array(items)), Ok(index)) if value.is_null() => drop(items.remove(index)),
+        (Some(Value::Array(items)), Ok(index)) => items[index] = value.clone(),
+        (Some(Value::Object(fields)), _) if value.is_null() => drop(fields.shift_remove(&key)),
+        (Some(Value::Object(fields)), _) => drop(fields.insert(key, value.clone())),
+        _ => {}
+    }
+    whole
 }
 
 fn merge_patch_between(before: &Value, after: &Value) -> Value {

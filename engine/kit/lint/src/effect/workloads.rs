@@ -1,4 +1,4 @@
-//! The pods of a workload, and the objects that they refer to.
+//! The pods of a workload.
 
 use std::collections::BTreeMap;
 
@@ -10,24 +10,6 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use super::typed;
-
-/// The fields with which a pod refers to another object: the kind, the field, and the field in it that has the name.
-const REFERENCES: [(&str, &str, &str); 7] = [
-    ("ConfigMap", "configMap", "name"),
-    ("ConfigMap", "configMapRef", "name"),
-    ("ConfigMap", "configMapKeyRef", "name"),
-    ("Secret", "secret", "secretName"),
-    ("Secret", "secretRef", "name"),
-    ("Secret", "secretKeyRef", "name"),
-    ("PersistentVolumeClaim", "persistentVolumeClaim", "claimName"),
-];
-
-/// An object in the namespace of the pod.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Reference<'a> {
-    pub kind: &'static str,
-    pub name: &'a str,
-}
 
 pub fn pod_of(object: &Value) -> Option<&Value> {
     object.pointer(pod_pointer(object)?)
@@ -81,21 +63,4 @@ pub fn is_behind(workload: &Value, service: &Value) -> bool {
     let Some(selector) = selector_of(service) else { return false };
     workload.namespace() == service.namespace()
         && selector.iter().all(|(key, value)| labels.get(key) == Some(value))
-}
-
-/// All references in a part of a pod.
-pub fn references(part: &Value) -> Vec<Reference<'_>> {
-    let own = REFERENCES.iter().filter_map(|(kind, field, name)| {
-        Some(Reference { kind, name: part.get(field)?.get(name)?.as_str()? })
-    });
-    let inner = part.items().iter().chain(part.entries().into_iter().map(|(_, field)| field));
-    own.chain(inner.flat_map(references)).collect()
-}
-
-/// The object behind a volume mount, or in a variable.
-pub fn reference_in<'a>(workload: &'a Value, item: &'a Value) -> Option<Reference<'a>> {
-    let volumes = pod_of(workload)?["spec"]["volumes"].items();
-    let volume =
-        volumes.iter().find(|volume| item.get("mountPath").is_some() && volume["name"] == item["name"]);
-    references(volume.unwrap_or(item)).into_iter().next()
 }

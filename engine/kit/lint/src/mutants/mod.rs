@@ -4,14 +4,8 @@
 //! - `steps`: a step is left out or changed, or a question is answered wrongly.
 //! - `programs`: a program skips a write.
 
-mod alternatives;
-pub mod excess;
-pub mod literals;
-mod network;
-mod permissions;
 mod programs;
 mod steps;
-pub mod values;
 
 use std::collections::BTreeSet;
 
