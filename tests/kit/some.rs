@@ -17,6 +17,8 @@ fn later_checks_refer_to_the_object_of_an_alias() {
             ("some: {web: deployments -A}, runs: {image: nginx}", ""),
             ("some: {entry: services -A}, runs: {ownedBy: '${web}'}", ""),
             ("reach: {from: '${web}', to: 'http://${entry.name}.${entry.namespace}/'}", ""),
+            ("reach: {from: '${web}', to: '${entry}'}", ""),
+            ("reach: {from: '${web}', to: service/front}", "nothing"),
             ("when: [{replacePods: '${web}'}], runs: '${entry}'", ""),
             ("runs: {of: '${web}', pods: 2}", "deployment/shop -n mine"),
         ],

@@ -110,7 +110,7 @@ fn smallest(objects: &[Object], usage: Use) -> Value {
     }
     let services = objects.iter().filter(|object| object.kind == "Service");
     let mut types = services.filter_map(|service| service.typed::<Service>()?.spec?.type_);
-    if types.any(|service_type| service_type == "LoadBalancer") {
+    if cluster["preset"] != "local" && types.any(|service_type| service_type == "LoadBalancer") {
         merge_patch(&mut cluster, &load_balancers());
     }
     if objects.iter().any(needs_control_plane_node) {

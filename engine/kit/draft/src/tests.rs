@@ -119,6 +119,7 @@ fn students_choose_names_labels_and_programs() {
         ("app:", "tier:"),
         ("name: html", "name: files"),
         ("8080", "3000"),
+        ("port: 80,", "port: 5000,"),
         ("64Mi", "1Gi"),
         ("Hello", "Hi"),
     ];
@@ -136,8 +137,8 @@ fn values_and_links_of_new_objects_are_checked() {
         ("value: fast", "value: slow", &["deployment-values"]),
         ("resources: {limits: {memory: 64Mi}}", "resources: {}", &["deployment-values"]),
         ("/srv/html", "/srv", &["deployment-mounts-configmap"]),
-        ("targetPort: 8080 ", "targetPort: 80", &["service-port-80"]),
-        ("{app: shop }", "{app: other}", &["service-selects", "service-port-80"]),
+        ("targetPort: 8080 ", "targetPort: 80", &["service-answers"]),
+        ("{app: shop }", "{app: other}", &["service-selects", "service-answers"]),
     ] {
         lab.check_manifests(&SHOP.replace(right, wrong), failed);
     }
@@ -185,7 +186,7 @@ fn a_repair_is_graded_by_its_outcome() {
     let lab = drafted(setup, commands(&[repair]));
     lab.has(&["count only by their effect:\n        #   spec.ports[0]"]);
     lab.check(&["delete service web", "create service clusterip web --tcp=80"], &[]);
-    lab.check(&["rollout restart deployment web"], &["service-port-80", "service-intact"]);
+    lab.check(&["rollout restart deployment web"], &["service-answers", "service-intact"]);
 }
 
 #[test]

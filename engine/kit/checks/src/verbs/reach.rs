@@ -6,11 +6,13 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use http::StatusCode;
 use http::header::{HOST, HeaderValue};
+use k8s_openapi::api::core::v1::Service;
 use labkit_api::json::Json;
+use labkit_cluster::client::Decode;
 use labkit_cluster::network::{ConnectError, Message, Reply};
 use labkit_cluster::{Call, CallEnd, PreviewError, PreviewHost, Probe, Unreachable};
 use labkit_notation::objects::ObjectRef;
-use labkit_run::findings::{Datum, Fact, Finding};
+use labkit_run::findings::{Datum, Fact, Finding, about, missing};
 use labkit_run::state::{Addressee, Run};
 use labkit_run::{CheckResult, Validator, exclusive_fields};
 use labkit_text::{Text, text};
@@ -29,7 +31,8 @@ use crate::check_verb::{CheckVerb, Input};
 pub struct ReachCheck {
     /// The client. With a selector, the check must hold for every running pod, and there must be one.
     pub from: PodOrNode,
-    /// A URL for a GET request, such as http://web.shop/healthz, or a TCP port, such as db:5432.
+    /// A URL for a GET request, such as http://web.shop/healthz, a TCP port, such as db:5432, or all TCP ports of a
+    /// Service, such as service/db.
     pub to: String,
     /// The header `Host` of the request, as an Ingress routes by it. The default is the host in the URL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -65,6 +68,9 @@ impl CheckVerb for ReachCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
+            if let Some(service) = self.service() {
+                return self.evaluate_ports(run, &service).await;
+            }
             let pods = self.server.iter().flat_map(|server| run.pods(server).unwrap_or_default());
             let addresses =
                 Vec::from_iter(pods.filter_map(|pod| pod["status"]["podIP"].as_str()?.parse().ok()));
@@ -97,11 +103,12 @@ impl CheckVerb for ReachCheck {
     }
 
     fn selectors(&self) -> Vec<ObjectRef> {
-        [self.from.selector()].into_iter().chain(self.server.clone()).collect()
+        [self.from.selector()].into_iter().chain(self.server.clone()).chain(self.service()).collect()
     }
 
     fn place_in(&self, manifest: &Value) -> Option<String> {
-        let host = parse_target(&self.to).map(|((host, _), _)| host).unwrap_or_default();
+        let service_name = self.service().and_then(|service| service.name);
+        let host = service_name.or_else(|| Some(parse_target(&self.to)?.0.0)).unwrap_or_default();
         match manifest["kind"].text() {
             "Service" if !self.blocked && host.split('.').next() == Some(manifest.name()) => {
                 Some("spec".to_owned())
@@ -116,7 +123,8 @@ impl CheckVerb for ReachCheck {
         self.from.validate(&format!("{at}/from"), validator);
         self.server.iter().for_each(|server| validator.workload(&format!("{at}/server"), server));
         let target = parse_target(&self.to);
-        let is_port = self.port_of_server().is_some() || matches!(target, Some((_, Message::Connect)));
+        let has_no_host = self.port_of_server().is_some() || self.service().is_some();
+        let is_port = has_no_host || matches!(target, Some((_, Message::Connect)));
         for (field, is_set) in
             [("code", self.code.is_some()), ("body", self.body.is_some()), ("host", self.host.is_some())]
         {
@@ -129,7 +137,7 @@ impl CheckVerb for ReachCheck {
             }
         }
         match target {
-            _ if self.port_of_server().is_some() => {}
+            _ if has_no_host => {}
             None => validator.report(&format!("{at}/to"), invalid_target(&self.to)),
             Some(((host, _), _)) if self.from.node.is_none() => {
                 validator.host_name(&format!("{at}/to"), &host)
@@ -143,6 +151,30 @@ impl CheckVerb for ReachCheck {
 }
 
 impl ReachCheck {
+    /// The Service, if the check connects to each of its ports.
+    fn service(&self) -> Option<ObjectRef> {
+        ObjectRef::parse(&self.to).ok().filter(|object| object.kind == "Service" && object.name.is_some())
+    }
+
+    async fn evaluate_ports(&self, run: &Arc<Run>, service: &ObjectRef) -> CheckResult {
+        let found = match run.workloads(service) {
+            Ok(found) => found,
+            Err(error) => return CheckResult::failed(error),
+        };
+        let Some(stored) = found.first() else { return CheckResult::one(false, missing(run, service)) };
+        let ports = Service::from_value(&stored.object).ok().and_then(|service| service.spec?.ports);
+        let mut results = Vec::new();
+        for port in ports.iter().flatten().filter(|port| port.protocol.as_deref() == Some("TCP")) {
+            let to = format!("{}.{}:{}", stored.object.name(), stored.object.namespace(), port.port);
+            results.push(ReachCheck { to, ..self.clone() }.evaluate(run).await);
+        }
+        if results.is_empty() {
+            let fact = Fact::new(".spec.ports", Datum::Nothing).wanting(Datum::plain("TCP"));
+            return CheckResult::one(false, about(&stored.object, vec![fact]));
+        }
+        CheckResult::all(results)
+    }
+
     /// The port, if the check connects to the addresses of the server's pods.
     fn port_of_server(&self) -> Option<u16> {
         self.server.as_ref().and(self.to.strip_prefix(':')?.parse().ok())

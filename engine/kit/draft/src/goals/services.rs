@@ -46,44 +46,36 @@ pub(crate) fn routes_to(ingress: &Object, service: &Object) -> bool {
         && routes(ingress).iter().any(|route| route.service == service.name)
 }
 
-/// The Service must have the pods of its own workloads, and none of the others.
+/// If the lab has other pods beside those of the Service, the Service must leave them out.
 fn selected_pods(service: &Object, objects: &[Object]) -> Vec<Goal> {
     let neighbours =
         objects.iter().filter(|object| object.keeps_running() && object.namespace == service.namespace);
     let (selected, others): (Vec<&Object>, Vec<&Object>) =
         neighbours.partition(|workload| service.selects(workload));
-    if selected.is_empty() {
-        return Vec::new();
-    }
     let titles: Vec<String> = selected.iter().map(|workload| workload.title()).collect();
     let title =
         text!("{object} selects {workloads}", object = service.title(), workloads = titles.join(", "));
-    let goal = |workload: &Object, count| {
-        let pods = json!({"of": service.reference(), "ownedBy": workload.reference(), "count": count});
+    let goal = |workload: &&Object| {
+        let mut pods = json!({"of": service.reference(), "ownedBy": workload.reference()});
+        if selected.len() > 1 || others.is_empty() {
+            pods["count"] = json!({"atLeast": 1});
+        }
         Goal::new(service, "selects", title.clone(), json!({"pods": pods}))
     };
-    let mut goals: Vec<Goal> =
-        selected.iter().map(|workload| goal(workload, json!({"atLeast": 1}))).collect();
-    goals.extend(others.iter().map(|workload| goal(workload, json!(0))));
-    goals
+    selected.iter().map(goal).collect()
 }
 
 /// The Service's own pods are the client, so that the goal depends on no other workload.
-fn open_ports(service: &Object, objects: &[Object]) -> Vec<Goal> {
-    let Some(client) = objects.iter().find(|workload| workload.keeps_running() && service.selects(workload))
-    else {
-        return Vec::new();
-    };
-    let ports = service.typed::<Service>().and_then(|service| service.spec?.ports).unwrap_or_default();
-    let mut goals = Vec::new();
-    for (index, port) in ports.iter().map(|port| port.port).enumerate() {
-        let to = format!("{}.{}:{port}", service.name_in_checks(), service.namespace_in_checks());
-        let title = text!("{object} answers on port {port}", object = service.title());
-        let reach = json!({"reach": {"from": client.reference(), "to": to}});
-        let goal = Goal::new(service, &format!("port-{port}"), title, reach);
-        goals.push(goal.replacing(service, format!("/spec/ports/{index}")));
+fn open_ports(service: &Object, objects: &[Object]) -> Option<Goal> {
+    let client = objects.iter().find(|workload| workload.keeps_running() && service.selects(workload))?;
+    let ports = service.typed::<Service>()?.spec?.ports?;
+    let title = text!("{object} answers on its ports", object = service.title());
+    let reach = json!({"reach": {"from": client.reference(), "to": service.reference()}});
+    let mut goal = Goal::new(service, "answers", title, reach);
+    for index in 0..ports.len() {
+        goal = goal.replacing(service, format!("/spec/ports/{index}/targetPort"));
     }
-    goals
+    Some(goal)
 }
 
 fn arrives(ingress: &Object, route: &Route, objects: &[Object]) -> Option<Goal> {

@@ -4,6 +4,7 @@
 //! is then free, too: its command, its ports, how it is probed and how much it needs.
 
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
+use k8s_openapi::api::core::v1::Service;
 use labkit_api::json::Json;
 use labkit_api::selector::LabelSelector;
 use labkit_lint::effect::without_templates;
@@ -124,6 +125,10 @@ impl<'o> Sorter<'o> {
             self.leave_to_outcome(path, value);
             return None;
         }
+        // A load balancer has node ports, too.
+        if freedom == Freedom::New && path.fields == ["spec", "type"] && *value == "NodePort" {
+            return Some(json!({"$oneOf": ["NodePort", "LoadBalancer"]}));
+        }
         let latitude = self.latitude(&path.fields, value);
         let is_own_name = latitude.is_some() && path.fields.last() == Some(&"name");
         if !is_own_name && let Some(other) = referred(self.object, &path.fields, parent, self.objects) {
@@ -176,6 +181,7 @@ impl<'o> Sorter<'o> {
             ("Secret", ["data", _]) => Some(Latitude::Content),
             ("ConfigMap", ["data", _]) => is_mounted(self.object, self.objects).then_some(Latitude::Content),
             ("Service", ["spec", "ports", "name" | "nodePort"]) => Some(Latitude::Arbitrary),
+            ("Service", ["spec", "ports", "port"]) => self.has_free_port().then_some(Latitude::Arbitrary),
             (_, ["spec", "replicas"]) => (*value == 1 || self.is_autoscaled()).then_some(Latitude::Arbitrary),
             (_, [.., "metadata", "name" | "labels"] | [.., "volumes" | "volumeMounts", "name"]) => {
                 Some(Latitude::Arbitrary)
@@ -204,6 +210,13 @@ impl<'o> Sorter<'o> {
         parsed.is_ok_and(|parsed| {
             !parsed.is_everything() && self.objects.iter().any(|object| object.has_pods_for(&parsed))
         })
+    }
+
+    /// The only port of a Service is a part of its address. Several ports, and those that the lab's clients know, have a meaning.
+    fn has_free_port(&self) -> bool {
+        let ports =
+            self.object.typed::<Service>().and_then(|service| service.spec?.ports).unwrap_or_default();
+        self.object.has_alias && ports.len() == 1
     }
 
     fn is_autoscaled(&self) -> bool {

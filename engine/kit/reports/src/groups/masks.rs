@@ -22,6 +22,10 @@ static FLAG: LazyLock<Regex> =
 /// A container, a volume or a port in a path. The name of a variable is in upper case, and is not the student's choice.
 static ITEM: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"\[name=[a-z0-9${}-]+\]").expect("a constant"));
 
+/// The Service that a connection leads to, with its namespace.
+static HOST: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r"→ [a-z][a-z0-9-]*\.[a-z0-9-]+:").expect("a constant"));
+
 /// A path to a name or to labels.
 static CHOSEN_FIELD: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(r"^\..*([nN]ame|namespace)$|\.(labels|matchLabels|selector)\b").expect("a constant")
@@ -67,6 +71,7 @@ pub(super) fn without_names(text: &str) -> String {
         if is_kind { format!("{}{kind}/…", &object["before"]) } else { object[0].to_owned() }
     });
     let masked = FLAG.replace_all(&masked, "");
+    let masked = HOST.replace_all(&masked, "→ …:");
     ITEM.replace_all(&masked, "[…]").into_owned()
 }
 

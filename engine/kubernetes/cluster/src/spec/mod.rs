@@ -21,7 +21,7 @@ const SMALL_NODES_MAX: u16 = 100;
 pub struct ClusterSpec {
     /// The usual components, in addition to those that are listed. `basic` is etcd, the API server, the controller
     /// manager, the scheduler and two nodes. `standard` also has `network`. `local` is like kind or minikube: it adds
-    /// RBAC, a default storage class and an ingress controller, and runs a stand-in for any unknown image.
+    /// RBAC, a default storage class, load balancers and an ingress controller, and runs a stand-in for any unknown image.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub preset: Option<Preset>,
     /// The text of a kubeadm file with a `ClusterConfiguration`. It adds `etcd`, `apiServer`, `controllerManager`,
@@ -325,7 +325,8 @@ impl ClusterSpec {
         self.scheduler.get_or_insert_default();
         self.nodes.get_or_insert_with(|| NodesSpec { count: 2, ..NodesSpec::default() });
         if preset != Preset::Basic {
-            self.network.get_or_insert_default();
+            let load_balancers = preset == Preset::Local;
+            self.network.get_or_insert_with(|| NetworkSpec { load_balancers, ..NetworkSpec::default() });
         }
         if preset == Preset::Local {
             self.ingress_controller.get_or_insert_default();
