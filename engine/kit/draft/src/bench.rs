@@ -49,6 +49,8 @@ pub(crate) struct WrittenTask {
     pub id: String,
     pub checks: Vec<WrittenCheck>,
     pub may_change: Option<Vec<String>>,
+    /// The objects that the solution deletes in order to create them again.
+    pub deletes: Vec<String>,
 }
 
 /// The lab up to one task, with checks that are being tried there.
@@ -80,7 +82,12 @@ impl Bench {
             let id = Vec::from_iter(words.take(ID_WORDS_MAX)).join("-");
             let is_free = id.starts_with(char::is_alphabetic) && tasks.iter().all(|earlier| earlier.id != id);
             let id = if is_free { id } else { format!("task-{number}") };
-            tasks.push(WrittenTask { id, checks: vec![WrittenCheck::placeholder()], may_change: None });
+            tasks.push(WrittenTask {
+                id,
+                checks: vec![WrittenCheck::placeholder()],
+                may_change: None,
+                deletes: Vec::new(),
+            });
         }
         let cluster = cluster::for_demonstration(demonstration.cluster.as_ref());
         Bench { demonstration, cluster, add_ons: Vec::new(), tasks }
@@ -178,6 +185,9 @@ impl Bench {
             }
             if let Some(may_change) = &written.may_change {
                 task["mayChange"] = json!(may_change);
+            }
+            if !written.deletes.is_empty() {
+                task["deletes"] = json!(written.deletes);
             }
             let checks: String = written.checks.iter().map(|check| list_item(&check.to_yaml())).collect();
             tasks += &list_item(&format!("{}checks:\n{checks}", to_compact_yaml(&task)));

@@ -32,6 +32,7 @@ mod work;
 
 use std::collections::BTreeMap;
 
+use labkit_lint::effect::kubectl_name;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Language, Text, text};
 use serde_json::Value;
@@ -98,6 +99,8 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
         notes.extend(notes_on(task, &goals)?);
         bench.tasks[index].checks = checks::write(task, &goals, &unchecked);
         bench.tasks[index].may_change = may_change::of(&effect, &objects);
+        let replaced = effect.changes.iter().filter(|change| change.is_replaced);
+        bench.tasks[index].deletes = replaced.map(|change| kubectl_name(change.object())).collect();
         goals_by_task.push(goals);
     }
     notes.extend(bench.problems()?);
