@@ -126,9 +126,10 @@ impl Check {
     }
 }
 
-/// What precedes the facts of a part must not seem to be about those of the first part.
+/// What precedes the facts of a part must not seem to be about those of the first part. An author's sentence may
+/// assume that the earlier parts hold, so it would be false here.
 fn as_further(mut finding: Finding) -> Finding {
-    finding.notes.extend(finding.says.take());
+    finding.says = None;
     finding.notes.append(&mut finding.context);
     finding
 }
