@@ -33,6 +33,8 @@ fn graded(student: &str, seed: u64, wrong: &[&str], steps: &[&str]) -> GradedSub
         written: Default::default(),
         exam: None,
         is_only_source: false,
+        variants: Default::default(),
+        differences: Default::default(),
         fingerprint: serde_json::from_value(json!({"seed": seed})).unwrap(),
     };
     let graded = json!({
