@@ -10,7 +10,7 @@ use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared, join_all};
 use labkit_api::duration::format_duration;
-use labkit_run::rest::{REST_PERIOD, REST_WAIT_MAX, await_rest, stored_objects};
+use labkit_run::rest::{REST_WAIT_MAX, await_rest, stored_objects};
 use labkit_run::state::Run;
 use labkit_text::text;
 use serde_json::Value;
@@ -24,9 +24,7 @@ use crate::verdicts::{judge_now, judge_once};
 /// The time that a copy gets to reach the state of its original, once its pods are ready.
 const COPY_WAIT: Duration = Duration::from_secs(20);
 
-/// How often a check is evaluated without a visible cause, as for a file in a container.
-const POLL_INTERVAL: Duration = Duration::from_secs(20);
-/// The same while a check has to hold for a time that its author has asked for.
+/// How often a check is evaluated without a visible cause, while it has to hold for a time that its author has asked for.
 const CLOSE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Ends when the cluster is at rest, or with the objects that keep it from resting.
@@ -44,9 +42,13 @@ impl Check {
     }
 
     /// How long the check has to hold without a break.
-    fn holding_time(&self) -> Duration {
-        let window = self.always.or(self.never).map_or(Duration::ZERO, |window| window.0);
-        if self.must_last() { window.max(REST_PERIOD) } else { window }
+    fn holding_time(&self, run: &Run) -> Duration {
+        if self.must_last() { self.window().max(run.cluster.times().rest_period) } else { self.window() }
+    }
+
+    /// The time for which the author wants the check to hold.
+    fn window(&self) -> Duration {
+        self.always.or(self.never).map_or(Duration::ZERO, |window| window.0)
     }
 
     /// Whether time alone can change this verdict of the check.
@@ -56,7 +58,7 @@ impl Check {
             return false;
         }
         let may_wait = self.at_rest != Some(false) || self.eventually.is_some();
-        !self.holding_time().is_zero() || (!present.passed && !self.is_rule() && may_wait)
+        self.must_last() || !self.window().is_zero() || (!present.passed && !self.is_rule() && may_wait)
     }
 }
 
@@ -65,7 +67,7 @@ pub async fn last_in_copy(copy: &Arc<Run>, checks: &[Check]) -> bool {
     let lasts = async |check: &Check| {
         let condition = check.without_trials();
         follow(copy, &condition, true, COPY_WAIT).await.passed
-            && follow(copy, &condition, false, check.holding_time()).await.passed
+            && follow(copy, &condition, false, check.holding_time(copy)).await.passed
     };
     !join_all(checks.iter().map(lasts)).await.contains(&false)
 }
@@ -77,7 +79,7 @@ pub async fn judge_at_rest(
     watches: &Watches,
     mut present: Vec<Judgement>,
 ) -> Vec<Judgement> {
-    if run.cluster.holds_messages() && run.cluster.release_messages().await.is_ok() {
+    if run.holds_messages() && run.simulation().release_messages().await.is_ok() {
         run.note_holding();
     }
     if task.is_in_progress(run) {
@@ -117,7 +119,7 @@ pub(crate) async fn judge_workloads(
     }
     for (check, judged) in task.checks.iter().zip(&mut judged) {
         if check.at_rest.unwrap_or(check.verb().1.lasts_in_trial() && check.must_last())
-            && let Some(failure) = lapse_within(run, check, REST_PERIOD).await
+            && let Some(failure) = lapse_within(run, check, run.cluster.times().rest_period).await
         {
             *judged = failure;
         }
@@ -166,14 +168,14 @@ async fn stay(run: &Arc<Run>, check: &Check, arrived: Judgement, rest: RestReach
         return None;
     }
     let condition = check.without_trials();
-    let mut failure = lapse_within(run, check, check.holding_time()).await?;
+    let mut failure = lapse_within(run, check, check.holding_time(run)).await?;
     let mut has_returned = false;
     while rest.peek().is_none() {
         // A result can change with each evaluation, and time must pass even then.
         tokio::time::sleep(Duration::from_secs(1)).await;
         if await_pass(run, &condition, Duration::ZERO, &rest).await.passed {
             has_returned = true;
-            if follow(run, &condition, false, check.holding_time()).await.passed {
+            if follow(run, &condition, false, check.holding_time(run)).await.passed {
                 return None;
             }
         }
@@ -226,7 +228,8 @@ async fn await_pass(run: &Arc<Run>, check: &Check, deadline: Duration, rest: &Re
 async fn follow(run: &Arc<Run>, check: &Check, awaited: bool, at_most: Duration) -> Judgement {
     let deadline = run.now() + at_most;
     let is_declared = check.always.or(check.never).is_some() || check.at_rest == Some(true);
-    let interval = if is_declared && !awaited { CLOSE_POLL_INTERVAL } else { POLL_INTERVAL };
+    let interval =
+        if is_declared && !awaited { CLOSE_POLL_INTERVAL } else { run.cluster.times().poll_interval };
     loop {
         let is_over = run.now() >= deadline;
         let seen = run.change_count();

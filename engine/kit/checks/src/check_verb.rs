@@ -38,6 +38,12 @@ pub trait CheckVerb: Send + Sync {
     /// The finding has names and values as they are. The caller hides what the student has to find.
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult>;
 
+    /// Whether the check reads only what [`LabCluster`](labkit_run::cluster::LabCluster) offers, so that it also works on a real
+    /// cluster. The checks and steps in it do not count.
+    fn is_portable(&self) -> bool {
+        false
+    }
+
     /// Whether the check is an outcome, such as `runs`.
     fn is_outcome(&self) -> bool {
         false

@@ -23,6 +23,10 @@ macro_rules! combination {
         pub struct $Name(#[schemars(length(min = 1))] pub Vec<Check>);
 
         impl CheckVerb for $Name {
+            fn is_portable(&self) -> bool {
+                true
+            }
+
             /// The loader refuses parts that read the history of a task.
             fn input(&self) -> Input {
                 let inputs = Vec::from_iter(self.0.iter().map(|part| part.verb().1.input()));

@@ -11,6 +11,7 @@ use labkit_run::{CheckResult, Secrets};
 use labkit_text::{Text, text};
 
 use crate::check::Check;
+use crate::reported_cause::reported_cause;
 use crate::timing::Judgement;
 
 impl Check {
@@ -50,7 +51,11 @@ impl Check {
 async fn add_cause(run: &Run, finding: &mut Finding) {
     let Some(stuck) = &finding.stuck else { return };
     let Some(key) = key_of(stuck) else { return };
-    let links = labkit_why::cause(&run.cluster, &stuck.kind, key).await;
+    let Some(simulation) = run.cluster.simulation() else {
+        finding.cause = reported_cause(run, stuck).await;
+        return;
+    };
+    let links = labkit_why::cause(simulation, &stuck.kind, key).await;
     let Some(last) = links.last() else { return };
     finding.cause = Some(Text::joined(links.iter().map(|link| &link.text), "\n"));
     // A command for the shell of a node would not work on the workstation.
@@ -61,10 +66,11 @@ async fn add_cause(run: &Run, finding: &mut Finding) {
 
 /// Says what is wrong with the first object of the student that does not work. That need not be the cause of the failure.
 async fn add_problem_of_work(run: &Run, finding: &mut Finding, secrets: &Secrets) {
+    let Some(simulation) = run.cluster.simulation() else { return };
     for subject in &mut finding.work {
         let Some(object) = &subject.object else { continue };
         let Some(key) = key_of(object) else { continue };
-        let links = labkit_why::problem(&run.cluster, &object.kind, key).await;
+        let links = labkit_why::problem(simulation, &object.kind, key).await;
         if !links.is_empty() {
             let problem =
                 Text::joined(links.iter().map(|link| &link.text), " ").map(|text| secrets.found(text));

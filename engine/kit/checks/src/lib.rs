@@ -3,28 +3,32 @@
 //! - [`CheckVerb`]: the trait of the verbs. `message_pattern`: the messages that one looks for.
 //! - `check`: [`Check`], with the list of all verbs. `verbs` has a file for each, with its fields and its behaviour.
 //! - `combined`, `trial`: the verbs that contain other checks. `completion`, `when` and `may_change` expand short forms.
-//! - `some`: aliases for the objects whose names a student chooses.
+//! - `some`: aliases for the objects whose names a student chooses. `alias_choice`: the object for each.
 //! - `needs`: the objects whose deletion is a mistake in a task.
 //! - `titles`: a title for a check without one. `says`, `explanation`: the author's sentence and the cause of a failure.
 //! - `nearest_work`: the student's own work that a failed check shows.
 //! - `task`: [`Task`] and its hints.
 //! - `timing`: evaluates a check over time. `work_ahead`: does so for the next task. `verdicts`: turns results into points.
 //! - `at_rest`: judges a task by what becomes of its cluster if nobody touches it. `unrest`: names what keeps changing.
+//! - `in_place`: judges a task on a real cluster. `reported_cause`: the cause of a failure there.
 //! - [`trial_run`]: carries out a trial in a second cluster. `program_trial` and `tested_program` do so for a program.
 //!
 //! Invariants: a live lab and grading use the same verdicts. A student's mistake fails a check, and is never an error.
 
+mod alias_choice;
 mod at_rest;
 mod check;
 mod check_verb;
 mod combined;
 mod completion;
 mod explanation;
+mod in_place;
 mod may_change;
 mod message_pattern;
 mod nearest_work;
 mod needs;
 mod program_trial;
+mod reported_cause;
 mod says;
 mod some;
 mod task;
@@ -43,6 +47,7 @@ pub use at_rest::{judge_at_rest, last_in_copy};
 pub use check::{Check, Timing};
 pub use check_verb::Input;
 pub use completion::Settling;
+pub use in_place::judge_in_place;
 pub use may_change::MAY_CHANGE;
 pub use message_pattern::MessagePattern;
 pub use program_trial::start_with_seed;

@@ -25,7 +25,7 @@ const VERDICTS_MAX: usize = 200;
 
 /// Returns the start of a run, or the reason why there is none.
 pub(super) fn start(run: &Run, name: &str) -> Result<Arc<TrialStart>, Text> {
-    let Some(program) = run.trials.unstarted(name).or_else(|| run.cluster.programs().all().remove(name))
+    let Some(program) = run.trials.unstarted(name).or_else(|| run.simulation().programs().all().remove(name))
     else {
         return Err(match run.trials.rejection(name) {
             Some(error) => text!("{name}.js could not be loaded: {error}"),
@@ -36,7 +36,7 @@ pub(super) fn start(run: &Run, name: &str) -> Result<Arc<TrialStart>, Text> {
 }
 
 fn start_of(run: &Run, name: &str, program: Program) -> Arc<TrialStart> {
-    let (spec, name) = (Box::new(run.cluster.spec().clone()), name.to_owned());
+    let (spec, name) = (Box::new(run.simulation().spec().clone()), name.to_owned());
     let origin = Origin::Program { spec, name, program, case: Case::default() };
     Arc::new(TrialStart { origin, answers: run.answers() })
 }

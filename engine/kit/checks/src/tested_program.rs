@@ -45,7 +45,7 @@ pub fn baseline(run: &Run, trial: &TrialCheck) -> Baseline {
     for request in requests(run, name, 0) {
         let info = RequestInfo::of(request.method.as_str(), &request.target);
         match info.verb {
-            "watch" if run.cluster.is_command(name) && WATCHED_BY_FRAMEWORKS.contains(&info.plural) => {}
+            "watch" if run.simulation().is_command(name) && WATCHED_BY_FRAMEWORKS.contains(&info.plural) => {}
             "watch" if !baseline.watched.iter().any(|own| own == info.plural) => {
                 baseline.watched.push(info.plural.to_owned())
             }
@@ -65,7 +65,7 @@ fn requests(run: &Run, name: &str, after: RecordId) -> Vec<HttpRequest> {
     let records = run.cluster.world().trace().since(after);
     let of_programs = records.iter().filter(|record| record.from.starts_with("program/"));
     let requests = of_programs.filter_map(|record| record.payload_as::<HttpRequest>());
-    let is_command = run.cluster.is_command(name);
+    let is_command = run.simulation().is_command(name);
     let is_work = |request: &&HttpRequest| {
         let plural = || RequestInfo::of(request.method.as_str(), &request.target).plural;
         *request.user_agent == *name && !(is_command && is_housekeeping(plural()))
@@ -83,11 +83,11 @@ pub struct Tested<'a> {
 
 impl Tested<'_> {
     pub fn is_command(&self) -> bool {
-        self.run.cluster.is_command(self.name)
+        self.run.simulation().is_command(self.name)
     }
 
     pub async fn start(&self) -> Result<(), Text> {
-        self.run.cluster.start_program(self.name, self.program.clone()).await;
+        self.run.simulation().start_program(self.name, self.program.clone()).await;
         let target = format!("program/{}", self.name);
         for mishap in &self.case.mishaps {
             let fault = match mishap.clone() {
@@ -110,9 +110,9 @@ impl Tested<'_> {
                 Mishap::Downtime { .. } => continue,
             };
             // The fault lasts as long as the cluster.
-            drop(self.run.cluster.inject(&fault).await.map_err(|error| error.text())?);
+            drop(self.run.simulation().inject(&fault).await.map_err(|error| error.text())?);
         }
-        self.run.cluster.command_connected().await;
+        self.run.simulation().command_connected().await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         self.catch_up().await;
         Ok(())
@@ -120,7 +120,7 @@ impl Tested<'_> {
 
     /// Gives a running command the time that a step has meant to give it.
     pub async fn catch_up(&self) {
-        let cluster = &self.run.cluster;
+        let cluster = self.run.simulation();
         let component = cluster.world().find(&format!("program/{}", self.name));
         if self.is_command() && component.is_some_and(|own| own.state() == ComponentState::Running) {
             // The checks report a command that never rests.
@@ -133,7 +133,7 @@ impl Tested<'_> {
         let is_stale = self.case.mishaps.iter().any(|mishap| matches!(mishap, Mishap::StaleCache { .. }));
         let span = span + Duration::from_secs(if is_stale { STALE_SECONDS } else { 0 });
         let limit = span + Duration::from_secs(COMMAND_SETTLE_SECONDS_MAX);
-        timeout(limit, self.run.cluster.command_silent_for(span)).await.map_err(|_| {
+        timeout(limit, self.run.simulation().command_silent_for(span)).await.map_err(|_| {
             let writes = requests(self.run, self.name, 0).into_iter().rfind(|request| !request.method.is_safe());
             let last = writes.map(|write| format!("{} {}", write.method, write.target)).unwrap_or_default();
             text!("the objects were still changing after {COMMAND_SETTLE_SECONDS_MAX} seconds; the command's last write: {last}")
@@ -142,7 +142,7 @@ impl Tested<'_> {
 
     /// A command's first verdicts only show when it is worth looking again. After a failure, it gets as much time as a source.
     pub async fn settle_again(&self, has_passed: bool) -> Result<(), Text> {
-        let is_disturbed = !self.run.cluster.disturbed_writes().is_empty();
+        let is_disturbed = !self.run.simulation().disturbed_writes().is_empty();
         let enough = if is_disturbed { COMMAND_RETRIED } else { COMMAND_SETTLED };
         self.command_settled(if has_passed { enough } else { TICK * SETTLED_TICKS }).await
     }
@@ -151,7 +151,7 @@ impl Tested<'_> {
         if !self.case.mishaps.contains(&Mishap::Downtime { step }) {
             return;
         }
-        for (index, replica) in self.run.cluster.replicas_of(self.name).into_iter().enumerate() {
+        for (index, replica) in self.run.simulation().replicas_of(self.name).into_iter().enumerate() {
             let (run, id) = (self.run.clone(), format!("downtime-{step}-{index}"));
             // The replica may be down already.
             if run.inject(&id, "kill", &Fault::Kill(replica.to_string())).await.is_err() {
@@ -170,7 +170,7 @@ impl Tested<'_> {
         if self.is_command() {
             return self.catch_up().await;
         }
-        let (cluster, mut quiet_ticks) = (&self.run.cluster, 0);
+        let (cluster, mut quiet_ticks) = (self.run.simulation(), 0);
         for _ in 0..SETTLE_TICKS_MAX {
             if quiet_ticks == SETTLED_TICKS || self.program.spec.role == Role::Process {
                 return;
@@ -192,9 +192,9 @@ impl Tested<'_> {
     /// Restarts the program, which makes it look at every object. Fails if it then writes.
     pub async fn stay_quiet(&self) -> Result<(), Text> {
         let seen = self.run.last_message();
-        self.run.cluster.start_program(self.name, self.program.clone()).await;
+        self.run.simulation().start_program(self.name, self.program.clone()).await;
         if self.is_command() {
-            let _ = timeout(QUIET_TIME, self.run.cluster.command_silent_for(COMMAND_QUIET)).await;
+            let _ = timeout(QUIET_TIME, self.run.simulation().command_silent_for(COMMAND_QUIET)).await;
         } else {
             tokio::time::sleep(QUIET_TIME).await;
         }
@@ -224,6 +224,6 @@ impl Tested<'_> {
                 Some(text!("{name} was down for {DOWN_SECONDS} seconds, from just before `{step}`."))
             }
         });
-        lasting.chain(self.run.cluster.disturbed_writes()).collect()
+        lasting.chain(self.run.simulation().disturbed_writes()).collect()
     }
 }

@@ -122,7 +122,7 @@ pub(super) fn follow_writes(run: &Arc<Run>, checks: &[Check]) {
         checks.iter().filter(|check| check.verb().1.input() == Input::Store).cloned().collect();
     if !readers.is_empty() {
         let own = Arc::downgrade(run);
-        run.store.follow(&run.cluster, move || {
+        run.store.follow(&*run.cluster, move || {
             let Some(run) = own.upgrade() else { return };
             readers.iter().for_each(|check| check.verb().1.read_writes(&run));
         });

@@ -124,12 +124,23 @@ impl TrialCheck {
         trial
     }
 
+    /// Lets the findings show the hidden values that the student has written.
+    pub(crate) fn reveal_students_words(&mut self, run: &Run) {
+        for check in &mut self.checks {
+            check.secrets = check.secrets.knowing(&check.secrets.written_by_student(run));
+        }
+    }
+
     pub fn is_fresh(&self) -> bool {
         self.on == Some(Ground::Fresh) || self.program.is_some()
     }
 }
 
 impl CheckVerb for TrialCheck {
+    fn is_portable(&self) -> bool {
+        !self.is_fresh()
+    }
+
     fn input(&self) -> Input {
         Input::Containers
     }

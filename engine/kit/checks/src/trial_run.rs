@@ -1,5 +1,5 @@
 //! Carries out a trial: boots a second cluster in another world, runs the trial's steps there, and evaluates its checks.
-//! The student's cluster is only read, without a message.
+//! The student's cluster is only read, without a message. On a real cluster, a trial runs in place.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -50,13 +50,16 @@ pub(crate) const PROGRAM_ERROR: &str = "programError";
 
 /// Returns the verdict of a trial for the cluster as it is now.
 pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck) -> CheckResult {
+    if run.cluster.simulation().is_none() {
+        return evaluate_in_place(run, trial).await;
+    }
     let key = key_of(trial);
     let mut last = run.trials.last(&key);
     for _ in 0..RUNS_MAX {
         let fingerprint = || {
             let of_cluster = match &trial.program {
                 Some(name) => {
-                    run.cluster.programs().source(name).map_or(0, |source| fnv1a(source.as_bytes()))
+                    run.simulation().programs().source(name).map_or(0, |source| fnv1a(source.as_bytes()))
                 }
                 None => run.cluster.fingerprint(),
             };
@@ -87,6 +90,15 @@ pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck) -> CheckResult 
     last.result
 }
 
+/// A real cluster has no copies, so the trial runs in the cluster itself, each time that it is evaluated.
+async fn evaluate_in_place(run: &Arc<Run>, trial: &TrialCheck) -> CheckResult {
+    let mut trial = trial.prepared(&Default::default());
+    trial.reveal_students_words(run);
+    let outcome = play_in(&run.begin_trial_in_place(), &trial, None).await;
+    run.end_trial_in_place();
+    result_of(&trial, outcome)
+}
+
 async fn try_now(run: &Run, trial: &TrialCheck) -> Result<(Arc<TrialStart>, CheckResult), Text> {
     if let Some(name) = &trial.program {
         return program_trial::evaluate_versions(run, name, trial).await;
@@ -112,7 +124,7 @@ pub async fn start_to_open(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialSta
 
 /// Says which version an opened run has used, if the program has changed since its task ended.
 pub fn opened_version(run: &Run, trial: &TrialCheck, start: &TrialStart) -> Option<Text> {
-    let loaded = run.cluster.programs().all().remove(trial.program.as_ref()?)?;
+    let loaded = run.simulation().programs().all().remove(trial.program.as_ref()?)?;
     if start.program() != Some(&loaded) {
         return Some(text!("This run used the version of your program with which the task ended."));
     }
@@ -134,9 +146,7 @@ pub async fn carry_out<T: Send + 'static>(
         // A program has the same verdict for every student and in every run.
         Origin::Program { case, .. } => (case.seed, trial.prepared(case)),
     };
-    for check in &mut trial.checks {
-        check.secrets = check.secrets.knowing(&check.secrets.written_by_student(run));
-    }
+    trial.reveal_students_words(run);
     let body = |world| {
         async move {
             let outcome = play(&world, &start, &trial).await;
@@ -164,7 +174,7 @@ fn start(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialStart>, Text> {
         return program_trial::start(run, name);
     }
     let no_quorum = || text!("etcd has no leader, so labkit cannot copy your cluster for the trial");
-    let origin = Origin::Cluster(Box::new(run.cluster.image().ok_or_else(no_quorum)?));
+    let origin = Origin::Cluster(Box::new(run.simulation().image().ok_or_else(no_quorum)?));
     Ok(Arc::new(TrialStart { origin, answers: run.answers() }))
 }
 
@@ -203,10 +213,10 @@ pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<Tested<'
     };
     let failed =
         checks.iter().flatten().find(|check| check.verdict == Verdict::Failed).map(CheckReport::actual_text);
-    let end = tested.as_ref().and_then(|tested| run.cluster.programs().end(tested.name));
+    let end = tested.as_ref().and_then(|tested| run.simulation().programs().end(tested.name));
     let lasting_error = match &tested {
         Some(tested) if end.is_none() && (failed.is_some() || checks.is_err()) => {
-            run.cluster.programs().lasting_error(tested.name)
+            run.simulation().programs().lasting_error(tested.name)
         }
         _ => None,
     };
@@ -310,7 +320,10 @@ async fn steps_and_checks(
 /// Says what was done and what followed.
 pub fn result_of(trial: &TrialCheck, Outcome { run, checks, does, lasting_error }: Outcome) -> CheckResult {
     let bug = run.as_ref().and_then(|run| run.cluster.world().bugs().pop());
-    let trial_text = if trial.is_fresh() {
+    let is_in_place = run.as_ref().is_some_and(|run| run.cluster.simulation().is_none());
+    let trial_text = if is_in_place {
+        text!("A trial in your cluster: {does}")
+    } else if trial.is_fresh() {
         text!("A trial in a new cluster: {does}")
     } else {
         text!("A trial in a copy of your cluster: {does}")
@@ -323,7 +336,8 @@ pub fn result_of(trial: &TrialCheck, Outcome { run, checks, does, lasting_error 
         let passed = Finding::of_note(text!("Everything went as expected.")).in_context(trial_text);
         return CheckResult { error: bug.map(Text::plain), ..CheckResult::one(true, passed) };
     };
-    let programs = run.as_ref().map(|run| run.cluster.programs()).zip(trial.program.as_ref());
+    let simulation = run.as_ref().and_then(|run| run.cluster.simulation());
+    let programs = simulation.map(Cluster::programs).zip(trial.program.as_ref());
     let has_error =
         lasting_error.is_some() || programs.is_some_and(|(programs, name)| programs.end(name).is_some());
     if !has_error && let Some(error) = programs.and_then(|(programs, name)| programs.last_error(name)) {

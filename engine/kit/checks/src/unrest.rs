@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use labkit_notation::objects::ObjectRef;
-use labkit_run::rest::REST_WAIT_MAX;
 use labkit_run::state::Run;
 use labkit_run::state::workloads::{key_of, selects};
 use labkit_text::{Text, text};
@@ -17,7 +16,7 @@ pub(crate) fn restless_pod(run: &Run, check: &Check, restless: &[Value]) -> Opti
         check.objects().into_iter().filter_map(|of| run.pods(of).ok()).flatten().collect();
     let is_pod =
         |object: &&Value| object["kind"] == "Pod" && pods.iter().any(|pod| key_of(pod) == key_of(object));
-    restless.iter().find(is_pod).map(keeps_changing)
+    restless.iter().find(is_pod).map(|pod| keeps_changing(run, pod))
 }
 
 /// For a check that comes and goes, names the restless object that is closest to it.
@@ -25,11 +24,14 @@ pub(crate) fn restless_object(run: &Run, check: &Check, restless: &[Value]) -> O
     let is_named =
         |object: &&Value| check.objects().iter().any(|of| object["kind"] == *of.kind && selects(of, object));
     let object = restless.iter().find(is_named).or(restless.first())?;
-    restless_pod(run, check, restless).or_else(|| Some(keeps_changing(object)))
+    restless_pod(run, check, restless).or_else(|| Some(keeps_changing(run, object)))
 }
 
-fn keeps_changing(object: &Value) -> Text {
+fn keeps_changing(run: &Run, object: &Value) -> Text {
     let object = ObjectRef::of(object);
-    let minutes = REST_WAIT_MAX.as_secs() / 60;
+    if run.cluster.simulation().is_none() {
+        return text!("The cluster does not come to rest, because {object} keeps changing.");
+    }
+    let minutes = run.cluster.times().rest_wait_max.as_secs() / 60;
     text!("The cluster does not come to rest within {minutes} minutes, because {object} keeps changing.")
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use labkit_api::json::Json;
 use labkit_notation::template::plain_text;
 use labkit_reports::finding::Literal;
-use labkit_reports::groups::{Difference, DifferenceKind};
+use labkit_reports::report::{Difference, DifferenceKind};
 use serde_json::Value;
 
 /// The fields whose labels a student chooses. The checks show whether they select the right pods.

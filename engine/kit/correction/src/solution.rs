@@ -5,7 +5,7 @@ use labkit_course::LabFolder;
 use labkit_notation::template::plain_text;
 use labkit_notation::written::written;
 use labkit_replay::{Grading, Keep, Observation, for_verdicts};
-use labkit_reports::groups::Difference;
+use labkit_reports::report::Difference;
 use serde_json::Value;
 
 use crate::comparison::compare;

@@ -14,6 +14,7 @@ use serde_json::json;
 
 use crate::exam::{Exam, ExamQuestion};
 use crate::mode::Mode;
+use crate::real_cluster::RealClusterSpec;
 use crate::variants::Variant;
 
 /// A lab defines a small cluster, the tasks to perform on it, and the checks that grade them.
@@ -36,6 +37,9 @@ pub struct Lab {
     #[serde(deserialize_with = "crate::kubeadm::in_lab::deserialize")]
     #[schemars(schema_with = "crate::kubeadm::in_lab::schema")]
     pub cluster: ClusterSpec,
+    /// Settings for a real cluster. The simulation ignores them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub real_cluster: Option<RealClusterSpec>,
     /// Values that differ from student to student, used as `${name}`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub variants: BTreeMap<String, Variant>,

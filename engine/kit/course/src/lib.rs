@@ -2,6 +2,7 @@
 //!
 //! - `course`, `lab`, `submission` with `earlier_run`, `key_seed` and `webhook_answer`, [`policy`], [`drills`], `exam`: the types of the files. [`schema`]: their JSON schemas.
 //! - [`kubeadm`]: a cluster that a kubeadm file describes. [`variants`]: values that differ between students. `mode`: [`Mode`].
+//! - `real_cluster`: the settings for a real cluster, and the parts of a lab that need the simulation.
 //! - [`page`]: a page in Markdown. [`translations`]: the languages of a course.
 //! - `load`: reads and validates all of these, through the trait [`Files`] in `source`.
 //!
@@ -18,6 +19,7 @@ mod load;
 mod mode;
 pub mod page;
 pub mod policy;
+mod real_cluster;
 pub mod schema;
 mod source;
 mod submission;
@@ -37,6 +39,7 @@ pub use load::{
     renamed_copy, with_built_in,
 };
 pub use mode::Mode;
+pub use real_cluster::{PodSecurity, RealClusterSpec, SimulatedPart};
 pub use source::{Files, MemoryFiles, files_below, join};
 pub use submission::{Equivalent, Expect, Played, PlayedTask, STEP_COUNT_MAX, Submission};
 pub use webhook_answer::{ANSWERS_MAX, WebhookAnswer};

@@ -22,7 +22,7 @@ use crate::observation::Observation;
 use crate::options::GradeOptions;
 use crate::places::add_places;
 use crate::replay::{Replay, Script};
-use crate::report::{add_timeline, complete_report, difference_warnings, empty, unreached_task};
+use crate::report::{add_timeline, complete_report, difference_warnings, empty};
 use crate::undated::implied_date;
 
 /// The virtual time that the steps of a submission get in addition to its recorded run.
@@ -63,21 +63,13 @@ impl<'a> Grading<'a> {
     /// Grades on a new cluster. The same lab, submission and seed give the same bytes of [`Report::to_json`]. Starts its own
     /// async runtime, so it must not be called from within one.
     pub fn run(self, keep: Keep) -> GradedRun {
-        let Grading { lab, submission, options, until, .. } = self;
-        let (mut drawn, variants) = lab.draw_variants(Seed(options.seed));
-        let was_exam = submission.played.as_ref().is_some_and(|played| played.exam.is_some());
-        if options.reveal_answers || was_exam {
-            for check in drawn.tasks.iter_mut().flat_map(|task| &mut task.checks) {
-                check.hide_nothing();
-                check.is_revealed = options.reveal_answers;
-            }
-        }
-        let filled = if options.trusted { submission.with_variants(&variants) } else { submission.clone() };
-        let script = Arc::new(Script::of(drawn, filled, options.clone(), until));
+        let Grading { lab, submission, options, .. } = self;
+        let (script, variants) = self.script();
+        let script = Arc::new(script);
         // The live run's random seed is used again, so that generated names refer to the same objects.
         let chance = submission.played.as_ref().map_or(options.seed, |played| played.chance);
         let play = || {
-            labkit_sim::run(Pace::Virtual, chance, |world| self.play(world, &script, json!(variants), keep))
+            labkit_sim::run(Pace::Virtual, chance, |world| self.play(world, &script, variants.clone(), keep))
         };
         let (mut graded, implied) = catch_unwind(AssertUnwindSafe(play)).unwrap_or_else(|panic| {
             (failed_run(&script, format!("the grader: {}", message_of(&*panic))), None)
@@ -90,15 +82,36 @@ impl<'a> Grading<'a> {
         credit_earlier_runs(&script.lab, submission, &mut graded.report, |earlier| {
             grade(lab, earlier, options)
         });
-        if !options.trusted {
-            graded.report = graded.report.shortened();
-        }
-        add_places(&mut graded.report, &script.lab, &script.submission);
-        add_created_namespaces(&mut graded.report, &script.submission);
-        if let Some(played) = &submission.played {
-            graded.report.warnings.extend(difference_warnings(lab, played, options.student.as_deref()));
-        }
+        graded.report = self.annotated(graded.report, &script);
         graded
+    }
+
+    /// Returns the script of the work, and the values of the variants.
+    pub(crate) fn script(self) -> (Script, Value) {
+        let Grading { lab, submission, options, until, .. } = self;
+        let (mut drawn, variants) = lab.draw_variants(Seed(options.seed));
+        let was_exam = submission.played.as_ref().is_some_and(|played| played.exam.is_some());
+        if options.reveal_answers || was_exam {
+            for check in drawn.tasks.iter_mut().flat_map(|task| &mut task.checks) {
+                check.hide_nothing();
+                check.is_revealed = options.reveal_answers;
+            }
+        }
+        let filled = if options.trusted { submission.with_variants(&variants) } else { submission.clone() };
+        (Script::of(drawn, filled, options.clone(), until), json!(variants))
+    }
+
+    /// Adds what the submission's files say about a finished report.
+    pub(crate) fn annotated(self, mut report: Report, script: &Script) -> Report {
+        if !self.options.trusted {
+            report = report.shortened();
+        }
+        add_places(&mut report, &script.lab, &script.submission);
+        add_created_namespaces(&mut report, &script.submission);
+        if let Some(played) = &self.submission.played {
+            report.warnings.extend(difference_warnings(self.lab, played, self.options.student.as_deref()));
+        }
+        report
     }
 
     fn run_at(self, date: Timestamp, keep: Keep) -> GradedRun {
@@ -120,7 +133,7 @@ impl<'a> Grading<'a> {
             Err(error) => return (failed_run(script, format!("boot: {error}")), None),
         };
         let observation = match keep {
-            Keep::Observation => Some(Observation::begin(&run.cluster)),
+            Keep::Observation => Some(Observation::begin(run.simulation())),
             Keep::Picture => Some(Observation::default()),
             Keep::Report | Keep::History => None,
         };
@@ -136,7 +149,7 @@ impl<'a> Grading<'a> {
         if !self.options.skips_timeline {
             add_timeline(&run, &mut report);
         }
-        let observation = observation.map(|observation| observation.end(&run.cluster));
+        let observation = observation.map(|observation| observation.end(run.simulation()));
         let mut graded = GradedRun::read(&run, report, keep).await;
         graded.observation = observation.unwrap_or_default();
         let implied = implied_date(&run, &script.submission).await;
@@ -179,17 +192,12 @@ impl<'a> Grading<'a> {
             }
             report.tasks[index].checks = verdicts(task, judged);
             let checks = report.tasks[index].checks.clone();
-            run.gaps.read_objects(&run.cluster);
+            run.gaps.read_objects(run.simulation());
             run.note_verdicts(index, &task.id, &checks);
             earlier.push(JudgedTask { checks, until: run.now() });
             advance();
         }
-        for (task, unreached) in script.lab.tasks.iter().zip(&mut report.tasks).skip(script.tasks.len()) {
-            *unreached = unreached_task(task);
-        }
-        for failure in replay.setup_failures {
-            if run.trusted { report.bugs.push(failure.en) } else { report.warnings.push(failure) }
-        }
+        replay.complete(report);
         last
     }
 }

@@ -62,18 +62,18 @@ impl GradedRun {
     /// Heals the faults of a run that has ended, and reads what is to be kept.
     pub(crate) async fn read(run: &Run, mut report: Report, keep: Keep) -> GradedRun {
         let end = run.last_message();
-        let states = run.cluster.state_changes(0);
+        let states = run.simulation().state_changes(0);
         // etcd cannot answer without a majority.
         report.bugs.extend(run.heal_all().await);
         if matches!(keep, Keep::Report | Keep::Observation) {
             return GradedRun::of_report(report);
         }
         let trace = run.cluster.world().trace().records();
-        let requests = run.cluster.request_reports().all();
+        let requests = run.simulation().request_reports().all();
         let store = if keep == Keep::Picture {
-            store_history::history_since(&run.cluster, 0, is_pictured_key, READ_TIMEOUT).await
+            store_history::history_since(run.simulation(), 0, is_pictured_key, READ_TIMEOUT).await
         } else {
-            store_history::history(&run.cluster).await
+            store_history::history(run.simulation()).await
         };
         GradedRun {
             report,

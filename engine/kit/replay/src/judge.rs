@@ -41,7 +41,7 @@ pub struct Ending {
 pub fn needs_look_ahead(run: &Run, task: &Task, present: &[Judgement]) -> bool {
     let undecided = undecided(task, present);
     // A task about held Raft messages is about that moment. Holding them must not make a state last.
-    if run.cluster.holds_messages() {
+    if run.holds_messages() {
         return undecided.iter().any(|(check, _)| check.must_last());
     }
     task.is_in_progress(run) || !undecided.is_empty()
@@ -81,7 +81,7 @@ async fn is_confirmed_by_copy(run: &Arc<Run>, task: &Task, present: &[Judgement]
     if run.has_active_fault() || !checks.iter().all(|check| check.verb().1.is_state()) {
         return false;
     }
-    let Some(image) = run.cluster.image() else { return false };
+    let Some(image) = run.simulation().image() else { return false };
     let in_copy = move |world: World| async move {
         let cluster = Cluster::boot_copy(&world, &image).await;
         cluster.allow_sleep();

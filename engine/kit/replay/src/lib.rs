@@ -4,19 +4,21 @@
 //! - `replay`: plays work in a new cluster. `sources`: the tasks that need only a program's source.
 //! - `grade`: a whole graded run, with its `options`, its `report`, and what `graded_run` keeps of it.
 //!   `earlier_runs`: the points of an exam in which the student has gone back.
+//! - `in_place`: a graded run on a real cluster.
 //! - `webhooks`, `undated`: give a replay what the live lab took from outside.
 //! - [`hidden_setup`]: keeps the puzzles of open tasks out of what a student sees.
 //! - `places`: adds the student's file and line to a failure. `observation`: keeps the objects of a run for an author's tools.
 //! - `homework`: the warnings about plain manifests.
 //! - `work_summary`: describes a submission for the instructor.
 //!
-//! Invariants: the same lab, submission and seed give the same bytes. A bug in the engine is listed apart from the verdicts.
+//! Invariants: in the simulation, the same lab, submission and seed give the same bytes. A bug in the engine is listed apart from the verdicts.
 
 mod earlier_runs;
 mod grade;
 mod graded_run;
 pub mod hidden_setup;
 mod homework;
+mod in_place;
 mod judge;
 mod observation;
 mod options;

@@ -7,6 +7,7 @@ use std::time::Duration;
 use labkit_checks::{Watches, WorkAhead};
 use labkit_cluster::BootError;
 use labkit_course::{Lab, Submission};
+use labkit_reports::report::Report;
 use labkit_run::state::Run;
 use labkit_sim::World;
 use labkit_steps::{Step, await_reaction, run_step};
@@ -14,6 +15,7 @@ use labkit_text::Text;
 
 use crate::options::GradeOptions;
 use crate::player::{Cue, Player, TaskWork};
+use crate::report::unreached_task;
 use crate::setup::{begin_task, boot_at, run_setup, run_task_setup};
 use crate::sources::{first_task_of_sources, source_steps};
 use crate::webhooks::SubmittedWebhooks;
@@ -42,7 +44,7 @@ pub(crate) struct Replay<'a> {
     /// The watches of the current task.
     pub watches: Watches,
     /// The failures of later tasks' setups, which the student's work may have caused.
-    pub setup_failures: Vec<Text>,
+    setup_failures: Vec<Text>,
 }
 
 impl Script {
@@ -88,7 +90,7 @@ impl Script {
     }
 
     /// Tells the run what the submission reports besides its steps.
-    fn state_circumstances(&self, run: &Run) {
+    pub(crate) fn state_circumstances(&self, run: &Run) {
         let Script { lab, submission, options, .. } = self;
         if !options.live_seeds_only {
             run.trials.add_grading_seeds();
@@ -153,6 +155,17 @@ impl<'a> Replay<'a> {
                     return Some(index);
                 }
             }
+        }
+    }
+
+    /// Adds the tasks that the work has not reached to a report, and the setups that have failed.
+    pub fn complete(self, report: &mut Report) {
+        let tasks = self.script.lab.tasks.iter().zip(&mut report.tasks);
+        for (task, unreached) in tasks.skip(self.script.tasks.len()) {
+            *unreached = unreached_task(task);
+        }
+        for failure in self.setup_failures {
+            if self.run.trusted { report.bugs.push(failure.en) } else { report.warnings.push(failure) }
         }
     }
 

@@ -83,10 +83,11 @@ pub fn complete_report(run: &Run, report: &mut Report, variants: Value) {
         state: format!("{:?}", info.state),
         role: info.role.map(str::to_owned),
     };
+    let components = run.cluster.simulation().map(labkit_cluster::Cluster::components);
     report.tables = Tables {
         variants,
         answers: json!(run.answers()),
         loads: run.load_table(),
-        components: run.cluster.components().into_iter().map(row).collect(),
+        components: components.into_iter().flatten().map(row).collect(),
     };
 }

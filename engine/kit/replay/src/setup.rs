@@ -49,7 +49,7 @@ pub async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>) {
     }
     let prefixes =
         lab.answer_ids().into_iter().filter_map(|id| lab.answer_form(id)?.followed_prefix()).collect();
-    run.object_names.follow(&run.cluster, prefixes);
+    run.object_names.follow(&*run.cluster, prefixes);
     for (index, step) in lab.setup.iter().enumerate() {
         if let Err(error) = Gaps::silent().collect(run_step(run, step, true, None)).await {
             bugs.push(format!("setup step {}: {}: {}", index + 1, step.verb().0, error.en));
@@ -68,7 +68,7 @@ pub async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> Option<T
         if index > 0 && !steps.is_empty() {
             run.recover().await;
         }
-        let first_revision = if index == 0 { 0 } else { run.etcd_revision() + 1 };
+        let first_revision = if index == 0 { 0 } else { run.cluster.revision() + 1 };
         let mut failure = None;
         for step in steps {
             if let (Err(error), None) = (run_unlisted(run, step).await, &failure) {
@@ -76,7 +76,7 @@ pub async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> Option<T
                 failure = Some(text!("the setup of task {id} failed: {verb}: {error}"));
             }
         }
-        run.store.note_setup(first_revision..=run.etcd_revision());
+        run.store.note_setup(first_revision..=run.cluster.revision());
         failure
     })
     .await

@@ -2,6 +2,7 @@
 //!
 //! - [`verbs!`]: declares the list of the verbs of steps, checks or faults. [`Validator`]: finds mistakes in their fields.
 //! - [`state`]: the [`Run`], which is a cluster with its faults, loads and answers. [`program_cases`]: the runs of a program's trial.
+//! - [`cluster`]: the interface to a simulated or a real cluster.
 //! - [`rest`]: observes when the cluster has come to rest.
 //! - `check_result`, `step_result`: what a verb returns. [`findings`]: the facts in a result. `secrets`: hides some of them.
 //! - [`pattern`]: compares an object with a pattern. `answer_key`: compares answers.
@@ -11,6 +12,7 @@
 
 mod answer_key;
 mod check_result;
+pub mod cluster;
 mod content;
 mod file_edit;
 pub mod findings;

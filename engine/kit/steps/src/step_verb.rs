@@ -54,6 +54,12 @@ pub trait StepVerb: Send + Sync {
     /// Equivalent command line.
     fn command(&self) -> String;
 
+    /// Whether the step uses only what [`LabCluster`](labkit_run::cluster::LabCluster) offers, so that it also works on a real
+    /// cluster.
+    fn is_portable(&self) -> bool {
+        false
+    }
+
     /// Tells a student what a trial has done with this step. The title of the check already names its `subject`.
     fn account(&self, _subject: Option<&ObjectRef>) -> Text {
         let whole = self.command();

@@ -81,6 +81,7 @@ mod workstation;
 pub use calls::{Call, CallEnd};
 pub use cluster::{BootError, Cluster, ComponentInfo, LocalNodePort};
 pub use container_programs::etcdctl::RealSleep;
+pub use container_programs::kubectl::steps::OutsideKubectl;
 pub use control_plane::flag_files::{names_a_file, with_referenced_files};
 pub use explain::{ExplainError, PacketOutcome, PacketReport};
 pub use faults::{Fault, FaultError, InjectedFault};

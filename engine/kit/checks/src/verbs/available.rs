@@ -9,7 +9,6 @@ use labkit_cluster::image::is_ready;
 use labkit_notation::objects::ObjectRef;
 use labkit_run::findings::{Fact, Finding, missing, unready};
 use labkit_run::state::Run;
-use labkit_run::state::store::current;
 use labkit_run::{CheckResult, Validator};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
@@ -42,6 +41,10 @@ const KINDS: [(&str, &str); 5] = [
 ];
 
 impl CheckVerb for AvailableCheck {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }
@@ -73,7 +76,7 @@ impl CheckVerb for AvailableCheck {
     }
 
     fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
-        let [owners, pods] = self.keys().map(|prefix| run.cluster.etcd().peek(&prefix));
+        let [owners, pods] = self.keys().map(|prefix| run.cluster.stored(&prefix));
         Some(owners?.into_iter().chain(pods?).flat_map(|kv| [kv.key, kv.value]).collect())
     }
 
@@ -103,7 +106,7 @@ impl AvailableCheck {
     /// Returns the selected pods that are not being deleted, or `None` if the object does not exist.
     fn pods(&self, run: &Run) -> Result<Option<Vec<Arc<Value>>>, Text> {
         let [key, pods] = self.keys();
-        let Some(found) = current(&run.cluster, &key)?.into_iter().find(|kv| kv.key == key) else {
+        let Some(found) = run.stored_keys(&key)?.into_iter().find(|kv| kv.key == key) else {
             return Ok(None);
         };
         let selector = match (self.of.kind.as_str(), &run.store.decode(&found)["spec"]["selector"]) {
@@ -111,7 +114,7 @@ impl AvailableCheck {
             ("Service", labels) => LabelSelector::from_value(&json!({"matchLabels": labels}))?,
             (_, selector) => LabelSelector::from_value(selector)?,
         };
-        let pods = current(&run.cluster, &pods)?;
+        let pods = run.stored_keys(&pods)?;
         let counts = |pod: &Arc<Value>| {
             pod["metadata"]["deletionTimestamp"].is_null()
                 && selector.matches(&labels(pod))

@@ -57,6 +57,10 @@ impl ConditionStatus {
 }
 
 impl CheckVerb for ConditionCheck {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }

@@ -33,6 +33,10 @@ pub struct Count {
 }
 
 impl CheckVerb for Count {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }

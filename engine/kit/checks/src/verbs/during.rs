@@ -69,7 +69,8 @@ impl During {
     /// Whether this was the situation when a message was recorded.
     pub(super) fn held_at(&self, run: &Run, record: RecordId) -> bool {
         if let Some(name) = &self.down {
-            let changes = run.cluster.state_changes(0).into_iter().take_while(|change| change.after < record);
+            let changes =
+                run.simulation().state_changes(0).into_iter().take_while(|change| change.after < record);
             let states: BTreeMap<_, _> = changes.map(|change| (change.component, change.state)).collect();
             let down = states
                 .iter()

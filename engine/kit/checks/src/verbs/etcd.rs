@@ -76,8 +76,8 @@ impl CheckVerb for EtcdCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let began = run.task_start();
-            let members = run.cluster.etcd().members();
-            let leader = run.cluster.etcd().leader();
+            let members = run.simulation().etcd().members();
+            let leader = run.simulation().etcd().leader();
             let running = || members.iter().filter(|member| member.state == ComponentState::Running);
             let term = running().map(|member| member.term).max().unwrap_or(0);
             let leader_fact =
@@ -143,7 +143,7 @@ fn in_sync(members: &[MemberStatus]) -> CheckResult {
 
 /// Names a key of the student that looks like a mistyped `wanted`.
 fn similar_key(run: &Run, wanted: &str) -> Option<Fact> {
-    let stored = run.cluster.etcd().peek("")?;
+    let stored = run.simulation().etcd().peek("")?;
     let own = stored.iter().filter(|kv| !run.store.is_given(kv) && !kv.key.starts_with(REGISTRY.as_bytes()));
     let keys = Vec::from_iter(own.map(|kv| String::from_utf8_lossy(&kv.key)));
     // Any two keys of one letter differ by only one letter.
@@ -166,9 +166,9 @@ impl KeysCheck {
     async fn evaluate(&self, run: &Arc<Run>) -> CheckResult {
         let name = self.name().to_owned();
         let request = if self.key.is_some() { RangeRequest::key(name) } else { RangeRequest::prefix(name) };
-        let found = match run.cluster.etcd_client(GRADER).range(request).await {
+        let found = match run.simulation().etcd_client(GRADER).range(request).await {
             Ok(found) => found,
-            Err(_) if run.cluster.etcd().leader().is_none() => {
+            Err(_) if run.simulation().etcd().leader().is_none() => {
                 return CheckResult::one(
                     false,
                     Finding::of_note(text!("etcd has no leader, so its keys cannot be read")),

@@ -33,6 +33,10 @@ pub struct EventCheck {
 }
 
 impl CheckVerb for EventCheck {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use http::StatusCode;
-use labkit_cluster::{Call, CallEnd, CommandOutput, PreviewHost, Unreachable};
+use labkit_cluster::{CallEnd, CommandOutput, PreviewHost, Unreachable};
+use labkit_run::cluster::Exchange;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Validator};
@@ -43,6 +44,10 @@ pub struct ExecCheck {
 }
 
 impl CheckVerb for ExecCheck {
+    fn is_portable(&self) -> bool {
+        self.place.node.is_none()
+    }
+
     fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
         vec![self.place.selector()]
     }
@@ -65,12 +70,9 @@ impl CheckVerb for ExecCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         let preview = move |host: &PreviewHost| {
-            run.cluster.preview_command_with_calls(
-                host,
-                ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec(),
-            )
+            run.cluster.exec(host, ["sh", "-c", self.command.as_str()].map(str::to_owned).to_vec())
         };
-        let judge = move |(output, calls): (CommandOutput, Vec<Call>), place: &PodOrNode| {
+        let judge = move |(output, calls): (CommandOutput, Vec<Exchange>), place: &PodOrNode| {
             let mut result = self.judge(&output, place);
             if !result.holds() {
                 result.finding = result.finding.and(Finding::about(place.name(), failed_calls(run, &calls)));
@@ -114,8 +116,8 @@ impl ExecCheck {
 }
 
 /// States the requests and connections of a command that have failed, because its output rarely names them.
-fn failed_calls(run: &Run, calls: &[Call]) -> Vec<Fact> {
-    let is_same = |one: &Call, other: &Call| one.sent == other.sent && one.asked == other.asked;
+fn failed_calls(run: &Run, calls: &[Exchange]) -> Vec<Fact> {
+    let is_same = |one: &Exchange, other: &Exchange| one.sent_to == other.sent_to && one.asked == other.asked;
     let mut facts = Vec::new();
     for call in calls {
         let Some(end) = failure_of(call) else { continue };
@@ -123,10 +125,10 @@ fn failed_calls(run: &Run, calls: &[Call]) -> Vec<Fact> {
         let count = alike().filter(|other| other.end == call.end).count();
         let all = alike().count();
         let found = if all > 1 { text!("{end} ({count} of {all})") } else { end };
-        let address = call.sent.destination;
+        let address = *call.sent_to.ip();
         let server = run.service_at(address).or_else(|| run.pod_at(address));
         let host = server.and_then(|server| server.object.name).unwrap_or_else(|| address.to_string());
-        let target = format!("{host}:{}{}", call.sent.port, call.asked.as_deref().unwrap_or_default());
+        let target = format!("{host}:{}{}", call.sent_to.port(), call.asked.as_deref().unwrap_or_default());
         let fact = Fact::new(text!("request to {target}"), found);
         if !facts.contains(&fact) {
             facts.push(fact);
@@ -138,7 +140,7 @@ fn failed_calls(run: &Run, calls: &[Call]) -> Vec<Fact> {
     facts
 }
 
-fn failure_of(call: &Call) -> Option<Text> {
+fn failure_of(call: &Exchange) -> Option<Text> {
     match call.end {
         CallEnd::Http(code) if code >= 400 => Some(Text::plain(StatusCode::from_u16(code).ok()?.to_string())),
         CallEnd::Failed(error) => Some(failure(Unreachable::Failed(error))),

@@ -61,7 +61,7 @@ impl CheckVerb for LoadCheck {
             };
             conditions.extend(self.acknowledged_at_least.map(acknowledged));
             if let Some(most) = self.acknowledged_lost {
-                conditions.push(match load.lost(&run.cluster.etcd_client(GRADER)).await {
+                conditions.push(match load.lost(&run.simulation().etcd_client(GRADER)).await {
                     Err(error) => CheckResult::failed(error),
                     Ok(lost) => {
                         evidence["lost"] = json!(lost.iter().take(20).collect::<Vec<_>>());

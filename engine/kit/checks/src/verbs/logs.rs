@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_cluster::node::PodContainer;
 use labkit_run::findings::{Fact, Finding};
 use labkit_run::state::Run;
 use labkit_run::{CheckResult, Validator};
@@ -29,6 +28,10 @@ pub struct LogsCheck {
 }
 
 impl CheckVerb for LogsCheck {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
         vec![self.of.selector()]
     }
@@ -44,10 +47,10 @@ impl CheckVerb for LogsCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let containers = self.of.containers(run);
-            let read = |container: &PodContainer| {
-                Some(run.cluster.machine(&container.node)?.log_text(container, self.previous))
-            };
-            let logs: Vec<_> = containers.iter().filter_map(read).collect();
+            let mut logs = Vec::new();
+            for container in &containers {
+                logs.push(run.cluster.log(container, self.previous).await);
+            }
             let label =
                 if self.previous { text!("previous log") } else { text!("log", context = "of a container") };
             let flag = if self.previous { " --previous" } else { "" };

@@ -10,8 +10,9 @@ use k8s_openapi::api::core::v1::Service;
 use labkit_api::json::Json;
 use labkit_cluster::client::Decode;
 use labkit_cluster::network::{ConnectError, Message, Reply};
-use labkit_cluster::{Call, CallEnd, PreviewError, PreviewHost, Probe, Unreachable};
+use labkit_cluster::{CallEnd, PreviewError, PreviewHost, Unreachable};
 use labkit_notation::objects::ObjectRef;
+use labkit_run::cluster::{Exchange, Replies};
 use labkit_run::findings::{Datum, Fact, Finding, about, missing};
 use labkit_run::state::{Addressee, Run};
 use labkit_run::{CheckResult, Validator, exclusive_fields};
@@ -58,6 +59,11 @@ pub struct ReachCheck {
 type Target = (String, u16);
 
 impl CheckVerb for ReachCheck {
+    /// A real cluster does not tell where an Ingress has sent a request.
+    fn is_portable(&self) -> bool {
+        self.from.node.is_none() && (self.server.is_none() || self.host.is_none())
+    }
+
     fn input(&self) -> Input {
         Input::Containers
     }
@@ -85,11 +91,10 @@ impl CheckVerb for ReachCheck {
                 Err(problem) => return CheckResult::failed(problem),
             };
             let preview = |host: &PreviewHost| {
-                let send =
-                    |target: &Target| run.cluster.preview_message(host, target.clone(), message.clone());
+                let send = |target: &Target| run.cluster.send(host, target.clone(), message.clone());
                 one_after_another(targets.iter().map(send).collect())
             };
-            let judge = |probe: Probe, from: &PodOrNode| {
+            let judge = |probe: Replies, from: &PodOrNode| {
                 let (mut holds, mut facts) = self.judge_endpoints(&probe.replies);
                 if holds && let Some(detour) = self.missed_server(run, &probe, &addresses) {
                     holds = false;
@@ -205,17 +210,16 @@ impl ReachCheck {
         }
     }
 
-    fn missed_server(&self, run: &Run, probe: &Probe, addresses: &[Ipv4Addr]) -> Option<Fact> {
+    fn missed_server(&self, run: &Run, probe: &Replies, addresses: &[Ipv4Addr]) -> Option<Fact> {
         let server = self.server.as_ref()?;
-        let is_served = |call: &Call| {
-            addresses.contains(&call.route.packet.destination)
-                && !matches!(call.end, CallEnd::Failed(_) | CallEnd::Open)
+        let is_served = |call: &Exchange| {
+            addresses.contains(call.routed_to.ip()) && !matches!(call.end, CallEnd::Failed(_) | CallEnd::Open)
         };
         if self.blocked || self.port_of_server().is_some() {
             return None;
         }
         // A Service gives one reply for each endpoint.
-        let found = match probe.calls.iter().filter(|call| is_served(call)).count() {
+        let found = match probe.exchanges.iter().filter(|call| is_served(call)).count() {
             0 => answering_pod(run, probe).unwrap_or_else(|| text!("something else")),
             served if served < probe.replies.len() => text!("other pods, too"),
             _ => return None,
@@ -275,41 +279,41 @@ impl ReachCheck {
 }
 
 async fn one_after_another(
-    previews: Vec<BoxFuture<'static, Result<Probe, PreviewError>>>,
-) -> Result<Probe, PreviewError> {
-    let mut all = Probe { replies: Vec::new(), calls: Vec::new() };
+    previews: Vec<BoxFuture<'_, Result<Replies, PreviewError>>>,
+) -> Result<Replies, PreviewError> {
+    let mut all = Replies::default();
     for preview in previews {
         let probe = preview.await?;
         all.replies.extend(probe.replies);
-        all.calls.extend(probe.calls);
+        all.exchanges.extend(probe.exchanges);
     }
     Ok(all)
 }
 
 /// The pod that has answered first, which is the one behind an ingress controller.
-fn answering_pod(run: &Run, probe: &Probe) -> Option<Text> {
+fn answering_pod(run: &Run, probe: &Replies) -> Option<Text> {
     const DNS_PORT: u16 = 53;
-    let packet = &probe.calls.iter().find(|call| call.sent.port != DNS_PORT)?.route.packet;
-    Some(Text::plain(run.pod_at(packet.destination)?.object.to_string()))
+    let call = probe.exchanges.iter().find(|call| call.sent_to.port() != DNS_PORT)?;
+    Some(Text::plain(run.pod_at(*call.routed_to.ip())?.object.to_string()))
 }
 
 /// Says where a Service has sent a refused request. For one of the lab's, only the cause says that, which a puzzle hides.
-fn service_of(run: &Run, probe: &Probe) -> Finding {
-    let Some(call) = probe.calls.last().filter(|call| matches!(call.end, CallEnd::Failed(_))) else {
+fn service_of(run: &Run, probe: &Replies) -> Finding {
+    let Some(call) = probe.exchanges.last().filter(|call| matches!(call.end, CallEnd::Failed(_))) else {
         return Finding::default();
     };
-    let Some(Addressee { object: service, is_given }) = run.service_at(call.sent.destination) else {
+    let Some(Addressee { object: service, is_given }) = run.service_at(*call.sent_to.ip()) else {
         return Finding::default();
     };
     let is_refused = call.end == CallEnd::Failed(ConnectError::Refused);
     let mut facts = Vec::new();
     if is_refused && !is_given {
-        let target = if call.route.packet.destination == call.sent.destination {
+        let target = if call.routed_to.ip() == call.sent_to.ip() {
             text!("no pod")
         } else {
-            text!("port {port} of a pod, on which nothing listens", port = call.route.packet.port)
+            text!("port {port} of a pod, on which nothing listens", port = call.routed_to.port())
         };
-        facts.push(Fact::new(text!("port {port} leads to", port = call.sent.port), target));
+        facts.push(Fact::new(text!("port {port} leads to", port = call.sent_to.port()), target));
     }
     let finding = Finding::about(service.to_string(), facts).with_command(service.kubectl("describe"));
     Finding { stuck: Some(service), ..finding }

@@ -31,6 +31,10 @@ pub struct ResourceCheck {
 }
 
 impl CheckVerb for ResourceCheck {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }

@@ -23,6 +23,10 @@ const PAUSES_SECONDS: [u64; 3] = [5, 15, 40];
 const GAPS_MAX: usize = 2;
 
 impl CheckVerb for Script {
+    fn is_portable(&self) -> bool {
+        self.runs_in_pod()
+    }
+
     fn input(&self) -> Input {
         Input::Containers
     }

@@ -59,6 +59,10 @@ const IGNORED: [&str; 3] = [
 const STATE_TAINTS: &str = "node.kubernetes.io/";
 
 impl CheckVerb for UnchangedCheck {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::Store
     }

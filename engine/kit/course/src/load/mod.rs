@@ -171,6 +171,7 @@ impl LabFolder {
             minutes: 0,
             objectives: Vec::new(),
             cluster,
+            real_cluster: None,
             variants: BTreeMap::new(),
             inputs: BTreeMap::new(),
             submission: Default::default(),

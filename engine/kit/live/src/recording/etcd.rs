@@ -65,8 +65,8 @@ pub(super) fn step_without_response(run: &Run, record: &Record) -> Option<Step> 
 /// default order has the same effect.
 fn members_for_change(run: &Run, member: &str, is_needed: bool) -> Vec<String> {
     let mut members: Vec<String> =
-        run.cluster.etcd().members().into_iter().map(|member| member.name).collect();
-    let member_matters = is_needed || run.cluster.holds_messages() || !run.fault_reports().is_empty();
+        run.simulation().etcd().members().into_iter().map(|member| member.name).collect();
+    let member_matters = is_needed || run.holds_messages() || !run.fault_reports().is_empty();
     if !member_matters || members.first().is_some_and(|first| first == member) {
         return Vec::new();
     }

@@ -65,7 +65,7 @@ impl Follower {
         let records_all = lab.exam.as_ref().is_some_and(|exam| exam.records_all_requests);
         let keeps_audit_ids = lab.checks().flat_map(|check| &check.answer).any(AnswerCheck::reads_requests);
         let (pending, origins, default_paths) = Default::default();
-        let first_revision = run.etcd_revision();
+        let first_revision = run.cluster.revision();
         Follower {
             first_revision,
             run,
@@ -165,7 +165,7 @@ impl Follower {
             let has_used_answer = code >= 300 && self.recorder.has_called_webhook_since(request.id);
             let mut step = requests::step_of(sent, code, is_needed(code) || has_used_answer);
             if let Ok(Some(Step { request: Some(request), .. })) = &mut step {
-                request.keep_distance(self.run.etcd_revision(), self.first_revision);
+                request.keep_distance(self.run.cluster.revision(), self.first_revision);
             }
             step
         } else if is_reply || (*is_needed && is_etcd_watch(request)) {
@@ -192,7 +192,7 @@ impl Follower {
         if self.writes.is_empty() {
             return;
         }
-        let now = if self.run.cluster.holds_messages() { Duration::MAX } else { self.run.now() };
+        let now = if self.run.holds_messages() { Duration::MAX } else { self.run.now() };
         let overdue: Vec<_> = self.writes.extract_if(.., |_, due| *due <= now).collect();
         for (id, _) in overdue {
             let Some(Pending { request, .. }) = self.pending.remove(&id) else { continue };

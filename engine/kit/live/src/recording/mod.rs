@@ -116,7 +116,7 @@ impl Recorder {
     pub fn follow_clients(&self, run: &Arc<Run>, lab: &Lab) {
         let follower = external::Follower::new(run.clone(), self.clone(), lab);
         run.component().spawn(follower.follow(run.cluster.world().trace().last_id()));
-        run.cluster.observe_sessions(Box::new(pods::PodSessions::new(run, self.clone())));
+        run.simulation().observe_sessions(Box::new(pods::PodSessions::new(run, self.clone())));
         let world = run.cluster.world();
         world.set_outside(Arc::new(webhooks::LiveWebhooks {
             recorder: self.clone(),

@@ -55,7 +55,7 @@ pub(crate) fn record_session(
     (name, command): (String, Vec<String>),
     options: SessionOptions,
 ) -> Option<Session> {
-    let machine = run.cluster.machine(&name)?;
+    let machine = run.simulation().machine(&name)?;
     let terminal = options.tty.then(|| run.next_terminal());
     let command = NodeCommand { name, command, terminal, ..NodeCommand::default() };
     let effects = Arc::new(Effects::default());
@@ -147,7 +147,8 @@ impl InputRecorder for NodeSession {
 
 impl NodeSession {
     fn has_changed(&self, file: &str, content: &[u8]) -> bool {
-        let current = self.run.cluster.machine(&self.command.name).map(|machine| machine.read_file(file));
+        let current =
+            self.run.simulation().machine(&self.command.name).map(|machine| machine.read_file(file));
         matches!(current, Some(Ok(current)) if current != String::from_utf8_lossy(content))
     }
 

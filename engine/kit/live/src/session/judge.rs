@@ -34,7 +34,7 @@ impl Session {
         while !self.is_complete() {
             let (seen, began) = (run.change_count(), run.now());
             // Checks send requests to etcd. While Raft messages are held, only the student's requests may be in flight.
-            if run.cluster.holds_messages() {
+            if run.holds_messages() {
                 run.wait_for_change(seen).await;
                 continue;
             }

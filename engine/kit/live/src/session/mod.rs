@@ -243,7 +243,7 @@ impl Session {
     }
 
     pub fn cluster(&self) -> &Cluster {
-        &self.inner.run.cluster
+        self.inner.run.simulation()
     }
 
     /// The current task. Panics if the lab has none.

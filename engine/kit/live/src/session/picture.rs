@@ -81,13 +81,13 @@ impl Session {
             let trace = self.cluster().world().trace().since(last_record);
             let (states, faults, loads) =
                 (self.cluster().state_changes(state_count), self.faults(), run.load_ids());
-            let store = if (last_record == 0 || trace.iter().any(writes_pictured_key))
-                && self.can_read_store()
-            {
-                store_history::history_since(&run.cluster, revision, is_pictured_key, HISTORY_TIMEOUT).await
-            } else {
-                None
-            };
+            let store =
+                if (last_record == 0 || trace.iter().any(writes_pictured_key)) && self.can_read_store() {
+                    store_history::history_since(run.simulation(), revision, is_pictured_key, HISTORY_TIMEOUT)
+                        .await
+                } else {
+                    None
+                };
             live.read = (
                 trace.last().map_or(last_record, |record| record.id),
                 state_count + states.len(),

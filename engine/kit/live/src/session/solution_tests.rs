@@ -228,7 +228,7 @@ async fn act(session: &Session, step: &Step) {
     if let Some(at) = step.at {
         run.sleep_until(run.task_start().at + at.0).await;
     }
-    if !run.cluster.holds_messages() {
+    if !run.holds_messages() {
         tokio::time::sleep(TYPING).await;
     }
     let (at, after) = session.moment();

@@ -119,8 +119,8 @@ async fn open(outcome: Outcome, view: View, hides_states: bool) -> OpenedTrial {
 async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool) -> Picture {
     let (world, start, loads, hidden) = (run.cluster.world(), run.booted(), run.load_ids(), BTreeSet::new());
     (report.steps, report.faults, report.bugs) = (run.steps(), run.fault_reports(), world.bugs());
-    let (trace, states) = (world.trace().records(), run.cluster.state_changes(0));
-    let store = store_history::history_since(&run.cluster, 0, is_pictured_key, READ_TIMEOUT).await;
+    let (trace, states) = (world.trace().records(), run.simulation().state_changes(0));
+    let store = store_history::history_since(run.simulation(), 0, is_pictured_key, READ_TIMEOUT).await;
     let sources = Sources {
         trace: &trace,
         states: &states,

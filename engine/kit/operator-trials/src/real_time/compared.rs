@@ -79,7 +79,7 @@ impl Scenario {
         let (run, program, mut states) = (Run::of_trial(cluster), subject.program(), Vec::new());
         let tested = Tested { run: &run, name: &subject.name, program: &program, case };
         let played = self.play(&tested, subject.patience, expected, &mut states).await;
-        let end = run.cluster.programs().end(&subject.name);
+        let end = run.simulation().programs().end(&subject.name);
         let checks = end.map_or(played, Err).map(|()| Vec::new());
         let does = [self.describe(states.len())].into_iter().chain(tested.happened()).collect::<Vec<_>>();
         let outcome =
@@ -99,7 +99,7 @@ impl Scenario {
         states: &mut Vec<EndState>,
     ) -> Result<(), Text> {
         let run = tested.run;
-        let booted = run.etcd_revision();
+        let booted = run.cluster.revision();
         run.cluster.world().clock().run_accelerated(set_up(run, &self.setup)).await?;
         run.begin_task();
         tested.start().await?;
@@ -114,11 +114,11 @@ impl Scenario {
                 Some(Expected(references)) => {
                     let is_last = index + 1 == self.groups.len();
                     let differences =
-                        || references[index].differences(&EndState::read(&run.cluster, booted), is_last);
+                        || references[index].differences(&EndState::read(run.simulation(), booted), is_last);
                     arrive(tested, self.settling_time, patience, differences).await?;
                 }
             }
-            states.push(EndState::read(&run.cluster, booted));
+            states.push(EndState::read(run.simulation(), booted));
         }
         require_writes(run, tested)
     }

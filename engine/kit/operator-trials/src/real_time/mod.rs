@@ -63,7 +63,7 @@ impl Subject {
         let trial = check.trial.as_ref().expect("the check has a trial").prepared(case);
         let (run, program) = (Run::of_trial(cluster), self.program());
         let tested = Tested { run: &run, name: &self.name, program: &program, case };
-        let skipping = run.component().spawn(skip_idle_time(run.cluster.clone(), self.patience));
+        let skipping = run.component().spawn(skip_idle_time(run.simulation().clone(), self.patience));
         let outcome = play_in(&run, &trial, Some(tested)).await;
         skipping.abort();
         Attempt::of(&run, &trial, check, outcome).await

@@ -7,32 +7,7 @@ use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::commonest;
-use crate::report::{ClassReport, Outcome};
-
-/// One way in which a student's objects differ from those of the solution.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Difference {
-    /// The kind of the object.
-    pub kind: String,
-    /// Such as `.spec.ports[].nodePort`. It is empty for the whole object.
-    pub path: String,
-    pub how: DifferenceKind,
-    /// The student's value, if it is short and no secret.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub found: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub solution: Option<String>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum DifferenceKind {
-    /// Only the solution has it.
-    Missing,
-    Changed,
-    /// Only the student has it.
-    Added,
-}
+use crate::report::{ClassReport, Difference, DifferenceKind, Outcome};
 
 /// The submissions with full marks that differ from the solution in the same place.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

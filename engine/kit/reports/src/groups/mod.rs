@@ -18,7 +18,7 @@ use labkit_text::Text;
 
 use crate::report::{ClassReport, Outcome};
 
-pub use differences::{Difference, DifferenceGroup, DifferenceKind};
+pub use differences::DifferenceGroup;
 pub use findings::{CheckGroups, FindingGroup, GroupedFact};
 
 /// Maximum number of the different values in a group that are shown.

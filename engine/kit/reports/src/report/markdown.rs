@@ -15,13 +15,15 @@ impl Report {
         let word = |word: Text| word.in_language(language);
         let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
         let (points, seed, name) = (word(text!("points")), word(text!("seed")), escaped(&self.submission));
+        let cluster = self.cluster.as_ref().map(|cluster| format!(" · {}", escaped(&cluster.to_string())));
         let _ = writeln!(
             out,
-            "**{}/{} {points}** · {name} · {seed} {} · labkit {}\n",
+            "**{}/{} {points}** · {name} · {seed} {} · labkit {}{}\n",
             self.points,
             self.points_max,
             self.seed,
-            Release::current()
+            Release::current(),
+            cluster.unwrap_or_default()
         );
         for warning in self.all_warnings() {
             let _ =

@@ -4,6 +4,7 @@ mod bounds;
 mod choice;
 mod class;
 pub mod csv;
+mod difference;
 mod divergence;
 mod gradescope;
 mod junit;
@@ -20,6 +21,7 @@ mod work;
 pub use bounds::shortened;
 pub use choice::{OtherAnswer, UnconfirmedClaim, UncountedReason, UncountedWork, WorkChoice};
 pub use class::{CheckStatistics, ClassReport, EarlierPoints, FailedReplay, GradedSubmission, Outcome};
+pub use difference::{Difference, DifferenceKind};
 pub use divergence::{Divergence, StepOutcome};
 pub use gradescope::{Visibility, gradescope_without_replay};
 pub use pasted::Pasted;
@@ -28,7 +30,7 @@ pub use timeline::{relevant_messages, timeline_excerpt};
 pub use translations::is_translated;
 pub use translations::{Translations, Values};
 pub use types::{
-    CheckReport, ComponentRow, FaultReport, GapReport, Report, StepKind, StepReport, Tables, TaskReport,
-    TimelineGap, Verdict, score,
+    CheckReport, ClusterReport, ComponentRow, FaultReport, GapReport, Report, StepKind, StepReport, Tables,
+    TaskReport, TimelineGap, Verdict, score,
 };
 pub use work::{Tries, Work, WorkStep, WrittenAnswer};

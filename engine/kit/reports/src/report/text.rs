@@ -19,7 +19,8 @@ impl Report {
         let took = duration(self.virtual_ms);
         let [seed, time, points] =
             [text!("seed"), text!("virtual time"), text!("points")].map(|word| word.in_language(language));
-        page.line(0, &format!("{} · {seed} {} · {time} {took}", self.submission, self.seed));
+        let place = self.cluster.as_ref().map_or(time, |cluster| format!("{cluster} ·"));
+        page.line(0, &format!("{} · {seed} {} · {place} {took}", self.submission, self.seed));
         for warning in self.all_warnings() {
             page.continued(
                 format!("{}: ", text!("warning").for_language(language)),

@@ -25,7 +25,10 @@ pub struct Report {
     pub tasks: Vec<TaskReport>,
     pub steps: Vec<StepReport>,
     pub faults: Vec<FaultReport>,
-    /// Duration of the run in virtual time.
+    /// The real cluster on which the run took place. There is none in the simulation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<ClusterReport>,
+    /// Duration of the run: in virtual time, or in real time on a real cluster.
     pub virtual_ms: u64,
     /// Errors of the engine or the lab. A report with errors never counts as passed.
     pub bugs: Vec<String>,
@@ -45,6 +48,21 @@ pub struct Report {
     /// Gaps in the timeline of a long run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<TimelineGap>,
+}
+
+/// A real cluster.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClusterReport {
+    /// Its context in the kubeconfig.
+    pub context: String,
+    /// The version of its API server, such as `v1.34.3`.
+    pub version: String,
+}
+
+impl std::fmt::Display for ClusterReport {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} (Kubernetes {})", self.context, self.version)
+    }
 }
 
 /// Something that labkit does not simulate.

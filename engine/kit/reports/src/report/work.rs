@@ -7,9 +7,9 @@ use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::difference::Difference;
 use crate::copies::Fingerprint;
 use crate::exam_attempt::ExamAttempt;
-use crate::groups::Difference;
 
 /// A summary of a student's work.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]

@@ -5,14 +5,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-/// How long a state has to hold, and how long a cluster at rest has not changed. It covers a liveness probe with the
-/// defaults, an initial delay of a minute, and the grace period.
-pub const REST_PERIOD: Duration = Duration::from_secs(2 * 60);
-
-/// The longest wait for a cluster to come to rest. The longest back-off and the eviction from a lost node take five
-/// minutes, and the pods have to start after that.
-pub const REST_WAIT_MAX: Duration = Duration::from_secs(10 * 60);
-
 /// The objects of a cluster at one moment.
 #[derive(Debug, Default)]
 pub(super) struct Sample {
@@ -49,8 +41,9 @@ impl Rest {
         self.last = sample;
     }
 
-    pub fn is_reached(&self, at: Duration) -> bool {
-        at >= self.changed_at + REST_PERIOD
+    /// The time since the last change.
+    pub fn quiet_time(&self, at: Duration) -> Duration {
+        at.saturating_sub(self.changed_at)
     }
 
     /// The keys of the objects that have changed more than twice, the most frequent first.
@@ -82,7 +75,7 @@ mod tests {
         {
             let mut rest = Rest::begin(sample(&[1, 2]));
             rest.observe(minute, later);
-            assert_eq!((1..).find(|count| rest.is_reached(minute * *count)), Some(minutes));
+            assert_eq!((1..).find(|count| rest.quiet_time(minute * *count) >= minute * 2), Some(minutes));
         }
     }
 

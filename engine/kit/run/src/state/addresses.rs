@@ -51,7 +51,7 @@ impl Run {
     }
 
     fn addressee(&self, folder: &str, has_address: impl Fn(&Addresses) -> bool) -> Option<Addressee> {
-        for stored in self.cluster.etcd().peek(folder)? {
+        for stored in self.cluster.stored(folder)? {
             let object = self.store.decode(&stored);
             if Addresses::deserialize(&*object).is_ok_and(|addresses| has_address(&addresses)) {
                 let is_given = self.store.is_given(&stored);

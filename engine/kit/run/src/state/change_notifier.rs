@@ -9,6 +9,8 @@ use labkit_reports::clients::{GRADER, is_from_student};
 use labkit_sim::watch;
 use labkit_sim::{Component, Record, RecordId};
 
+use crate::cluster::LabCluster;
+
 /// Time to wait after a message. Further messages within this time belong to the same change.
 const SETTLE_TIME: Duration = Duration::from_millis(1);
 
@@ -77,6 +79,12 @@ impl ChangeNotifier {
             }
         });
         notifier
+    }
+
+    /// Counts the writes to a real cluster, whose components send no message through the trace.
+    pub fn follow_writes(&self, cluster: &dyn LabCluster) {
+        let notifier = self.clone();
+        cluster.observe_writes("changes", Box::new(move |_, _| notifier.notify()));
     }
 
     /// Reports a change that causes no message, such as a killed process.

@@ -52,7 +52,7 @@ impl Run {
             return Err(text!("the fault {id} has already been injected"));
         }
         let mut fault_state = self.new_fault_state(verb);
-        let outcome = match self.cluster.inject(fault).await {
+        let outcome = match self.simulation().inject(fault).await {
             Ok(injected) => {
                 fault_state.target = injected.target.clone();
                 fault_state.at = injected.at;
@@ -117,7 +117,7 @@ impl Run {
     /// Notes whether Raft messages are held from now on.
     pub fn note_holding(&self) {
         let (next, holds) = (self.last_message() + 1, &mut self.state.lock().holds);
-        match (holds.last_mut().filter(|hold| hold.end == RecordId::MAX), self.cluster.holds_messages()) {
+        match (holds.last_mut().filter(|hold| hold.end == RecordId::MAX), self.holds_messages()) {
             (None, true) => holds.push(next..RecordId::MAX),
             (Some(hold), false) => hold.end = next,
             _ => {}
@@ -135,7 +135,7 @@ impl Run {
 
     /// Stops a component. Returns its full name.
     pub async fn stop(&self, target: &str) -> Result<String, Text> {
-        let stopped = self.cluster.stop(target).await.map_err(|error| error.text())?;
+        let stopped = self.simulation().stop(target).await.map_err(|error| error.text())?;
         self.state.lock().stopped.insert(stopped.to_string());
         self.changes.notify();
         Ok(stopped.to_string())
@@ -143,7 +143,7 @@ impl Run {
 
     /// Starts a stopped component. Returns its full name.
     pub async fn start(&self, target: &str) -> Result<String, Text> {
-        let started = self.cluster.start(target).await.map_err(|error| error.text())?;
+        let started = self.simulation().start(target).await.map_err(|error| error.text())?;
         self.state.lock().stopped.remove(&started.to_string());
         self.changes.notify();
         Ok(started.to_string())
@@ -164,8 +164,8 @@ impl Run {
         let active = |(id, fault): (&String, &FaultState)| fault.injected.as_ref().map(|_| id.clone());
         let ids: Vec<String> = self.state.lock().faults.iter().filter_map(active).collect();
         let mut errors = Vec::new();
-        if self.cluster.holds_messages()
-            && let Err(error) = self.cluster.release_messages().await
+        if self.holds_messages()
+            && let Err(error) = self.simulation().release_messages().await
         {
             errors.push(error.to_string());
         }

@@ -28,16 +28,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use labkit_api::UserInfo;
 use labkit_cluster::client::Client;
-use labkit_cluster::{Cluster, Gaps};
+use labkit_cluster::{Cluster, CommandOutput, Gaps};
 use labkit_notation::objects::ObjectRef;
-use labkit_reports::clients::{ETCDCTL, GRADER, KUBECTL};
+use labkit_reports::clients::{ETCDCTL, GRADER};
 use labkit_reports::report::{CheckReport, Divergence, FaultReport, StepReport};
 use labkit_sim::{Component, RecordId};
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 
+use crate::cluster::{Actor, LabCluster};
 use crate::step_result::{StepResult, set_outcome};
 use cel_results::CelResults;
 use change_notifier::ChangeNotifier;
@@ -60,12 +62,12 @@ pub use reads::objects_of;
 pub use terminals::ScriptedEditor;
 pub use trace_folds::FoldKey;
 pub use try_log::TryLog;
-pub use variables::Variables;
+pub use variables::{Variables, is_portable};
 
 /// The cluster of a running lab, and its history so far.
 #[derive(Debug)]
 pub struct Run {
-    pub cluster: Cluster,
+    pub cluster: Arc<dyn LabCluster>,
     /// Whether templates in submissions are evaluated. This is only allowed for the course's own submissions.
     pub trusted: bool,
     /// Whether reports may include the correct answers.
@@ -134,33 +136,27 @@ pub struct TaskStart {
 impl Run {
     /// Creates a run on a booted cluster. `until` is the deadline for steps.
     pub fn new(cluster: Cluster, trusted: bool, reveal_answers: bool, until: Duration) -> Arc<Run> {
+        Run::on(Arc::new(cluster), trusted, reveal_answers, until)
+    }
+
+    /// Like [`Run::new`], on any cluster.
+    pub fn on(
+        cluster: Arc<dyn LabCluster>,
+        trusted: bool,
+        reveal_answers: bool,
+        until: Duration,
+    ) -> Arc<Run> {
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
-        let state = Mutex::new(State {
+        if cluster.simulation().is_none() {
+            changes.follow_writes(&*cluster);
+        }
+        let state = State {
             booted: cluster.world().trace().last_id(),
             boot_time: cluster.world().clock().elapsed(),
             ..State::default()
-        });
-        let (cel_results, store, trials, reads, removed_events) = Default::default();
-        Arc::new(Run {
-            cluster,
-            trusted,
-            reveal_answers,
-            until,
-            cel_results,
-            gaps: MetGaps::default(),
-            measurements: Measurements::default(),
-            object_names: ObjectNames::default(),
-            store,
-            trials,
-            student_activity: tokio::sync::Notify::new(),
-            grader,
-            changes,
-            reads,
-            removed_events,
-            state,
-            work: Work::default(),
-        })
+        };
+        Arc::new(Run { trusted, reveal_answers, until, ..Run::with(cluster, grader, changes, state) })
     }
 
     /// Creates the run of a trial, whose steps are the author's.
@@ -168,6 +164,51 @@ impl Run {
         let run = Run::new(cluster, true, false, Duration::MAX);
         run.state.lock().is_trial = true;
         run
+    }
+
+    /// Creates the run of a trial in this run's own cluster, because a real cluster has no copies. Until
+    /// [`Run::end_trial_in_place`], no write is the student's.
+    pub fn begin_trial_in_place(&self) -> Arc<Run> {
+        self.work.pause();
+        self.store.pause();
+        let state = State { is_trial: true, answers: self.answers(), ..State::default() };
+        let trial = Run::with(self.cluster.clone(), self.grader.clone(), self.changes.clone(), state);
+        Arc::new(Run { trusted: true, store: self.store.for_trial(), ..trial })
+    }
+
+    pub fn end_trial_in_place(&self) {
+        self.work.resume();
+        self.store.resume();
+    }
+
+    fn with(cluster: Arc<dyn LabCluster>, grader: Component, changes: ChangeNotifier, state: State) -> Run {
+        Run {
+            cluster,
+            trusted: false,
+            reveal_answers: false,
+            until: Duration::MAX,
+            cel_results: CelResults::default(),
+            gaps: MetGaps::default(),
+            measurements: Measurements::default(),
+            object_names: ObjectNames::default(),
+            store: Store::default(),
+            trials: Trials::default(),
+            student_activity: tokio::sync::Notify::new(),
+            grader,
+            changes,
+            reads: Reads::default(),
+            removed_events: RemovedEvents::default(),
+            state: Mutex::new(state),
+            work: Work::default(),
+        }
+    }
+
+    /// Returns the simulation, for the verbs that need it.
+    ///
+    /// # Panics
+    /// Panics on a real cluster, which runs only labs whose verbs are all portable.
+    pub fn simulation(&self) -> &Cluster {
+        self.cluster.simulation().expect("only portable verbs run on a real cluster")
     }
 
     pub fn is_trial(&self) -> bool {
@@ -201,10 +242,10 @@ impl Run {
         self.state.lock().setups.push(self.last_message() + 1..RecordId::MAX);
         let is_first = self.state.lock().setup_dates.is_empty();
         let began = if is_first { Timestamp::MIN } else { self.cluster.world().clock().now() };
-        self.work.begin_setup();
+        self.work.pause();
         let result = Gaps::silent().collect(setup).await;
         let step_count = self.state.lock().steps.len();
-        self.work.end_setup(&self.cluster, step_count);
+        self.work.end_setup(&*self.cluster, step_count);
         let ended = self.cluster.world().clock().now();
         self.state.lock().setup_dates.push(began..=ended);
         self.state.lock().setups.last_mut().expect("it was just added").end = self.last_message() + 1;
@@ -238,13 +279,12 @@ impl Run {
 
     /// Records the start of a task.
     pub fn begin_task(&self) {
-        let members = self.cluster.etcd().members();
-        let began = TaskStart {
-            at: self.now(),
-            term: members.iter().map(|member| member.term).max().unwrap_or_default(),
-            leader: self.cluster.etcd().leader(),
-        };
-        self.store.reset(&self.cluster);
+        let mut began = TaskStart { at: self.now(), ..TaskStart::default() };
+        if let Some(etcd) = self.cluster.simulation().map(Cluster::etcd) {
+            began.term = etcd.members().iter().map(|member| member.term).max().unwrap_or_default();
+            began.leader = etcd.leader();
+        }
+        self.store.reset(&*self.cluster);
         let mut state = self.state.lock();
         state.began = began;
         state.trace_folds = Some(Arc::new(TraceFolds::start(self.cluster.world().trace())));
@@ -261,9 +301,12 @@ impl Run {
         self.state.lock().trace_folds.clone().expect("checks are evaluated within a task")
     }
 
-    /// Keeps the Events that these references may select after the cluster has removed them.
+    /// Keeps the Events that these references may select after the simulation has removed them. A real cluster keeps
+    /// them for an hour.
     pub fn keep_events(&self, wanted: Vec<ObjectRef>) {
-        self.grader.spawn(self.removed_events.clone().collect(self.cluster.etcd_client(GRADER), wanted));
+        if let Some(simulation) = self.cluster.simulation() {
+            self.grader.spawn(self.removed_events.clone().collect(simulation.etcd_client(GRADER), wanted));
+        }
     }
 
     /// Number of relevant changes so far.
@@ -297,23 +340,31 @@ impl Run {
 
     /// API client for steps. It appears as `kubectl` in the trace.
     pub fn kubectl(&self) -> Result<Client, Text> {
-        self.cluster.kubectl(KUBECTL).ok_or_else(no_api_server)
+        self.cluster.client_of(self.actor()).ok_or_else(no_api_server)
+    }
+
+    /// Runs the built-in kubectl for a step, with its arguments and its standard input.
+    pub async fn run_kubectl(&self, command: (Vec<String>, &[u8]), user: Option<UserInfo>) -> CommandOutput {
+        self.cluster.kubectl_of(self.actor(), &self.grader, command, user).await
+    }
+
+    fn actor(&self) -> Actor {
+        if self.work.is_students_turn() { Actor::Student } else { Actor::Lab }
     }
 
     /// etcd client for steps. Like the student's `etcdctl`, it has a certificate for the user `root`.
     pub fn etcdctl(&self) -> labkit_cluster::etcd::Client {
-        self.cluster.etcd_client(ETCDCTL).with_common_name("root")
+        self.simulation().etcd_client(ETCDCTL).with_common_name("root")
     }
 
-    /// The highest revision of any etcd member. Reading it sends no message.
-    pub fn etcd_revision(&self) -> i64 {
-        self.cluster.etcd().members().iter().map(|member| member.revision).max().unwrap_or(0)
+    /// Whether the simulation holds its Raft messages.
+    pub fn holds_messages(&self) -> bool {
+        self.cluster.simulation().is_some_and(Cluster::holds_messages)
     }
 
-    /// API client for checks. It has a short timeout, so that a check quickly detects an unavailable API server.
+    /// API client for checks.
     pub fn grader(&self) -> Result<Client, Text> {
-        let client = self.cluster.client(GRADER).ok_or_else(no_api_server)?;
-        Ok(client.with_timeout(Duration::from_secs(2)))
+        self.cluster.grader().ok_or_else(no_api_server)
     }
 
     /// Keeps a session open for later steps.
@@ -412,7 +463,7 @@ impl Run {
         if self.state.lock().loads.contains_key(id) {
             return Err(text!("the load {id} already exists"));
         }
-        let load = Load::start(&self.cluster, id, interval, timeout, writes);
+        let load = Load::start(self.simulation(), id, interval, timeout, writes);
         self.state.lock().loads.insert(id.to_owned(), load);
         Ok(())
     }

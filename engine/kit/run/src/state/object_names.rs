@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use labkit_cluster::Cluster;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use parking_lot::Mutex;
+
+use crate::cluster::{Author, LabCluster};
 
 const OBSERVER: &str = "questions";
 
@@ -15,22 +16,23 @@ pub struct ObjectNames(Arc<Mutex<BTreeSet<String>>>);
 
 impl ObjectNames {
     /// Collects the keys with these prefixes from now on. This sends no request.
-    pub fn follow(&self, cluster: &Cluster, prefixes: Vec<String>) {
+    pub fn follow(&self, cluster: &dyn LabCluster, prefixes: Vec<String>) {
         if prefixes.is_empty() {
             return;
         }
         for prefix in &prefixes {
-            let stored = cluster.etcd().peek(prefix);
+            let stored = cluster.stored(prefix);
             self.0.lock().extend(stored.iter().flatten().map(key_of));
         }
         let keys = self.0.clone();
-        cluster.etcd().observe_writes(OBSERVER, move |write: KeyWrite| {
+        let collect = move |write: &KeyWrite, _: &dyn Fn() -> Author| {
             if let Some(stored) = &write.after
                 && prefixes.iter().any(|prefix| stored.key.starts_with(prefix.as_bytes()))
             {
                 keys.lock().insert(key_of(stored));
             }
-        });
+        };
+        cluster.observe_writes(OBSERVER, Box::new(collect));
     }
 
     pub fn has_key(&self, is_wanted: impl Fn(&str) -> bool) -> bool {

@@ -7,36 +7,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use labkit_cluster::Cluster;
-use labkit_cluster::client::HttpRequest;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use labkit_cluster::image::is_routine_key;
-use labkit_cluster::timeline::request_of_write;
-use labkit_reports::clients::is_from_student;
-use labkit_sim::{RecordId, Trace};
-use labkit_text::{Text, text};
+use labkit_sim::RecordId;
 use parking_lot::{Mutex, MutexGuard};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+
+use crate::cluster::{Author, LabCluster, Through};
 
 /// The keys of Kubernetes begin with this.
 pub const REGISTRY: &str = "/registry/";
 
 const OBSERVER: &str = "checks";
+const OBSERVER_OF_TRIAL: &str = "trial";
 const DECODED_MAX: usize = 2000;
-
-/// The way in which a write reaches etcd.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub enum Through {
-    /// A request of the student to the API server, as any user and with any client.
-    Api,
-    /// A request to etcd that did not come from an API server.
-    Etcd,
-    /// The work of the control plane or a kubelet.
-    Component,
-}
 
 /// A write to one key.
 #[derive(Debug)]
@@ -69,6 +53,8 @@ pub struct Writes {
     forgotten: usize,
     /// Routine keys are left out.
     net: BTreeMap<Bytes, NetChange>,
+    /// Whether a trial is running in the same cluster.
+    is_paused: bool,
 }
 
 /// Stored values and what they contain, by key and revision.
@@ -83,26 +69,47 @@ pub struct Store {
     decoded: Mutex<Decoded>,
     /// The revisions of the boot and of the setups.
     given: Mutex<Vec<RangeInclusive<i64>>>,
+    /// Whether it belongs to a trial that shares its cluster with the lab's own run.
+    is_of_trial: bool,
 }
 
 impl Store {
+    pub(super) fn for_trial(&self) -> Store {
+        Store { given: Mutex::new(self.given.lock().clone()), is_of_trial: true, ..Store::default() }
+    }
+
+    /// Counts no write as the student's until [`Store::resume`].
+    pub(super) fn pause(&self) {
+        self.writes().is_paused = true;
+    }
+
+    pub(super) fn resume(&self) {
+        self.writes().is_paused = false;
+    }
+
+    fn observer(&self) -> &'static str {
+        if self.is_of_trial { OBSERVER_OF_TRIAL } else { OBSERVER }
+    }
+
     /// Drops the writes of the previous task, and collects no more.
-    pub fn reset(&self, cluster: &Cluster) {
-        cluster.etcd().stop_observing_writes(OBSERVER);
+    pub fn reset(&self, cluster: &dyn LabCluster) {
+        cluster.stop_observing_writes(self.observer());
         *self.writes() = Writes::default();
         self.read.lock().clear();
     }
 
     /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
-    pub fn follow(&self, cluster: &Cluster, read: impl Fn() + Send + 'static) {
+    pub fn follow(&self, cluster: &dyn LabCluster, read: impl Fn() + Send + 'static) {
         self.read.lock().push(Box::new(read));
         let (world, writes) = (cluster.world(), self.writes.clone());
         let (trace, clock) = (world.trace().clone(), world.clock().clone());
-        cluster.etcd().observe_writes(OBSERVER, move |KeyWrite { before, after, cause }| {
-            let (through, client) = origin(&trace, cause).unwrap_or((Through::Component, None));
+        let collect = move |write: &KeyWrite, author: &dyn Fn() -> Author| {
+            let KeyWrite { before, after, .. } = write.clone();
+            let Author { through, client, .. } = author();
             let (at, record) = (clock.elapsed(), trace.last_id());
             writes.lock().add(Write { at, record, through, client, before, after });
-        });
+        };
+        cluster.observe_writes(self.observer(), Box::new(collect));
     }
 
     pub fn note_setup(&self, revisions: RangeInclusive<i64>) {
@@ -169,7 +176,7 @@ impl Writes {
     }
 
     fn add(&mut self, write: Write) {
-        let is_students = write.through != Through::Component;
+        let is_students = write.through != Through::Component && !self.is_paused;
         if !is_routine_key(write.key()) {
             let own_at = is_students.then_some(write.at);
             let (before, students_write_at) = match self.net.remove(write.key()) {
@@ -196,19 +203,6 @@ impl Write {
     pub fn key(&self) -> &Bytes {
         &self.after.as_ref().or(self.before.as_ref()).expect("a write has a value before or after it").key
     }
-}
-
-/// Returns the current keys with a prefix.
-pub fn current(cluster: &Cluster, prefix: &str) -> Result<Vec<KeyValue>, Text> {
-    cluster.etcd().peek(prefix).ok_or_else(|| text!("etcd is down"))
-}
-
-/// Returns the way and the client of a write.
-fn origin(trace: &Trace, cause: Option<RecordId>) -> Option<(Through, Option<Arc<str>>)> {
-    let record = request_of_write(trace, cause?)?;
-    let Some(request) = record.payload_as::<HttpRequest>() else { return Some((Through::Etcd, None)) };
-    let through = if is_from_student(&record, request) { Through::Api } else { Through::Component };
-    Some((through, Some(request.user_agent.clone())))
 }
 
 #[cfg(test)]

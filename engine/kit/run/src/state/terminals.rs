@@ -154,7 +154,7 @@ impl Run {
         command: Vec<String>,
         editor: ScriptedEditor,
     ) -> Result<Session, Text> {
-        let machine = self.cluster.machine(node).ok_or_else(|| text!("there is no node {node}"))?;
+        let machine = self.simulation().machine(node).ok_or_else(|| text!("there is no node {node}"))?;
         let options = SessionOptions::on_machine(command, editor.has_terminal);
         let gaps = Gaps::current().unwrap_or_else(|| self.gaps.of_work.clone());
         let session = machine.open_host_session(SessionOptions {

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use labkit_api::json::Fields;
 use labkit_cluster::etcd::MemberStatus;
 use labkit_expr::Expression;
-use labkit_notation::cel::{Cel, Condition, not_a_boolean};
+use labkit_notation::cel::{Cel, Condition, VARIABLES, not_a_boolean};
 use labkit_reports::key_history::key_history;
 use labkit_sim::ComponentState;
 use labkit_text::{Text, text};
@@ -43,6 +43,15 @@ impl PartialEq for SharedVariables {
     }
 }
 
+/// Whether an expression reads only what a real cluster has, too.
+pub fn is_portable(condition: &Condition) -> bool {
+    let is_known = |name: &String| {
+        condition.objects.contains_key(name) || ["answers", "elapsed"].contains(&name.as_str())
+    };
+    let is_simulated = |name: &String| !is_known(name) && VARIABLES.contains(&name.as_str());
+    condition.history.is_empty() && !condition.cel.expression().variables().iter().any(is_simulated)
+}
+
 fn reads_progress(condition: &Condition) -> bool {
     PROGRESS_FIELDS.iter().any(|field| condition.cel.source().contains(field))
 }
@@ -59,10 +68,13 @@ impl Run {
         condition: &Condition,
         other: &Cel,
     ) -> Result<SharedVariables, Text> {
+        if self.cluster.simulation().is_none() && !is_portable(condition) {
+            return Err(text!("this expression needs the simulation"));
+        }
         let mut variables = BTreeMap::new();
         for name in condition.cel.expression().variables() {
             if let Some(key) = condition.history.get(name) {
-                variables.insert(name.clone(), key_history(&self.cluster, key).await?.into());
+                variables.insert(name.clone(), key_history(self.simulation(), key).await?.into());
                 continue;
             }
             if let Some(objects) = condition.objects.get(name) {
@@ -80,7 +92,7 @@ impl Run {
                 }
                 "faults" => self.faults_value(),
                 "load" => self.load_table(),
-                "requests" => json!(self.cluster.request_reports().all()),
+                "requests" => json!(self.simulation().request_reports().all()),
                 _ => continue,
             };
             variables.insert(name.clone(), value.into());
@@ -98,7 +110,8 @@ impl Run {
         };
         let state = |name: &String| match name.as_str() {
             "etcd" if !reads_progress(condition) => {
-                serde_json::to_vec(&Vec::from_iter(self.cluster.etcd().members().into_iter().map(role))).ok()
+                serde_json::to_vec(&Vec::from_iter(self.simulation().etcd().members().into_iter().map(role)))
+                    .ok()
             }
             "faults" => serde_json::to_vec(&self.faults_value()).ok(),
             _ => None,
@@ -153,8 +166,8 @@ impl Run {
 
     /// The `etcd` variable, with only the fields that the expressions read.
     fn etcd_value(&self, expressions: &[&Expression]) -> Value {
-        let members = self.cluster.etcd().members();
-        let leader = self.cluster.etcd().leader();
+        let members = self.simulation().etcd().members();
+        let leader = self.simulation().etcd().leader();
         let running = || members.iter().filter(|member| member.state == ComponentState::Running);
         let leader_id = leader.as_ref().and_then(|name| members.iter().find(|member| member.name == *name));
         let mut fields = Map::new();

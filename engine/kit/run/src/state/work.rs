@@ -6,19 +6,15 @@
 use std::sync::Arc;
 
 use labkit_api::json::{Json, is_terminating};
-use labkit_cluster::Cluster;
-use labkit_cluster::client::HttpRequest;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use labkit_cluster::image::is_routine_key;
-use labkit_cluster::timeline::request_of_write;
 use labkit_notation::objects::built_in_kind;
-use labkit_reports::clients::is_from_student;
 use labkit_reports::report::StepReport;
-use labkit_sim::{RecordId, Trace};
 use parking_lot::Mutex;
 use serde_json::Value;
 
 use super::Run;
+use crate::cluster::{Author, LabCluster};
 
 const OBSERVER: &str = "work";
 
@@ -57,7 +53,8 @@ pub(super) struct Work(Arc<Mutex<Log>>);
 struct Log {
     /// The most recent one is last.
     entries: Vec<Entry>,
-    is_setting_up: bool,
+    /// Whether the steps of a setup or a trial are running.
+    is_paused: bool,
     /// For each task that has begun, the number of steps before it.
     first_steps: Vec<usize>,
 }
@@ -67,46 +64,57 @@ struct Entry {
     before: Option<KeyValue>,
     last: KeyValue,
     is_deleted: bool,
-    /// The path of the last request.
-    target: Arc<str>,
+    /// The path of the last request, if it is known.
+    target: Option<Arc<str>>,
     /// The number of tasks that had begun.
     task: usize,
     removed: Option<KeyValue>,
 }
 
 impl Work {
-    pub(super) fn begin_setup(&self) {
-        self.0.lock().is_setting_up = true;
+    pub(super) fn pause(&self) {
+        self.0.lock().is_paused = true;
+    }
+
+    pub(super) fn resume(&self) {
+        self.0.lock().is_paused = false;
+    }
+
+    /// Whether a step that runs now is the student's.
+    pub(super) fn is_students_turn(&self) -> bool {
+        let log = self.0.lock();
+        !log.first_steps.is_empty() && !log.is_paused
     }
 
     /// `step_count` is the number of steps in the report so far.
-    pub(super) fn end_setup(&self, cluster: &Cluster, step_count: usize) {
+    pub(super) fn end_setup(&self, cluster: &dyn LabCluster, step_count: usize) {
         let mut log = self.0.lock();
-        log.is_setting_up = false;
+        log.is_paused = false;
         log.first_steps.push(step_count);
         drop(log);
         let log = self.0.clone();
-        let trace = cluster.world().trace().clone();
-        cluster.etcd().observe_writes(OBSERVER, move |write: KeyWrite| {
+        let note = move |write: &KeyWrite, author: &dyn Fn() -> Author| {
             let Some(last) = write.after.as_ref().or(write.before.as_ref()) else { return };
             if is_routine_key(&last.key) {
                 return;
             }
-            if let Some(target) = write.cause.and_then(|cause| persons_request(&trace, cause)) {
-                log.lock().add(last.clone(), write, target);
+            let author = author();
+            if author.is_person {
+                log.lock().add(last.clone(), write.clone(), author.target);
             } else if write.after.is_none() {
                 log.lock().note_removal(last);
             }
-        });
+        };
+        cluster.observe_writes(OBSERVER, Box::new(note));
     }
 }
 
 impl Log {
-    fn add(&mut self, last: KeyValue, write: KeyWrite, target: Arc<str>) {
+    fn add(&mut self, last: KeyValue, write: KeyWrite, target: Option<Arc<str>>) {
         let position = self.entries.iter().position(|entry| entry.last.key == last.key);
         let earlier = position.map(|position| self.entries.remove(position));
         // What a setup has overwritten is no longer the student's.
-        if self.is_setting_up {
+        if self.is_paused {
             return;
         }
         let task = self.first_steps.len();
@@ -136,16 +144,6 @@ impl Log {
     }
 }
 
-/// Returns the path of the request behind a write, if a person has sent it. The workloads of a lab, such as a
-/// provisioner, write with service accounts.
-fn persons_request(trace: &Trace, cause: RecordId) -> Option<Arc<str>> {
-    let record = request_of_write(trace, cause)?;
-    let request = record.payload_as::<HttpRequest>()?;
-    let is_of_person =
-        is_from_student(&record, request) && !request.user_name().starts_with("system:serviceaccount:");
-    is_of_person.then(|| request.target.clone())
-}
-
 /// Whether the API server has created or deleted an object for a request about another kind, as it does with the
 /// IPAddress of a Service.
 fn is_side_effect(object: &Value, target: &str) -> bool {
@@ -170,7 +168,8 @@ impl Run {
                 Some(before) => Action::Changed { before },
                 None => Action::Created,
             };
-            if !matches!(action, Action::Changed { .. }) && is_side_effect(&object, &entry.target) {
+            let is_indirect = entry.target.as_ref().is_some_and(|target| is_side_effect(&object, target));
+            if !matches!(action, Action::Changed { .. }) && is_indirect {
                 continue;
             }
             let removed = entry.removed.as_ref().map(|removed| self.store.decode(removed));

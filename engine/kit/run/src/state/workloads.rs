@@ -11,14 +11,14 @@ use labkit_api::{ObjectKey, Scope};
 use labkit_cluster::etcd::KeyValue;
 use labkit_cluster::image::is_ready;
 use labkit_cluster::node::Machine;
+use labkit_kinds::stored::StoredKind;
 use labkit_notation::objects::{ObjectRef, built_in_kind};
 use labkit_notation::template::plain_text;
 use labkit_notation::written::written;
-use labkit_text::Text;
+use labkit_text::{Text, text};
 use serde_json::Value;
 
 use super::Run;
-use super::store::current;
 
 /// The kinds that stand for pods. A Service stands for those that it selects, and a node for those on it.
 pub(crate) const KINDS_WITH_PODS: [&str; 9] =
@@ -59,15 +59,14 @@ impl Run {
     pub fn workload_state(&self, of: &ObjectRef) -> Option<Vec<Bytes>> {
         let mut state = Vec::new();
         for kind in [of.kind.as_str(), "Pod"].into_iter().chain(kind_between(&of.kind)) {
-            state
-                .extend(self.cluster.etcd().peek(&prefix(kind, of)?)?.into_iter().map(|stored| stored.value));
+            state.extend(self.cluster.stored(&prefix(kind, of)?)?.into_iter().map(|stored| stored.value));
         }
         Some(state)
     }
 
-    /// Whether a pod's node runs one of its containers. Anybody can write a status that says so.
+    /// Whether a pod's node runs one of its containers.
     pub fn is_running(&self, pod: &Value) -> bool {
-        self.machine_of(pod).is_some_and(|machine| machine.runs_pod(&key_of(pod)))
+        self.cluster.runs_pod(pod)
     }
 
     pub fn is_ready(&self, pod: &Value) -> bool {
@@ -75,7 +74,7 @@ impl Run {
     }
 
     pub fn machine_of(&self, pod: &Value) -> Option<&Machine> {
-        self.cluster.machine(pod["spec"]["nodeName"].as_str()?)
+        self.simulation().machine(pod["spec"]["nodeName"].as_str()?)
     }
 
     /// Returns the objects of a kind in all namespaces that the lab has not created. Only their keys are read.
@@ -89,7 +88,7 @@ impl Run {
             };
             ObjectRef { kind: kind.to_owned(), name: Some(name), namespace, ..ObjectRef::default() }
         };
-        let stored = self.cluster.etcd().peek(&folder).into_iter().flatten();
+        let stored = self.cluster.stored(&folder).into_iter().flatten();
         stored.filter(|stored| !self.store.is_given(stored)).map(object).collect()
     }
 
@@ -98,7 +97,7 @@ impl Run {
         let Some(folder) = self.folder_of(&of.kind) else { return Ok(Vec::new()) };
         let namespace = of.namespace.as_deref().unwrap_or("default");
         let mut found = Vec::new();
-        for stored in current(&self.cluster, &folder)?.iter().filter(|stored| !self.store.is_given(stored)) {
+        for stored in self.stored_keys(&folder)?.iter().filter(|stored| !self.store.is_given(stored)) {
             let object = self.store.decode(stored);
             let reference = ObjectRef::of(&object);
             let is_in_place =
@@ -110,19 +109,25 @@ impl Run {
         Ok(found)
     }
 
+    /// Returns the current keys with a prefix.
+    pub fn stored_keys(&self, prefix: &str) -> Result<Vec<KeyValue>, Text> {
+        self.cluster.stored(prefix).ok_or_else(|| text!("etcd is down"))
+    }
+
     /// The beginning of the keys of a kind.
     fn folder_of(&self, kind: &str) -> Option<String> {
         if let Some(built_in) = built_in_kind(kind) {
             return Some(format!("/registry/{}/", built_in.prefix));
         }
-        let custom = self.cluster.custom_kinds().into_iter().find(|custom| custom.name == kind)?;
-        Some(custom.folder)
+        let definitions = self.cluster.stored(StoredKind::definitions_folder())?;
+        let mut kinds = definitions.iter().filter_map(|stored| StoredKind::of_definition(&stored.value));
+        Some(kinds.find(|custom| custom.name == kind)?.folder)
     }
 
     /// Returns the objects of a kind in the namespace of a name.
     fn stored(&self, kind: &str, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> {
         let Some(prefix) = prefix(kind, of) else { return Ok(Vec::new()) };
-        Ok(current(&self.cluster, &prefix)?.iter().map(|stored| self.store.decode(stored)).collect())
+        Ok(self.stored_keys(&prefix)?.iter().map(|stored| self.store.decode(stored)).collect())
     }
 }
 

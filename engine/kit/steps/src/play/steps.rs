@@ -114,7 +114,7 @@ pub async fn await_deletion(run: &Run, previous: &Step, step: &Step) {
 /// it continues in the background. The same applies to a request or a jump of days that takes longer than `timeout`.
 pub async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duration>) -> StepProgress {
     let (_, verb) = step.verb();
-    let is_held = run.cluster.holds_messages();
+    let is_held = run.holds_messages();
     let is_jump = step.fast_forward.is_some_and(SkippedTime::suspends_machines)
         && run.cluster.world().edition().has(Difference::StepsDuringDateJumps);
     let may_continue = is_jump || verb.request_target() != RequestTarget::None;

@@ -24,6 +24,10 @@ pub struct AnswerStep {
 }
 
 impl StepVerb for AnswerStep {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             // An answer that a later step replaces counts as a wrong one.

@@ -35,6 +35,10 @@ const DELETION_SECONDS_MAX: u32 = 60;
 pub struct Apply(pub Manifest);
 
 impl StepVerb for Apply {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let client = step.client(run)?;

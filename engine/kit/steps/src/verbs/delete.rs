@@ -69,6 +69,10 @@ impl Propagation {
 }
 
 impl StepVerb for Delete {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let client = step.client(run)?;

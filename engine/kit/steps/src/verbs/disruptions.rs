@@ -23,7 +23,7 @@ use crate::step_verb::{StepContext, StepVerb};
 const PATIENCE: Duration = Duration::from_secs(90);
 
 macro_rules! disruption {
-    ($Name:ident, $verb:literal, $act:ident, $account:expr) => {
+    ($Name:ident, $verb:literal, $act:ident, portable: $is_portable:literal, $account:expr) => {
         #[derive(Debug, Clone, PartialEq, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
         #[serde(transparent)]
         pub struct $Name(pub ObjectRef);
@@ -34,6 +34,10 @@ macro_rules! disruption {
                     $act(run, &self.0).await?;
                     Ok(String::new())
                 })
+            }
+
+            fn is_portable(&self) -> bool {
+                $is_portable
             }
 
             fn command(&self) -> String {
@@ -56,10 +60,10 @@ macro_rules! disruption {
     };
 }
 
-disruption!(ReplacePods, "replacePods", replace_pods, |pods| text!("We deleted {pods}."));
-disruption!(Hang, "hang", hang, |pods| text!("We made {pods} hang."));
-disruption!(Leak, "leak", leak, |pods| text!("We made {pods} leak memory."));
-disruption!(LoseNode, "loseNode", lose_node, |pods| text!("We powered off a node with {pods}."));
+disruption!(ReplacePods, "replacePods", replace_pods, portable: true, |pods| text!("We deleted {pods}."));
+disruption!(Hang, "hang", hang, portable: false, |pods| text!("We made {pods} hang."));
+disruption!(Leak, "leak", leak, portable: false, |pods| text!("We made {pods} leak memory."));
+disruption!(LoseNode, "loseNode", lose_node, portable: false, |pods| text!("We powered off a node with {pods}."));
 
 /// Ends when as many new pods are ready, or when they have had their time.
 async fn replace_pods(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {

@@ -84,7 +84,7 @@ impl EtcdRequest {
         if let Ok(Request::Range(RangeRequest { revision, .. })) = self.request()
             && revision > fixed
         {
-            self.revisions_ago = i32::try_from(run.etcd_revision() - revision).ok();
+            self.revisions_ago = i32::try_from(run.cluster.revision() - revision).ok();
         }
     }
 
@@ -172,7 +172,7 @@ impl StepVerb for EtcdRequest {
             let client = run.etcdctl().with_members(&self.members).map_err(|error| error.to_string())?;
             let mut request = self.request()?;
             if let (Request::Range(range), Some(ago)) = (&mut request, self.revisions_ago) {
-                range.revision = (run.etcd_revision() - i64::from(ago)).max(1);
+                range.revision = (run.cluster.revision() - i64::from(ago)).max(1);
             }
             match request {
                 Request::Range(RangeRequest { key, range_end, revision, .. }) if self.method == WATCH => {

@@ -78,11 +78,14 @@ impl Kubectl {
 }
 
 impl StepVerb for Kubectl {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let (words, user) = (self.words()?, step.identity.map(Identity::user_info));
-            let ran =
-                run.cluster.run_kubectl(run.component(), (words, self.parts().1.as_bytes()), user).await;
+            let ran = run.run_kubectl((words, self.parts().1.as_bytes()), user).await;
             let (output, error) = (ran.stdout.trim_end().to_owned(), ran.stderr.trim_end().to_owned());
             match ran.code {
                 // Warnings come first, as in a terminal.

@@ -36,7 +36,7 @@ pub(super) async fn start(
     if world.find(&name).is_some_and(|process| process.state() != ComponentState::Killed) {
         return Err(text!("{target} is already running", target = name).into());
     }
-    let (client, files) = (run.cluster.etcd_client(&name), files(run));
+    let (client, files) = (run.simulation().etcd_client(&name), files(run));
     let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
     let (sender, receiver) = oneshot::channel();
     let process = world.component(&name);
@@ -68,7 +68,7 @@ pub(super) async fn stop(run: &Run, id: &str) -> StepResult {
     let process = run.cluster.world().find(&name);
     let running = process.filter(|process| process.state() != ComponentState::Killed);
     running.ok_or_else(|| text!("there is no {name}"))?.kill().await;
-    let client = run.cluster.etcd_client(&name);
+    let client = run.simulation().etcd_client(&name);
     let given_up = Contender::give_up(&client, &files(run), &key_file(id)).await;
     given_up.map_err(|error| error.to_string())?;
     Ok(format!("stopped {name}"))

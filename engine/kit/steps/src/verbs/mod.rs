@@ -210,6 +210,12 @@ impl Step {
         used.iter().any(|cel| cel.expression().reads(variable, field))
     }
 
+    /// Returns the step's verb if it needs the simulation.
+    pub fn simulated_part(&self) -> Option<&'static str> {
+        let (name, verb) = self.verb();
+        if verb.is_portable() { None } else { Some(name) }
+    }
+
     pub fn context(&self) -> StepContext<'_> {
         StepContext { id: self.id.as_deref(), identity: self.identity.as_ref() }
     }

@@ -54,7 +54,7 @@ impl ProgramStep {
     pub async fn load(&self, run: &Run) -> Result<Vec<Text>, Text> {
         let name = self.name_in(run);
         let loaded = if run.trials.starts_programs() {
-            run.cluster.load_program(name, self.source()).await
+            run.simulation().load_program(name, self.source()).await
         } else {
             self.load_unstarted(run, name)
         };
@@ -63,7 +63,7 @@ impl ProgramStep {
     }
 
     fn load_unstarted(&self, run: &Run, name: &str) -> Result<Vec<Text>, Text> {
-        let program = Program::new(name, run.cluster.spec().programs.get(name), self.source())?;
+        let program = Program::new(name, run.simulation().spec().programs.get(name), self.source())?;
         let warnings = program.warnings();
         run.trials.set_unstarted(name, program);
         Ok(warnings)
@@ -73,14 +73,14 @@ impl ProgramStep {
     pub fn offer_as_last_version(&self, run: &Run) {
         let name = self.name_in(run);
         if run.trials.last_version(name).is_none()
-            && let Ok(program) = Program::new(name, run.cluster.spec().programs.get(name), self.source())
+            && let Ok(program) = Program::new(name, run.simulation().spec().programs.get(name), self.source())
         {
             run.trials.set_last_version(name, program);
         }
     }
 
     fn name_in<'a>(&'a self, run: &'a Run) -> &'a str {
-        self.name.as_ref().or(run.cluster.spec().programs.keys().next()).map_or("", String::as_str)
+        self.name.as_ref().or(run.simulation().spec().programs.keys().next()).map_or("", String::as_str)
     }
 
     fn source(&self) -> Arc<str> {

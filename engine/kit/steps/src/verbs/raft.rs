@@ -37,12 +37,12 @@ struct Deliver {
 
 impl Raft {
     pub async fn perform(self, run: &Run) -> Result<RaftView, Text> {
-        run.cluster.wake().await;
+        run.simulation().wake().await;
         let done = match self {
-            Raft::Hold => run.cluster.hold_messages().and_then(|()| run.cluster.raft_view()),
-            Raft::Deliver(count) => run.cluster.deliver_messages(count.min(DELIVERED_MAX)).await,
-            Raft::Release => match run.cluster.release_messages().await {
-                Ok(()) => run.cluster.raft_view(),
+            Raft::Hold => run.simulation().hold_messages().and_then(|()| run.simulation().raft_view()),
+            Raft::Deliver(count) => run.simulation().deliver_messages(count.min(DELIVERED_MAX)).await,
+            Raft::Release => match run.simulation().release_messages().await {
+                Ok(()) => run.simulation().raft_view(),
                 Err(error) => Err(error),
             },
         };

@@ -17,6 +17,10 @@ use crate::step_verb::{RequestTarget, StepContext, StepVerb};
 pub struct Replace(pub Manifest);
 
 impl StepVerb for Replace {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let client = step.client(run)?;

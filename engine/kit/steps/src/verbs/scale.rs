@@ -35,6 +35,10 @@ pub struct Scale {
 }
 
 impl StepVerb for Scale {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let client = step.client(run)?;

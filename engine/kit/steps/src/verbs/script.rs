@@ -61,10 +61,15 @@ impl Script {
     /// Fails if the script cannot start, or does not end.
     pub async fn execute(&self, run: &Run) -> Result<CommandOutput, Text> {
         let command = self.command_line()?;
-        match self.place(&run.cluster.spec().node_names())? {
+        let nodes = run.cluster.simulation().map(|simulation| simulation.spec().node_names());
+        match self.place(&nodes.unwrap_or_default())? {
             Place::Node(node) => on_node(run, &node, command).await,
             Place::Container { of, name } => within_limit(in_container(run, &of, name, command)).await,
         }
+    }
+
+    pub fn runs_in_pod(&self) -> bool {
+        matches!(self.place(&[]), Ok(Place::Container { .. }))
     }
 
     /// Reports the mistakes that a step and a check have in common.
@@ -117,7 +122,7 @@ async fn within_limit<T>(work: impl Future<Output = T>) -> Result<T, Text> {
 }
 
 async fn on_node(run: &Run, node: &str, arguments: Vec<String>) -> Result<CommandOutput, Text> {
-    let machine = run.cluster.machine(node).ok_or_else(|| text!("there is no node {node}"))?;
+    let machine = run.simulation().machine(node).ok_or_else(|| text!("there is no node {node}"))?;
     let kubeconfig =
         if machine.read_file(ROOT_KUBECONFIG).is_ok() { None } else { kubeconfig_for_nodes(run).await };
     let mut command = vec!["env".to_owned()];
@@ -136,7 +141,7 @@ async fn on_node(run: &Run, node: &str, arguments: Vec<String>) -> Result<Comman
 
 /// The administrator's kubeconfig, with the address of the Service `kubernetes`.
 async fn kubeconfig_for_nodes(run: &Run) -> Option<String> {
-    let kubeconfig = run.cluster.kubeconfig()?;
+    let kubeconfig = run.simulation().kubeconfig()?;
     let service = run.read(&ObjectRef::parse("service/kubernetes").ok()?).await.ok()?;
     let address = Service::deserialize(&*service).ok()?.spec?.cluster_ip?;
     Some(kubeconfig.replace("https://127.0.0.1:6443", &format!("https://{address}")))
@@ -179,13 +184,17 @@ async fn in_container(
     words.extend(name.map(|name| format!("--container={name}")));
     words.extend(["--".to_owned(), "env".to_owned()]);
     words.extend(arguments);
-    let mut output = run.cluster.run_kubectl(run.component(), (words, b""), None).await;
+    let mut output = run.run_kubectl((words, b""), None).await;
     let of_kubectl = format!("command terminated with exit code {}\n", output.code);
     output.stderr = output.stderr.trim_end_matches(&of_kubectl).to_owned();
     output
 }
 
 impl StepVerb for Script {
+    fn is_portable(&self) -> bool {
+        self.runs_in_pod()
+    }
+
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let ended = match self.execute(run).await {

@@ -72,7 +72,7 @@ impl Request {
             STALE => "1".clone_into(version),
             other => {
                 if let Some(Ok(distance)) = other.strip_suffix(AGO).map(str::parse::<u32>) {
-                    *version = (run.etcd_revision() - i64::from(distance)).max(1).to_string();
+                    *version = (run.cluster.revision() - i64::from(distance)).max(1).to_string();
                 }
             }
         });

@@ -37,6 +37,13 @@ fn default_at_most() -> LabDuration {
 }
 
 impl StepVerb for Wait {
+    fn is_portable(&self) -> bool {
+        match self {
+            Wait::For(_) => true,
+            Wait::Until { condition, .. } => labkit_run::state::is_portable(condition),
+        }
+    }
+
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             match self {

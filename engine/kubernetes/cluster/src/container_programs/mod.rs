@@ -15,7 +15,7 @@ pub(crate) mod etcdctl;
 mod etcdctl_connection;
 pub(crate) mod etcdutl;
 pub(crate) mod flags;
-mod kubectl;
+pub(crate) mod kubectl;
 mod metrics_server;
 mod pod_program;
 mod reverse_proxy;

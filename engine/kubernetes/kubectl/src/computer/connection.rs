@@ -130,9 +130,7 @@ impl Pool {
         self.clock.follow(response.headers());
         if response.status() == http::StatusCode::SWITCHING_PROTOCOLS {
             let upgraded = hyper::upgrade::on(&mut response).await.map_err(|error| message(&error))?;
-            let (near, far) = Pipe::pair();
-            labkit_sim::spawn(transfer_messages(upgraded, far));
-            return Ok(response.map(|_| Body::Upgraded(near)));
+            return Ok(response.map(|_| Body::Upgraded(websocket_pipe(upgraded))));
         }
         if !response.headers().contains_key("content-length") {
             let chunks = |body: Incoming| {
@@ -157,6 +155,13 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
 pub(super) fn message(error: &hyper::Error) -> String {
     let cause = std::error::Error::source(error).and_then(|cause| cause.downcast_ref::<io::Error>());
     cause.map_or("EOF".to_owned(), super::tls::message)
+}
+
+/// Returns the messages of a connection that a server has upgraded to WebSocket.
+pub fn websocket_pipe(connection: Upgraded) -> Pipe {
+    let (near, far) = Pipe::pair();
+    labkit_sim::spawn(transfer_messages(connection, far));
+    near
 }
 
 /// Runs until the server closes the connection or the other end of the pipe is dropped.

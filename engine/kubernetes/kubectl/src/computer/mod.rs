@@ -29,6 +29,7 @@ use tokio::signal::unix::SignalKind;
 
 use crate::host::{Connection, Endpoint, FileInfo, Host, Listener};
 
+pub use connection::websocket_pipe;
 pub use connection_error::ConnectionError;
 pub use download::exchange;
 

@@ -30,7 +30,7 @@ impl AnswerCheck {
             while Arc::ptr_eq(&folds, &run.trace_folds()) {
                 let seen = run.change_count();
                 // While Raft messages are held, only the student's requests may be in flight.
-                if !run.cluster.holds_messages()
+                if !run.holds_messages()
                     && let Ok(variables) = run.variables_shared_with(&expression, &when).await
                     && previous.as_ref() != Some(&variables)
                 {

@@ -103,6 +103,10 @@ const REPLAY_TOLERANCE_MIN: f64 = 10.0;
 pub const WRITTEN_MAX: usize = 10_000;
 
 impl CheckVerb for AnswerCheck {
+    fn is_portable(&self) -> bool {
+        self.expression().is_none_or(labkit_run::state::is_portable)
+    }
+
     fn input(&self) -> Input {
         Input::State
     }

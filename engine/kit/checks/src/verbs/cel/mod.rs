@@ -27,6 +27,10 @@ use crate::check_verb::{CheckVerb, Input};
 pub struct CelCheck(pub Condition);
 
 impl CheckVerb for CelCheck {
+    fn is_portable(&self) -> bool {
+        labkit_run::state::is_portable(&self.0)
+    }
+
     fn input(&self) -> Input {
         if self.0.depends_on_time() { Input::Clock } else { Input::State }
     }

@@ -7,9 +7,10 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_reports::request_info::is_client;
+use labkit_run::cluster::Through;
 use labkit_run::findings::bounds::within;
 use labkit_run::pattern::compare;
-use labkit_run::state::store::{Through, Write};
+use labkit_run::state::store::Write;
 use labkit_run::state::{FoldKey, Run};
 use labkit_run::{CheckResult, Validator};
 use labkit_text::text;

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use labkit_notation::objects::ObjectRef;
+use labkit_run::cluster::Through;
 use labkit_run::findings::{Datum, Fact, Finding, bounds, facts_of_differences, listed};
 use labkit_run::pattern::compare;
-use labkit_run::state::store::Through;
 use labkit_text::{Text, text};
 use serde_json::Value;
 

@@ -63,6 +63,10 @@ const PUBLIC_ROLES: [&str; 5] = [
 ];
 
 impl CheckVerb for CanOnly {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }

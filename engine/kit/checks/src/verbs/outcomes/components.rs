@@ -51,7 +51,7 @@ fn outage(component: &str) -> During {
 }
 
 fn exists(component: &str, run: &Run) -> bool {
-    run.cluster.components().iter().any(|info| names(component, &info.target.component()))
+    run.simulation().components().iter().any(|info| names(component, &info.target.component()))
 }
 
 fn state(is_down: bool) -> Text {

@@ -20,6 +20,10 @@ use crate::check_verb::{CheckVerb, Input};
 pub struct Gone(pub ObjectRef);
 
 impl CheckVerb for Gone {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }

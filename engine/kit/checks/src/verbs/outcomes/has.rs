@@ -42,6 +42,10 @@ pub struct Has {
 string_or_mapping!(Has);
 
 impl CheckVerb for Has {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }
@@ -165,6 +169,10 @@ fn encode_string_data(secret: &mut Value) {
 }
 
 impl CheckVerb for Matches {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use k8s_openapi::api::core::v1::{Container, EnvFromSource, PodSpec, PodTemplateSpec};
 use labkit_api::json::Json;
 use labkit_cluster::client::{Decode, Encode};
-use labkit_cluster::node::ImageName;
+use labkit_cluster::node::{ImageName, PodContainer};
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::template::plain_text;
 use labkit_run::findings::{Datum, Fact, Finding, about, facts_of_differences, listed, unready};
 use labkit_run::pattern::{Difference, compare};
 use labkit_run::state::Run;
-use labkit_run::state::workloads::key_of;
+use labkit_run::state::workloads::{Workload, key_of};
 use labkit_run::{Validator, shape_of};
 use labkit_text::text;
 use serde_json::{Value, json};
@@ -97,6 +97,30 @@ pub(super) struct PodTraits<'a> {
 }
 
 impl PodTraits<'_> {
+    /// Reads the pods of a workload. A container keeps the values that its ConfigMaps and Secrets had when it started, so
+    /// its variables come from the container itself.
+    pub async fn read_pods(&self, workload: &Workload, run: &Run) -> Vec<StoredPod> {
+        let mut pods: Vec<StoredPod> = workload.pods.iter().map(StoredPod::of).collect();
+        for pod in &mut pods {
+            for name in self.env.keys() {
+                let values = self.values_of(name, pod, run).await;
+                pod.variables.insert(name.clone(), values);
+            }
+        }
+        pods
+    }
+
+    async fn values_of(&self, variable: &str, pod: &StoredPod, run: &Run) -> Vec<String> {
+        let Some(node) = &pod.spec.node_name else { return Vec::new() };
+        let names: Vec<String> = self.containers(&pod.spec).map(|container| container.name.clone()).collect();
+        let mut values = Vec::new();
+        for name in names {
+            let container = PodContainer { pod: key_of(&pod.json), name, node: node.clone() };
+            values.extend(run.cluster.variable(&container, variable).await);
+        }
+        values
+    }
+
     /// States the traits that a pod lacks.
     pub fn difference(&self, pod: &StoredPod, run: &Run) -> Option<Finding> {
         let mut facts = self.facts_of_spec(&pod.spec);
@@ -117,9 +141,7 @@ impl PodTraits<'_> {
             return Some(unready(&pod.json));
         }
         if facts.is_empty() {
-            facts.extend(
-                self.env.iter().filter_map(|(name, wanted)| self.variable_fact(pod, name, wanted, run)),
-            );
+            facts.extend(self.env.iter().filter_map(|(name, wanted)| variable_fact(pod, name, wanted)));
         }
         (!facts.is_empty()).then(|| about(&pod.json, facts))
     }
@@ -195,22 +217,6 @@ impl PodTraits<'_> {
         }
         differences.extend(self.fields.iter().flat_map(|pattern| compare(pattern, &pod.json).0));
         differences
-    }
-
-    /// A container keeps the values that its ConfigMaps and Secrets had when it started.
-    fn variable_fact(&self, pod: &StoredPod, name: &str, wanted: &Value, run: &Run) -> Option<Fact> {
-        let value_in = |container: &Container| {
-            run.machine_of(&pod.json)?.variable(&key_of(&pod.json), &container.name, name)
-        };
-        let values: Vec<String> = self.containers(&pod.spec).filter_map(value_in).collect();
-        let wanted = plain_text(wanted);
-        if values.contains(&wanted) {
-            return None;
-        }
-        Some(
-            Fact::of_field(text!("${name} in the container"), values.first().map(String::as_str))
-                .wanting(&*wanted),
-        )
     }
 
     fn source_fact(&self, pod: &StoredPod, name: &str, object: &ObjectRef, run: &Run) -> Option<Fact> {
@@ -341,6 +347,18 @@ impl PodTraits<'_> {
         used.dedup();
         used
     }
+}
+
+fn variable_fact(pod: &StoredPod, name: &str, wanted: &Value) -> Option<Fact> {
+    let values = pod.variables.get(name).map_or(&[][..], Vec::as_slice);
+    let wanted = plain_text(wanted);
+    if values.contains(&wanted) {
+        return None;
+    }
+    Some(
+        Fact::of_field(text!("${name} in the container"), values.first().map(String::as_str))
+            .wanting(&*wanted),
+    )
 }
 
 /// Returns `None` if a container lacks the variable, and otherwise the object that gives it its value, if one does.

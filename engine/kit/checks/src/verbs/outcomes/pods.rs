@@ -96,6 +96,10 @@ fn has_restarted(container: &ContainerStatus, since: Timestamp) -> bool {
 }
 
 impl CheckVerb for Pods {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }
@@ -115,8 +119,15 @@ impl CheckVerb for Pods {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let workloads = run.workloads(&self.of);
-            CheckResult::of_outcome(workloads.map(|workloads| self.problem(&workloads, run)))
+            let workloads = match run.workloads(&self.of) {
+                Ok(workloads) => workloads,
+                Err(error) => return CheckResult::of_outcome(Err(error)),
+            };
+            let mut pods = Vec::new();
+            for workload in &workloads {
+                pods.extend(self.traits().read_pods(workload, run).await);
+            }
+            CheckResult::of_outcome(Ok(self.problem(&workloads, pods, run)))
         })
     }
 
@@ -135,9 +146,9 @@ impl CheckVerb for Pods {
 }
 
 impl Pods {
-    fn problem(&self, workloads: &[Workload], run: &Run) -> Option<Finding> {
-        let pods = workloads.iter().flat_map(|workload| &workload.pods).map(StoredPod::of);
-        let pods = pods.filter(|pod| self.are == Some(PodState::Terminating) || !pod.is_terminating());
+    fn problem(&self, workloads: &[Workload], pods: Vec<StoredPod>, run: &Run) -> Option<Finding> {
+        let pods =
+            pods.into_iter().filter(|pod| self.are == Some(PodState::Terminating) || !pod.is_terminating());
         let (matching, others): (Vec<_>, Vec<_>) = pods.partition(|pod| self.matches(pod, run));
         let count = matching.len();
         if self.count.map_or(count > 0 && others.is_empty(), |amount| amount.includes(count)) {

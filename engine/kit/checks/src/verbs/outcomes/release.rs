@@ -92,6 +92,10 @@ struct ChartMetadata {
 }
 
 impl CheckVerb for ReleaseCheck {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }

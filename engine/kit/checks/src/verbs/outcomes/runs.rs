@@ -12,7 +12,6 @@ use labkit_run::findings::{
     Datum, Fact, Finding, about, about_selection, listed, missing, pod_status, unready,
 };
 use labkit_run::state::Run;
-use labkit_run::state::workloads::Workload;
 use labkit_run::{CheckResult, Validator};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
@@ -43,6 +42,10 @@ with_pod_traits! {
 string_or_mapping!(Runs);
 
 impl CheckVerb for Runs {
+    fn is_portable(&self) -> bool {
+        true
+    }
+
     fn input(&self) -> Input {
         Input::State
     }
@@ -65,7 +68,7 @@ impl CheckVerb for Runs {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let workloads = run.workloads(&self.of);
+            let workloads = self.read(run).await;
             CheckResult::of_outcome(workloads.map(|workloads| self.problem(&workloads, run)))
         })
     }
@@ -97,20 +100,25 @@ impl Runs {
         Ok(Runs { of: ObjectRef::parse(name)?, ..Runs::default() })
     }
 
+    async fn read(&self, run: &Run) -> Result<Vec<Running>, Text> {
+        let mut workloads = Vec::new();
+        for workload in run.workloads(&self.of)? {
+            let mut pods = self.traits().read_pods(&workload, run).await;
+            pods.retain(StoredPod::is_active);
+            let desired = Desired::of(&self.of.kind, &workload.object);
+            workloads.push(Running { object: workload.object, desired, pods });
+        }
+        Ok(workloads)
+    }
+
     /// States the problem that is closest to its cause: the spec, then the pods, then the rollout.
-    fn problem(&self, workloads: &[Workload], run: &Run) -> Option<Finding> {
+    fn problem(&self, workloads: &[Running], run: &Run) -> Option<Finding> {
         if workloads.is_empty() {
             return Some(missing(run, &self.of));
         }
-        let read = |workload: &Workload| Running {
-            object: workload.object.clone(),
-            desired: Desired::of(&self.of.kind, &workload.object),
-            pods: workload.pods.iter().map(StoredPod::of).filter(StoredPod::is_active).collect(),
-        };
-        let workloads: Vec<Running> = workloads.iter().map(read).collect();
         let pods: Vec<&StoredPod> = workloads.iter().flat_map(|workload| &workload.pods).collect();
         (workloads.iter().find_map(|workload| self.problem_in_spec(workload)))
-            .or_else(|| self.unready_pod(&workloads, &pods, run))
+            .or_else(|| self.unready_pod(workloads, &pods, run))
             .or_else(|| workloads.iter().find_map(Running::rollout_problem))
             .or_else(|| pods.iter().find_map(|pod| self.problem_in_pod(pod, run)))
             .or_else(|| self.problem_in_number(&pods))

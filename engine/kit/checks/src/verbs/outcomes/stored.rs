@@ -1,5 +1,6 @@
 //! Pods and workloads as their types have them. Patterns and findings still need the JSON.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use k8s_openapi::api::apps::v1::{DaemonSet, Deployment, ReplicaSet, StatefulSet};
@@ -14,6 +15,8 @@ pub(super) struct StoredPod {
     pub metadata: ObjectMeta,
     pub spec: PodSpec,
     pub status: PodStatus,
+    /// The variables that a check asks for, with their values in the running containers.
+    pub variables: BTreeMap<String, Vec<String>>,
 }
 
 impl StoredPod {
@@ -25,6 +28,7 @@ impl StoredPod {
             metadata,
             spec: spec.unwrap_or_default(),
             status: status.unwrap_or_default(),
+            variables: BTreeMap::new(),
         }
     }
 

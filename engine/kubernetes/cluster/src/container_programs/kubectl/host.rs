@@ -25,6 +25,8 @@ pub(super) struct ShellHost {
     pub origin: Origin,
     pub context: ProcessContext,
     pub io: Io,
+    /// A cluster outside the simulation, which gets all requests, whatever their server.
+    pub outside: Option<Arc<dyn Connection>>,
 }
 
 impl Host for ShellHost {
@@ -148,6 +150,9 @@ impl Host for ShellHost {
     }
 
     fn connect(&self, endpoint: &Endpoint) -> Result<Arc<dyn Connection>, String> {
+        if let Some(outside) = &self.outside {
+            return Ok(outside.clone());
+        }
         let (cluster, origin) = (self.cluster.clone(), self.origin.clone());
         Ok(Arc::new(ApiConnection::new(cluster, origin, self.context.clone(), endpoint.clone())?))
     }

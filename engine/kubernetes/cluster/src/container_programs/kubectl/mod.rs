@@ -3,28 +3,20 @@
 
 pub(super) mod helm;
 mod host;
+pub(crate) mod steps;
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_api::UserInfo;
-use labkit_shell::{Call, CommandResult, Files, Io, ProcessContext, Program, Sink, Stdin, lazy_files};
-use labkit_sim::{Component, effects};
-use parking_lot::Mutex;
+use labkit_shell::{Call, CommandResult, Io, ProcessContext, Program, Sink, Stdin};
 
 use self::host::ShellHost;
 use super::Placement;
 use crate::api_connection::Origin;
 use crate::cluster::{Cluster, Inner, admin_kubeconfig};
-use crate::preview::CommandOutput;
 
 const NAME: &str = "kubectl";
-/// The kubeconfig of steps.
-const KUBECONFIG: &str = "/root/kubeconfig";
-/// Maximum size of each stream that a step keeps.
-const OUTPUT_BYTES_MAX: usize = 64 << 10;
 
 /// The real kubectl is slower than a controller. Scripts rely on that when they read a certificate that they have just approved.
 const EXIT_TIME: Duration = Duration::from_millis(10);
@@ -45,7 +37,7 @@ struct Kubectl {
 impl Kubectl {
     fn host(&self, context: &ProcessContext, io: Io) -> Arc<ShellHost> {
         let (cluster, origin) = (self.cluster.clone(), self.origin.clone());
-        Arc::new(ShellHost { cluster, origin, context: context.clone(), io })
+        Arc::new(ShellHost { cluster, origin, context: context.clone(), io, outside: None })
     }
 }
 
@@ -90,48 +82,4 @@ impl Cluster {
         let issue = || admin_kubeconfig(&self.inner.authority, self.world());
         Some(self.inner.kubeconfig.get_or_init(issue).clone())
     }
-
-    /// Runs the student's kubectl for a step, as the administrator or as `user`. All steps share one kubeconfig and one
-    /// file system.
-    pub fn run_kubectl(
-        &self,
-        component: &Component,
-        (arguments, input): (Vec<String>, &[u8]),
-        user: Option<UserInfo>,
-    ) -> BoxFuture<'static, CommandOutput> {
-        let create_files = || {
-            let now = self.world().clock().now();
-            let files = Files::new(now);
-            files.seed(KUBECONFIG, self.kubeconfig().unwrap_or_default().as_bytes(), now);
-            files
-        };
-        let files = self.inner.files_of_steps.get_or_init(|| effects::ignore(create_files)).clone();
-        let context = ProcessContext {
-            files: lazy_files(move || files),
-            environment: Arc::new(BTreeMap::from([("KUBECONFIG".to_owned(), KUBECONFIG.to_owned())])),
-            ..ProcessContext::new(component)
-        };
-        let [(stdout, printed), (stderr, reported)] = [shortened(), shortened()];
-        let (origin, io) =
-            (Origin::External { name: NAME, user }, Io { stdin: Stdin::from_bytes(input), stdout, stderr });
-        let host = Arc::new(ShellHost { cluster: Arc::downgrade(&self.inner), origin, context, io });
-        Box::pin(async move {
-            let code = labkit_kubectl::run(host, &arguments).await;
-            let [stdout, stderr] =
-                [printed, reported].map(|bytes| String::from_utf8_lossy(&bytes.lock()).into_owned());
-            CommandOutput { code, stdout, stderr }
-        })
-    }
-}
-
-/// Returns a stream that keeps the start of its output.
-fn shortened() -> (Sink, Arc<Mutex<Vec<u8>>>) {
-    let kept = Arc::new(Mutex::new(Vec::new()));
-    let shared = kept.clone();
-    let append = move |bytes: &[u8]| {
-        let mut kept = shared.lock();
-        let space = OUTPUT_BYTES_MAX - kept.len();
-        kept.extend_from_slice(&bytes[..bytes.len().min(space)]);
-    };
-    (Sink::Log(Arc::new(append)), kept)
 }

@@ -33,7 +33,7 @@ impl Content {
             limit = BYTES_MAX + 1
         );
         let command = ["sh", "-c", &script, "sh", path].map(str::to_owned).to_vec();
-        Ok(Content::of(run.cluster.preview_command(host, command).await?))
+        Ok(Content::of(run.cluster.exec(host, command).await?.0))
     }
 
     fn of(CommandOutput { code, stdout, .. }: CommandOutput) -> Content {

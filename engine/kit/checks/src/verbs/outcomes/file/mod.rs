@@ -68,6 +68,10 @@ struct Files {
 }
 
 impl CheckVerb for FileCheck {
+    fn is_portable(&self) -> bool {
+        self.place.node.is_none()
+    }
+
     fn input(&self) -> Input {
         Input::Containers
     }

@@ -13,12 +13,12 @@ use labkit_run::state::Run;
 use labkit_text::{Text, text};
 use serde_json::json;
 
-use super::{Choice, alias_in};
 use crate::check::Check;
+use crate::some::{Choice, alias_in};
 
 /// The aliases of a task.
 #[derive(Debug, PartialEq)]
-pub(super) struct Aliases {
+pub(crate) struct Aliases {
     /// Each alias with the objects that it selects from, in the order of the lab file.
     definitions: Vec<(String, ObjectRef)>,
     clues: Vec<Clue>,

@@ -1,9 +1,5 @@
 //! `some`: aliases for objects whose names the student chooses. The checks of a task refer to them with templates, which
 //! are filled in each time that a check is evaluated.
-//!
-//! - `choice`: decides which object an alias stands for.
-
-mod choice;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,12 +14,12 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::alias_choice::Aliases;
 use crate::check::Check;
 use crate::task::Task;
-use choice::Aliases;
 
 /// The object that each alias stands for. An alias without an object has no entry.
-type Choice = BTreeMap<String, ObjectRef>;
+pub(crate) type Choice = BTreeMap<String, ObjectRef>;
 
 /// The field in the evidence of a check that has its [`Choice`].
 const CHOICE_EVIDENCE: &str = "some";
@@ -116,7 +112,7 @@ impl Check {
     }
 
     /// The check with the names of these objects in place of its templates.
-    fn with_objects(&self, choice: &Choice) -> Cow<'_, Check> {
+    pub(crate) fn with_objects(&self, choice: &Choice) -> Cow<'_, Check> {
         if choice.is_empty() {
             return Cow::Borrowed(self);
         }
