@@ -19,6 +19,7 @@ mod demonstration;
 mod help;
 mod parallel;
 mod progress_bar;
+mod real_cluster;
 mod terminal;
 
 use std::ffi::OsString;

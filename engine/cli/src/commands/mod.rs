@@ -4,6 +4,7 @@
 #[cfg(feature = "book")]
 mod book;
 mod certs;
+mod claim;
 #[cfg(feature = "book")]
 mod class;
 mod completion;
@@ -207,15 +208,23 @@ pub enum Command {
         "labkit up --config kubeadm.yaml",
     ]))]
     Up(up::UpArguments),
+    /// Allow labkit to use a real cluster.
+    ///
+    /// With --cluster CONTEXT, the commands run, grade, lint and start use a cluster from your kubeconfig instead of the
+    /// simulation. They write only to a cluster that you have claimed. The claim is stored in the cluster, in the namespace
+    /// labkit-system. Grading runs students' code there, so claim only a cluster that you can throw away.
+    #[command(after_help = examples(&["labkit claim kind-grader", "labkit claim kind-grader --release"]))]
+    Claim(claim::ClaimArguments),
     /// Grade a submission in virtual time.
     ///
-    /// By default, grades start/ (the state that students start from), so that you can see every check fail. The same
-    /// lab, submission and seed always produce an identical report.
+    /// By default, grades start/ (the state that students start from), so that you can see every check fail. In the
+    /// simulation, the same lab, submission and seed always produce an identical report.
     #[command(after_help = examples(&[
         "labkit run kill-the-leader --solution",
         "labkit run kill-the-leader --submission ~/submissions/kill-the-leader",
         "labkit run kill-the-leader --submission ~/submissions/kill-the-leader --student kim",
         "labkit run kill-the-leader --seed 7 --report report.json",
+        "labkit run keep-it-running --solution --cluster kind-grader",
     ]))]
     Run(run::RunArguments),
     /// Grade all submissions in a folder, in parallel.
@@ -353,6 +362,7 @@ pub fn run(screen: &Screen, arguments: Arguments) -> Outcome {
         Command::Stop(arguments) => stop::run(screen, arguments),
         Command::Completion(arguments) => completion::run(screen, global, arguments.shell),
         Command::Up(arguments) => up::run(screen, &arguments),
+        Command::Claim(arguments) => claim::run(screen, &arguments),
         Command::Run(arguments) => run::run(screen, global, &arguments),
         Command::Grade(arguments) => grade::run(screen, global, &arguments),
         Command::Lint(arguments) => lint::run(screen, global, &arguments),

@@ -1,4 +1,4 @@
-//! `labkit run`: grades a submission for each lab in virtual time, and prints the reports.
+//! `labkit run`: grades a submission for each lab, in virtual time or on a real cluster, and prints the reports.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,6 +10,7 @@ use labkit_course_files::{SelectedLab, is_authors, read_submission, require_subm
 use labkit_grader::Assignment;
 use labkit_handout::require_checks;
 use labkit_live::BestScore;
+use labkit_real_cluster::{Notice, RealGrading, require_portable_steps};
 use labkit_replay::{GradeOptions, Grading, Keep, RunHistory, grade};
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
@@ -17,9 +18,10 @@ use labkit_storage::files::{cannot_write, write_atomically};
 use labkit_storage::{last_run, progress};
 use labkit_text::text;
 
+use super::grade::install_interrupt_flag;
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
-use crate::{course, parallel};
+use crate::{course, parallel, real_cluster};
 
 #[derive(Debug, Args)]
 pub struct RunArguments {
@@ -40,6 +42,9 @@ pub struct RunArguments {
     /// Grade the submission as this student, using the same variants and random choices as `labkit grade`.
     #[arg(long, value_name = "ID", conflicts_with = "seed")]
     pub student: Option<String>,
+    /// Use the real cluster of this context in your kubeconfig, instead of the simulation. Claim it first with `labkit claim`.
+    #[arg(long, value_name = "CONTEXT")]
+    pub cluster: Option<String>,
     /// Also write the report to this file, as JSON unless --format is specified.
     #[arg(long, value_name = "FILE")]
     pub report: Option<PathBuf>,
@@ -68,6 +73,11 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
         require_checks(&found.folder)?;
         jobs.push((found, GradedSubmission::choose(screen, arguments, found)?));
     }
+    if let Some(context) = &arguments.cluster {
+        let reports = grade_on_cluster(screen, arguments, context, &jobs)?;
+        show(screen, arguments, &reports)?;
+        return Ok(exit(&reports));
+    }
     let work = Progress::of_steps(screen, jobs.len() as u64);
     let started = jobs.iter().enumerate().inspect(|(_, (found, _))| {
         if jobs.len() > 1 {
@@ -94,6 +104,38 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
     }
     show(screen, arguments, &reports)?;
     Ok(exit(&reports))
+}
+
+/// Grades one lab after the other. Nothing is applied unless all of them are portable.
+fn grade_on_cluster(
+    screen: &Screen,
+    arguments: &RunArguments,
+    context: &str,
+    jobs: &[(&SelectedLab, GradedSubmission)],
+) -> Result<Vec<Report>, Failure> {
+    for (found, graded) in jobs {
+        real_cluster::require_portable(found)?;
+        require_portable_steps(&graded.submission).map_err(Failure::usage)?;
+    }
+    let interrupted = install_interrupt_flag()?;
+    let work = Progress::of_steps(screen, jobs.len() as u64);
+    let notify = |notice: Notice| work.suspend(|| screen.print_error(notice.message(context)));
+    let mut reports = Vec::new();
+    for (found, graded) in jobs {
+        work.set_message(&found.folder.lab.metadata.name);
+        let grading = RealGrading {
+            lab: &found.folder,
+            submission: &graded.submission,
+            options: &graded.options(found, arguments),
+            context,
+            image: None,
+            interrupted: &interrupted,
+            notify: &notify,
+        };
+        reports.push(grading.run().map_err(|error| real_cluster::failure(context, &error))?);
+        work.step();
+    }
+    Ok(reports)
 }
 
 /// Returns the exit code for several reports.
@@ -152,16 +194,11 @@ impl GradedSubmission {
         Ok(GradedSubmission { submission: submission.clone(), name: name.to_owned(), is_students: false })
     }
 
-    fn grade(
-        &self,
-        found: &SelectedLab,
-        arguments: &RunArguments,
-        with_history: bool,
-    ) -> (Report, Option<RunHistory>) {
+    fn options(&self, found: &SelectedLab, arguments: &RunArguments) -> GradeOptions {
         let (lab, student) = (&found.folder, arguments.student.as_deref());
         let played = self.submission.played.as_ref().filter(|_| student.is_none());
         let seed = arguments.seed.or(played.map(|played| played.seed(lab.name())));
-        let options = GradeOptions {
+        GradeOptions {
             seed: seed.unwrap_or_else(|| starting_seed(lab.name(), student)),
             trusted: !self.is_students,
             submission: self.name.clone(),
@@ -170,7 +207,18 @@ impl GradedSubmission {
             reveal_answers: self.name == "solution" && !self.is_students,
             live_seeds_only: false,
             skips_timeline: false,
-        };
+        }
+    }
+
+    fn grade(
+        &self,
+        found: &SelectedLab,
+        arguments: &RunArguments,
+        with_history: bool,
+    ) -> (Report, Option<RunHistory>) {
+        let lab = &found.folder;
+        let student = arguments.student.as_deref();
+        let options = self.options(found, arguments);
         let replay = |options: &GradeOptions| {
             if with_history {
                 let (report, history) =

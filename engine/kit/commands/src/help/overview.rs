@@ -19,7 +19,7 @@ const GROUPS: &[(Heading, &[&str])] = &[
     (|| text!("Faults and time"), &["fault", "clock", "pause", "step", "resume", "raft"]),
     (|| text!("Your programs"), &["skeleton", "load", "logs"]),
     (|| text!("Saved work"), &["history", "redo", "reset", "snapshot", "restore"]),
-    (|| text!("Experiments"), &["up", "etcd"]),
+    (|| text!("Other clusters"), &["up", "etcd", "claim"]),
     (
         || text!("Instructors"),
         &["run", "grade", "class", "lint", "record", "keep", "new", "pack", "schema", "book"],

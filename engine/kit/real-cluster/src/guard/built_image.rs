@@ -1,0 +1,50 @@
+//! Gives a submission the image that was built for it. Each build has a name of its own, so no node runs another student's.
+
+use labkit_cluster::node::ImageName;
+use serde_json::Value;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BuiltImage {
+    /// The name in the lab. It stands for any tag.
+    pub name: String,
+    /// The name and the tag of this build.
+    pub built: String,
+}
+
+impl BuiltImage {
+    /// Replaces the image of the containers anywhere in an object or a patch.
+    pub(super) fn replace_in(&self, value: &mut Value) {
+        if value["image"].as_str().is_some_and(|image| self.is_named(image)) {
+            value["image"] = self.built.clone().into();
+            // The command may have loaded the image into the nodes, or pushed it to a registry.
+            value["imagePullPolicy"] = "IfNotPresent".into();
+        }
+        match value {
+            Value::Object(fields) => fields.values_mut().for_each(|field| self.replace_in(field)),
+            Value::Array(items) => items.iter_mut().for_each(|item| self.replace_in(item)),
+            _ => {}
+        }
+    }
+
+    fn is_named(&self, image: &str) -> bool {
+        let repository = |image| ImageName::parse(image).ok().map(|name| name.repository);
+        repository(image).is_some_and(|found| Some(found) == repository(&self.name))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn any_tag_of_the_labs_image_becomes_the_build() {
+        let image = BuiltImage { name: "counter".to_owned(), built: "counter:labkit-7".to_owned() };
+        let mut spec =
+            json!({"containers": [{"image": "docker.io/library/counter:v2"}, {"image": "redis:7"}]});
+        image.replace_in(&mut spec);
+        let built = json!({"image": "counter:labkit-7", "imagePullPolicy": "IfNotPresent"});
+        assert_eq!(spec, json!({"containers": [built, {"image": "redis:7"}]}));
+    }
+}

@@ -1,0 +1,116 @@
+//! The rights of the user as which a submission's steps run. RBAC lets nobody grant more than they have, so these rights
+//! also limit the submission's pods.
+
+use std::time::Duration;
+
+use k8s_openapi::api::authorization::v1::SubjectAccessReview;
+use k8s_openapi::api::rbac::v1::PolicyRule;
+use labkit_text::text;
+use serde_json::{Value, json};
+
+use super::rules::OPEN_CLUSTER_KINDS;
+use crate::api::{ApiServer, JSON_PATCH, parse};
+use crate::error::ClusterError;
+use crate::kinds::{Kind, folder_of, key_in};
+
+/// The name of the user, of its ClusterRole for the whole cluster, and of its bindings.
+pub(super) const STUDENT: &str = "labkit:student";
+/// The ClusterRole that is bound in each open namespace.
+const IN_NAMESPACE: &str = "labkit:student-in-namespace";
+
+const GROUP: &str = "rbac.authorization.k8s.io";
+const ROOT: &str = "/apis/rbac.authorization.k8s.io/v1";
+
+const READ: [&str; 3] = ["get", "list", "watch"];
+/// Without `escalate`, `bind` and `impersonate`.
+const READ_AND_WRITE: [&str; 8] =
+    ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"];
+
+const AUTHORIZER_POLL_INTERVAL: Duration = Duration::from_millis(100);
+const AUTHORIZER_POLLS_MAX: u32 = 100;
+
+/// The keys of the objects that [`create`] makes.
+pub(super) fn keys() -> [String; 3] {
+    [("clusterroles", STUDENT), ("clusterroles", IN_NAMESPACE), ("clusterrolebindings", STUDENT)]
+        .map(|(plural, name)| key_in(&folder_of(GROUP, plural), None, name))
+}
+
+pub(super) async fn create(api: &ApiServer, kinds: &[Kind]) -> Result<(), ClusterError> {
+    let readable = kinds.iter().filter(|kind| !kind.is("", "secrets"));
+    let mut everywhere: Vec<PolicyRule> =
+        readable.map(|kind| rule(&kind.gvk.group, vec![kind.plural.clone()], &READ)).collect();
+    everywhere.extend(
+        OPEN_CLUSTER_KINDS.map(|(group, plural)| rule(group, vec![plural.to_owned()], &READ_AND_WRITE)),
+    );
+    let with_subresources = |kind: &Kind| {
+        let subresources = kind.subresources.iter().map(|name| format!("{}/{name}", kind.plural));
+        rule(&kind.gvk.group, subresources.chain([kind.plural.clone()]).collect(), &READ_AND_WRITE)
+    };
+    // A rule for `*` would also cover the namespace itself, with its labels.
+    let mut in_namespace: Vec<PolicyRule> =
+        kinds.iter().filter(|kind| kind.is_namespaced).map(with_subresources).collect();
+    // The built-in roles and many charts still name this group, and RBAC compares only names.
+    in_namespace.push(rule("extensions", vec!["*".to_owned()], &READ_AND_WRITE));
+    in_namespace.push(rule("", vec!["namespaces/status".to_owned()], &READ));
+    for (name, rules) in [(STUDENT, everywhere), (IN_NAMESPACE, in_namespace)] {
+        let role = json!({"metadata": {"name": name}, "rules": rules});
+        api.create(&format!("{ROOT}/clusterroles"), &typed("ClusterRole", role)).await?;
+    }
+    api.create(&format!("{ROOT}/clusterrolebindings"), &typed("ClusterRoleBinding", binding(STUDENT)))
+        .await?;
+    Ok(())
+}
+
+pub(super) async fn grant_namespace(api: &ApiServer, namespace: &str) -> Result<(), ClusterError> {
+    let collection = format!("{ROOT}/namespaces/{namespace}/rolebindings");
+    api.create(&collection, &typed("RoleBinding", binding(IN_NAMESPACE))).await?;
+    await_permission(api, json!({"namespace": namespace, "verb": "create", "resource": "pods"})).await
+}
+
+/// Adds a custom kind that the run has defined.
+pub(super) async fn grant_kind(api: &ApiServer, group: &str, plural: &str) -> Result<(), ClusterError> {
+    let resources = ["", "/status", "/scale", "/finalizers"].map(|suffix| format!("{plural}{suffix}"));
+    let patch =
+        json!([{"op": "add", "path": "/rules/-", "value": rule(group, resources.into(), &READ_AND_WRITE)}]);
+    api.patch(&format!("{ROOT}/clusterroles/{STUDENT}"), JSON_PATCH, &patch).await?;
+    await_permission(api, json!({"verb": "create", "group": group, "resource": plural})).await
+}
+
+/// The authorizer learns of a new role a moment later.
+async fn await_permission(api: &ApiServer, attributes: Value) -> Result<(), ClusterError> {
+    let review = json!({
+        "apiVersion": "authorization.k8s.io/v1", "kind": "SubjectAccessReview",
+        "spec": {"user": STUDENT, "resourceAttributes": attributes},
+    });
+    for _ in 0..AUTHORIZER_POLLS_MAX {
+        let answer = api.create("/apis/authorization.k8s.io/v1/subjectaccessreviews", &review).await?;
+        if parse::<SubjectAccessReview>(&answer)?.status.is_some_and(|status| status.allowed) {
+            return Ok(());
+        }
+        tokio::time::sleep(AUTHORIZER_POLL_INTERVAL).await;
+    }
+    Err(ClusterError::Unhealthy(text!("its API server does not apply the roles of RBAC")))
+}
+
+fn rule(group: &str, resources: Vec<String>, verbs: &[&str]) -> PolicyRule {
+    PolicyRule {
+        api_groups: Some(vec![group.to_owned()]),
+        resources: Some(resources),
+        verbs: verbs.iter().map(|verb| (*verb).to_owned()).collect(),
+        ..PolicyRule::default()
+    }
+}
+
+fn binding(role: &str) -> Value {
+    json!({
+        "metadata": {"name": STUDENT},
+        "roleRef": {"apiGroup": GROUP, "kind": "ClusterRole", "name": role},
+        "subjects": [{"apiGroup": GROUP, "kind": "User", "name": STUDENT}],
+    })
+}
+
+fn typed(kind: &str, mut object: Value) -> Value {
+    object["apiVersion"] = format!("{GROUP}/v1").into();
+    object["kind"] = kind.into();
+    object
+}

@@ -1,0 +1,34 @@
+//! A real cluster from a kubeconfig, as the cluster of a lab.
+//!
+//! - `api`: the connection. `kinds`: what the server serves. `error`: [`ClusterError`]. `outage`: the first failure of a run.
+//! - `claim`: the permission to use a cluster. `reservation`: one run at a time, and the record of what was there before it.
+//! - `mirror`: all objects, kept up to date by watches. `authors`: who has written a change.
+//! - `guard`: decides about each request of a step. `containers`: commands, logs and connections in pods.
+//! - `cluster`: [`RealCluster`], which puts these behind the interface of checks and steps.
+//! - `cleanup`: removes what a run has made. `health`: finds the failures that are not the student's.
+//! - `grading`: [`RealGrading`], one submission from a clean cluster to a clean cluster.
+//!
+//! Invariants: no context is used unless it is named, and none is written to unless it is claimed. No object that was there
+//! before a run is deleted, and none is changed, apart from a label of the namespace `default` during the run. A failure of
+//! the cluster is an error, and never a verdict. The WebAssembly module does not contain this crate.
+
+mod api;
+mod authors;
+mod claim;
+mod cleanup;
+mod cluster;
+mod containers;
+mod error;
+mod grading;
+mod guard;
+mod health;
+mod kinds;
+mod mirror;
+mod outage;
+mod reservation;
+
+pub use claim::{DEFAULT_PROBE_IMAGE, claim, release, verify_claim};
+pub use cluster::{Notice, Purpose, RealCluster};
+pub use error::ClusterError;
+pub use grading::{RealGrading, require_portable_steps};
+pub use guard::BuiltImage;
