@@ -100,6 +100,7 @@ sessions:
       - session-9/blue-green-and-canary
       - session-9/least-privilege
       - session-9/extend-the-api
+      - session-9/ship-your-own-program
   - id: session-10
     title: {en: Administration, ko: 클러스터 관리}
     labs:
