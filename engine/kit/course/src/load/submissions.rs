@@ -113,8 +113,9 @@ fn load_one(files: &dyn Files, folder: &str, name: &str, lab: &Lab) -> Result<Su
     let originals = may_derive.then_some(Originals { files, folder });
     let mut submission = load(files, &join(folder, name), lab, Author::Course, originals)?;
     // A solution that consists of manifests needs the file only for its declarations.
+    let has_declarations = !submission.equivalent.is_empty() || submission.expect.is_some();
     if submission.steps.is_empty()
-        && !submission.equivalent.is_empty()
+        && has_declarations
         && let Some(of_manifests) = load_manifests(files, folder, name, lab)
     {
         submission.steps = of_manifests?.steps;
