@@ -137,7 +137,11 @@ async fn lapse_within(run: &Arc<Run>, check: &Check, time: Duration) -> Option<J
     let seconds = (run.now() - began).as_secs_f64().round().max(1.0);
     let time = format_duration(Duration::from_secs_f64(seconds));
     let mut failure = check.explained(run, failure).await;
-    failure.result.finding.context.insert(0, text!("This holds for now, but not after {time}:"));
+    let context = match run.cluster.simulation() {
+        Some(_) => text!("This holds for now, but not after {time}:"),
+        None => text!("This held at first, but not after {time}:"),
+    };
+    failure.result.finding.context.insert(0, context);
     Some(failure)
 }
 

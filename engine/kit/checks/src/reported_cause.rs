@@ -27,9 +27,15 @@ async fn failed_container(run: &Run, stuck: &ObjectRef) -> Option<Text> {
     let (status, code) = statuses.find_map(|status| failure_code(&status).map(|code| (status, code)))?;
     let has_ended = status.state.is_some_and(|state| state.terminated.is_some());
     let container = PodContainer { pod: key_of(&stored), name: status.name, node: pod.spec?.node_name? };
-    let log = run.cluster.log(&container, !has_ended).await.ok()?;
-    let line: String = log.trim().lines().last()?.chars().take(LINE_LENGTH_MAX).collect();
-    Some(text!("The container {name} exits with {code}. Its last line is: {line}", name = container.name))
+    let log = run.cluster.log(&container, !has_ended).await.unwrap_or_default();
+    let name = container.name;
+    Some(match log.trim().lines().last() {
+        Some(last) => {
+            let line: String = last.chars().take(LINE_LENGTH_MAX).collect();
+            text!("The container {name} exits with {code}. Its last line is: {line}")
+        }
+        None => text!("The container {name} exits with {code}, and its log is empty."),
+    })
 }
 
 /// The exit code of a container's last run, if that has failed and the container is not ready.

@@ -23,6 +23,9 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The time for a whole response, or for the start of a stream.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
+/// The User-Agent of labkit's own requests, which the server also takes for their field manager.
+pub(crate) const FIELD_MANAGER: &str = "labkit";
+
 const JSON: &str = "application/json";
 pub(crate) const MERGE_PATCH: &str = "application/merge-patch+json";
 pub(crate) const STRATEGIC_PATCH: &str = "application/strategic-merge-patch+json";
@@ -107,6 +110,10 @@ impl ApiServer {
         self.call(request_with(Method::POST, collection, JSON, object)).await
     }
 
+    pub async fn replace(&self, path: &str, object: &impl Serialize) -> Result<(), ClusterError> {
+        self.call(request_with(Method::PUT, path, JSON, object)).await.map(drop)
+    }
+
     pub async fn patch(
         &self,
         path: &str,
@@ -145,7 +152,8 @@ impl ApiServer {
 
 /// `target` must be a valid path and query.
 pub(crate) fn request(method: Method, target: &str) -> Request {
-    let request = http::Request::builder().method(method).uri(target).header(header::USER_AGENT, "labkit");
+    let request =
+        http::Request::builder().method(method).uri(target).header(header::USER_AGENT, FIELD_MANAGER);
     request.body(Bytes::new()).expect("names in paths are escaped")
 }
 

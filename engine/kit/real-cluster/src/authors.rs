@@ -5,9 +5,17 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectMeta};
 
+use crate::api::FIELD_MANAGER;
+
 /// The field managers that are known to be components.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(crate) struct Components(BTreeSet<String>);
+
+impl Default for Components {
+    fn default() -> Components {
+        Components(BTreeSet::from([FIELD_MANAGER.to_owned()]))
+    }
+}
 
 impl Components {
     pub fn learn_from(&mut self, metadata: &ObjectMeta) {

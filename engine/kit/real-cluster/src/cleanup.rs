@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt, stream};
 use jiff::SignedDuration;
-use k8s_openapi::api::core::v1::PersistentVolume;
+use k8s_openapi::api::core::v1::{Namespace, PersistentVolume};
 use labkit_kinds::stored::StoredKind;
 use serde_json::json;
 use tokio::time::Instant;
@@ -90,7 +90,10 @@ async fn remove(api: &ApiServer, object: Arc<Mirrored>, finalizers: Finalizers) 
         Finalizers::Wait if is_leaving || is_left_to_provisioner(&object) => return Ok(()),
         Finalizers::Remove if is_leaving => {
             let patch = json!({"metadata": {"uid": metadata.uid, "finalizers": null}});
-            api.patch(&object.path(), MERGE_PATCH, &patch).await.map(drop)
+            match api.patch(&object.path(), MERGE_PATCH, &patch).await {
+                Ok(_) if object.kind.is("", "namespaces") => keep_only_built_in_finalizer(api, &object).await,
+                patched => patched.map(drop),
+            }
         }
         _ => {
             // Unlike with no grace period, a pod stays until its containers have really ended.
@@ -105,6 +108,16 @@ async fn remove(api: &ApiServer, object: Arc<Mirrored>, finalizers: Finalizers) 
         Err(ClusterError::Refused(_)) => Ok(()),
         removed => removed,
     }
+}
+
+/// A namespace also has finalizers in its spec, which only a subresource can change.
+async fn keep_only_built_in_finalizer(api: &ApiServer, object: &Mirrored) -> Result<(), ClusterError> {
+    let mut namespace: Namespace = api.get(&object.path()).await?;
+    let Some(finalizers) = namespace.spec.as_mut().and_then(|spec| spec.finalizers.as_mut()) else {
+        return Ok(());
+    };
+    finalizers.retain(|finalizer| finalizer == "kubernetes");
+    api.replace(&format!("{}/finalize", object.path()), &namespace).await
 }
 
 /// Without its object, a provisioner would not delete the volume's data.

@@ -243,6 +243,7 @@ impl LabCluster for RealCluster {
         Times {
             rest_period: Duration::from_secs(30),
             rest_wait_max: Duration::from_secs(45),
+            reaction_time: Duration::from_millis(500),
             sample_interval: Duration::from_secs(1),
             poll_interval: Duration::from_secs(2),
         }

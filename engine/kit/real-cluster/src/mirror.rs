@@ -156,7 +156,7 @@ impl Mirror {
         self.observers.lock().remove(name);
     }
 
-    /// Counts the changes of a key during `write` as a person's, whichever field manager the request names.
+    /// Counts the first change of a key during `write` as a person's, whichever field manager the request names.
     pub async fn as_step<T>(&self, key: &str, write: impl Future<Output = T>) -> T {
         self.state.lock().written_by_steps.insert(key.to_owned());
         let result = write.await;
@@ -305,7 +305,7 @@ impl Mirror {
             state.last_activity = revision;
         }
         let [old, new] = [&before, &after].map(|object| object.as_ref().map(|object| &object.metadata));
-        let is_person = state.written_by_steps.contains(key) || state.components.is_by_person(old, new);
+        let is_person = state.written_by_steps.remove(key) || state.components.is_by_person(old, new);
         drop(state);
         let through = if is_person { Through::Api } else { Through::Component };
         let author = || Author { is_person, ..Author::without_request(through) };

@@ -22,7 +22,10 @@ impl Grading<'_> {
         script.state_circumstances(&run);
         let mut report = empty(&script.lab, self.options.seed, &self.options.submission);
         let mut replay = Replay::begin(&script, &run, &mut report.bugs).await;
-        while let Some(index) = replay.play_task(&mut || {}).await {
+        // After a failed setup, the verdicts would mean nothing, and each would take its real time.
+        while report.bugs.is_empty()
+            && let Some(index) = replay.play_task(&mut || {}).await
+        {
             let task = &script.lab.tasks[index];
             let judged = judge_in_place(&run, task, &std::mem::take(&mut replay.watches)).await;
             report.tasks[index].checks = verdicts(task, judged);

@@ -11,7 +11,7 @@ use labkit_course::Lab;
 use labkit_run::state::Run;
 use labkit_sim::World;
 use labkit_steps::faults::schedule::schedule_faults;
-use labkit_steps::{run_step, run_unlisted};
+use labkit_steps::{await_reaction, run_step, run_unlisted};
 use labkit_text::{Text, text};
 
 /// The start dates that a recording can ask for, in seconds since 1970: the years 1971 to 2199.
@@ -75,6 +75,10 @@ pub async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> Option<T
                 let verb = step.verb().0;
                 failure = Some(text!("the setup of task {id} failed: {verb}: {error}"));
             }
+        }
+        // A real cluster binds the setup's pods and claims a moment later, which must not count as a change in the task.
+        if run.cluster.simulation().is_none() {
+            await_reaction(run).await;
         }
         run.store.note_setup(first_revision..=run.cluster.revision());
         failure

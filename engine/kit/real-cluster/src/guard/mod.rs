@@ -74,16 +74,14 @@ struct Written {
 impl Guard {
     /// Creates the student's rights, and enforces the level in `default`.
     pub async fn prepare(&self) -> Result<(), ClusterError> {
-        if self.pod_security.is_none() {
-            return Ok(());
-        }
+        let Some(level) = self.pod_security else { return Ok(()) };
         let earlier = self.enforced_level(DEFAULT);
         let record = self.reservation.update(|record| {
             record.created.extend(roles::keys());
             record.labels_of_default.insert(ENFORCE.to_owned(), earlier);
         });
         record.await?;
-        roles::create(&self.api, &discover(&self.api).await?).await?;
+        roles::create(&self.api, &discover(&self.api).await?, level).await?;
         self.open_namespace(DEFAULT).await
     }
 
@@ -141,11 +139,14 @@ impl Guard {
 
     async fn write(&self, actor: Actor, target: &Target, request: Request) -> Result<Response, Failure> {
         let key = target.key();
-        let exists = self.mirror.get(&key).is_some();
-        let is_creation = request.method() == Method::POST && target.subresource.is_none();
-        if exists && is_creation {
-            // The server's own answer is the one that clients expect.
-            return Ok(self.api.send(as_dry_run(&request)).await?);
+        let mut exists = self.mirror.get(&key).is_some();
+        if exists && request.method() == Method::POST && target.subresource.is_none() {
+            // Clients expect the server's own answer, unless the object has gone in the meantime.
+            let response = self.api.send(as_dry_run(&request)).await?;
+            if !response.status().is_success() {
+                return Ok(response);
+            }
+            exists = false;
         }
         let permit = self.reservation.read(|record| rules::permit(actor, target, exists, record));
         let sender = match permit.map_err(Failure::Refused)? {

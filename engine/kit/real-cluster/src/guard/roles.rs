@@ -4,7 +4,8 @@
 use std::time::Duration;
 
 use k8s_openapi::api::authorization::v1::SubjectAccessReview;
-use k8s_openapi::api::rbac::v1::PolicyRule;
+use k8s_openapi::api::rbac::v1::{ClusterRole, PolicyRule};
+use labkit_course::PodSecurity;
 use labkit_text::text;
 use serde_json::{Value, json};
 
@@ -22,7 +23,8 @@ const GROUP: &str = "rbac.authorization.k8s.io";
 const ROOT: &str = "/apis/rbac.authorization.k8s.io/v1";
 
 const READ: [&str; 3] = ["get", "list", "watch"];
-/// Without `escalate`, `bind` and `impersonate`.
+const ALL: [&str; 1] = ["*"];
+/// Without `escalate` and `bind`.
 const READ_AND_WRITE: [&str; 8] =
     ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"];
 
@@ -35,23 +37,17 @@ pub(super) fn keys() -> [String; 3] {
         .map(|(plural, name)| key_in(&folder_of(GROUP, plural), None, name))
 }
 
-pub(super) async fn create(api: &ApiServer, kinds: &[Kind]) -> Result<(), ClusterError> {
-    let readable = kinds.iter().filter(|kind| !kind.is("", "secrets"));
-    let mut everywhere: Vec<PolicyRule> =
-        readable.map(|kind| rule(&kind.gvk.group, vec![kind.plural.clone()], &READ)).collect();
-    everywhere.extend(
-        OPEN_CLUSTER_KINDS.map(|(group, plural)| rule(group, vec![plural.to_owned()], &READ_AND_WRITE)),
-    );
-    let with_subresources = |kind: &Kind| {
-        let subresources = kind.subresources.iter().map(|name| format!("{}/{name}", kind.plural));
-        rule(&kind.gvk.group, subresources.chain([kind.plural.clone()]).collect(), &READ_AND_WRITE)
+pub(super) async fn create(api: &ApiServer, kinds: &[Kind], level: PodSecurity) -> Result<(), ClusterError> {
+    // A privileged pod has its node, so fewer rights would protect nothing.
+    let everywhere = match level {
+        PodSecurity::Privileged => vec![rule("*", vec!["*".to_owned()], &ALL)],
+        _ => rules_everywhere(kinds),
     };
-    // A rule for `*` would also cover the namespace itself, with its labels.
     let mut in_namespace: Vec<PolicyRule> =
-        kinds.iter().filter(|kind| kind.is_namespaced).map(with_subresources).collect();
-    // The built-in roles and many charts still name this group, and RBAC compares only names.
-    in_namespace.push(rule("extensions", vec!["*".to_owned()], &READ_AND_WRITE));
-    in_namespace.push(rule("", vec!["namespaces/status".to_owned()], &READ));
+        kinds.iter().filter(|kind| kind.is_namespaced).map(rule_in_namespace).collect();
+    // The built-in roles also name resources that no server has any longer, and a student may want to bind them.
+    let admin: Option<ClusterRole> = api.find(&format!("{ROOT}/clusterroles/admin")).await?;
+    in_namespace.extend(admin.and_then(|role| role.rules).unwrap_or_default());
     for (name, rules) in [(STUDENT, everywhere), (IN_NAMESPACE, in_namespace)] {
         let role = json!({"metadata": {"name": name}, "rules": rules});
         api.create(&format!("{ROOT}/clusterroles"), &typed("ClusterRole", role)).await?;
@@ -59,6 +55,21 @@ pub(super) async fn create(api: &ApiServer, kinds: &[Kind]) -> Result<(), Cluste
     api.create(&format!("{ROOT}/clusterrolebindings"), &typed("ClusterRoleBinding", binding(STUDENT)))
         .await?;
     Ok(())
+}
+
+fn rules_everywhere(kinds: &[Kind]) -> Vec<PolicyRule> {
+    let readable = kinds.iter().filter(|kind| !kind.is("", "secrets"));
+    let reads = readable.map(|kind| rule(&kind.gvk.group, vec![kind.plural.clone()], &READ));
+    let writes =
+        OPEN_CLUSTER_KINDS.map(|(group, plural)| rule(group, vec![plural.to_owned()], &READ_AND_WRITE));
+    reads.chain(writes).collect()
+}
+
+/// One rule for `*` would also cover the namespace itself, with its labels.
+fn rule_in_namespace(kind: &Kind) -> PolicyRule {
+    let subresources = kind.subresources.iter().map(|name| format!("{}/{name}", kind.plural));
+    let verbs = if kind.gvk.group == GROUP { &READ_AND_WRITE[..] } else { &ALL[..] };
+    rule(&kind.gvk.group, subresources.chain([kind.plural.clone()]).collect(), verbs)
 }
 
 pub(super) async fn grant_namespace(api: &ApiServer, namespace: &str) -> Result<(), ClusterError> {
@@ -70,8 +81,7 @@ pub(super) async fn grant_namespace(api: &ApiServer, namespace: &str) -> Result<
 /// Adds a custom kind that the run has defined.
 pub(super) async fn grant_kind(api: &ApiServer, group: &str, plural: &str) -> Result<(), ClusterError> {
     let resources = ["", "/status", "/scale", "/finalizers"].map(|suffix| format!("{plural}{suffix}"));
-    let patch =
-        json!([{"op": "add", "path": "/rules/-", "value": rule(group, resources.into(), &READ_AND_WRITE)}]);
+    let patch = json!([{"op": "add", "path": "/rules/-", "value": rule(group, resources.into(), &ALL)}]);
     api.patch(&format!("{ROOT}/clusterroles/{STUDENT}"), JSON_PATCH, &patch).await?;
     await_permission(api, json!({"verb": "create", "group": group, "resource": plural})).await
 }

@@ -110,6 +110,8 @@ pub struct Times {
     pub rest_period: Duration,
     /// The longest wait for the cluster to come to rest.
     pub rest_wait_max: Duration,
+    /// Longer than any component needs to answer a write with one of its own.
+    pub reaction_time: Duration,
     /// The time between two looks at whether the cluster has changed.
     pub sample_interval: Duration,
     /// How often a check is evaluated without a visible cause, as for a file in a container.

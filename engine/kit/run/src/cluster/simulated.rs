@@ -26,6 +26,7 @@ impl Times {
         rest_period: Duration::from_secs(2 * 60),
         // The longest back-off and the eviction from a lost node take five minutes, and the pods have to start after that.
         rest_wait_max: Duration::from_secs(10 * 60),
+        reaction_time: Duration::from_millis(250),
         sample_interval: Duration::from_secs(10),
         poll_interval: Duration::from_secs(20),
     };

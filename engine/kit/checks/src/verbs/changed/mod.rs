@@ -100,6 +100,12 @@ struct Seen {
 }
 
 impl CheckVerb for ChangedCheck {
+    /// A real cluster shows the changes of objects, but neither etcd's keys nor the clients that have written.
+    fn is_portable(&self) -> bool {
+        let names_client = self.client.is_some() || self.except_client.is_some();
+        self.of.is_some() && !names_client && self.during.is_none() && self.through != Some(Through::Etcd)
+    }
+
     fn selectors(&self) -> Vec<labkit_notation::objects::ObjectRef> {
         self.of.iter().map(Selection::selector).collect()
     }
