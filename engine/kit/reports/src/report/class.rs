@@ -1,6 +1,6 @@
 //! Results of a class: one row per student, and statistics for each check.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use labkit_text::{Language, Text, text};
@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::choice::WorkChoice;
 use super::source::Source;
-use super::types::{CheckReport, Report, TaskReport, Verdict};
+use super::types::{CheckReport, ClusterReport, Report, TaskReport, Verdict};
 use super::work::Work;
 use crate::copies::{self, Evidence, Finding};
 use crate::markdown_text::{code, escaped};
@@ -44,6 +44,9 @@ pub struct GradedSubmission {
     /// The release that graded the submission.
     #[serde(default = "Release::unstamped")]
     pub made_with: Release,
+    /// The real cluster on which the submission was graded. There is none in the simulation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<ClusterReport>,
     /// The student's points with another release, if they were higher.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lowered_from: Option<EarlierPoints>,
@@ -121,6 +124,12 @@ pub enum Outcome {
     EngineBug,
     /// The submission is from a newer release, so the instructor must upgrade to grade it.
     NewerRelease,
+    /// The real clusters have failed.
+    NoCluster,
+    /// The instructor's command has not built the student's image, and nothing shows that the command works.
+    NoBuild,
+    /// The lab is graded on a real cluster, and only the simulation can replay the submission.
+    NotPortable,
     /// The student has submitted nothing for this lab.
     Absent,
 }
@@ -184,6 +193,7 @@ impl GradedSubmission {
             source: None,
             outcome,
             made_with: Release::current(),
+            cluster: report.cluster.clone(),
             lowered_from: None,
             failed_replay: None,
             lab_digest: None,
@@ -302,7 +312,10 @@ impl Outcome {
             | Outcome::NoSandbox
             | Outcome::Unreadable
             | Outcome::EngineBug
-            | Outcome::NewerRelease => true,
+            | Outcome::NewerRelease
+            | Outcome::NoCluster
+            | Outcome::NoBuild
+            | Outcome::NotPortable => true,
             Outcome::Graded | Outcome::Refused | Outcome::Absent => false,
         }
     }
@@ -317,6 +330,9 @@ impl Outcome {
             Outcome::Unreadable => text!("unreadable file"),
             Outcome::EngineBug => text!("engine bug"),
             Outcome::NewerRelease => text!("waiting for a newer labkit"),
+            Outcome::NoCluster => text!("waiting for a cluster"),
+            Outcome::NoBuild => text!("waiting for a build"),
+            Outcome::NotPortable => text!("needs the simulation"),
             Outcome::Absent => text!("not submitted"),
         };
         word.in_language(language)
@@ -347,6 +363,12 @@ impl ClassReport {
     /// Statistics of each check, in the order of the lab.
     pub fn statistics(&self) -> Vec<CheckStatistics> {
         CheckStatistics::of(self.submissions.iter())
+    }
+
+    /// The real clusters that have graded the class, each with its version.
+    pub fn clusters(&self) -> Vec<String> {
+        let clusters = self.submissions.iter().filter_map(|graded| graded.cluster.as_ref());
+        Vec::from_iter(BTreeSet::from_iter(clusters.map(ClusterReport::to_string)))
     }
 
     /// Finds the submissions that may be copies. Those of one student or one group may share a run.
@@ -414,7 +436,8 @@ impl ClassReport {
             let title = escaped(row.title.for_language(language));
             let _ = writeln!(out, "| {title} | {} | {} | {} |", row.passed, row.failed, row.skipped);
         }
-        let _ = writeln!(out, "\nlabkit {}", Release::current());
+        let clusters: String = self.clusters().iter().map(|name| format!(" · {}", escaped(name))).collect();
+        let _ = writeln!(out, "\nlabkit {}{clusters}", Release::current());
         let findings = self.copies();
         if !findings.is_empty() {
             let _ = writeln!(out, "\n## {}\n", text!("Possible copies").in_language(language));

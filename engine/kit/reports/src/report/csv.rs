@@ -27,6 +27,10 @@ impl ClassReport {
         if has_sources {
             head.extend(["platform_name", "platform_id", "late", "submitted"].map(str::to_owned));
         }
+        let has_clusters = self.submissions.iter().any(|graded| graded.cluster.is_some());
+        if has_clusters {
+            head.extend(["cluster", "cluster_version"].map(str::to_owned));
+        }
         let mut out = line(&head);
         for graded in &self.submissions {
             let mut row = row(graded, [student(&graded.student), seed(&graded.seed.to_string())], &checks);
@@ -40,6 +44,10 @@ impl ClassReport {
                     late.to_owned(),
                     source.submitted.unwrap_or_default(),
                 ]);
+            }
+            if has_clusters {
+                let cluster = graded.cluster.clone();
+                row.extend(cluster.map(|cluster| [cluster.context, cluster.version]).unwrap_or_default());
             }
             out.push_str(&line(&row));
         }

@@ -26,8 +26,11 @@ impl Report {
             cluster.unwrap_or_default()
         );
         for warning in self.all_warnings() {
-            let _ =
-                writeln!(out, "> {}: {}\n", word(text!("warning")), escaped(warning.for_language(language)));
+            // The lines after the first quote the output of a program.
+            let mut lines = warning.for_language(language).lines();
+            let first = escaped(lines.next().unwrap_or_default());
+            let quoted: String = lines.map(|line| format!("\n>\n> {}", code(line))).collect();
+            let _ = writeln!(out, "> {}: {first}{quoted}\n", word(text!("warning")));
         }
         let columns = [text!("Check"), text!("Result"), text!("points", context = "column")].map(word);
         let _ = writeln!(out, "| {} |\n|---|---|---:|", columns.join(" | "));
