@@ -19,7 +19,16 @@ pub fn map<T, R: Send>(
     items: impl ExactSizeIterator<Item = T> + Send,
     work: impl Fn(T) -> R + Sync,
 ) -> Vec<R> {
-    let others = cores().min(items.len()).saturating_sub(1);
+    map_on(cores(), items, work)
+}
+
+/// Like [`map`], on a number of threads. They may wait for something else than a core.
+pub fn map_on<T, R: Send>(
+    threads: usize,
+    items: impl ExactSizeIterator<Item = T> + Send,
+    work: impl Fn(T) -> R + Sync,
+) -> Vec<R> {
+    let others = threads.min(items.len()).saturating_sub(1);
     let items = Mutex::new(items.enumerate());
     let worker = || {
         let next = || items.lock().next();

@@ -1,8 +1,51 @@
-//! What the commands with `--cluster` have in common: their refusals, and the errors of a real cluster.
+//! What the commands with `--cluster` have in common: their arguments, their refusals, and the errors of a real cluster.
 
+use std::time::Duration;
+
+use clap::Args;
 use labkit_course_files::{SelectedLab, course_files, with_folder};
-use labkit_real_cluster::ClusterError;
-use labkit_screen::Failure;
+use labkit_real_cluster::{BUILD_SECONDS, BuildCommand, ClusterError, ClusterOptions, verify_claim};
+use labkit_screen::{Failure, Screen};
+
+#[derive(Debug, Args)]
+pub struct BuildArguments {
+    /// The shell command that builds a submission's image and loads it into the cluster, if the lab has
+    /// `realCluster.image`. It gets $LABKIT_SUBMISSION (a folder), $LABKIT_IMAGE and $LABKIT_CLUSTER.
+    #[arg(long, value_name = "COMMAND", requires = "cluster", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    build: Option<String>,
+    /// Time limit for one build, in seconds.
+    #[arg(long, value_name = "SECONDS", requires = "build", default_value_t = BUILD_SECONDS, value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    build_timeout: u64,
+}
+
+impl BuildArguments {
+    pub fn with_contexts(&self, named: &[String]) -> ClusterOptions {
+        let mut contexts = Vec::new();
+        for context in named {
+            if !contexts.contains(context) {
+                contexts.push(context.clone());
+            }
+        }
+        let time_max = Duration::from_secs(self.build_timeout);
+        ClusterOptions { contexts, build: self.build.clone().map(|line| BuildCommand { line, time_max }) }
+    }
+}
+
+/// Fails unless each context leads to a claimed cluster, and makes room for the connections to them.
+pub fn prepare(options: &ClusterOptions) -> Result<(), Failure> {
+    for context in &options.contexts {
+        labkit_daemon::open_files::raise_limit();
+        verify_claim(context).map_err(|error| failure(context, &error))?;
+    }
+    Ok(())
+}
+
+/// Warns if the lab needs `--build` and lacks it, or the reverse.
+pub fn warn_about_build(screen: &Screen, options: &ClusterOptions, found: &SelectedLab) {
+    if let Some(warning) = options.missing_build(&found.folder).or(options.unused_build(&found.folder)) {
+        screen.warn(warning);
+    }
+}
 
 pub fn failure(context: &str, error: &ClusterError) -> Failure {
     let message = error.message(context);

@@ -1,26 +1,31 @@
 //! `labkit lint`: tests labs.
 
 use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
 
 use clap::Args;
 use labkit_course::drills::{self, Catalogue};
 use labkit_course::{Files, LabFolder, Page, load_pages};
 use labkit_course_files::{
-    as_path, course_files, course_lock, lab_lock, read_lab, require_submissions, with_folder,
+    LabOnClusters, SelectedLab, as_path, course_files, course_lock, lab_lock, read_lab, require_submissions,
+    with_folder,
 };
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::{
-    DrillSelection, FREE_LINES_MAX, FreeSummary, LintOptions, LintResult, PastedShare, lint_drills,
-    lint_languages, lint_numbers, lint_with, misnamed_pages,
+    ClusterComparison, DrillSelection, FREE_LINES_MAX, FreeSummary, LintOptions, LintResult, PastedShare,
+    lint_drills, lint_languages, lint_numbers, lint_with, misnamed_pages,
 };
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Pace;
 use labkit_text::{Text, text};
 use labkit_workbench::paste;
 
+use super::grade::install_interrupt_flag;
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
-use crate::{course, parallel};
+use crate::real_cluster::BuildArguments;
+use crate::{course, parallel, real_cluster};
+
 #[derive(Debug, Args)]
 pub struct LintArguments {
     /// Labs to test, by name, number (such as 2.4), or path to a lab or course folder [default: the whole course].
@@ -48,9 +53,18 @@ pub struct LintArguments {
     /// Instead, let submissions for the earlier version pass this check. Can be repeated.
     #[arg(long, value_name = "TASK/CHECK", requires = "earlier")]
     pub waive: Vec<String>,
+    /// Instead, compare the verdicts of the lab's own submissions in the simulation and on the real cluster of this context.
+    /// Can be repeated to share the work.
+    #[arg(long, value_name = "CONTEXT", conflicts_with_all = ["seeds", "probes", "free", "accept", "earlier"])]
+    pub cluster: Vec<String>,
+    #[command(flatten)]
+    pub build: BuildArguments,
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
+    if !arguments.cluster.is_empty() {
+        return compare_with_clusters(screen, global, arguments);
+    }
     if let Some(earlier) = &arguments.earlier {
         record_version(screen, global, arguments, earlier)?;
     }
@@ -111,6 +125,68 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
         }
     }
     Ok(if all_right { Exit::Passed } else { Exit::Failed })
+}
+
+fn compare_with_clusters(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
+    let (labs, simulated) = portable_labs(global, arguments)?;
+    require_submissions(labs.iter().map(|found| &found.folder), |_| true)?;
+    let clusters = arguments.build.with_contexts(&arguments.cluster);
+    real_cluster::prepare(&clusters)?;
+    let interrupted = install_interrupt_flag()?;
+    let on_all_clusters = |count: usize, job: &(dyn Fn(usize) + Sync)| {
+        parallel::map_on(clusters.contexts.len(), 0..count, job);
+    };
+    let mut comparisons = Vec::new();
+    for found in &labs {
+        // In a course, one command serves the labs that have an image.
+        if labs.len() == 1 || clusters.build.is_none() {
+            real_cluster::warn_about_build(screen, &clusters, found);
+        }
+        let progress = Progress::spinning(screen);
+        progress.set_message(found.folder.name());
+        let notify = |notice| progress.suspend(|| screen.print_error(notice));
+        let executor = reporting(&on_all_clusters, |done, count| {
+            progress.set_detail(text!("{stage}: {done} of {count}", stage = found.folder.name()));
+        });
+        let comparison = LabOnClusters::new(found, &clusters, &interrupted, &notify)?.compare(&executor);
+        if interrupted.load(Ordering::Relaxed) {
+            return Err(Failure::failed(text!("interrupted")));
+        }
+        if !screen.json {
+            progress.suspend(|| comparison.print(screen));
+        }
+        comparisons.push(comparison);
+    }
+    if screen.json {
+        screen.print_json(&comparisons);
+    }
+    if simulated > 0 {
+        screen.print_error(text!("Labs that need the simulation, and were not compared: {simulated}"));
+    }
+    Ok(if comparisons.iter().all(ClusterComparison::agrees) { Exit::Passed } else { Exit::Failed })
+}
+
+/// Returns the named labs, which must be portable, and the portable labs of courses. Counts the other labs of these.
+fn portable_labs(global: &Global, arguments: &LintArguments) -> Result<(Vec<SelectedLab>, usize), Failure> {
+    let (courses, named): (Vec<&PathBuf>, Vec<&PathBuf>) =
+        arguments.labs.iter().partition(|path| is_course(path));
+    let named = Vec::from_iter(named.iter().map(|path| path.to_string_lossy().into_owned()));
+    let mut labs = course::find_all(global, &named)?;
+    labs.iter().try_for_each(real_cluster::require_portable)?;
+    let whole = arguments.labs.is_empty().then(|| global.course.clone());
+    let mut simulated = 0;
+    for course in courses.into_iter().cloned().map(Some).chain(whole) {
+        let global = Global { course, ..global.clone() };
+        let open = course::open(&global)?;
+        for folder in open.labs().map(|(_, lab)| lab.clone()).chain(questions(&global)?) {
+            if folder.lab.simulated_parts().is_empty() {
+                labs.push(SelectedLab { folder, course: course::key_of(&global)?, path: None });
+            } else {
+                simulated += 1;
+            }
+        }
+    }
+    Ok((labs, simulated))
 }
 
 fn record_version(

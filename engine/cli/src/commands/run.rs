@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use labkit_course::Submission;
 use labkit_course::variants::starting_seed;
-use labkit_course_files::{SelectedLab, is_authors, read_submission, require_submissions};
+use labkit_course_files::{LabOnClusters, SelectedLab, is_authors, read_submission, require_submissions};
 use labkit_grader::Assignment;
 use labkit_handout::require_checks;
 use labkit_live::BestScore;
-use labkit_real_cluster::{Notice, RealGrading, require_portable_steps};
+use labkit_real_cluster::require_portable_steps;
 use labkit_replay::{GradeOptions, Grading, Keep, RunHistory, grade};
 use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
@@ -21,6 +21,7 @@ use labkit_text::text;
 use super::grade::install_interrupt_flag;
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
+use crate::real_cluster::BuildArguments;
 use crate::{course, parallel, real_cluster};
 
 #[derive(Debug, Args)]
@@ -45,6 +46,8 @@ pub struct RunArguments {
     /// Use the real cluster of this context in your kubeconfig, instead of the simulation. Claim it first with `labkit claim`.
     #[arg(long, value_name = "CONTEXT")]
     pub cluster: Option<String>,
+    #[command(flatten)]
+    pub build: BuildArguments,
     /// Also write the report to this file, as JSON unless --format is specified.
     #[arg(long, value_name = "FILE")]
     pub report: Option<PathBuf>,
@@ -117,22 +120,18 @@ fn grade_on_cluster(
         real_cluster::require_portable(found)?;
         require_portable_steps(&graded.submission).map_err(Failure::usage)?;
     }
+    let clusters = arguments.build.with_contexts(&[context.to_owned()]);
+    real_cluster::prepare(&clusters)?;
+    jobs.iter().for_each(|(found, _)| real_cluster::warn_about_build(screen, &clusters, found));
     let interrupted = install_interrupt_flag()?;
     let work = Progress::of_steps(screen, jobs.len() as u64);
-    let notify = |notice: Notice| work.suspend(|| screen.print_error(notice.message(context)));
+    let notify = |notice| work.suspend(|| screen.print_error(notice));
     let mut reports = Vec::new();
     for (found, graded) in jobs {
         work.set_message(&found.folder.lab.metadata.name);
-        let grading = RealGrading {
-            lab: &found.folder,
-            submission: &graded.submission,
-            options: &graded.options(found, arguments),
-            context,
-            image: None,
-            interrupted: &interrupted,
-            notify: &notify,
-        };
-        reports.push(grading.run().map_err(|error| real_cluster::failure(context, &error))?);
+        let lab = LabOnClusters::new(found, &clusters, &interrupted, &notify)?;
+        let options = graded.options(found, arguments);
+        reports.push(lab.grade(&graded.submission, &options, arguments.submission.as_deref())?);
         work.step();
     }
     Ok(reports)

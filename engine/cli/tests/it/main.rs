@@ -23,6 +23,7 @@ mod explain;
 mod folded;
 mod grade;
 mod grade_history;
+mod grade_on_clusters;
 mod grade_pending;
 mod grade_shards;
 mod home;

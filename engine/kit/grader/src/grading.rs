@@ -8,14 +8,14 @@ use labkit_course::LabFolder;
 use labkit_replay::report::empty;
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
 use labkit_submission_files::kept::Kept;
-use labkit_text::text;
+use labkit_text::{Text, text};
 use parking_lot::Mutex;
 
 use crate::class::StudentSubmission;
 use crate::commit_time::commit_time;
 use crate::grade_result::GradeResult;
 use crate::history::Assessment;
-use crate::pool::{Pool, StartError};
+use crate::pool::{Notice, Pool, StartError};
 use crate::results::{EarlierGrade, Reports, Results};
 
 /// The submissions of a class, with their grades so far.
@@ -46,6 +46,8 @@ pub enum Event<'a> {
     Graded(&'a GradedSubmission),
     /// The system refuses these limits for workers, so grading continues without them. Reported at most once.
     LimitsRefused(&'a [String]),
+    /// A real cluster keeps the run waiting, or has failed.
+    Cluster(Text),
 }
 
 impl<'a> Grading<'a> {
@@ -91,8 +93,11 @@ impl<'a> Grading<'a> {
         let (lab, results, warning) = (self.lab, self.results, Once::new());
         let mut write_error = None;
         let collected = Mutex::new((&mut self.grades, &mut write_error));
-        let refused = |limits: &[String]| warning.call_once(|| notify(Event::LimitsRefused(limits)));
-        pool.grade(&pending, interrupted, &refused, &|index, assessment, kept| {
+        let forward = |notice: Notice<'_>| match notice {
+            Notice::LimitsRefused(limits) => warning.call_once(|| notify(Event::LimitsRefused(limits))),
+            Notice::Cluster(notice) => notify(Event::Cluster(notice)),
+        };
+        pool.grade(&pending, interrupted, &forward, &|index, assessment, kept| {
             let (graded, error) = store(lab, results, pending[index], assessment, kept.as_ref());
             let (grades, write_error) = &mut *collected.lock();
             notify(Event::Graded(&graded));

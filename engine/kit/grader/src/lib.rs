@@ -12,7 +12,8 @@
 //! - [`Grading`]: grades them and collects the results. `Results`: stores the reports, and finds those of an earlier run.
 //!   `commit_time`: when a repository was submitted. `result_paths`: the names of the files. `stored`: reads and replaces them.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
-//! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions.
+//! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions. `clusters`: grades what
+//!   a worker has read on real clusters.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; `grade_result`: its result; [`Limits`]: its resource limits.
 //!
 //! Invariants: a submission that crashes its process affects no other submission. The grade is what a fresh process
@@ -24,6 +25,7 @@ mod acceptance;
 mod class;
 pub mod class_folder;
 pub mod class_work;
+mod clusters;
 mod commands;
 mod commit_time;
 mod course_downloads;

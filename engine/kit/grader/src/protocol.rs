@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 
+use labkit_course::Submission;
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::Outcome;
 use labkit_submission_files::kept::Kept;
@@ -34,6 +35,8 @@ pub struct GradeRequest {
     pub full_report: bool,
     /// Whether to ignore the observations that the submission reports from the student's own run.
     pub replay_only: bool,
+    /// Whether the grader runs a portable submission on a real cluster, so that the worker only reads it.
+    pub has_clusters: bool,
     /// The submission that the script has produced. It is graded instead of the script.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub played: Option<String>,
@@ -61,6 +64,14 @@ pub struct WithProgram {
     pub notes: Vec<String>,
     /// The process in the sandbox cannot compute this, because it lacks the lab's solution.
     pub fingerprint: Fingerprint,
+}
+
+/// A valid submission for a real cluster. A worker has neither the credentials nor enough open files to grade it.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct PortableWork {
+    pub submission: Submission,
+    /// Notes for the student about the submitted files.
+    pub notes: Vec<String>,
 }
 
 /// A controller in another language.
@@ -92,6 +103,7 @@ pub enum Answer {
     Script(String),
     Program(Box<WithProgram>),
     Command(Box<CommandWork>),
+    Portable(Box<PortableWork>),
     /// The submission is invalid, with the problems and their positions.
     Refused(Vec<String>),
     /// There is no report, with the outcome and its reasons.

@@ -15,6 +15,7 @@ use labkit_course::{Files, LabFolder, MemoryFiles, Submission};
 use labkit_live::session::{load_submission, newer_release_of};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::decode;
+use labkit_real_cluster::require_portable_steps;
 use labkit_replay::{GradeOptions, Grading, Keep, grade, refused_manifests, summarize_work};
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::{Outcome, Report};
@@ -31,7 +32,7 @@ use crate::grade_result::Replay;
 use crate::history::{SavedWork, Unreadable};
 use crate::html::player;
 use crate::limits::{self, Limits};
-use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, WithProgram};
+use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, PortableWork, WithProgram};
 use crate::results::content::is_forbidden;
 use crate::variants::Claim;
 
@@ -97,7 +98,20 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
         }
         Err(answer) => return answer,
     };
-    let notes: Vec<String> = notes.iter().map(|note| note.in_language(language)).collect();
+    let mut notes: Vec<String> = notes.iter().map(|note| note.in_language(language)).collect();
+    if request.replay_only {
+        submission.observed.clear();
+    }
+    if request.has_clusters {
+        match require_portable_steps(&submission) {
+            Ok(()) => return Answer::Portable(Box::new(PortableWork { submission, notes })),
+            // The simulation would award the points without running the real images.
+            Err(why) if lab.lab.real_cluster.is_some() => {
+                return Answer::Failed(Outcome::NotPortable, vec![why.in_language(language)]);
+            }
+            Err(why) => notes.push(text!("graded in the simulation: {why}").in_language(language)),
+        }
+    }
     let is_script = submission.script.is_some();
     if let Some(script) = submission.script.take() {
         let Some(played) = request.played.take() else { return Answer::Script(script) };
@@ -111,9 +125,9 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
             Err(problems) => return Answer::Refused(list_problems(&problems, language)),
         };
         submission.script = None;
-    }
-    if request.replay_only {
-        submission.observed.clear();
+        if request.replay_only {
+            submission.observed.clear();
+        }
     }
     if submission.programs().next().is_some() {
         let work = (!is_script).then(|| summarize_work(lab, &submission, &Report::default()));

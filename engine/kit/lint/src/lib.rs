@@ -5,6 +5,7 @@
 //!
 //! `lint_drills` tests the drills, or the part in a `drill_selection`. `lint_languages`, `page_commands` and `lint_numbers`
 //! test a course's translations and numbers. `pasted_share` judges how many points the open commands of the pages give away.
+//! `cluster_comparison` compares the verdicts in the simulation with those on a real cluster.
 //!
 //! `subject` is a task and its runs, and [`effect`] is what its solution achieves. Below them are `actions`, the kinds of
 //! steps; `seeds`, the seeds to grade on; `failures`, the summary of a failed run; and [`executor`], which runs the jobs.
@@ -13,6 +14,7 @@
 //! Invariant: lint does not interpret a task's text. It reports what runs have shown, and the author decides what it means.
 
 mod actions;
+mod cluster_comparison;
 mod drill_selection;
 pub mod effect;
 mod equivalents;
@@ -35,6 +37,7 @@ mod silent_checks;
 mod subject;
 
 pub use actions::manifests;
+pub use cluster_comparison::{ClusterComparison, RealRun};
 pub use drill_selection::DrillSelection;
 pub use free::{FREE_LINES_MAX, FreeSummary, FreeValue, Freedom, Weight};
 pub use lint::{LintOptions, LintResult, lint_with};

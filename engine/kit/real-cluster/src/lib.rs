@@ -7,6 +7,8 @@
 //! - `cluster`: [`RealCluster`], which puts these behind the interface of checks and steps.
 //! - `cleanup`: removes what a run has made. `health`: finds the failures that are not the student's.
 //! - `grading`: [`RealGrading`], one submission from a clean cluster to a clean cluster.
+//! - `build`: the instructor's command for a student's image. `own_program`: the sources of the lab's own submissions.
+//! - `pool`: [`ClusterPool`], which builds and grades on whichever of several clusters is free and works.
 //!
 //! Invariants: no context is used unless it is named, and none is written to unless it is claimed. No object that was there
 //! before a run is deleted, and none is changed, apart from a label of the namespace `default` during the run. A failure of
@@ -14,6 +16,7 @@
 
 mod api;
 mod authors;
+mod build;
 mod claim;
 mod cleanup;
 mod cluster;
@@ -25,10 +28,15 @@ mod health;
 mod kinds;
 mod mirror;
 mod outage;
+mod own_program;
+mod pool;
 mod reservation;
 
+pub use build::{BUILD_SECONDS, BuildCommand, BuildError};
 pub use claim::{DEFAULT_PROBE_IMAGE, claim, release, verify_claim};
 pub use cluster::{Notice, Purpose, RealCluster};
 pub use error::ClusterError;
 pub use grading::{RealGrading, require_portable_steps};
 pub use guard::BuiltImage;
+pub use own_program::own_program;
+pub use pool::{ClusterOptions, ClusterPool, NoGrade, PoolJob};

@@ -9,8 +9,9 @@
 //! - [`manifests`]: finds homework that is only manifests, among the files that `repository` lists.
 //! - [`kept`]: the copy of a submission for later runs. [`printable`]: escapes names for output. [`time`]: parses the times
 //!   that platforms write.
+//! - [`unpack`]: turns an upload into a folder, for the command that builds its image.
 //!
-//! Invariants: an error names the files that were found instead. Nothing is unpacked to the disk.
+//! Invariants: an error names the files that were found instead. Only `unpack` writes to the disk.
 
 mod archive;
 pub mod commands;
@@ -24,6 +25,7 @@ mod repository;
 pub mod sources;
 pub mod survey;
 pub mod time;
+pub mod unpack;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};

@@ -13,6 +13,7 @@ use labkit_text::{Language, text};
 
 use crate::arguments::Global;
 use crate::parallel;
+use crate::real_cluster::BuildArguments;
 
 #[derive(Debug, Args)]
 pub struct GradeArguments {
@@ -37,6 +38,12 @@ pub struct GradeArguments {
     /// Number of submissions to grade in parallel [default: one per core].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=512))]
     pub jobs: Option<u64>,
+    /// Use the real cluster of this context in your kubeconfig, instead of the simulation. Claim it first with `labkit claim`.
+    /// Can be repeated: each cluster grades one submission at a time.
+    #[arg(long, value_name = "CONTEXT")]
+    pub cluster: Vec<String>,
+    #[command(flatten)]
+    build: BuildArguments,
     /// The output format.
     #[arg(long, value_enum)]
     pub format: Option<GradeFormat>,
@@ -82,6 +89,9 @@ pub struct GradeArguments {
     /// --on.
     #[arg(long, value_name = "UID:GID", requires = "on", default_value = "65532")]
     pub run_as: String,
+    /// The Secret from which the Job's pods read the kubeconfig for --cluster, under the key `config`. Requires --on.
+    #[arg(long, value_name = "NAME", requires_all = ["on", "cluster"])]
+    pub kubeconfig_secret: Option<String>,
     /// Split the submissions into N shards. Without --on, grade only the shard given by $JOB_COMPLETION_INDEX.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=10_000))]
     pub shards: Option<u64>,
@@ -146,6 +156,7 @@ impl GradeArguments {
             allow_scripts: self.allow_scripts,
             unsandboxed_programs: self.unsandboxed_programs,
             tools: self.tools.clone(),
+            clusters: self.build.with_contexts(&self.cluster),
         }
     }
 

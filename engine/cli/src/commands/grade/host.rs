@@ -69,6 +69,7 @@ impl Host for GradeHost<'_> {
                 progress.set_message(format!("{prefix}[{count}/{total}] {student} {points}/{}", graded.points_max));
                 progress.step();
             }
+            Event::Cluster(notice) => progress.suspend(|| screen.print_error(notice)),
             Event::LimitsRefused(limits) => {
                 let limits = limits.join("; ");
                 screen.warn(text!("some resource limits cannot be set on this system, so grading continues without them: {limits}"));

@@ -23,7 +23,7 @@ use labkit_storage::files::check_release;
 use labkit_text::{Text, text};
 
 use crate::arguments::Global;
-use crate::course;
+use crate::{course, real_cluster};
 use arguments::{GradeFormat, GradeOn};
 use host::GradeHost;
 
@@ -67,12 +67,17 @@ fn grade(
     // Installed first, so that an interrupted run always prints its results.
     let interrupted = install_interrupt_flag()?;
     arguments.check(options)?;
-    let lab =
-        arguments.lab.as_ref().map(|lab| course::find(global, lab)).transpose()?.map(|found| found.folder);
+    let found = arguments.lab.as_ref().map(|lab| course::find(global, lab)).transpose()?;
+    if let Some(found) = found.as_ref().filter(|_| !arguments.cluster.is_empty()) {
+        real_cluster::require_portable(found)?;
+        options.clusters.unused_build(&found.folder).iter().for_each(|warning| screen.warn(warning));
+    }
+    let lab = found.map(|found| found.folder);
     if let Some(GradeOn::Kubernetes) = arguments.on {
         return Ok(print_job(screen, global, arguments, options, lab.as_ref()));
     }
     options.stamped_files().iter().try_for_each(|file| check_release(file))?;
+    real_cluster::prepare(&options.clusters)?;
     if arguments.for_wall {
         end_with_parent();
     }
@@ -126,8 +131,9 @@ fn print_job(
         run_as: &arguments.run_as,
         jobs: arguments.jobs,
         course: course.as_deref(),
+        kubeconfig_secret: arguments.kubeconfig_secret.as_deref(),
     };
-    let job = GradingJob::new(options, &pods, lab.map(LabFolder::name))?;
+    let job = GradingJob::new(options, &pods, lab)?;
     if screen.json {
         screen.print_json(&job.manifest);
         return Ok(Exit::Passed);

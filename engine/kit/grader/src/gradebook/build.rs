@@ -226,7 +226,10 @@ impl Status {
             | Outcome::NoSandbox
             | Outcome::Unreadable
             | Outcome::EngineBug
-            | Outcome::NewerRelease => Status::Pending,
+            | Outcome::NewerRelease
+            | Outcome::NoCluster
+            | Outcome::NoBuild
+            | Outcome::NotPortable => Status::Pending,
             Outcome::Absent => Status::Absent,
         }
     }

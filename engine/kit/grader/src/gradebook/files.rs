@@ -64,6 +64,9 @@ struct StoredLab {
     /// Whether a grade can change without a new submission: the grader has failed, or the policy chooses among versions.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     has_provisional_grades: bool,
+    /// The real clusters that have graded the lab, each with its version.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    clusters: Vec<String>,
     #[serde(skip_deserializing)]
     copies: Vec<Finding>,
 }
@@ -204,6 +207,7 @@ impl Gradebook {
                 .submissions
                 .iter()
                 .any(|graded| graded.needs_retry() || graded.choice.is_some()),
+            clusters: lab.class.clusters(),
             copies: lab.class.copies(),
         });
         let (has_policy, students) = (rules.is_from_file, self.rows.clone());

@@ -47,6 +47,11 @@ pub(super) fn remedy(outcome: Outcome) -> Option<Text> {
             text!("Correct the file's permissions or restore it from a backup, and grade again.")
         }
         Outcome::NewerRelease => text!("Upgrade labkit, and grade again."),
+        Outcome::NoCluster => text!("Repair the cluster or name another one, and grade again with --resume."),
+        Outcome::NoBuild => text!("Correct the command of --build, and grade again with --resume."),
+        Outcome::NotPortable => {
+            text!("Ask for the manifests and grade again, or set the points with an override.")
+        }
         Outcome::EngineBug => {
             text!("Grade again. If the error persists, report it, and set the points with an override.")
         }

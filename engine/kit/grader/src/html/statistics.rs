@@ -43,6 +43,7 @@ impl Page<'_> {
             "name": class.lab,
             "title": self.localize(&class.title),
             "pointsMax": points_max,
+            "clusters": class.clusters().join(", "),
             "submitted": self.gradebook.rows.iter().filter(|row| row.grades[index].submission.is_some()).count(),
             "hasScores": !scores.is_empty(),
             "meanPercent": percent(scores.iter().sum(), scores.len() as f64 * f64::from(points_max)),

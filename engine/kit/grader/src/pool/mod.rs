@@ -1,5 +1,6 @@
 //! A pool of worker processes. Each grades one submission after another. A process that dies is replaced. A
-//! submission with a program is only read by such a worker, and then replayed by a new one in a sandbox.
+//! submission with a program is only read by such a worker, and then replayed by a new one in a sandbox. One for a real
+//! cluster is only read as well.
 
 mod process;
 
@@ -20,6 +21,7 @@ use labkit_work::Version;
 use nix::sys::signal::Signal;
 
 use crate::class::StudentSubmission;
+use crate::clusters::Clusters;
 use crate::commands::{Job, grade_in_process};
 use crate::grade_result::GradeResult;
 use crate::history::{Assessment, Response, assess};
@@ -31,6 +33,18 @@ use process::{Worker, WorkerExit, WorkerReply};
 
 /// The steps of a submission take at most eight hours.
 const HALF_HOURS_MAX: u32 = 16;
+
+/// The stack of a job, which runs the checks on a real cluster. It is as large as that of a worker.
+const STACK_BYTES: usize = 8 << 20;
+
+/// What the user should know while the pool works.
+pub(crate) enum Notice<'a> {
+    /// A worker runs without these limits.
+    LimitsRefused(&'a [String]),
+    Cluster(Text),
+}
+
+type Notify<'a> = &'a (dyn Fn(Notice<'_>) + Sync);
 
 /// Why a job takes no further submission.
 enum Stop {
@@ -86,16 +100,18 @@ pub struct Pool {
     pub isolation: Isolation,
     /// The folders that a controller in another language needs beside the system's.
     pub tools: Vec<PathBuf>,
+    /// `None` for the simulation.
+    pub clusters: Option<Clusters>,
 }
 
 impl Pool {
     /// Grades all submissions, `jobs` at a time. Calls `done` with the index, the result and the files of each, in any order.
-    /// Calls `refused` for each worker that runs without some of its limits. Returns early when interrupted.
+    /// Returns early when interrupted.
     pub(crate) fn grade(
         &self,
         class: &[&StudentSubmission],
         interrupted: &AtomicBool,
-        refused: &(dyn Fn(&[String]) + Sync),
+        notify: Notify<'_>,
         done: &(dyn Fn(usize, Assessment, Option<Kept>) + Sync),
     ) -> Result<(), StartError> {
         let next = AtomicUsize::new(0);
@@ -111,7 +127,7 @@ impl Pool {
                 let assessed = assess(submitted, &mut |submission, version| {
                     // A separately submitted file has a copy already.
                     let kept = if submission.folder == submitted.folder { &mut kept } else { &mut None };
-                    self.grade_one(&mut worker, submission, version, kept, interrupted, refused)
+                    self.grade_one(&mut worker, submission, version, kept, interrupted, notify)
                 });
                 match assessed {
                     Ok(assessment) => done(index, assessment, kept),
@@ -127,7 +143,9 @@ impl Pool {
             }
         };
         thread::scope(|scope| {
-            let jobs: Vec<_> = (0..self.jobs.min(class.len())).map(|_| scope.spawn(work)).collect();
+            let spawn = |_| thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work);
+            let jobs: Result<Vec<_>, _> = (0..self.jobs.min(class.len())).map(spawn).collect();
+            let jobs = jobs.map_err(|error| StartError(Text::of_io_error(&error)))?;
             jobs.into_iter()
                 .try_for_each(|job| job.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
         })
@@ -141,13 +159,13 @@ impl Pool {
         version: Option<Version>,
         kept: &mut Option<Kept>,
         interrupted: &AtomicBool,
-        refused: &dyn Fn(&[String]),
+        notify: Notify<'_>,
     ) -> Result<Response, Stop> {
         let (mut played, mut problems) = (None, Vec::new());
         loop {
             let mut own = match worker.take().filter(|worker| worker.graded < self.renewed_after) {
                 Some(own) => own,
-                None => Worker::start(self, None, interrupted, refused)?.ok_or(Stop::Interrupted)?,
+                None => Worker::start(self, None, interrupted, notify)?.ok_or(Stop::Interrupted)?,
             };
             let mut request = GradeRequest { played: played.clone(), ..self.request(submitted, version) };
             if own.graded > 0 {
@@ -173,7 +191,7 @@ impl Pool {
                 WorkerReply::Answer(Answer::Program(found)) => {
                     own.graded += 1;
                     *worker = Some(own);
-                    let result = self.grade_alone(request, *found, problems, interrupted, refused)?;
+                    let result = self.grade_alone(request, *found, problems, interrupted, notify)?;
                     return result.map(Response::Result).ok_or(Stop::Interrupted);
                 }
                 WorkerReply::Answer(Answer::Command(work)) => {
@@ -183,6 +201,13 @@ impl Pool {
                         .grade_command(&work, submitted, interrupted)
                         .map(Response::Result)
                         .ok_or(Stop::Interrupted);
+                }
+                WorkerReply::Answer(Answer::Portable(work)) if let Some(clusters) = &self.clusters => {
+                    own.graded += 1;
+                    *worker = Some(own);
+                    let notify = |notice| notify(Notice::Cluster(notice));
+                    let result = clusters.grade(*work, submitted, interrupted, &notify);
+                    return result.map(Response::Result).ok_or(Stop::Interrupted);
                 }
                 WorkerReply::Answer(Answer::History(history)) if version.is_none() => {
                     own.graded += 1;
@@ -224,6 +249,7 @@ impl Pool {
             assignment: submitted.assignment(),
             full_report: self.full_reports,
             replay_only: self.replay_only,
+            has_clusters: self.clusters.is_some(),
             played: None,
             loaded: None,
         }
@@ -236,7 +262,7 @@ impl Pool {
         found: WithProgram,
         mut notes: Vec<String>,
         interrupted: &AtomicBool,
-        refused: &dyn Fn(&[String]),
+        notify: Notify<'_>,
     ) -> Result<Option<GradeResult>, StartError> {
         let sandbox = match &self.isolation {
             Isolation::Sandbox(sandbox) => Some(sandbox),
@@ -246,7 +272,7 @@ impl Pool {
                 return Ok(Some(self.failed(Outcome::Refused, &text!("this lab accepts no programs"))));
             }
         };
-        let mut worker = match Worker::start(self, sandbox, interrupted, refused) {
+        let mut worker = match Worker::start(self, sandbox, interrupted, notify) {
             Ok(Some(worker)) => worker,
             Ok(None) => return Ok(None),
             // A worker without a sandbox has just read the submission, so the sandbox is the cause.
@@ -403,6 +429,7 @@ impl Pool {
             | Answer::Long(_)
             | Answer::Script(_)
             | Answer::Command(_)
+            | Answer::Portable(_)
             | Answer::Program(_) => {
                 let message = text!("the grading process sent an unexpected response");
                 self.failed(Outcome::EngineBug, &message)

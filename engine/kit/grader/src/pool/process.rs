@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use labkit_text::{Text, text};
 
-use super::{Pool, StartError};
+use super::{Notice, Notify, Pool, StartError};
 use crate::protocol::{ANSWER_MAX, Answer, GradeRequest};
 use crate::sandbox::{Sandbox, has_extra_processes};
 
@@ -62,7 +62,7 @@ impl Worker {
         pool: &Pool,
         sandbox: Option<&Sandbox>,
         interrupted: &AtomicBool,
-        refused: &dyn Fn(&[String]),
+        notify: Notify<'_>,
     ) -> Result<Option<Worker>, StartError> {
         let failed = |error: std::io::Error| StartError(Text::of_io_error(&error));
         let mut command = match sandbox {
@@ -102,7 +102,7 @@ impl Worker {
         match worker.receive(START_TIMEOUT, interrupted) {
             WorkerReply::Answer(Answer::Ready(limits)) => {
                 if !limits.is_empty() {
-                    refused(&limits);
+                    notify(Notice::LimitsRefused(&limits));
                 }
                 Ok(Some(worker))
             }

@@ -16,15 +16,24 @@ use labkit_submission_files::file_tree::FileTree;
 const ENTRIES_MAX: usize = 10_000;
 /// Maximum size of all files of a folder that are read for its digest, in bytes.
 const READ_MAX: u64 = 64 << 20;
-/// For a larger file in a folder, the digest contains only its size. In bytes.
+/// A larger file is no manifest. In bytes.
 const FILE_MAX: u64 = 1 << 20;
 /// Files that operating systems create when a folder is opened.
 const SYSTEM_FILES: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
+
+/// What a digest contains of a file in a folder that exceeds [`FILE_MAX`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LargeFiles {
+    Size,
+    /// A build can read any file.
+    Content,
+}
 
 /// Returns the digests of all readable submissions, each given by its path and the student's files beside it.
 /// Submissions in an archive that cannot be opened share its digest.
 pub fn digests<'a>(
     submissions: impl Iterator<Item = (&'a Path, &'a [OsString])>,
+    large_files: LargeFiles,
 ) -> BTreeMap<PathBuf, String> {
     let mut known = BTreeMap::new();
     let digests = submissions.filter_map(|(path, beside)| {
@@ -37,9 +46,9 @@ pub fn digests<'a>(
             let described: String = own.map(|own| archive.describe(&own.to_string_lossy())).collect();
             return Some((path.to_owned(), format!("{:016x}", fnv1a(described.as_bytes()))));
         }
-        let mut all = known.entry(there).or_insert_with(|| digest(there)).clone()?;
+        let mut all = known.entry(there).or_insert_with(|| digest(there, large_files)).clone()?;
         for name in beside.iter().filter(|_| there == path) {
-            all.push_str(&digest(&path.with_file_name(name))?);
+            all.push_str(&digest(&path.with_file_name(name), large_files)?);
         }
         Some((path.to_owned(), all))
     });
@@ -64,14 +73,14 @@ fn path_on_disk(submission: &Path) -> io::Result<&Path> {
 }
 
 /// Returns a digest of all file names and contents. `None` if the files cannot be read or are too many.
-fn digest(submission: &Path) -> Option<String> {
+fn digest(submission: &Path, large_files: LargeFiles) -> Option<String> {
     let (mut text, mut left) = (Vec::new(), READ_MAX);
     let read = |path: &Path, metadata: &fs::Metadata| {
         let name = path.strip_prefix(submission).unwrap_or(path).as_os_str().as_bytes();
         let held = match metadata.file_type() {
             kind if kind.is_symlink() => fnv1a(fs::read_link(path)?.as_os_str().as_bytes()),
             kind if kind.is_file() && path == submission => file_digest(path)?,
-            kind if kind.is_file() && metadata.len() <= FILE_MAX => {
+            kind if kind.is_file() && (metadata.len() <= FILE_MAX || large_files == LargeFiles::Content) => {
                 left = left.checked_sub(metadata.len()).ok_or(io::ErrorKind::FileTooLarge)?;
                 file_digest(path)?
             }
@@ -132,7 +141,7 @@ mod tests {
         let write = |name: &str, text: &str| {
             fs::create_dir_all(folder.join(name).parent().unwrap()).unwrap();
             fs::write(folder.join(name), text).unwrap();
-            digest(&folder).unwrap()
+            digest(&folder, LargeFiles::Size).unwrap()
         };
         write("inner/a.yaml", "1");
         let first = write("submission.yaml", "x");
@@ -141,10 +150,20 @@ mod tests {
         let second = write("submission.yaml", "y");
         assert_ne!(second, first);
         fs::rename(folder.join("inner/a.yaml"), folder.join("inner/b.yaml")).unwrap();
-        assert_ne!(digest(&folder).unwrap(), second, "a file of another name");
+        assert_ne!(digest(&folder, LargeFiles::Size).unwrap(), second, "a file of another name");
         fs::rename(&folder, home.path().join("lee")).unwrap();
-        assert_eq!(digest(&folder), None, "nothing is there");
-        assert!(digests([(folder.as_path(), &[][..])].into_iter()).is_empty());
+        assert_eq!(digest(&folder, LargeFiles::Size), None, "nothing is there");
+        assert!(digests([(folder.as_path(), &[][..])].into_iter(), LargeFiles::Size).is_empty());
+    }
+
+    #[test]
+    fn a_build_depends_on_the_content_of_a_large_file() {
+        let home = tempfile::tempdir().unwrap();
+        let [before, after] = [0, 1].map(|byte| {
+            fs::write(home.path().join("server.jar"), vec![byte; 2 << 20]).unwrap();
+            digest(home.path(), LargeFiles::Content).unwrap()
+        });
+        assert_ne!(before, after);
     }
 
     #[test]
@@ -160,7 +179,9 @@ mod tests {
             )
             .unwrap();
             let paths = ["kim", "kim2"].map(|student| archive.join(student));
-            Vec::from_iter(digests(paths.iter().map(|path| (path.as_path(), &[][..]))).into_values())
+            Vec::from_iter(
+                digests(paths.iter().map(|path| (path.as_path(), &[][..])), LargeFiles::Size).into_values(),
+            )
         });
         assert!(before[0] == after[0] && before[1] != after[1]);
     }
@@ -172,12 +193,12 @@ mod tests {
         let kim = archive.join("kim");
         let paths = [kim.as_path(), archive.as_path(), gone.as_path()].map(|path| (path, &[][..]));
         fs::write(&archive, vec![0; 3 << 20]).unwrap();
-        let before = digests(paths.into_iter());
+        let before = digests(paths.into_iter(), LargeFiles::Size);
         assert_eq!((before.len(), &before[&kim]), (2, &before[&archive]));
         let mut bytes = vec![0; 3 << 20];
         bytes[2 << 20] = 1;
         fs::write(&archive, bytes).unwrap();
-        assert_ne!(digests(paths.into_iter())[&kim], before[&kim]);
+        assert_ne!(digests(paths.into_iter(), LargeFiles::Size)[&kim], before[&kim]);
     }
 
     #[test]
@@ -187,7 +208,7 @@ mod tests {
         fs::write(&first, "").unwrap();
         let [before, after] = ["1", "2"].map(|text| {
             fs::write(home.path().join("b.yaml"), text).unwrap();
-            digests([(first.as_path(), &beside[..])].into_iter())
+            digests([(first.as_path(), &beside[..])].into_iter(), LargeFiles::Size)
         });
         assert_ne!(before, after);
     }

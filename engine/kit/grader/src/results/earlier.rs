@@ -81,7 +81,8 @@ impl Results {
         let listed = roster.students().iter().flat_map(Student::aliases);
         let class_ids: Arc<BTreeSet<String>> =
             Arc::new(listed.chain(earlier.map(|graded| graded.student)).collect());
-        let options = |made_with: &MadeWith| (made_with.scripts, made_with.replay_only);
+        let options =
+            |made_with: &MadeWith| (made_with.scripts, made_with.replay_only, made_with.real_cluster);
         let mut submissions = Vec::new();
         let mut reports = Vec::new();
         let fresh = BTreeSet::from_iter(fresh.map(String::as_str));
@@ -94,7 +95,11 @@ impl Results {
                 continue;
             }
             let Some((stored, copy)) = self.latest_copy(stored) else { continue };
+            // A copy has the manifests, but not the sources of an image.
+            let needs_sources =
+                stored.made_with.build_digest.is_some() || self.made_with.build_digest.is_some();
             if options(&stored.made_with) == options(&self.made_with)
+                && !needs_sources
                 && let Some(submitted) = kept_submission(&stored, &copy, roster, rules)
             {
                 submissions.push(StudentSubmission { class_ids: Arc::clone(&class_ids), ..submitted });

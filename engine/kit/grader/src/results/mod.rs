@@ -37,6 +37,7 @@ use crate::rules::Rules;
 use crate::stored::{prepare, read_if_valid};
 use crate::terms::Terms;
 use crate::variants::Claim;
+use content::LargeFiles;
 use earlier::origin;
 use lab_folder::ResultsFolder;
 
@@ -58,6 +59,10 @@ pub struct ResultsOptions {
     pub scripts: bool,
     pub replay_only: bool,
     pub full_reports: bool,
+    /// Whether the lab is graded on real clusters. It does not matter on which.
+    pub real_cluster: bool,
+    /// The digest of the command that builds the images.
+    pub build_digest: Option<u64>,
     /// Whether the folder has a gradebook, so that each lab gets a subfolder.
     pub is_of_course: bool,
     /// Whether other users may read the reports. A pod runs as a user that the instructor is not.
@@ -88,6 +93,10 @@ struct MadeWith {
     replay_only: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     full_reports: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    real_cluster: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    build_digest: Option<String>,
 }
 
 /// What grading a submission has produced besides its summary.
@@ -176,9 +185,12 @@ impl Results {
             scripts: options.scripts,
             replay_only: options.replay_only,
             full_reports: options.full_reports,
+            real_cluster: options.real_cluster,
+            build_digest: options.build_digest.map(|digest| format!("{digest:016x}")),
         };
-        let digests =
-            content::digests(submissions.iter().map(|own| (own.folder.as_path(), own.beside.as_slice())));
+        let large_files = if options.build_digest.is_some() { LargeFiles::Content } else { LargeFiles::Size };
+        let paths = submissions.iter().map(|own| (own.folder.as_path(), own.beside.as_slice()));
+        let digests = content::digests(paths, large_files);
         let results = Results { lab_folder, options, made_with, digests };
         results.separate_namesakes(submissions);
         // A straggler's classmates are in the summary of the earlier runs.

@@ -6,6 +6,7 @@
 
 use std::path::Path;
 
+use labkit_course::LabFolder;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Exit, Failure};
 use labkit_text::{Text, text};
@@ -25,6 +26,13 @@ const HOST_MAX: usize = 63;
 
 /// Memory that a pod needs in addition to that of the submissions, in MiB.
 const POD_MEMORY_MIB: u64 = 256;
+
+/// Memory for the objects and the connections of one real cluster, in MiB.
+const CLUSTER_MEMORY_MIB: u64 = 256;
+
+/// Where a pod has the Secret with the kubeconfig, and the key in it.
+const KUBECONFIG_FOLDER: &str = "/kubeconfig";
+const KUBECONFIG_KEY: &str = "config";
 
 /// How long a finished Job and its logs stay.
 const FINISHED_TTL_SECONDS: u64 = 24 * 60 * 60;
@@ -50,6 +58,8 @@ pub struct JobOptions<'a> {
     pub jobs: Option<u64>,
     /// The folder of the course. `None` for the built-in one.
     pub course: Option<&'a Path>,
+    /// The name of the Secret with the kubeconfig of the real clusters.
+    pub kubeconfig_secret: Option<&'a str>,
 }
 
 #[derive(Debug)]
@@ -66,6 +76,10 @@ pub enum JobError {
     Image(String),
     Claim(String),
     User(String),
+    Secret(String),
+    NoSecret,
+    /// The students build an image.
+    Build,
 }
 
 impl From<JobError> for Failure {
@@ -81,6 +95,15 @@ impl From<JobError> for Failure {
             JobError::Claim(claim) => Failure::usage(text!(
                 "--claim {claim:?} is not a valid name; use lowercase letters, digits, `-` and `.`"
             )),
+            JobError::Secret(secret) => Failure::usage(text!(
+                "--kubeconfig-secret {secret:?} is not a valid name; use lowercase letters, digits, `-` and `.`"
+            )),
+            JobError::NoSecret => Failure::usage(text!("the pods need a kubeconfig to reach the clusters"))
+                .next(text!("add --kubeconfig-secret NAME")),
+            JobError::Build => Failure::usage(text!(
+                "the pods of the Job cannot build the students' images, because they have neither a container engine nor your files"
+            ))
+            .next(text!("grade without --on, and repeat --cluster to use several clusters at once")),
             JobError::User(text) => Failure::usage(text!(
                 "--run-as {text:?} is not a user other than root, such as 1000 or 1000:1000"
             )),
@@ -89,18 +112,20 @@ impl From<JobError> for Failure {
 }
 
 impl GradingJob {
-    /// Describes the Job for the lab with this name, or for the whole course.
+    /// Describes the Job for a lab, or for the whole course.
     pub fn new(
         options: &RunOptions,
         pods: &JobOptions<'_>,
-        lab: Option<&str>,
+        lab: Option<&LabFolder>,
     ) -> Result<GradingJob, JobError> {
         check_names(options, pods)?;
+        check_clusters(options, pods, lab)?;
+        let lab = lab.map(LabFolder::name);
         let user = parse_user(pods.run_as).ok_or_else(|| JobError::User(pods.run_as.to_owned()))?;
         let inputs = inputs(options, pods.course);
         Ok(GradingJob {
             manifest: job(options, pods, lab, &inputs, user),
-            instructions: comment(options, pods.claim, lab, &inputs, user.0),
+            instructions: with_secret(comment(options, pods.claim, lab, &inputs, user.0), pods),
         })
     }
 }
@@ -112,10 +137,46 @@ fn check_names(options: &RunOptions, pods: &JobOptions<'_>) -> Result<(), JobErr
     if !is_image(pods.image) {
         return Err(JobError::Image(pods.image.to_owned()));
     }
-    if pods.claim.len() > 253 || !pods.claim.split('.').all(|label| is_name(label, "-")) {
+    if !is_object_name(pods.claim) {
         return Err(JobError::Claim(pods.claim.to_owned()));
     }
     Ok(())
+}
+
+fn check_clusters(
+    options: &RunOptions,
+    pods: &JobOptions<'_>,
+    lab: Option<&LabFolder>,
+) -> Result<(), JobError> {
+    let clusters = &options.clusters;
+    if clusters.contexts.is_empty() {
+        return Ok(());
+    }
+    if clusters.build.is_some() || lab.is_some_and(|lab| clusters.missing_build(lab).is_some()) {
+        return Err(JobError::Build);
+    }
+    let secret = pods.kubeconfig_secret.ok_or(JobError::NoSecret)?;
+    if is_object_name(secret) { Ok(()) } else { Err(JobError::Secret(secret.to_owned())) }
+}
+
+fn is_object_name(name: &str) -> bool {
+    name.len() <= 253 && name.split('.').all(|label| is_name(label, "-"))
+}
+
+/// The default is one pod for each real cluster.
+fn shards(options: &RunOptions) -> u64 {
+    let clusters = options.clusters.contexts.len() as u64;
+    options.shards.unwrap_or(if clusters > 0 { clusters } else { SHARDS })
+}
+
+/// Begins the instructions with the Secret, if the Job needs one.
+fn with_secret(instructions: Text, pods: &JobOptions<'_>) -> Text {
+    let Some(secret) = pods.kubeconfig_secret else { return instructions };
+    let create = format!("kubectl create secret generic {secret} --from-file={KUBECONFIG_KEY}=KUBECONFIG");
+    text!(
+        "Run this Job in a cluster that is not claimed for labkit, because the students' code runs in those that are.\n\
+         It needs a kubeconfig with embedded credentials, without plugins, and with addresses that its pods can reach:\n     {create}\n{instructions}"
+    )
 }
 
 /// Parses `UID` or `UID:GID`. Returns `None` for root.
@@ -165,6 +226,7 @@ fn shared_words(
     lab: Option<&str>,
     inputs: &[Input<'_>],
     path: fn(&Input<'_>) -> String,
+    word: fn(&str) -> String,
 ) -> Vec<String> {
     let inputs = inputs.iter().flat_map(|input| [input.flag.to_owned(), path(input)]);
     let flags = [
@@ -174,18 +236,26 @@ fn shared_words(
     ];
     let flags = flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, flag)| flag.to_owned());
     let words = ["grade"].into_iter().chain(lab).map(str::to_owned).chain(inputs).chain(flags);
+    let contexts = options.clusters.contexts.iter();
+    let words = words.chain(contexts.flat_map(|context| ["--cluster".to_owned(), word(context)]));
     words.filter(|word| !word.is_empty()).collect()
 }
 
 /// Returns the instructions that precede the Job.
 fn comment(options: &RunOptions, claim: &str, lab: Option<&str>, inputs: &[Input<'_>], user: u32) -> Text {
     let access = access(options, inputs, user);
-    let job = job_name(lab.unwrap_or(ALL), options.shards.unwrap_or(SHARDS));
+    let job = job_name(lab.unwrap_or(ALL), shards(options));
     let copies: String =
         inputs.iter().map(|input| format!("     {} -> {}\n", input.local.display(), input.name)).collect();
     let out = shell_quoted(&options.out.as_deref().unwrap_or(Path::new("grades")).to_string_lossy());
-    let words =
-        shared_words(options, lab, inputs, |input| shell_quoted(&input.local.to_string_lossy())).join(" ");
+    let words = shared_words(
+        options,
+        lab,
+        inputs,
+        |input| shell_quoted(&input.local.to_string_lossy()),
+        |word| shell_quoted(word),
+    )
+    .join(" ");
     // `--for=condition=complete` would wait in vain for a Job that has failed.
     let wait = format!("kubectl wait --for=jsonpath='{{.status.conditions[0].type}}' --timeout=1h job/{job}");
     text!(
@@ -228,10 +298,11 @@ fn job(
     inputs: &[Input<'_>],
     (user, group): (u32, u32),
 ) -> Value {
-    let shards = options.shards.unwrap_or(SHARDS);
+    let shards = shards(options);
     let jobs = pods.jobs.unwrap_or(1);
     let number = |number: u64| number.to_string();
-    let mut words = shared_words(options, lab, inputs, |input| format!("/class/{}", input.name));
+    let mut words =
+        shared_words(options, lab, inputs, |input| format!("/class/{}", input.name), str::to_owned);
     let lab = lab.unwrap_or(ALL);
     let mut flag = |name: &str, value: String| words.extend([name.to_owned(), value]);
     flag("--out", "/class/grades".to_owned());
@@ -241,14 +312,28 @@ fn job(
     flag("--time-limit", number(options.limits.cpu_seconds));
     // A restarted pod continues with the remaining submissions.
     words.push("--resume".to_owned());
-    let memory = format!("{}Mi", POD_MEMORY_MIB + jobs * options.limits.memory_mib);
+    let clusters = options.clusters.contexts.len() as u64;
+    let clusters_mib = clusters.div_ceil(shards) * CLUSTER_MEMORY_MIB;
+    let memory = format!("{}Mi", POD_MEMORY_MIB + jobs * options.limits.memory_mib + clusters_mib);
+    let mut env = vec![json!({"name": "HOME", "value": "/tmp"})];
+    let mut mounts =
+        vec![json!({"name": "class", "mountPath": "/class"}), json!({"name": "tmp", "mountPath": "/tmp"})];
+    let mut volumes = vec![
+        json!({"name": "class", "persistentVolumeClaim": {"claimName": pods.claim}}),
+        json!({"name": "tmp", "emptyDir": {}}),
+    ];
+    if let Some(secret) = pods.kubeconfig_secret {
+        env.push(json!({"name": "KUBECONFIG", "value": format!("{KUBECONFIG_FOLDER}/{KUBECONFIG_KEY}")}));
+        mounts.push(json!({"name": "kubeconfig", "mountPath": KUBECONFIG_FOLDER, "readOnly": true}));
+        volumes.push(json!({"name": "kubeconfig", "secret": {"secretName": secret, "defaultMode": 0o440}}));
+    }
     let name = job_name(lab, shards);
     let labels = json!({"app.kubernetes.io/name": "labkit", "app.kubernetes.io/component": "grade", "labkit.dev/lab": lab});
     let container = json!({
         "name": "grade",
         "image": pods.image,
         "args": words,
-        "env": [{"name": "HOME", "value": "/tmp"}],
+        "env": env,
         "resources": {
             "requests": {"cpu": number(jobs), "memory": memory},
             "limits": {"memory": memory},
@@ -258,7 +343,7 @@ fn job(
             "capabilities": {"drop": ["ALL"]},
             "readOnlyRootFilesystem": true,
         },
-        "volumeMounts": [{"name": "class", "mountPath": "/class"}, {"name": "tmp", "mountPath": "/tmp"}],
+        "volumeMounts": mounts,
     });
     json!({
         "apiVersion": "batch/v1",
@@ -267,7 +352,8 @@ fn job(
         "spec": {
             "completionMode": "Indexed",
             "completions": shards,
-            "parallelism": shards,
+            // A cluster grades one submission at a time.
+            "parallelism": if clusters > 0 { shards.min(clusters) } else { shards },
             "backoffLimitPerIndex": 2,
             "maxFailedIndexes": shards,
             "ttlSecondsAfterFinished": FINISHED_TTL_SECONDS,
@@ -287,10 +373,7 @@ fn job(
                         "seccompProfile": {"type": "RuntimeDefault"},
                     },
                     "containers": [container],
-                    "volumes": [
-                        {"name": "class", "persistentVolumeClaim": {"claimName": pods.claim}},
-                        {"name": "tmp", "emptyDir": {}},
-                    ],
+                    "volumes": volumes,
                 },
             },
         },

@@ -5,13 +5,14 @@ use std::io;
 
 use labkit_course::LabFolder;
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome};
+use labkit_sim::seed::fnv1a;
 use labkit_text::{Language, Text, text};
 
 use super::error::RunError;
 use super::host::Host;
 use super::inputs::Inputs;
 use super::options::RunOptions;
-use super::{accept, workers};
+use super::{accept, clusters, workers};
 use crate::class::StudentSubmission;
 use crate::gradebook::{GradedLab, LabVersion, Marks, StoredGradebook};
 use crate::grading::{Grading, Outdated};
@@ -109,7 +110,7 @@ impl Run<'_> {
             submissions.retain(|_| number.next().is_some_and(|number: u64| number % shards == own));
         }
         let is_update = self.inputs.classes.iter().all(|(own, _)| own.name() != lab.name());
-        let mut results = self.open(lab, &mut submissions)?;
+        let mut results = self.open(lab, is_update, &mut submissions)?;
         let mut grading = Grading::new(lab, &submissions, results.as_ref());
         if options.resume
             && let Some(note) = describe_outdated(&grading.resume(), options.language)
@@ -194,7 +195,13 @@ impl Run<'_> {
         }
         let named = options.lab.as_deref().filter(|_| !is_update);
         let prefix = if named.is_none() { format!("{} ", lab.name()) } else { String::new() };
-        let pool = workers::pool(host, options, named.unwrap_or(lab.name()), lab)?;
+        let word = named.unwrap_or(lab.name());
+        let mut pool = workers::pool(host, options, word, lab)?;
+        if options.uses_clusters(lab, is_update) {
+            pool = clusters::add_to(pool, host, options, word, lab)?;
+        } else if !options.clusters.contexts.is_empty() && !is_update {
+            host.note(text!("{word} cannot run on a real cluster, so it is graded in the simulation"));
+        }
         host.grade(&prefix, grading, &pool).map_err(RunError::NoWorker)
     }
 
@@ -232,16 +239,21 @@ impl Run<'_> {
     fn open(
         &self,
         lab: &LabFolder,
+        is_update: bool,
         submissions: &mut [StudentSubmission],
     ) -> Result<Option<Results>, RunError> {
         let Run { host, options, inputs } = *self;
         let Some(out) = &options.out else { return Ok(None) };
+        let real_cluster = options.uses_clusters(lab, is_update);
+        let build = if real_cluster { options.clusters.build_for(lab) } else { None };
         let results_options = ResultsOptions {
             language: options.language,
             gradescope: options.gradescope,
             scripts: options.allow_scripts,
             replay_only: options.replay_only,
             full_reports: options.full_reports,
+            real_cluster,
+            build_digest: build.map(|build| fnv1a(build.line.as_bytes())),
             is_of_course: options.lab.is_none()
                 || inputs.context.previous.is_some()
                 || !inputs.other_labs.is_empty(),

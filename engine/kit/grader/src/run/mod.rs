@@ -4,10 +4,12 @@
 //! - [`inputs`]: reads the labs, the downloads, the roster and the policy. [`of_class`]: the policy and the marks of a class.
 //! - [`accept`]: stores the instructor's decisions.
 //! - [`lab`]: grades each lab. [`workers`]: its pool and its sandboxes. [`summary`]: its results in a sentence.
+//! - [`clusters`]: the real clusters of a lab, and the share of each shard.
 //! - [`course`]: combines the labs with those of earlier runs.
 //! - [`kubernetes`]: a Job that does the same in several pods.
 
 mod accept;
+mod clusters;
 mod course;
 mod error;
 mod host;

@@ -3,7 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use labkit_course::LabFolder;
 use labkit_notation::shell_words::shell_quoted;
+use labkit_real_cluster::{BUILD_SECONDS, ClusterOptions};
 use labkit_reports::report::Visibility;
 use labkit_text::Language;
 
@@ -59,6 +61,7 @@ pub struct RunOptions {
     pub allow_scripts: bool,
     pub unsandboxed_programs: bool,
     pub tools: Vec<PathBuf>,
+    pub clusters: ClusterOptions,
 }
 
 impl RunOptions {
@@ -107,13 +110,25 @@ impl RunOptions {
         self.shard_index.filter(|index| *index < shards).ok_or(RunError::NoShardIndex { shards })
     }
 
+    /// Whether a lab is graded on real clusters. `is_update` says that the run has no submissions for it.
+    pub(super) fn uses_clusters(&self, lab: &LabFolder, is_update: bool) -> bool {
+        let is_selected = self.lab.is_none() || !is_update;
+        is_selected && !self.clusters.contexts.is_empty() && lab.lab.simulated_parts().is_empty()
+    }
+
     /// Returns this command with the arguments that affect the grades. Returns `None` without `--out`.
     pub(super) fn repeat_command(&self) -> Option<RepeatCommand> {
         let shown = |path: &Path| path.display().to_string();
         let mut words =
             vec![self.lab.clone().unwrap_or_else(|| "--all".to_owned()), shown(&self.submissions)];
         let rosters = self.rosters.iter().map(|roster| ("--roster", Some(shown(roster))));
+        let contexts = self.clusters.contexts.iter().map(|context| ("--cluster", Some(context.clone())));
+        let build = self.clusters.build.as_ref();
+        let build_seconds =
+            build.map(|build| build.time_max.as_secs()).filter(|seconds| *seconds != BUILD_SECONDS);
         let options = [
+            ("--build", build.map(|build| build.line.clone())),
+            ("--build-timeout", build_seconds.map(|seconds| seconds.to_string())),
             ("--policy", self.policy.as_deref().map(shown)),
             ("--course", self.course.as_deref().map(shown)),
             ("--student", self.student.clone()),
@@ -126,7 +141,7 @@ impl RunOptions {
             ("--memory", (self.limits.memory_mib != MEMORY_MIB).then(|| self.limits.memory_mib.to_string())),
             ("--out", Some(shown(self.out.as_ref()?))),
         ];
-        for (flag, value) in rosters.chain(options) {
+        for (flag, value) in rosters.chain(contexts).chain(options) {
             if let Some(value) = value {
                 words.extend([flag.to_owned(), value]);
             }

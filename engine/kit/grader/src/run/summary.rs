@@ -13,6 +13,9 @@ pub fn summarize(class: &ClassReport, language: Language) -> Text {
         Outcome::Unreadable,
         Outcome::EngineBug,
         Outcome::NewerRelease,
+        Outcome::NoCluster,
+        Outcome::NoBuild,
+        Outcome::NotPortable,
         Outcome::Absent,
     ];
     let counts = outcomes.map(|outcome| {
@@ -26,6 +29,10 @@ pub fn summarize(class: &ClassReport, language: Language) -> Text {
         Some(mean) => text!("Mean {mean:.1} of {most} points; {counts}"),
         None => text!("No grades yet; {counts}"),
     };
+    let clusters = class.clusters().join(", ");
+    if !clusters.is_empty() {
+        text = text!("{text}. Graded on {clusters}");
+    }
     let self_reported = class.submissions.iter().filter(|graded| graded.self_reported > 0).count();
     if self_reported > 0 {
         text = text!(

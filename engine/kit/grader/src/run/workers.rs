@@ -55,6 +55,7 @@ pub(super) fn pool(
         sandbox,
         tools,
         isolation,
+        clusters: None,
     })
 }
 

@@ -1,0 +1,135 @@
+//! Builds and grades an author's submissions on real clusters, for `labkit run` and `labkit lint`.
+
+use std::io;
+use std::path::Path;
+use std::sync::atomic::AtomicBool;
+
+use labkit_course::{Files, Submission};
+use labkit_lint::executor::Executor;
+use labkit_lint::{ClusterComparison, RealRun};
+use labkit_real_cluster::{
+    ClusterOptions, ClusterPool, NoGrade, PoolJob, own_program, require_portable_steps,
+};
+use labkit_replay::GradeOptions;
+use labkit_reports::report::Report;
+use labkit_screen::Failure;
+use labkit_storage::files::cannot_write;
+use labkit_submission_files::unpack::unpack;
+use labkit_text::{Text, text};
+use tempfile::TempDir;
+
+use crate::embedded::course_files;
+use crate::selected_lab::SelectedLab;
+
+/// A portable lab and its clusters.
+pub struct LabOnClusters<'a> {
+    found: &'a SelectedLab,
+    pool: ClusterPool,
+    interrupted: &'a AtomicBool,
+    notify: &'a (dyn Fn(Text) + Sync),
+}
+
+impl<'a> LabOnClusters<'a> {
+    pub fn new(
+        found: &'a SelectedLab,
+        options: &ClusterOptions,
+        interrupted: &'a AtomicBool,
+        notify: &'a (dyn Fn(Text) + Sync),
+    ) -> Result<LabOnClusters<'a>, Failure> {
+        let pool = ClusterPool::new(&found.folder, &*files_of(found), options)
+            .map_err(|error| no_scratch(&error))?;
+        Ok(LabOnClusters { found, pool, interrupted, notify })
+    }
+
+    /// Grades the submission at `path` once. Without a path, it is the lab's own, which the options name.
+    pub fn grade(
+        &self,
+        submission: &Submission,
+        options: &GradeOptions,
+        path: Option<&Path>,
+    ) -> Result<Report, Failure> {
+        let own_name = path.map_or_else(|| Some(options.submission.clone()), |path| self.own_name(path));
+        let scratch = match own_name.as_deref() {
+            Some(name) => self.own_program(name),
+            None => self.pool.builds().then(|| TempDir::with_prefix("labkit-build-")).transpose(),
+        };
+        let scratch = scratch.map_err(|error| no_scratch(&error))?;
+        let program = match (&scratch, path) {
+            (Some(scratch), Some(path)) if own_name.is_none() => {
+                let unpacked = path.canonicalize().and_then(|path| unpack(&path, &[], scratch.path()));
+                Some(unpacked.map_err(|error| Failure::failed(cannot_unpack(&error)))?)
+            }
+            _ => scratch.as_ref().map(|scratch| scratch.path().to_owned()),
+        };
+        self.pool.grade_once(self.job(submission, options, program.as_deref())).map_err(|why| failure(&why))
+    }
+
+    /// Compares the verdicts of the lab's own submissions with those in the simulation.
+    pub fn compare(&self, executor: Executor<'_>) -> ClusterComparison {
+        ClusterComparison::of(&self.found.folder, executor, &|submission, options| {
+            if let Err(why) = require_portable_steps(submission) {
+                return RealRun::NotPortable(why);
+            }
+            let program = match self.own_program(&options.submission) {
+                Ok(program) => program,
+                Err(error) => return RealRun::Failed(cannot_unpack(&error)),
+            };
+            match self.pool.grade(self.job(submission, options, program.as_ref().map(TempDir::path))) {
+                Ok(report) => RealRun::Graded(Box::new(report)),
+                Err(why) => RealRun::Failed(why.message()),
+            }
+        })
+    }
+
+    fn job<'j>(
+        &'j self,
+        submission: &'j Submission,
+        options: &'j GradeOptions,
+        program: Option<&'j Path>,
+    ) -> PoolJob<'j> {
+        PoolJob { submission, options, program, interrupted: self.interrupted, notify: self.notify }
+    }
+
+    fn own_program(&self, name: &str) -> io::Result<Option<TempDir>> {
+        if !self.pool.builds() {
+            return Ok(None);
+        }
+        own_program(&*files_of(self.found), &self.found.folder, name)
+    }
+
+    /// Returns `right/NAME` or `wrong/NAME` for the path of one of these in the lab's folder.
+    fn own_name(&self, path: &Path) -> Option<String> {
+        let lab = self.found.authors_folder()?.canonicalize().ok()?;
+        let path = path.canonicalize().ok()?;
+        let inside = path.strip_prefix(lab).ok()?;
+        let is_own = inside.starts_with("right") || inside.starts_with("wrong");
+        is_own.then(|| inside.to_string_lossy().into_owned())
+    }
+}
+
+impl std::fmt::Debug for LabOnClusters<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("LabOnClusters").field("pool", &self.pool).finish_non_exhaustive()
+    }
+}
+
+/// The files that the lab's `dir` is relative to.
+fn files_of(found: &SelectedLab) -> Box<dyn Files> {
+    course_files(found.path.as_deref().map_or(found.course.folder.as_deref(), Path::parent))
+}
+
+fn failure(why: &NoGrade) -> Failure {
+    let failure = Failure::failed(why.message());
+    match why.next_command() {
+        Some(command) => failure.next(command),
+        None => failure,
+    }
+}
+
+fn cannot_unpack(error: &io::Error) -> Text {
+    text!("cannot unpack the submission: {error}", error = Text::of_io_error(error))
+}
+
+fn no_scratch(error: &io::Error) -> Failure {
+    cannot_write(&std::env::temp_dir(), error)
+}

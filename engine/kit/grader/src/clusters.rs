@@ -1,0 +1,91 @@
+//! Grades a submission on real clusters, in the grader's own process. A worker has read it before.
+
+use std::cell::OnceCell;
+use std::io;
+use std::path::PathBuf;
+use std::sync::atomic::AtomicBool;
+
+use labkit_real_cluster::{ClusterPool, NoGrade, PoolJob};
+use labkit_replay::{GradeOptions, refused_manifests, summarize_work};
+use labkit_reports::report::{Outcome, Report};
+use labkit_submission_files::unpack::unpack;
+use labkit_text::{Language, Text, text};
+use tempfile::TempDir;
+
+use crate::class::StudentSubmission;
+use crate::grade_result::{GradeResult, Replay};
+use crate::protocol::PortableWork;
+
+/// The real clusters of one lab.
+#[derive(Debug)]
+pub struct Clusters {
+    pub(crate) pool: ClusterPool,
+    /// A warning for each report.
+    pub(crate) warning: Option<Text>,
+    pub(crate) language: Language,
+}
+
+/// The folder with a student's files, which may be in the temporary one.
+struct Program {
+    folder: PathBuf,
+    _scratch: TempDir,
+}
+
+impl Clusters {
+    /// Returns `None` when interrupted.
+    pub(crate) fn grade(
+        &self,
+        work: PortableWork,
+        submitted: &StudentSubmission,
+        interrupted: &AtomicBool,
+        notify: &(dyn Fn(Text) + Sync),
+    ) -> Option<GradeResult> {
+        let PortableWork { submission, notes } = work;
+        let program = match self.pool.builds().then(|| Program::of(submitted)).transpose() {
+            Ok(program) => program,
+            Err(error) => {
+                let why = text!("cannot unpack the submission: {error}", error = Text::of_io_error(&error));
+                return Some(GradeResult::Failed(Outcome::Unreadable, vec![why.in_language(self.language)]));
+            }
+        };
+        let program = program.as_ref().map(|program| program.folder.as_path());
+        let lab = self.pool.lab();
+        let options = GradeOptions { submission: submitted.student.clone(), ..GradeOptions::default() };
+        // The assignment may ask for a second run, with other variants.
+        let failure = OnceCell::new();
+        let (mut report, ()) = submitted.assignment().grade(lab, &submission, options, |options| {
+            let job = PoolJob { submission: &submission, options, program, interrupted, notify };
+            let report = self.pool.grade(job).unwrap_or_else(|why| {
+                failure.get_or_init(|| why);
+                Report::default()
+            });
+            (report, ())
+        });
+        match failure.into_inner() {
+            Some(NoGrade::Interrupted) => return None,
+            Some(why) => return Some(self.pending(&why)),
+            None => {}
+        }
+        report.warnings.extend(refused_manifests(&report, &submission));
+        report.warnings.extend(self.warning.clone());
+        let work = summarize_work(lab, &submission, &report);
+        // The run cannot be repeated, so its report keeps all evidence.
+        let replay = Replay { report, notes, claim: None, points_as_played: None, work, picture: None };
+        Some(GradeResult::Report(Box::new(replay)))
+    }
+
+    fn pending(&self, why: &NoGrade) -> GradeResult {
+        let problems = [why.message().in_language(self.language)].into_iter().chain(why.next_command());
+        GradeResult::Failed(why.outcome(), problems.collect())
+    }
+}
+
+impl Program {
+    fn of(submitted: &StudentSubmission) -> io::Result<Program> {
+        let scratch = TempDir::with_prefix("labkit-build-")?;
+        Ok(Program {
+            folder: unpack(&submitted.folder, &submitted.beside, scratch.path())?,
+            _scratch: scratch,
+        })
+    }
+}

@@ -1,0 +1,213 @@
+//! Compares the verdicts of a lab's own submissions in the simulation and on a real cluster. The caller reaches the cluster.
+
+use std::collections::BTreeSet;
+
+use labkit_course::{LabFolder, Submission};
+use labkit_replay::{GradeOptions, for_verdicts, grade};
+use labkit_reports::report::{CheckReport, ClusterReport, Report};
+use labkit_screen::{Screen, Style};
+use labkit_text::{Text, text};
+use serde::Serialize;
+
+use crate::executor::{self, Executor};
+use crate::seeds::SEED;
+
+const FINDING_INDENT: &str = "      ";
+
+/// What a real cluster has made of a submission.
+#[derive(Debug)]
+pub enum RealRun {
+    Graded(Box<Report>),
+    /// Only the simulation can replay it, for this reason.
+    NotPortable(Text),
+    /// The cluster or the build has failed.
+    Failed(Text),
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ClusterComparison {
+    lab: String,
+    points_max: u32,
+    submissions: Vec<ComparedSubmission>,
+    /// The submissions that are not portable.
+    left_out: Vec<Uncompared>,
+    /// The submissions without a result on the real cluster.
+    not_graded: Vec<Uncompared>,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ComparedSubmission {
+    name: String,
+    cluster: Option<ClusterReport>,
+    simulated_points: u32,
+    real_points: u32,
+    differences: Vec<DifferentCheck>,
+    /// Those of the real run, such as the output of a failed build.
+    warnings: Vec<Text>,
+}
+
+#[derive(Debug, Serialize)]
+struct DifferentCheck {
+    /// As `task/check`.
+    check: String,
+    simulated: CheckReport,
+    real: CheckReport,
+}
+
+#[derive(Debug, Serialize)]
+struct Uncompared {
+    name: String,
+    reason: Text,
+}
+
+impl ClusterComparison {
+    /// Grades `start`, `solution`, `right/` and `wrong/` in both ways. The options of `on_cluster` name the submission.
+    pub fn of(
+        lab: &LabFolder,
+        executor: Executor<'_>,
+        on_cluster: &(dyn Fn(&Submission, &GradeOptions) -> RealRun + Sync),
+    ) -> ClusterComparison {
+        let own = own_submissions(lab);
+        let runs = executor::map(executor, &own, |(name, submission)| {
+            on_cluster(submission, &for_verdicts(name, SEED))
+        });
+        let mut comparison = ClusterComparison {
+            lab: lab.name().to_owned(),
+            points_max: lab.lab.points_max(),
+            submissions: Vec::new(),
+            left_out: Vec::new(),
+            not_graded: Vec::new(),
+        };
+        for ((name, submission), run) in own.into_iter().zip(runs) {
+            match run {
+                RealRun::Graded(real) if real.bugs.is_empty() => {
+                    let simulated = grade(lab, submission, &for_verdicts(&name, SEED));
+                    comparison.submissions.push(ComparedSubmission::of(name, &simulated, *real));
+                }
+                RealRun::Graded(real) => {
+                    comparison
+                        .not_graded
+                        .push(Uncompared { name, reason: Text::plain(real.bugs.join("; ")) });
+                }
+                RealRun::NotPortable(reason) => comparison.left_out.push(Uncompared { name, reason }),
+                RealRun::Failed(reason) => comparison.not_graded.push(Uncompared { name, reason }),
+            }
+        }
+        comparison
+    }
+
+    /// Whether each portable submission has the same verdicts on both clusters.
+    pub fn agrees(&self) -> bool {
+        self.not_graded.is_empty() && self.submissions.iter().all(|compared| compared.differences.is_empty())
+    }
+
+    pub fn print(&self, screen: &Screen) {
+        let mark =
+            if self.agrees() { screen.paint(Style::Green, "✓") } else { screen.paint(Style::Red, "✗") };
+        screen.print_prose(format!("{mark} {}: {}", self.lab, screen.localize(self.summary())));
+        if !self.submissions.is_empty() {
+            self.print_table(screen);
+        }
+        for compared in &self.submissions {
+            compared.print_details(screen);
+        }
+        for Uncompared { name, reason } in &self.not_graded {
+            screen.print_indented("    ", text!("{name} has no result: {reason}"));
+        }
+        for Uncompared { name, reason } in &self.left_out {
+            screen.print_indented("    ", screen.paint(Style::Dim, text!("{name} is left out: {reason}")));
+        }
+    }
+
+    fn summary(&self) -> Text {
+        let clusters = self.submissions.iter().filter_map(|compared| compared.cluster.as_ref());
+        let clusters = Vec::from_iter(BTreeSet::from_iter(clusters.map(ClusterReport::to_string))).join(", ");
+        if self.submissions.is_empty() {
+            text!("no submission was compared")
+        } else if self.submissions.iter().any(|compared| !compared.differences.is_empty()) {
+            text!("the verdicts differ between the simulation and {clusters}")
+        } else if self.agrees() {
+            text!("the same verdicts in the simulation and on {clusters}")
+        } else {
+            text!("some submissions have no result on {clusters}")
+        }
+    }
+
+    fn print_table(&self, screen: &Screen) {
+        let header =
+            [Text::default(), text!("simulation"), text!("real cluster"), text!("different verdicts")];
+        let row = |compared: &ComparedSubmission| {
+            vec![
+                compared.name.clone(),
+                format!("{}/{}", compared.simulated_points, self.points_max),
+                format!("{}/{}", compared.real_points, self.points_max),
+                compared.differences.len().to_string(),
+            ]
+        };
+        screen.print_table("    ", &header, self.submissions.iter().map(row).collect(), 1);
+    }
+}
+
+fn own_submissions(lab: &LabFolder) -> Vec<(String, &Submission)> {
+    let mut own = vec![("start".to_owned(), &lab.start)];
+    if !lab.is_students_copy {
+        own.push(("solution".to_owned(), &lab.solution));
+    }
+    for (folder, submissions) in [("right", &lab.right), ("wrong", &lab.wrong)] {
+        own.extend(submissions.iter().map(|(name, submission)| (format!("{folder}/{name}"), submission)));
+    }
+    own
+}
+
+impl ComparedSubmission {
+    fn of(name: String, simulated: &Report, real: Report) -> ComparedSubmission {
+        let mut differences = Vec::new();
+        for ((task, simulated), (_, real)) in simulated.checks().zip(real.checks()) {
+            if simulated.verdict != real.verdict {
+                let check = format!("{task}/{}", real.id);
+                differences.push(DifferentCheck { check, simulated: simulated.clone(), real: real.clone() });
+            }
+        }
+        ComparedSubmission {
+            name,
+            cluster: real.cluster,
+            simulated_points: simulated.points,
+            real_points: real.points,
+            differences,
+            warnings: real.warnings,
+        }
+    }
+
+    fn print_details(&self, screen: &Screen) {
+        let name = &self.name;
+        for DifferentCheck { check, simulated, real } in &self.differences {
+            let line = text!(
+                "{name}, {check}: {in_simulation} in the simulation, {on_cluster} on the real cluster",
+                in_simulation = simulated.verdict.word(screen.language),
+                on_cluster = real.verdict.word(screen.language)
+            );
+            screen.print_indented("    ", screen.paint(Style::Red, line));
+            // A check that has passed has no finding.
+            print_finding(screen, if real.verdict.is_good() { simulated } else { real });
+        }
+        for warning in self.warnings.iter().filter(|_| !self.differences.is_empty()) {
+            screen.print_indented("    ", text!("{name}, on the real cluster: {warning}"));
+        }
+    }
+}
+
+fn print_finding(screen: &Screen, check: &CheckReport) {
+    match &check.finding {
+        Some(finding) => {
+            for line in finding.lines(screen.language, screen.width.saturating_sub(FINDING_INDENT.len())) {
+                screen.print(format!("{FINDING_INDENT}{}", line.text()));
+            }
+        }
+        None => screen.print_indented(FINDING_INDENT, check.actual_in(screen.language)),
+    }
+    if let Some(error) = check.error_in(screen.language) {
+        screen.print_indented(FINDING_INDENT, error);
+    }
+}

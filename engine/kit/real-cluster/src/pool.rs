@@ -1,0 +1,324 @@
+//! Builds and grades the submissions for one lab on several clusters. Each submission takes the first that is free.
+//!
+//! The lab's solution shows whose fault a failure is. If a command builds the solution, but not a submission, it is the
+//! student's. If a cluster fails with the solution as well, the pool stops using it.
+
+use std::io;
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use labkit_course::{Files, LabFolder, Submission};
+use labkit_replay::{GradeOptions, for_verdicts};
+use labkit_reports::report::{Outcome, Report};
+use labkit_text::{Text, text};
+use parking_lot::{Condvar, Mutex};
+use tempfile::TempDir;
+
+use crate::build::{BuildCommand, BuildError, wait_until};
+use crate::cluster::Notice;
+use crate::error::ClusterError;
+use crate::grading::{RealGrading, require_portable_steps};
+use crate::guard::BuiltImage;
+use crate::own_program::own_program;
+
+/// How often a submission is tried on clusters that work with the solution.
+const ATTEMPTS_MAX: u32 = 2;
+/// After a failure, a cluster gets the solution once after each of these pauses, until that works.
+const PAUSES: [Duration; 2] = [Duration::ZERO, Duration::from_secs(5)];
+
+/// The values of `--cluster` and `--build`.
+#[derive(Debug, Clone, Default)]
+pub struct ClusterOptions {
+    /// Empty for the simulation.
+    pub contexts: Vec<String>,
+    pub build: Option<BuildCommand>,
+}
+
+#[derive(Debug)]
+pub struct ClusterPool {
+    lab: LabFolder,
+    contexts: Vec<String>,
+    build: Option<Build>,
+    /// For each context.
+    states: Mutex<Vec<State>>,
+    changed: Condvar,
+}
+
+/// A portable submission to grade.
+#[derive(Clone, Copy)]
+pub struct PoolJob<'a> {
+    pub submission: &'a Submission,
+    pub options: &'a GradeOptions,
+    /// The absolute path of the submission's files. Only a build needs it.
+    pub program: Option<&'a Path>,
+    pub interrupted: &'a AtomicBool,
+    pub notify: &'a (dyn Fn(Text) + Sync),
+}
+
+/// Why a submission has no grade. None of these is known to be the student's fault.
+#[derive(Debug, Clone)]
+pub enum NoGrade {
+    Cluster {
+        context: String,
+        error: ClusterError,
+    },
+    SolutionNotBuilt {
+        context: String,
+        error: BuildError,
+    },
+    /// The submission's build has failed, and the lab has no solution to try the command with.
+    NotBuilt(BuildError),
+    Interrupted,
+}
+
+#[derive(Debug)]
+struct Build {
+    command: BuildCommand,
+    image: String,
+    solution: Option<TempDir>,
+}
+
+#[derive(Debug, Clone)]
+enum State {
+    Free,
+    Busy,
+    Failed(NoGrade),
+}
+
+/// The use of one cluster. It ends on drop, so that no job waits for one that has panicked.
+struct Turn<'a> {
+    pool: &'a ClusterPool,
+    index: usize,
+    next_state: State,
+}
+
+impl ClusterOptions {
+    /// The command that builds the submissions for a lab.
+    pub fn build_for(&self, lab: &LabFolder) -> Option<&BuildCommand> {
+        image_of(lab).and(self.build.as_ref())
+    }
+
+    /// Warns if the lab's students build an image, and there is no command for that.
+    pub fn missing_build(&self, lab: &LabFolder) -> Option<Text> {
+        let image = image_of(lab).filter(|_| self.build.is_none())?;
+        Some(text!(
+            "without --build, labkit does not build the image {image} of {lab}, so the pods run whatever the cluster finds under that name",
+            lab = lab.name()
+        ))
+    }
+
+    /// Warns if there is a command, and the lab has no use for it.
+    pub fn unused_build(&self, lab: &LabFolder) -> Option<Text> {
+        let is_unused = self.build.is_some() && image_of(lab).is_none();
+        is_unused
+            .then(|| text!("{lab} has no `realCluster.image`, so --build has no effect", lab = lab.name()))
+    }
+}
+
+fn image_of(lab: &LabFolder) -> Option<&str> {
+    lab.lab.real_cluster.as_ref()?.image.as_deref()
+}
+
+impl NoGrade {
+    pub fn message(&self) -> Text {
+        match self {
+            NoGrade::Cluster { context, error } => error.message(context),
+            NoGrade::SolutionNotBuilt { context, error } => text!(
+                "the command of --build does not build the lab's solution for the cluster {context}: {why}",
+                why = error.message()
+            ),
+            NoGrade::NotBuilt(error) => text!(
+                "the lab has no solution that would show whether the command of --build works, and {why}",
+                why = error.message()
+            ),
+            NoGrade::Interrupted => text!("interrupted"),
+        }
+    }
+
+    /// The command that helps, if there is one.
+    pub fn next_command(&self) -> Option<String> {
+        match self {
+            NoGrade::Cluster { context, error } => error.next_command(context),
+            _ => None,
+        }
+    }
+
+    pub fn outcome(&self) -> Outcome {
+        match self {
+            NoGrade::Cluster { .. } | NoGrade::Interrupted => Outcome::NoCluster,
+            NoGrade::SolutionNotBuilt { .. } | NoGrade::NotBuilt(_) => Outcome::NoBuild,
+        }
+    }
+}
+
+impl ClusterPool {
+    /// The lab must be portable, and its `dir` is relative to `files`. There must be at least one context.
+    pub fn new(lab: &LabFolder, files: &dyn Files, options: &ClusterOptions) -> io::Result<ClusterPool> {
+        let build = match image_of(lab).zip(options.build.clone()) {
+            Some((image, command)) => Some(Build {
+                command,
+                image: image.to_owned(),
+                solution: own_program(files, lab, "solution")?,
+            }),
+            None => None,
+        };
+        Ok(ClusterPool {
+            lab: lab.clone(),
+            contexts: options.contexts.clone(),
+            build,
+            states: Mutex::new(vec![State::Free; options.contexts.len()]),
+            changed: Condvar::new(),
+        })
+    }
+
+    pub fn lab(&self) -> &LabFolder {
+        &self.lab
+    }
+
+    /// Whether a job needs its `program`.
+    pub fn builds(&self) -> bool {
+        self.build.is_some()
+    }
+
+    /// Waits for a cluster, and grades on it. If it fails, another one takes over. Once all have failed, this returns at
+    /// once. It must not be called from within an async runtime.
+    pub fn grade(&self, job: PoolJob<'_>) -> Result<Report, NoGrade> {
+        let mut attempts = 0;
+        loop {
+            let mut turn = self.take_turn()?;
+            let context = &self.contexts[turn.index];
+            let failure = match self.grade_on(context, job) {
+                Err(failure @ (NoGrade::Cluster { .. } | NoGrade::SolutionNotBuilt { .. })) => failure,
+                graded => return graded,
+            };
+            (job.notify)(failure.message());
+            match self.try_solution(context, job) {
+                Ok(()) => attempts += 1,
+                Err(NoGrade::Interrupted) => return Err(NoGrade::Interrupted),
+                Err(lasting) => {
+                    (job.notify)(text!(
+                        "the lab's solution cannot be graded on the cluster {context} either, so labkit stops using it"
+                    ));
+                    turn.next_state = State::Failed(lasting);
+                }
+            }
+            if attempts == ATTEMPTS_MAX {
+                return Err(failure);
+            }
+        }
+    }
+
+    /// Grades on the first cluster, without a second attempt.
+    pub fn grade_once(&self, job: PoolJob<'_>) -> Result<Report, NoGrade> {
+        self.grade_on(&self.contexts[0], job)
+    }
+
+    fn take_turn(&self) -> Result<Turn<'_>, NoGrade> {
+        let mut states = self.states.lock();
+        loop {
+            if let Some(index) = states.iter().position(|state| matches!(state, State::Free)) {
+                states[index] = State::Busy;
+                return Ok(Turn { pool: self, index, next_state: State::Free });
+            }
+            if let State::Failed(failure) = &states[0]
+                && states.iter().all(|state| matches!(state, State::Failed(_)))
+            {
+                return Err(failure.clone());
+            }
+            self.changed.wait(&mut states);
+        }
+    }
+
+    /// Only the failures of the cluster and of the build count, and not the solution's points.
+    fn try_solution(&self, context: &str, job: PoolJob<'_>) -> Result<(), NoGrade> {
+        let nothing = Submission::new(self.lab.name());
+        let is_portable = require_portable_steps(&self.lab.solution).is_ok();
+        let solution = PoolJob {
+            submission: if is_portable { &self.lab.solution } else { &nothing },
+            options: &for_verdicts("solution", 1),
+            program: self.build.as_ref().and_then(Build::solution),
+            ..job
+        };
+        let mut tried = Ok(());
+        for pause in PAUSES {
+            wait_until(pause, || job.interrupted.load(Ordering::Relaxed));
+            tried = self.grade_on(context, solution).map(drop);
+            if tried.is_ok() {
+                break;
+            }
+        }
+        tried
+    }
+
+    fn grade_on(&self, context: &str, job: PoolJob<'_>) -> Result<Report, NoGrade> {
+        if job.interrupted.load(Ordering::Relaxed) {
+            return Err(NoGrade::Interrupted);
+        }
+        let built = self.build.as_ref().map(|build| build.run(context, job)).transpose()?;
+        let (image, warning) = built.unzip();
+        let grading = RealGrading {
+            lab: &self.lab,
+            submission: job.submission,
+            options: job.options,
+            context,
+            image: image.as_ref(),
+            interrupted: job.interrupted,
+            notify: &|notice: Notice| (job.notify)(notice.message(context)),
+        };
+        let mut report = grading.run().map_err(|error| match error {
+            ClusterError::Interrupted => NoGrade::Interrupted,
+            error => NoGrade::Cluster { context: context.to_owned(), error },
+        })?;
+        report.warnings.splice(0..0, warning.flatten());
+        Ok(report)
+    }
+}
+
+impl Build {
+    fn solution(&self) -> Option<&Path> {
+        self.solution.as_ref().map(TempDir::path)
+    }
+
+    /// Returns the image for a job. If the student's program does not build, the image is missing, and a warning says why.
+    fn run(&self, context: &str, job: PoolJob<'_>) -> Result<(BuiltImage, Option<Text>), NoGrade> {
+        let build = |program: &Path| match self.command.run(&self.image, program, context, job.interrupted) {
+            Err(BuildError::Interrupted) => Err(NoGrade::Interrupted),
+            built => Ok(built),
+        };
+        let Some(program) = job.program else { return Ok((BuiltImage::missing(&self.image), None)) };
+        let mut error = match build(program)? {
+            Ok(image) => return Ok((image, None)),
+            Err(error) => error,
+        };
+        let Some(solution) = self.solution() else { return Err(NoGrade::NotBuilt(error)) };
+        match build(solution)? {
+            Err(error) => return Err(NoGrade::SolutionNotBuilt { context: context.to_owned(), error }),
+            Ok(image) if program == solution => return Ok((image, None)),
+            Ok(_) => {}
+        }
+        // The first build may have met an outage that has ended since.
+        if !matches!(error, BuildError::TimedOut { .. }) {
+            error = match build(program)? {
+                Ok(image) => return Ok((image, None)),
+                Err(error) => error,
+            };
+        }
+        if matches!(error, BuildError::NotStarted(_)) {
+            return Err(NoGrade::SolutionNotBuilt { context: context.to_owned(), error });
+        }
+        let warning = text!(
+            "graded without the image {image}, because {why}",
+            image = &self.image,
+            why = error.message()
+        );
+        Ok((BuiltImage::missing(&self.image), Some(warning)))
+    }
+}
+
+impl Drop for Turn<'_> {
+    fn drop(&mut self) {
+        self.pool.states.lock()[self.index] = self.next_state.clone();
+        self.pool.changed.notify_all();
+    }
+}
