@@ -49,3 +49,19 @@ jobs:
       - run: xargs just <<<"$RECIPE"
         env:
           RECIPE: ${{ matrix.recipe }}
+
+  kind:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    env:
+      LABKIT_REAL_KUBECONFIG: ${{ github.workspace }}/target/kind.conf
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/rust
+        with:
+          cache: kind
+      - run: .ci/runner
+      - run: go run sigs.k8s.io/kind@v0.30.0 create cluster --wait 5m --kubeconfig "$LABKIT_REAL_KUBECONFIG"
+      - run: ./tests/run --thorough real_cluster

@@ -49,6 +49,7 @@ mod playground;
 mod port_forward;
 mod program_submissions;
 mod raft;
+mod real_cluster;
 mod record;
 mod released;
 mod reports;

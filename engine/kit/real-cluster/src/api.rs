@@ -6,7 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::BoxStream;
-use http::{Method, StatusCode, header};
+use http::{HeaderValue, Method, StatusCode, header};
 use http_body_util::BodyExt;
 use kube::api::WatchEvent;
 use kube::config::{KubeConfigOptions, Kubeconfig};
@@ -25,6 +25,9 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The User-Agent of labkit's own requests, which the server also takes for their field manager.
 pub(crate) const FIELD_MANAGER: &str = "labkit";
+
+/// Any 16 bytes in base64. The key only guards against caching proxies, which TLS excludes.
+const WEBSOCKET_KEY: &str = "bGFia2l0J3MgY2hlY2tzLg==";
 
 const JSON: &str = "application/json";
 pub(crate) const MERGE_PATCH: &str = "application/merge-patch+json";
@@ -60,7 +63,11 @@ impl ApiServer {
         answered.unwrap_or_else(|_| Err(ClusterError::Unreachable("context deadline exceeded".to_owned())))
     }
 
-    async fn exchange(&self, request: Request) -> Result<Response, ClusterError> {
+    async fn exchange(&self, mut request: Request) -> Result<Response, ClusterError> {
+        if request.headers().contains_key(header::UPGRADE) {
+            request.headers_mut().insert(header::SEC_WEBSOCKET_VERSION, HeaderValue::from_static("13"));
+            request.headers_mut().insert(header::SEC_WEBSOCKET_KEY, HeaderValue::from_static(WEBSOCKET_KEY));
+        }
         let is_stream = has_option(&request, "watch") || has_option(&request, "follow");
         let sent = self.0.send(request.map(kube::client::Body::from)).await;
         let mut response = sent.map_err(|error| match error {
@@ -159,7 +166,7 @@ pub(crate) fn request(method: Method, target: &str) -> Request {
 
 fn request_with(method: Method, target: &str, format: &'static str, body: &impl Serialize) -> Request {
     let mut request = request(method, target);
-    request.headers_mut().insert(header::CONTENT_TYPE, http::HeaderValue::from_static(format));
+    request.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static(format));
     *request.body_mut() = serde_json::to_vec(body).expect("objects are plain data").into();
     request
 }

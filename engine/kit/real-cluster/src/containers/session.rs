@@ -38,8 +38,6 @@ pub(super) async fn run(
     for (name, value) in [
         (header::CONNECTION, "Upgrade"),
         (header::UPGRADE, "websocket"),
-        (header::SEC_WEBSOCKET_VERSION, "13"),
-        (header::SEC_WEBSOCKET_KEY, "bGFia2l0J3MgY2hlY2tzLg=="),
         (header::SEC_WEBSOCKET_PROTOCOL, "v4.channel.k8s.io"),
     ] {
         request.headers_mut().insert(name, HeaderValue::from_static(value));

@@ -96,6 +96,10 @@ impl ExecStep {
 }
 
 impl StepVerb for ExecStep {
+    fn is_portable(&self) -> bool {
+        self.session.is_none()
+    }
+
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let target = self.target();
