@@ -129,7 +129,7 @@ fn a_class_is_graded_on_a_cluster_and_does_not_share_grades_with_the_simulation(
     let home = Home::new();
     let clusters = Clusters::start(&home, &[("a", &home)]);
     write_lab(&home, "settings", SETTINGS, CONFIG_MAP);
-    home.write("class/ana/app.yaml", CONFIG_MAP);
+    home.write("class/ana/app.yaml", format!("{CONFIG_MAP}data: {{mode: fast}}\n"));
     home.write("class/bo/app.yaml", CONFIG_MAP.replace("settings", "other"));
     home.write("class/cy/submission.yaml", fast_forward("settings"));
     let simulated = ["grade", "./settings", "class", "--out", "grades", "--resume"];
@@ -141,13 +141,17 @@ fn a_class_is_graded_on_a_cluster_and_does_not_share_grades_with_the_simulation(
     graded.out_has(&["Graded on a (Kubernetes v1.", "graded in the simulation: step 2"]);
     check_grades(&home, &[("ana", "graded", 1), ("bo", "graded", 0), ("cy", "graded", 1)]);
     assert_eq!(row(&summary(&home), "ana")["cluster"]["context"], "a");
+    assert_eq!(summary(&home)["differences"][0]["students"], json!(["ana"]));
     assert!(home.read("grades/summary.csv").contains(",problem,cluster,cluster_version\r\n"));
     for file in ["summary.md", "report.html", "reports/bo.md"] {
         assert!(home.read(&format!("grades/{file}")).contains("a (Kubernetes v1."), "{file}");
     }
 
     assert!(!clusters.run(&real).exits_with(0).err.contains("[1/"), "nothing is graded again");
-    clusters.run(&simulated).exits_with(0).err_has(&["3 graded with other options"]);
+    clusters
+        .run(&simulated)
+        .exits_with(0)
+        .err_has(&["on a real cluster before", "3 graded with other options"]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Builds and grades an author's submissions on real clusters, for `labkit run` and `labkit lint`.
 
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 use labkit_course::{Files, Submission};
@@ -97,19 +97,13 @@ impl<'a> LabOnClusters<'a> {
         own_program(&*files_of(self.found), &self.found.folder, name)
     }
 
-    /// Returns `right/NAME` or `wrong/NAME` for the path of one of these in the lab's folder.
+    /// Returns `right/NAME` or `wrong/NAME` for a path in one of these in the lab's folder.
     fn own_name(&self, path: &Path) -> Option<String> {
         let lab = self.found.authors_folder()?.canonicalize().ok()?;
         let path = path.canonicalize().ok()?;
-        let inside = path.strip_prefix(lab).ok()?;
+        let inside = PathBuf::from_iter(path.strip_prefix(lab).ok()?.iter().take(2));
         let is_own = inside.starts_with("right") || inside.starts_with("wrong");
         is_own.then(|| inside.to_string_lossy().into_owned())
-    }
-}
-
-impl std::fmt::Debug for LabOnClusters<'_> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("LabOnClusters").field("pool", &self.pool).finish_non_exhaustive()
     }
 }
 

@@ -35,7 +35,7 @@ impl Clusters {
     /// Returns `None` when interrupted.
     pub(crate) fn grade(
         &self,
-        work: PortableWork,
+        work: &PortableWork,
         submitted: &StudentSubmission,
         interrupted: &AtomicBool,
         notify: &(dyn Fn(Text) + Sync),
@@ -53,8 +53,8 @@ impl Clusters {
         let options = GradeOptions { submission: submitted.student.clone(), ..GradeOptions::default() };
         // The assignment may ask for a second run, with other variants.
         let failure = OnceCell::new();
-        let (mut report, ()) = submitted.assignment().grade(lab, &submission, options, |options| {
-            let job = PoolJob { submission: &submission, options, program, interrupted, notify };
+        let (mut report, ()) = submitted.assignment().grade(lab, submission, options, |options| {
+            let job = PoolJob { submission, options, program, interrupted, notify };
             let report = self.pool.grade(job).unwrap_or_else(|why| {
                 failure.get_or_init(|| why);
                 Report::default()
@@ -66,10 +66,11 @@ impl Clusters {
             Some(why) => return Some(self.pending(&why)),
             None => {}
         }
-        report.warnings.extend(refused_manifests(&report, &submission));
+        report.warnings.extend(refused_manifests(&report, submission));
         report.warnings.extend(self.warning.clone());
-        let work = summarize_work(lab, &submission, &report);
+        let work = summarize_work(lab, submission, &report);
         // The run cannot be repeated, so its report keeps all evidence.
+        let notes = notes.clone();
         let replay = Replay { report, notes, claim: None, points_as_played: None, work, picture: None };
         Some(GradeResult::Report(Box::new(replay)))
     }

@@ -40,7 +40,7 @@ pub struct GradeRequest {
     /// The submission that the script has produced. It is graded instead of the script.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub played: Option<String>,
-    /// The submission of [`WithProgram`]. The worker reads no file, and runs the submission's programs.
+    /// The submission of [`WithProgram`] or [`PortableWork`]. The worker reads no file, and runs the submission's programs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub loaded: Option<String>,
 }

@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use labkit_reports::report::Outcome;
+use labkit_reports::report::{Difference, Outcome};
 use labkit_submission_files::kept::Kept;
 use labkit_text::{Language, Text, text};
 use labkit_work::Version;
@@ -26,7 +26,7 @@ use crate::commands::{Job, grade_in_process};
 use crate::grade_result::GradeResult;
 use crate::history::{Assessment, Response, assess};
 use crate::limits::Limits;
-use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, WithProgram};
+use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, PortableWork, WithProgram};
 use crate::sandbox::command::SandboxedCommand;
 use crate::sandbox::{Sandbox, ScriptResult};
 use process::{Worker, WorkerExit, WorkerReply};
@@ -206,8 +206,14 @@ impl Pool {
                     own.graded += 1;
                     *worker = Some(own);
                     let notify = |notice| notify(Notice::Cluster(notice));
-                    let result = clusters.grade(*work, submitted, interrupted, &notify);
-                    return result.map(Response::Result).ok_or(Stop::Interrupted);
+                    let result = clusters.grade(&work, submitted, interrupted, &notify);
+                    let mut result = result.ok_or(Stop::Interrupted)?;
+                    if let GradeResult::Report(replay) = &mut result
+                        && replay.report.passed()
+                    {
+                        replay.work.differences = self.differences(worker, request, &work, interrupted);
+                    }
+                    return Ok(Response::Result(result));
                 }
                 WorkerReply::Answer(Answer::History(history)) if version.is_none() => {
                     own.graded += 1;
@@ -230,6 +236,24 @@ impl Pool {
             }
             // Grade it again in a new process: an earlier submission may have caused the crash.
         }
+    }
+
+    /// Finds out in the simulation how work that has passed on a real cluster differs from the solution. If that fails, the
+    /// grade stands without them.
+    fn differences(
+        &self,
+        worker: &mut Option<Worker>,
+        request: GradeRequest,
+        work: &PortableWork,
+        interrupted: &AtomicBool,
+    ) -> Vec<Difference> {
+        let Some(mut own) = worker.take() else { return Vec::new() };
+        let loaded = serde_json::to_string(&work.submission).expect("a submission is plain data");
+        let request = GradeRequest { loaded: Some(loaded), ..request };
+        let (reply, _) = self.ask(&mut own, &request, &mut None, interrupted);
+        let WorkerReply::Answer(Answer::Report(replay)) = reply else { return Vec::new() };
+        *worker = Some(own);
+        replay.work.differences
     }
 
     fn request(&self, submitted: &StudentSubmission, version: Option<Version>) -> GradeRequest {

@@ -253,7 +253,7 @@ fn comment(options: &RunOptions, claim: &str, lab: Option<&str>, inputs: &[Input
         lab,
         inputs,
         |input| shell_quoted(&input.local.to_string_lossy()),
-        |word| shell_quoted(word),
+        shell_quoted,
     )
     .join(" ");
     // `--for=condition=complete` would wait in vain for a Job that has failed.

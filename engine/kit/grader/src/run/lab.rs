@@ -264,6 +264,15 @@ impl Run<'_> {
         results
             .forget_reassigned_ids(&inputs.roster)
             .map_err(|error| RunError::Write(out.to_owned(), error))?;
+        if !real_cluster
+            && !submissions.is_empty()
+            && results.earlier_summary().is_some_and(|summary| !summary.clusters().is_empty())
+        {
+            host.warn(text!(
+                "{lab} was graded on a real cluster before; without --cluster, grades from the simulation replace those",
+                lab = lab.name()
+            ));
+        }
         if let Some(other) = results.other_lab() {
             let (out, own, lab) = (out.display(), results.folder().display(), lab.name());
             host.note(text!("{out} contains the reports for {other}; the reports for {lab} are in {own}"));
