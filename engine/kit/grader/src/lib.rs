@@ -12,6 +12,7 @@
 //! - [`Grading`]: grades them and collects the results. `Results`: stores the reports, and finds those of an earlier run.
 //!   `commit_time`: when a repository was submitted. `result_paths`: the names of the files. `stored`: reads and replaces them.
 //! - [`Gradebook`]: the grades of a course, after the [`Rules`] of its policy. `html`: the same as a report to read.
+//!   [`printing`]: the same for a terminal.
 //! - [`Pool`]: runs the worker processes. `Sandbox`: runs the scripts and programs of submissions. `clusters`: grades what
 //!   a worker has read on real clusters.
 //! - [`worker`]: the code in a worker process; `protocol`: its messages; `grade_result`: its result; [`Limits`]: its resource limits.
@@ -19,7 +20,7 @@
 //! Invariants: a submission that crashes its process affects no other submission. The grade is what a fresh process
 //! returns: if a process crashes that has graded other submissions before, the submission is graded again in a new
 //! process. A process that runs a student's program grades no other submission. A failure of the grader is never a zero, and
-//! never replaces a grade. This crate prints nothing for the user.
+//! never replaces a grade. Only [`printing`] writes to a screen.
 
 mod acceptance;
 mod class;
@@ -39,6 +40,7 @@ mod html;
 mod limits;
 mod penalty;
 mod pool;
+pub mod printing;
 mod protocol;
 mod result_paths;
 mod results;

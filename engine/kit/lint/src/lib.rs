@@ -5,7 +5,8 @@
 //!
 //! `lint_drills` tests the drills, or the part in a `drill_selection`. `lint_languages`, `page_commands` and `lint_numbers`
 //! test a course's translations and numbers. `pasted_share` judges how many points the open commands of the pages give away.
-//! `cluster_comparison` compares the verdicts in the simulation with those on a real cluster.
+//! `cluster_comparison` compares the verdicts in the simulation with those on a real cluster. `printing` shows the
+//! other results.
 //!
 //! `subject` is a task and its runs, and [`effect`] is what its solution achieves. Below them are `actions`, the kinds of
 //! steps; `seeds`, the seeds to grade on; `failures`, the summary of a failed run; and [`executor`], which runs the jobs.
@@ -30,6 +31,7 @@ mod observed;
 pub mod own_submission;
 mod page_commands;
 mod pasted_share;
+mod printing;
 mod probes;
 mod record;
 mod seeds;
@@ -47,6 +49,7 @@ pub use lint_numbers::lint_numbers;
 pub use mutants::Survivor;
 pub use observed::observed_steps;
 pub use pasted_share::PastedShare;
+pub use printing::{FreeListing, print_results};
 pub use record::{Recorded, readable, record};
 pub use silent_checks::SilentCheck;
 pub use subject::Finding;

@@ -6,6 +6,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use labkit_course_files::as_path;
 use labkit_grader::Limits;
+use labkit_grader::printing::Format;
 use labkit_grader::run::{MEMORY_MIB, RunOptions, SHARD_VARIABLE, TIME_LIMIT_SECONDS};
 use labkit_reports::report::Visibility;
 use labkit_screen::Failure;
@@ -175,8 +176,16 @@ impl GradeArguments {
     }
 
     /// The output format. `json` is the global flag.
-    pub fn format(&self, json: bool) -> GradeFormat {
-        self.format.unwrap_or(if json { GradeFormat::Json } else { GradeFormat::Text })
+    pub fn format(&self, json: bool) -> Format {
+        match self.format {
+            None if json => Format::Json,
+            None | Some(GradeFormat::Text) => Format::Text,
+            Some(GradeFormat::Json) => Format::Json,
+            Some(GradeFormat::Junit) => Format::Junit,
+            Some(GradeFormat::Csv) => Format::Csv,
+            Some(GradeFormat::Markdown) => Format::Markdown,
+            Some(GradeFormat::Gradescope) => Format::Gradescope(self.visibility()),
+        }
     }
 
     pub fn visibility(&self) -> Visibility {

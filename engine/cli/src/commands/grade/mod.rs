@@ -1,11 +1,8 @@
 //! `labkit grade`: grades a class or a whole course in worker processes.
 
 mod arguments;
-mod copies;
-mod gradebook;
 mod host;
 mod keep;
-mod summary;
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
@@ -13,6 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_course::LabFolder;
 use labkit_grader::Limits;
+use labkit_grader::printing::{print_class, print_course};
 use labkit_grader::run::{
     CourseRun, GradingJob, Inputs, JobOptions, Run, RunOptions, lock_gradebook, why_nothing_is_graded,
 };
@@ -93,9 +91,10 @@ fn grade(
             .and(Err(Failure::failed(text!("interrupted"))
                 .next(text!("rerun the command with --resume to continue")))));
     }
+    let format = arguments.format(screen.json);
     if arguments.shards.is_some() {
         for lab in &graded.labs {
-            summary::print(screen, arguments, &lab.class, lab.merged.folder.as_deref(), false);
+            print_class(screen, format, &lab.class, lab.merged.folder.as_deref(), false);
         }
         // A pod has succeeded if each submission has a report. The final run retries the pending ones.
         return Ok(finished.and(Ok(if graded.has_bug() { Exit::Bug } else { Exit::Passed })));
@@ -103,7 +102,7 @@ fn grade(
     let course = CourseRun::finish(&run, graded)?;
     // The server takes any output for a sign that the gradebook was written.
     if !arguments.for_wall || course.written.is_ok() {
-        gradebook::print(screen, arguments, &inputs, &course);
+        print_course(screen, format, &run, &course);
     }
     let exit = course.exit();
     let written = course.written.and(course.report).and(course.lowered).map_err(Failure::from);

@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
-use labkit_grader::run::summarize;
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome as GradeOutcome, Verdict};
 use labkit_screen::layout::{columns, pad, truncate};
 use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
 
-use super::arguments::{GradeArguments, GradeFormat};
+use super::Format;
+use crate::run::summarize;
 
 /// Maximum number of checks whose findings are printed, of the groups for each, and of differences.
 const CHECKS_MAX: usize = 5;
@@ -16,23 +16,23 @@ const GROUPS_MAX: usize = 2;
 const DIFFERENCES_MAX: usize = 5;
 
 /// Prints a class in the requested format. `folder` contains its `reports/`.
-pub fn print(
+pub fn print_class(
     screen: &Screen,
-    arguments: &GradeArguments,
+    format: Format,
     class: &ClassReport,
     folder: Option<&Path>,
     has_summary: bool,
 ) {
-    match arguments.format(screen.json) {
-        GradeFormat::Text => {
+    match format {
+        Format::Text => {
             print_text(screen, class);
             folder.iter().for_each(|folder| print_files(screen, folder, has_summary));
         }
-        GradeFormat::Json => screen.print(class.to_json()),
-        GradeFormat::Junit => screen.print(class.to_junit()),
-        GradeFormat::Csv => screen.print(class.to_csv()),
-        GradeFormat::Markdown => screen.print(class.to_markdown(screen.language)),
-        GradeFormat::Gradescope => screen.print(class.to_gradescope(screen.language, arguments.visibility())),
+        Format::Json => screen.print(class.to_json()),
+        Format::Junit => screen.print(class.to_junit()),
+        Format::Csv => screen.print(class.to_csv()),
+        Format::Markdown => screen.print(class.to_markdown(screen.language)),
+        Format::Gradescope(visibility) => screen.print(class.to_gradescope(screen.language, visibility)),
     }
 }
 

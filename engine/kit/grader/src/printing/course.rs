@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
-use labkit_grader::run::{CourseRun, Inputs};
-use labkit_grader::{Change, Grade, Gradebook, Review, Status, Ungraded, WrittenFiles};
 use labkit_screen::layout::truncate;
 use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
 
-use super::arguments::{GradeArguments, GradeFormat};
-use super::{copies, summary};
+use super::class::print_class;
+use super::{Format, copies};
+use crate::gradebook::{Change, Grade, Gradebook, Review, Status, Ungraded, WrittenFiles};
+use crate::run::{CourseRun, Run};
 
 /// Maximum width of an id or a name in a table.
 const NAME_WIDTH_MAX: usize = 28;
@@ -17,32 +17,32 @@ const NAME_WIDTH_MAX: usize = 28;
 const REVIEWS_MAX: usize = 10;
 
 /// Prints the results on stdout, followed by the changes and the warnings on stderr.
-pub fn print(screen: &Screen, arguments: &GradeArguments, inputs: &Inputs, course: &CourseRun) {
-    let format = arguments.format(screen.json);
-    match (&arguments.all, format) {
-        (None, _) => course.classes.iter().for_each(|(class, folder, has_summary)| {
-            summary::print(screen, arguments, class, folder.as_deref(), *has_summary);
+pub fn print_course(screen: &Screen, format: Format, run: &Run<'_>, course: &CourseRun) {
+    let inputs = run.inputs;
+    match (&run.options.lab, format) {
+        (Some(_), _) => course.classes.iter().for_each(|(class, folder, has_summary)| {
+            print_class(screen, format, class, folder.as_deref(), *has_summary);
         }),
-        (Some(_), GradeFormat::Json) => {
+        (None, Format::Json) => {
             screen.print(course.gradebook.to_json(&inputs.rules, &course.changes, screen.language))
         }
-        (Some(_), GradeFormat::Csv) => screen.print(course.gradebook.to_csv(screen.language)),
-        (Some(_), _) => print_tables(screen, &course.gradebook),
+        (None, Format::Csv) => screen.print(course.gradebook.to_csv(screen.language)),
+        (None, _) => print_tables(screen, &course.gradebook),
     }
-    if let (GradeFormat::Text, Ok(Some(files))) = (format, &course.written) {
+    if let (Format::Text, Ok(Some(files))) = (format, &course.written) {
         print_reviews(screen, &course.gradebook.reviews(screen.language));
         print_files(screen, files);
-    } else if format == GradeFormat::Text {
+    } else if format == Format::Text {
         print_reviews(screen, &course.gradebook.version_reviews(screen.language));
     }
-    if let (GradeFormat::Text, Ok(Some(report))) = (format, &course.report) {
+    if let (Format::Text, Ok(Some(report))) = (format, &course.report) {
         let report = report.display();
         screen.print(text!("HTML report: {report}"));
     }
     let labs: Vec<&str> = course.classes.iter().map(|(class, ..)| class.lab.as_str()).collect();
     match (copies::lines(screen, &course.gradebook, &labs).join("\n"), format) {
         (none, _) if none.is_empty() => {}
-        (findings, GradeFormat::Text) => screen.print(format!("\n{findings}")),
+        (findings, Format::Text) => screen.print(format!("\n{findings}")),
         (findings, _) => screen.print_error(findings),
     }
     print_changes(screen, &course.changes);
