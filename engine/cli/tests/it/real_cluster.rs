@@ -32,9 +32,9 @@ tasks:
     mayChange: []
     checks:
       - {id: runs, points: 1, runs: {of: deployment/web, pods: 2, env: {MODE: fast}}}
-      - {id: reach, points: 1, reach: {from: pod/client, to: 'http://web', server: deployment/web}}
-      - {id: port, points: 1, reach: {from: pod/client, to: 'web:80'}}
-      - {id: exec, points: 1, exec: {in: deployment/web, command: 'echo $MODE', output: {equals: fast}}}
+      - {id: reach, points: 1, after: [runs], reach: {from: pod/client, to: 'http://web', server: deployment/web}}
+      - {id: port, points: 1, after: [runs], reach: {from: pod/client, to: 'web:80'}}
+      - {id: exec, points: 1, after: [runs], exec: {in: deployment/web, command: 'echo $MODE', output: {equals: fast}}}
       - {id: logs, points: 1, logs: {of: pod/greeter, output: {contains: hello}}}
       - {id: can, points: 1, can: {as: ana, verb: list, resource: pods, is: true}}
       - {id: scaled, points: 1, changed: {of: deployment/web, field: spec.replicas, through: api}}
@@ -183,6 +183,7 @@ fn a_submission_cannot_reach_beyond_its_run() {
             "create clusterrolebinding all --clusterrole=cluster-admin --serviceaccount=own:default",
             "not currently held",
         ),
+        ("create clusterrolebinding writer --clusterrole=writer --user=ana", "not currently held"),
         ("create deployment many --image=nginx --replicas=1000", "at most 50 pods"),
         ("label node worker1 disk=ssd", "what was there before"),
         ("get secrets --as=admin", "another user"),
@@ -190,6 +191,8 @@ fn a_submission_cannot_reach_beyond_its_run() {
     let allowed = [
         "create configmap settings",
         "create namespace own",
+        "create clusterrole writer --verb=create --resource=pods",
+        "create rolebinding writer -n own --clusterrole=writer --user=ana",
         "create rolebinding edit -n own --clusterrole=edit --user=ana",
     ];
     let lines = allowed.into_iter().chain(refusals.map(|(line, _)| line));

@@ -62,13 +62,6 @@ impl BuildError {
     }
 }
 
-impl BuiltImage {
-    /// The image of a submission without a build. Its pods cannot start, whatever the nodes have under the lab's name.
-    pub(crate) fn missing(name: &str) -> BuiltImage {
-        BuiltImage { name: name.to_owned(), built: format!("{name}:not-built") }
-    }
-}
-
 impl BuildCommand {
     /// Builds the files in `program` as the image `name`, with a new tag, for the cluster of a context.
     pub(crate) fn run(
@@ -79,12 +72,12 @@ impl BuildCommand {
         interrupted: &AtomicBool,
     ) -> Result<BuiltImage, BuildError> {
         let not_started = |error: io::Error| BuildError::NotStarted(Text::of_io_error(&error));
-        let image = BuiltImage { name: name.to_owned(), built: format!("{name}:{}", unique_tag()) };
+        let built = format!("{name}:{}", unique_tag());
         let (reader, writer) = io::pipe().map_err(not_started)?;
         let mut child = Command::new("sh")
             .args(["-c", &self.line])
             .env("LABKIT_SUBMISSION", program)
-            .env("LABKIT_IMAGE", &image.built)
+            .env("LABKIT_IMAGE", &built)
             .env("LABKIT_CLUSTER", context)
             .stdin(Stdio::null())
             .stdout(writer.try_clone().map_err(not_started)?)
@@ -100,7 +93,7 @@ impl BuildCommand {
         }
         match status {
             _ if interrupted.load(Ordering::Relaxed) => Err(BuildError::Interrupted),
-            Some(status) if status.success() => Ok(image),
+            Some(status) if status.success() => Ok(BuiltImage { name: name.to_owned(), built: Some(built) }),
             Some(status) => Err(BuildError::Failed { status, output: output.last_lines() }),
             None => {
                 Err(BuildError::TimedOut { seconds: self.time_max.as_secs(), output: output.last_lines() })
@@ -183,7 +176,8 @@ mod tests {
 
     #[test]
     fn each_build_has_its_own_tag() {
-        let [first, second] = [(); 2].map(|()| build("true", Duration::from_secs(60)).unwrap().built);
+        let [first, second] =
+            [(); 2].map(|()| build("true", Duration::from_secs(60)).unwrap().built.unwrap());
         assert!(first.starts_with("counter:") && first != second, "{first} {second}");
     }
 

@@ -11,10 +11,9 @@ use serde_json::json;
 use crate::kinds::folder_of;
 use crate::mirror::Mirror;
 
-/// What container runtimes say if a registry has no such image for them, or if there is no such registry. Any other failure
-/// of a pull counts as the cluster's.
-const MISSING_IMAGE: [&str; 6] =
-    ["not found", "manifest unknown", "denied", "unauthorized", "403 forbidden", "no such host"];
+/// What container runtimes say if a registry has no such image for them. Any other failure of a pull
+/// counts as the cluster's.
+const MISSING_IMAGE: [&str; 5] = ["not found", "manifest unknown", "denied", "unauthorized", "403 forbidden"];
 
 /// The pods and the Events of a run.
 pub(crate) struct Workloads {
@@ -150,6 +149,7 @@ mod tests {
             &[("Pulling", ""), ("Failed", &failed("docker.io/library/nginx:1: not found"))],
             false,
         );
+        check(json!({}), &[("Failed", &failed("dial tcp: lookup registry.example: no such host"))], true);
         check(json!({}), &[("Pulling", "Pulling image \"nginx\"")], true);
         check(json!({}), &[("Pulling", ""), ("Pulled", "")], false);
     }

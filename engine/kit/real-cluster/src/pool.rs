@@ -276,6 +276,10 @@ impl ClusterPool {
 }
 
 impl Build {
+    fn missing_image(&self) -> BuiltImage {
+        BuiltImage { name: self.image.clone(), built: None }
+    }
+
     fn solution(&self) -> Option<&Path> {
         self.solution.as_ref().map(TempDir::path)
     }
@@ -286,7 +290,7 @@ impl Build {
             Err(BuildError::Interrupted) => Err(NoGrade::Interrupted),
             built => Ok(built),
         };
-        let Some(program) = job.program else { return Ok((BuiltImage::missing(&self.image), None)) };
+        let Some(program) = job.program else { return Ok((self.missing_image(), None)) };
         let mut error = match build(program)? {
             Ok(image) => return Ok((image, None)),
             Err(error) => error,
@@ -312,7 +316,7 @@ impl Build {
             image = &self.image,
             why = error.message()
         );
-        Ok((BuiltImage::missing(&self.image), Some(warning)))
+        Ok((self.missing_image(), Some(warning)))
     }
 }
 

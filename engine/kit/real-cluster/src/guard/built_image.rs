@@ -7,17 +7,22 @@ use serde_json::Value;
 pub struct BuiltImage {
     /// The name in the lab. It stands for any tag.
     pub name: String,
-    /// The name and the tag of this build.
-    pub built: String,
+    /// The name and the tag of this build. There is none if it has failed.
+    pub built: Option<String>,
 }
 
 impl BuiltImage {
     /// Replaces the image of the containers anywhere in an object or a patch.
     pub(super) fn replace_in(&self, value: &mut Value) {
         if value["image"].as_str().is_some_and(|image| self.is_named(image)) {
-            value["image"] = self.built.clone().into();
-            // The command may have loaded the image into the nodes, or pushed it to a registry.
-            value["imagePullPolicy"] = "IfNotPresent".into();
+            let (image, policy) = match &self.built {
+                // The command may have loaded the image into the nodes, or pushed it to a registry.
+                Some(built) => (built.clone(), "IfNotPresent"),
+                // The pods must not start, whatever a node or a registry has under the lab's name.
+                None => (format!("{}:not-built", self.name), "Never"),
+            };
+            value["image"] = image.into();
+            value["imagePullPolicy"] = policy.into();
         }
         match value {
             Value::Object(fields) => fields.values_mut().for_each(|field| self.replace_in(field)),
@@ -40,7 +45,7 @@ mod tests {
 
     #[test]
     fn any_tag_of_the_labs_image_becomes_the_build() {
-        let image = BuiltImage { name: "counter".to_owned(), built: "counter:labkit-7".to_owned() };
+        let image = BuiltImage { name: "counter".to_owned(), built: Some("counter:labkit-7".to_owned()) };
         let mut spec =
             json!({"containers": [{"image": "docker.io/library/counter:v2"}, {"image": "redis:7"}]});
         image.replace_in(&mut spec);

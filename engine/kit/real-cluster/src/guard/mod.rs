@@ -150,6 +150,9 @@ impl Guard {
         }
         let permit = self.reservation.read(|record| rules::permit(actor, target, exists, record));
         let sender = match permit.map_err(Failure::Refused)? {
+            Permit::Plain if !exists && roles::creates_unbound_role(target, &request, &self.mirror) => {
+                Actor::Lab
+            }
             Permit::Plain => actor,
             Permit::Inspected => {
                 self.inspect(target, &request).await?;

@@ -3,16 +3,22 @@
 
 use std::time::Duration;
 
+use http::Method;
 use k8s_openapi::api::authorization::v1::SubjectAccessReview;
-use k8s_openapi::api::rbac::v1::{ClusterRole, PolicyRule};
+use k8s_openapi::api::rbac::v1::{ClusterRole, PolicyRule, RoleRef};
+use labkit_api::selector::LabelSelector;
+use labkit_cluster::client::Request;
 use labkit_course::PodSecurity;
 use labkit_text::text;
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::rules::OPEN_CLUSTER_KINDS;
+use super::target::Target;
 use crate::api::{ApiServer, JSON_PATCH, parse};
 use crate::error::ClusterError;
 use crate::kinds::{Kind, folder_of, key_in};
+use crate::mirror::Mirror;
 
 /// The name of the user, of its ClusterRole for the whole cluster, and of its bindings.
 pub(super) const STUDENT: &str = "labkit:student";
@@ -30,6 +36,13 @@ const READ_AND_WRITE: [&str; 8] =
 
 const AUTHORIZER_POLL_INTERVAL: Duration = Duration::from_millis(100);
 const AUTHORIZER_POLLS_MAX: u32 = 100;
+
+/// A RoleBinding or a ClusterRoleBinding.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Binding {
+    role_ref: RoleRef,
+}
 
 /// The keys of the objects that [`create`] makes.
 pub(super) fn keys() -> [String; 3] {
@@ -70,6 +83,29 @@ fn rule_in_namespace(kind: &Kind) -> PolicyRule {
     let subresources = kind.subresources.iter().map(|name| format!("{}/{name}", kind.plural));
     let verbs = if kind.gvk.group == GROUP { &READ_AND_WRITE[..] } else { &ALL[..] };
     rule(&kind.gvk.group, subresources.chain([kind.plural.clone()]).collect(), verbs)
+}
+
+/// Whether a request creates a ClusterRole that grants nothing yet. A student may mean to bind it in one namespace, but
+/// the server would ask for its rights in all of them. It still checks each later binding.
+pub(super) fn creates_unbound_role(target: &Target, request: &Request, mirror: &Mirror) -> bool {
+    if !target.is(GROUP, "clusterroles") || request.method() != Method::POST {
+        return false;
+    }
+    let Ok(role) = serde_json::from_slice::<ClusterRole>(request.body()) else { return false };
+    let Some(name) = &role.metadata.name else { return false };
+    let labels = role.metadata.labels.clone().unwrap_or_default();
+    let all = |plural| mirror.with_prefix(&folder_of(GROUP, plural));
+    let bindings = all("rolebindings").into_iter().chain(all("clusterrolebindings"));
+    let is_bound = bindings
+        .filter_map(|binding| binding.decode::<Binding>())
+        .any(|binding| binding.role_ref.name == *name);
+    let aggregations =
+        all("clusterroles").into_iter().filter_map(|other| other.decode::<ClusterRole>()?.aggregation_rule);
+    let mut selectors = aggregations.filter_map(|aggregation| aggregation.cluster_role_selectors).flatten();
+    let is_aggregated = selectors.any(|selector| {
+        LabelSelector::from_value(&json!(selector)).is_ok_and(|selector| selector.matches(&labels))
+    });
+    !is_bound && !is_aggregated && role.aggregation_rule.is_none()
 }
 
 pub(super) async fn grant_namespace(api: &ApiServer, namespace: &str) -> Result<(), ClusterError> {
