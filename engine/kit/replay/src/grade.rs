@@ -16,7 +16,7 @@ use tokio::time::Instant;
 
 use crate::earlier_runs::credit_earlier_runs;
 use crate::graded_run::{GradedRun, Keep};
-use crate::homework::add_created_namespaces;
+use crate::homework::{add_created_namespaces, add_refusals};
 use crate::judge::{Ending, JudgedTask, is_unfinished, look_ahead, needs_look_ahead};
 use crate::observation::Observation;
 use crate::options::GradeOptions;
@@ -103,6 +103,7 @@ impl<'a> Grading<'a> {
 
     /// Adds what the submission's files say about a finished report.
     pub(crate) fn annotated(self, mut report: Report, script: &Script) -> Report {
+        add_refusals(&mut report, &script.submission);
         if !self.options.trusted {
             report = report.shortened();
         }

@@ -1,7 +1,9 @@
 //! Tells a student which manifests the cluster has refused, and which namespaces labkit has created for them.
 
 use labkit_course::Submission;
-use labkit_reports::report::Report;
+use labkit_notation::objects::ObjectRef;
+use labkit_reports::finding::{Datum, Fact};
+use labkit_reports::report::{Report, StepReport};
 use labkit_steps::Step;
 use labkit_text::{Text, text};
 
@@ -18,6 +20,33 @@ pub fn refused_manifests(report: &Report, submission: &Submission) -> Vec<Text> 
         }
     }
     refusals
+}
+
+/// Gives each finding about a missing object the refusal of that object as its cause.
+pub(crate) fn add_refusals(report: &mut Report, submission: &Submission) {
+    let mut results = report.steps.iter();
+    let mut refused = Vec::new();
+    for step in manifest_steps(submission) {
+        let command = step.verb().1.command();
+        let error = results.find(|result| result.command == command).and_then(StepReport::error_text);
+        refused.extend(step.found_object().zip(error));
+    }
+    for check in report.tasks.iter_mut().flat_map(|task| &mut task.checks) {
+        let Some(mut finding) = check.finding.clone() else { continue };
+        let Some(subject) = finding.subjects.iter_mut().find(|subject| subject.is_missing()) else {
+            continue;
+        };
+        let Ok(missing) = ObjectRef::parse(&subject.name.en) else { continue };
+        let Some(((_, origin), error)) = refused.iter().find(|((object, _), _)| missing.names(object)) else {
+            continue;
+        };
+        subject.facts.push(Fact::new(text!("refused manifest"), Datum::plain(&origin.file)));
+        finding.cause = Some(text!("the cluster has refused {error}"));
+        // The cause repeats the error of the step.
+        let is_repeated = |fact: &Fact| fact.found.text().en.starts_with(&origin.file);
+        finding.work.retain(|work| !work.facts.iter().any(is_repeated));
+        check.replace_finding(finding);
+    }
 }
 
 pub(crate) fn add_created_namespaces(report: &mut Report, submission: &Submission) {

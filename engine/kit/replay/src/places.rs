@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 
 use labkit_course::{Lab, Submission};
 use labkit_reports::finding::Finding;
-use labkit_reports::report::{CheckReport, Report, Verdict};
+use labkit_reports::report::{Report, Verdict};
 use labkit_steps::Step;
-use labkit_text::Text;
 
 /// Maximum number of places for one check.
 const PLACES_MAX: usize = 3;
@@ -21,15 +20,6 @@ pub(crate) fn add_places(report: &mut Report, lab: &Lab, submission: &Submission
             .filter_map(|(object, origin)| Some(origin.place(&check.verb().1.place_in(object)?)));
         let places = BTreeSet::from_iter(places.take(PLACES_MAX));
         let Some(finding) = report.finding.take_if(|_| !places.is_empty()) else { continue };
-        let finding = Finding { places: places.into_iter().collect(), ..finding }.finished();
-        let (expected, _) = report.values();
-        let actual = finding.summary();
-        let error = report.error.is_some().then(|| {
-            Text::from_fn(actual.languages(), |language| {
-                report.error_in(language).unwrap_or_default().to_owned()
-            })
-        });
-        *report =
-            CheckReport { finding: Some(finding), ..report.clone().with_values(&expected, &actual, error) };
+        report.replace_finding(Finding { places: places.into_iter().collect(), ..finding });
     }
 }

@@ -105,7 +105,7 @@ impl Page<'_> {
     fn flagged(&self, lab: usize) -> BTreeSet<&str> {
         let class = &self.gradebook.labs[lab].class;
         // A note that most students share is listed once, and marks none of them.
-        let shared = class.shared_notes();
+        let shared = class.shared_notes(self.language);
         let is_personal =
             |review: &&Review| review.lab == class.lab && !shared.contains_key(review.reason.as_str());
         let reviews = self.reviews.iter().filter(is_personal);

@@ -44,7 +44,7 @@ fn print_text(screen: &Screen, class: &ClassReport) {
     let most = (screen.width / 3).max(10);
     let names = class.submissions.iter().map(|graded| truncate(&label(graded), most));
     let column = names.clone().map(|name| columns(&name)).max();
-    let shared = class.shared_notes();
+    let shared = class.shared_notes(screen.language);
     for (graded, name) in class.submissions.iter().zip(names) {
         let points = format!("{:>3}/{}", graded.points_or_dash(), graded.points_max);
         let (style, note) = note(screen, graded);

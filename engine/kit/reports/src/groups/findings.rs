@@ -239,7 +239,7 @@ impl GroupedFact {
     }
 }
 
-/// Lists the facts that only help to understand a failure, such as `similar (9): pvc/claim | pvc/pvc`.
+/// Lists the facts that only help to understand a failure, such as `similar (9 of 12 submissions): pvc/claim | pvc/pvc`.
 fn details(members: &[Failure<'_>]) -> Vec<Text> {
     let mut by_label: BTreeMap<&str, BTreeMap<&str, &Fact>> = BTreeMap::new();
     for member in members.iter().filter(|member| member.facts().iter().any(|(_, fact)| fact.wanted.is_some()))
@@ -255,8 +255,11 @@ fn details(members: &[Failure<'_>]) -> Vec<Text> {
     details.sort_by_key(|facts| Reverse(facts.len()));
     let line = |facts: &Vec<&Fact>| {
         let found = commonest(facts.iter().map(|fact| fact.found.text()));
-        let label = facts[0].label.map(|label| format!("{label} ({})", facts.len()));
-        Text::joined([&label, &found], ": ")
+        let label = &facts[0].label;
+        if facts.len() == members.len() {
+            return Text::joined([label, &found], ": ");
+        }
+        text!("{label} ({count} of {total} submissions): {found}", count = facts.len(), total = members.len())
     };
     details.iter().take(DETAILS_MAX).map(line).collect()
 }

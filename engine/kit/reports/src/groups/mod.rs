@@ -14,7 +14,7 @@ mod tests;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use labkit_text::Text;
+use labkit_text::{Language, Text};
 
 use crate::report::{ClassReport, Outcome};
 
@@ -28,12 +28,12 @@ const VALUES_MAX: usize = 3;
 const SHARING_MIN: usize = 5;
 
 impl ClassReport {
-    /// Returns the notes about files that most submissions have, with their counts. They usually come from a template.
-    pub fn shared_notes(&self) -> BTreeMap<&str, usize> {
+    /// Returns the notes that most submissions have, with their counts. They usually come from a template, or from the task.
+    pub fn shared_notes(&self, language: Language) -> BTreeMap<&str, usize> {
         let replayed = self.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded);
         let half = replayed.clone().count() / 2;
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-        for note in replayed.flat_map(|graded| &graded.problems) {
+        for note in replayed.flat_map(|graded| graded.notes(language)) {
             *counts.entry(note).or_default() += 1;
         }
         counts.retain(|_, count| *count >= SHARING_MIN && *count > half);

@@ -97,7 +97,7 @@ fn the_names_of_similar_objects_are_listed_and_split_no_group() {
     };
     check_without_variants(
         vec![missing(&["pvc/a"]), missing(&[]), missing(&["pvc/b"]), missing(&["pvc/b"])],
-        &["4: pvc/data: found nothing, wanted it; similar (3): pvc/b | pvc/a"],
+        &["4: pvc/data: found nothing, wanted it; similar (3 of 4 submissions): pvc/b | pvc/a"],
     );
 }
 

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::choice::WorkChoice;
 use super::source::Source;
-use super::types::{CheckReport, ClusterReport, Report, TaskReport, Verdict};
+use super::types::{CheckReport, ClusterReport, GapReport, Report, TaskReport, Verdict};
 use super::work::Work;
 use crate::copies::{self, Evidence, Finding};
 use crate::markdown_text::{code, escaped};
@@ -187,7 +187,6 @@ impl GradedSubmission {
             checks: task.checks.iter().map(without_evidence).collect(),
         };
         let self_reported = report.checks().filter(|(_, check)| check.evidence["selfReported"] == true);
-        let doubts = report.gaps.iter().filter(|gap| gap.hides_failure).map(|gap| &gap.text);
         GradedSubmission {
             student: report.submission.clone(),
             source: None,
@@ -204,7 +203,7 @@ impl GradedSubmission {
             seed: report.seed,
             self_reported: self_reported.map(|(_, check)| check.points).sum(),
             problems: problems.into_iter().chain(report.bugs.iter().cloned()).collect(),
-            warnings: report.warnings.iter().chain(doubts).cloned().collect(),
+            warnings: report.warnings.iter().cloned().chain(doubts(&report.gaps)).collect(),
             divergence: report.divergence.clone(),
             choice: None,
             tasks: report.tasks.iter().map(task).collect(),
@@ -297,6 +296,20 @@ impl GradedSubmission {
         }
         out
     }
+}
+
+/// The gaps that may have earned points. In homework, nearly every pod has a stand-in and an image from a registry. These
+/// get one sentence that is the same for all students, and the report has the details.
+fn doubts(gaps: &[GapReport]) -> Vec<Text> {
+    let (usual, others): (Vec<&GapReport>, Vec<&GapReport>) =
+        gaps.iter().filter(|gap| gap.hides_failure).partition(|gap| gap.is_stand_in || gap.is_offline);
+    let mut doubts: Vec<Text> = others.into_iter().map(|gap| gap.text.clone()).collect();
+    if !usual.is_empty() {
+        doubts.push(text!(
+            "some images or servers are not simulated, and are assumed to work; the report lists them"
+        ));
+    }
+    doubts
 }
 
 /// Tells a student that a grade is pending.

@@ -206,6 +206,19 @@ impl CheckReport {
             ..self
         }
     }
+
+    /// Replaces the finding of a failed check, and its summary in `actual`.
+    pub fn replace_finding(&mut self, finding: Finding) {
+        let finding = finding.finished();
+        let (expected, _) = self.values();
+        let actual = finding.summary();
+        let error = self.error.is_some().then(|| {
+            Text::from_fn(actual.languages(), |language| {
+                self.error_in(language).unwrap_or_default().to_owned()
+            })
+        });
+        *self = CheckReport { finding: Some(finding), ..self.clone().with_values(&expected, &actual, error) };
+    }
 }
 
 /// Formats the points of a check.
