@@ -95,3 +95,38 @@ fn the_preset_local_is_like_the_clusters_of_students() {
         ],
     );
 }
+
+#[test]
+fn a_missing_object_hides_no_mistake_in_another_one() {
+    check(
+        STANDARD,
+        &["create deployment shop --image=nginx"],
+        &[
+            ("some: {web: deployments}, has: '${web}'", ""),
+            (
+                "some: {web: deployments, account: serviceaccounts}, has: {of: '${web}', fields: {spec: {replicas: 3, \
+                 template: {spec: {serviceAccountName: '${account.name}'}}}}}",
+                ".spec.replicas",
+            ),
+        ],
+    );
+}
+
+#[test]
+fn a_star_stands_for_any_path_and_any_variable() {
+    check(
+        STANDARD,
+        &[
+            "create configmap settings --from-literal=MODE=fast",
+            "create configmap other",
+            "create deployment shop --image=nginx",
+            "set env deployment/shop --from=configmap/settings",
+        ],
+        &[
+            ("runs: {of: deployment/shop, envFrom: {'*': configmap/settings}}", ""),
+            ("runs: {of: deployment/shop, envFrom: {'*': configmap/other}}", "variables come from"),
+            ("runs: {of: deployment/shop, mounts: {'*': configmap/settings}}", "any path"),
+            ("runs: {of: deployment/shop, shares: '*'}", "any path"),
+        ],
+    );
+}

@@ -22,7 +22,11 @@ impl Check {
         }
         match self.as_evaluated(&judged.result.evidence) {
             Some(check) => check.explain(run, &mut judged.result).await,
-            None => judged.result.finding.work = self.nearest_work(run, &judged.result.finding),
+            None => {
+                let further = self.finding_despite_shortage(run).await.unwrap_or_default();
+                let finding = std::mem::take(&mut judged.result.finding).and(further);
+                judged.result.finding = Finding { work: self.nearest_work(run, &finding), ..finding };
+            }
         }
         judged
     }

@@ -60,5 +60,7 @@ pub use verbs::answer::{
     AnswerCheck, AnswerForm, AnswerType, QuestionForm, WRITTEN_MAX, as_text_list, earlier_wrong_answers,
 };
 pub use verbs::cel::CelCheck;
+pub use verbs::ingress_routes::Route;
+pub use verbs::outcomes::{ANY, Reference, shared_paths};
 pub use verdicts::{failed_check, judge_after_windows, judge_now, judge_once, verdicts};
 pub use work_ahead::WorkAhead;

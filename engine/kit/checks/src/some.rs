@@ -9,13 +9,16 @@ use labkit_api::Scope;
 use labkit_notation::objects::{ObjectRef, built_in_kind};
 use labkit_notation::template::{self, Pass};
 use labkit_run::CheckResult;
+use labkit_run::findings::Finding;
 use labkit_run::state::Run;
+use labkit_text::Text;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::alias_choice::Aliases;
 use crate::check::Check;
+use crate::check_verb::Input;
 use crate::task::Task;
 
 /// The object that each alias stands for. An alias without an object has no entry.
@@ -57,8 +60,12 @@ pub fn object_of_alias(alias: &str, objects: &ObjectRef) -> Value {
 impl Task {
     /// Tells the checks which aliases they use. They must be complete.
     pub fn link_aliases(&mut self) {
-        let definitions: Vec<(String, ObjectRef)> =
-            self.checks.iter().flat_map(|check| check.some.clone()).collect();
+        let mut definitions: Vec<(String, ObjectRef)> = Vec::new();
+        for definition in self.checks.iter().flat_map(|check| check.some.clone()) {
+            if !definitions.contains(&definition) {
+                definitions.push(definition);
+            }
+        }
         if definitions.is_empty() {
             return;
         }
@@ -82,6 +89,33 @@ impl Check {
             Some(alias) => Err(CheckResult::one(false, of_task.shortage(run, alias))),
             None => Ok(choice),
         }
+    }
+
+    /// What is wrong with the objects that exist, if another alias of the check has none.
+    pub(crate) async fn finding_despite_shortage(&self, run: &Arc<Run>) -> Option<Finding> {
+        let UsedAliases { names, of_task } = self.aliases.as_ref()?;
+        if self.has_trial() || self.has_hidden_part() || self.verb().1.input() != Input::State {
+            return None;
+        }
+        let mut choice = of_task.choose(run).await.ok()?;
+        choice.retain(|alias, _| names.contains(alias));
+        if choice.is_empty() || choice.len() == names.len() {
+            return None;
+        }
+        let result = self.with_objects(&choice).verb().1.evaluate(run).await;
+        if result.holds() {
+            return None;
+        }
+        // The templates of the other aliases have stayed, and so cause differences of their own.
+        let has_template = |text: &Text| text.en.contains("${");
+        let mut subjects = result.finding.subjects;
+        subjects.retain(|subject| !has_template(&subject.name));
+        for subject in &mut subjects {
+            subject.facts.retain(|fact| {
+                !has_template(&fact.label) && !fact.wanted.iter().any(|wanted| has_template(&wanted.text()))
+            });
+        }
+        Some(Finding { subjects, ..Finding::default() })
     }
 
     /// Evaluates the verb for the objects of this moment, and notes these in the evidence.

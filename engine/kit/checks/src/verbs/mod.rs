@@ -1,5 +1,5 @@
 //! The kinds of checks that contain no other check, one in each file or folder. `outcomes` are those that most labs need.
-//! `during`, `pod_or_node`, `selection` and `text_match` are fields that several of them have.
+//! `during`, `ingress_routes`, `pod_or_node`, `selection` and `text_match` are parts of them.
 
 pub(crate) mod answer;
 pub(crate) mod available;
@@ -12,6 +12,7 @@ pub(crate) mod during;
 pub(crate) mod etcd;
 pub(crate) mod event;
 pub(crate) mod exec;
+pub(crate) mod ingress_routes;
 pub(crate) mod load;
 pub(crate) mod logs;
 pub(crate) mod outcomes;

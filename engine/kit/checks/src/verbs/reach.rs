@@ -14,13 +14,14 @@ use labkit_cluster::{CallEnd, PreviewError, PreviewHost, Unreachable};
 use labkit_notation::objects::ObjectRef;
 use labkit_run::cluster::{Exchange, Replies};
 use labkit_run::findings::{Datum, Fact, Finding, about, missing};
-use labkit_run::state::{Addressee, Run};
+use labkit_run::state::{Addressee, Run, objects_of};
 use labkit_run::{CheckResult, Validator, exclusive_fields};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::ingress_routes::Route;
 use super::pod_or_node::PodOrNode;
 use super::text_match::TextMatch;
 use crate::check_verb::{CheckVerb, Input};
@@ -38,6 +39,10 @@ pub struct ReachCheck {
     /// The header `Host` of the request, as an Ingress routes by it. The default is the host in the URL.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host: Option<String>,
+    /// Ingresses, such as ingresses -n shop. The request is tried with the host and the path of each of their routes, and
+    /// one must pass. `host`, and a path in `to`, take precedence.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub through: Option<ObjectRef>,
     /// The pods at which the request must arrive, such as deployment/web. Without `code`, their response can have any
     /// status. If `to` is only a port, such as `:5432`, each of them is tried at its own address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -61,7 +66,7 @@ type Target = (String, u16);
 impl CheckVerb for ReachCheck {
     /// A real cluster does not tell where an Ingress has sent a request.
     fn is_portable(&self) -> bool {
-        self.from.node.is_none() && (self.server.is_none() || self.host.is_none())
+        self.from.node.is_none() && (self.server.is_none() || (self.host.is_none() && self.through.is_none()))
     }
 
     fn input(&self) -> Input {
@@ -76,6 +81,9 @@ impl CheckVerb for ReachCheck {
         Box::pin(async move {
             if let Some(service) = self.service() {
                 return self.evaluate_ports(run, &service).await;
+            }
+            if let Some(ingresses) = &self.through {
+                return self.evaluate_routes(run, ingresses).await;
             }
             let pods = self.server.iter().flat_map(|server| run.pods(server).unwrap_or_default());
             let addresses =
@@ -130,9 +138,15 @@ impl CheckVerb for ReachCheck {
         let target = parse_target(&self.to);
         let has_no_host = self.port_of_server().is_some() || self.service().is_some();
         let is_port = has_no_host || matches!(target, Some((_, Message::Connect)));
-        for (field, is_set) in
-            [("code", self.code.is_some()), ("body", self.body.is_some()), ("host", self.host.is_some())]
-        {
+        if let Some(ingresses) = &self.through {
+            validator.one_of(&format!("{at}/through"), &text!("kind"), &ingresses.kind, &["Ingress"]);
+        }
+        for (field, is_set) in [
+            ("code", self.code.is_some()),
+            ("body", self.body.is_some()),
+            ("host", self.host.is_some()),
+            ("through", self.through.is_some()),
+        ] {
             if is_set && self.blocked {
                 validator.report(at, exclusive_fields("blocked", field));
             } else if is_set && is_port {
@@ -178,6 +192,26 @@ impl ReachCheck {
             return CheckResult::one(false, about(&stored.object, vec![fact]));
         }
         CheckResult::all(results)
+    }
+
+    /// If no route passes, the finding has the result of each.
+    async fn evaluate_routes(&self, run: &Arc<Run>, ingresses: &ObjectRef) -> CheckResult {
+        let found = match run.read(ingresses).await {
+            Ok(found) => found,
+            Err(error) => return CheckResult::failed(error),
+        };
+        let has_path = self.to.split_once("://").is_some_and(|(_, rest)| rest.contains('/'));
+        let mut finding = Finding::default();
+        for route in objects_of(&found).iter().flat_map(Route::all_of) {
+            let to = if has_path { self.to.clone() } else { format!("{}{}", self.to, route.path) };
+            let host = self.host.clone().or(route.host);
+            let result = ReachCheck { to, host, through: None, ..self.clone() }.evaluate(run).await;
+            if result.holds() {
+                return result;
+            }
+            finding = finding.and(result.finding);
+        }
+        CheckResult::one(false, if finding.is_empty() { missing(run, ingresses) } else { finding })
     }
 
     /// The port, if the check connects to the addresses of the server's pods.

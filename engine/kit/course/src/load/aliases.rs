@@ -72,7 +72,10 @@ pub(super) fn validate(validator: &mut Validator<'_>, at: &str, task: &Task, wri
     for (index, check) in task.checks.iter().enumerate() {
         for (alias, objects) in &check.some {
             let at = format!("{at}/checks/{index}/some/{}", escaped(alias));
-            if taken.contains(&alias) {
+            // Checks that an author turns on and off can each have the same definition.
+            let is_repeated =
+                task.checks[..index].iter().any(|earlier| earlier.some.get(alias) == Some(objects));
+            if taken.contains(&alias) && !is_repeated {
                 validator.report(&at, text!("duplicate `{name}`", name = alias));
             }
             if alias.is_empty()

@@ -81,10 +81,7 @@ pub(super) fn has_token_at(pod_spec: &PodSpec, path: &str) -> bool {
 }
 
 /// The paths at which a container has a volume that another container of its pod also mounts.
-pub(super) fn shared_paths<'a>(
-    container: &'a Container,
-    pod_spec: &'a PodSpec,
-) -> impl Iterator<Item = &'a str> {
+pub fn shared_paths<'a>(container: &'a Container, pod_spec: &'a PodSpec) -> impl Iterator<Item = &'a str> {
     let is_shared = move |mount: &&VolumeMount| {
         let all = pod_spec.containers.iter().chain(pod_spec.init_containers.iter().flatten());
         let others = all.filter(|other| other.name != container.name);

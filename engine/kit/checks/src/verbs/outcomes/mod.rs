@@ -20,10 +20,13 @@ use labkit_notation::duration::LabDuration;
 
 pub use can_only::CanOnly;
 pub use components::{Down, Up};
+pub use containers::shared_paths;
 pub use file::FileCheck;
 pub use gone::Gone;
 pub use has::{Has, Matches};
+pub use pod_traits::ANY;
 pub use pods::Pods;
+pub use references::Reference;
 pub use release::ReleaseCheck;
 pub use runs::Runs;
 

@@ -1,6 +1,6 @@
 //! What `runs` and `pods` can ask of a pod. Both have these fields.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::core::v1::{Container, EnvFromSource, PodSpec, PodTemplateSpec};
 use labkit_api::json::Json;
@@ -20,6 +20,9 @@ use super::containers::{containers_and_sidecars, forms, has_token_at, mounts, sh
 use super::references::{CLAIM, CONFIG_MAP, Reference, SECRET, secret};
 use super::stored::StoredPod;
 
+/// In place of a path or of the name of a variable: the student may choose it.
+pub const ANY: &str = "*";
+
 /// Adds the fields of [`PodTraits`] to a struct. With `flatten`, serde could not refuse unknown fields.
 macro_rules! with_pod_traits {
     ($(#[$attribute:meta])* pub struct $Name:ident { $($fields:tt)* }) => {
@@ -38,13 +41,13 @@ macro_rules! with_pod_traits {
             /// A ConfigMap, a Secret or a claim that a container uses, for its variables or as a volume.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             pub uses: Option<ObjectRef>,
-            /// The objects that a container mounts, by path: {/data: pvc/orders}.
+            /// The objects that a container mounts, by path: {/data: pvc/orders}. The path "*" stands for any path.
             #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
             pub mounts: std::collections::BTreeMap<String, ObjectRef>,
-            /// A path at which a container has a volume that another container also mounts.
+            /// A path at which a container has a volume that another container also mounts, or "*" for any path.
             #[serde(default, skip_serializing_if = "Option::is_none")]
             pub shares: Option<String>,
-            /// The ConfigMaps and Secrets that variables come from, by variable: {PASSWORD: secret/db}.
+            /// The ConfigMaps and Secrets that variables come from, by variable: {PASSWORD: secret/db}. The name "*" stands for any variable.
             #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
             pub env_from: std::collections::BTreeMap<String, ObjectRef>,
             /// The variables that a running container has: {MODE: fast}. They can differ from those in the spec.
@@ -163,11 +166,17 @@ impl PodTraits<'_> {
             );
         }
         let shared = || self.containers(spec).flat_map(|container| shared_paths(container, spec));
+        let own_paths = || shared().filter(|path| !has_token_at(spec, path));
+        let is_shared = match self.shares {
+            None => true,
+            Some(ANY) => own_paths().next().is_some(),
+            Some(wanted) => shared().any(|path| path == wanted.trim_end_matches('/')),
+        };
         if let Some(wanted) = self.shares
-            && !shared().any(|path| path == wanted.trim_end_matches('/'))
+            && !is_shared
         {
-            let paths = shared().filter(|path| !has_token_at(spec, path));
-            facts.push(Fact::new(text!("volume shared at"), listed(paths)).wanting(Datum::plain(wanted)));
+            facts
+                .push(Fact::new(text!("volume shared at"), listed(own_paths())).wanting(wanted_path(wanted)));
         }
         facts.extend(self.mounts.iter().filter_map(|(path, object)| self.mount_fact(spec, path, object)));
         facts
@@ -179,13 +188,11 @@ impl PodTraits<'_> {
         let of_object =
             all().filter(|(_, volume)| Reference::of_volume(volume).iter().any(|source| source.is(object)));
         let paths: Vec<&str> = of_object.map(|(path, _)| path).collect();
-        if paths.contains(&path) {
+        if paths.contains(&path) || (wanted == ANY && !paths.is_empty()) {
             return None;
         }
-        if !paths.is_empty() {
-            return Some(
-                Fact::new(text!("{object} mounted at"), listed(paths)).wanting(Datum::plain(wanted)),
-            );
+        if !paths.is_empty() || wanted == ANY {
+            return Some(Fact::new(text!("{object} mounted at"), listed(paths)).wanting(wanted_path(wanted)));
         }
         let found = all().find(|(found, _)| *found == path).map(|(_, volume)| {
             match Reference::of_volume(volume).first() {
@@ -220,6 +227,9 @@ impl PodTraits<'_> {
     }
 
     fn source_fact(&self, pod: &StoredPod, name: &str, object: &ObjectRef, run: &Run) -> Option<Fact> {
+        if name == ANY {
+            return self.any_source_fact(&pod.spec, object);
+        }
         let sources: Vec<Option<Reference<'_>>> =
             self.containers(&pod.spec).filter_map(|container| source_of(container, name, pod, run)).collect();
         if sources.iter().flatten().any(|source| source.is(object)) {
@@ -230,6 +240,16 @@ impl PodTraits<'_> {
             None => text!("the pod's own spec").into(),
         });
         Some(Fact::of_field(text!("${name} comes from"), found).wanting(Datum::plain(object)))
+    }
+
+    /// For a pod in which no variable comes from the object.
+    fn any_source_fact(&self, spec: &PodSpec, object: &ObjectRef) -> Option<Fact> {
+        let sources: Vec<Reference<'_>> = self.containers(spec).flat_map(Reference::of_environment).collect();
+        if sources.iter().any(|source| source.is(object)) {
+            return None;
+        }
+        let names: BTreeSet<String> = sources.iter().map(Reference::to_string).collect();
+        Some(Fact::new(text!("variables come from"), listed(names)).wanting(Datum::plain(object)))
     }
 
     /// Writes the objects among a check's fields as a lab file does.
@@ -340,13 +360,16 @@ impl PodTraits<'_> {
         let mut used: Vec<Reference<'a>> =
             spec.image_pull_secrets.iter().flatten().map(|pull| secret(&pull.name)).collect();
         for container in self.containers(spec) {
-            used.extend(container.env.iter().flatten().filter_map(Reference::of_variable));
-            used.extend(container.env_from.iter().flatten().filter_map(Reference::of_source));
+            used.extend(Reference::of_environment(container));
             used.extend(mounts(container, spec).flat_map(|(_, volume)| Reference::of_volume(volume)));
         }
         used.dedup();
         used
     }
+}
+
+fn wanted_path(path: &str) -> Datum {
+    if path == ANY { text!("any path").into() } else { Datum::plain(path) }
 }
 
 fn variable_fact(pod: &StoredPod, name: &str, wanted: &Value) -> Option<Fact> {

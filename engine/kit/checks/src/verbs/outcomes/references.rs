@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use k8s_openapi::api::core::v1::{EnvFromSource, EnvVar, Volume};
+use k8s_openapi::api::core::v1::{Container, EnvFromSource, EnvVar, Volume};
 use labkit_notation::objects::ObjectRef;
 
 pub(super) const CONFIG_MAP: &str = "ConfigMap";
@@ -11,7 +11,7 @@ pub(super) const CLAIM: &str = "PersistentVolumeClaim";
 
 /// An object in the pod's namespace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Reference<'a> {
+pub struct Reference<'a> {
     pub kind: &'static str,
     pub name: &'a str,
 }
@@ -31,6 +31,12 @@ impl<'a> Reference<'a> {
     pub fn of_source(source: &'a EnvFromSource) -> Option<Reference<'a>> {
         let config_map = source.config_map_ref.as_ref().map(|source| config_map(&source.name));
         config_map.or(source.secret_ref.as_ref().map(|source| secret(&source.name)))
+    }
+
+    /// The objects that the variables of a container come from.
+    pub fn of_environment(container: &'a Container) -> impl Iterator<Item = Reference<'a>> {
+        let of_single = container.env.iter().flatten().filter_map(Reference::of_variable);
+        of_single.chain(container.env_from.iter().flatten().filter_map(Reference::of_source))
     }
 
     /// A projected volume can have several.
