@@ -28,7 +28,16 @@ fn home_with_lab() -> Home {
     home.write("model/app.yaml", DEPLOYMENT);
     home.write("model/namespace.yaml", NAMESPACE);
     home.write("assignment.md", ASSIGNMENT);
-    let drafted = home.run(&["new", "lab", "menu", "--solution", "model", "--instructions", "assignment.md"]);
+    let drafted = home.run(&[
+        "new",
+        "lab",
+        "menu",
+        "--solution",
+        "model",
+        "--instructions",
+        "assignment.md",
+        "--strict",
+    ]);
     drafted.exits_with(0).out_has(&["Deployment menu runs"]);
     home
 }
@@ -133,6 +142,28 @@ fn a_repository_serves_as_the_model_solution() {
     assert!(!home.path().join("menu/solution/cluster.yml").exists());
     home.run(&["run", "./menu", "--solution"]).exits_with(0);
     home.run(&["run", "./menu", "--submission", "model"]).exits_with(0);
+}
+
+#[test]
+fn a_class_varies_the_values_and_its_summary_names_refusals_and_stand_ins_once() {
+    let home = Home::new();
+    home.write("model/app.yaml", DEPLOYMENT);
+    home.run(&["new", "lab", "menu", "--solution", "model"]).exits_with(0);
+    for student in ["kim", "lee", "park", "choi", "han"] {
+        let own = DEPLOYMENT.replace("cafe", student).replace("replicas: 2", "replicas: 1");
+        home.write(&format!("class/{student}/app.yaml"), own.replace("nginx", &format!("{student}/menu")));
+    }
+    home.write("class/refused/app.yaml", DEPLOYMENT.replace("replicas:", "replica:"));
+    home.write("class/unrelated/app.yaml", NAMESPACE);
+    let graded = home.run(&["grade", "./menu", "class", "--out", "out"]).exits_with(0);
+    for part in ["warning for 5 submissions: some images", "(1 of 2"] {
+        assert!(graded.out.contains(part), "{part}: {}", graded.out);
+    }
+    assert!(!graded.out.contains("stand-in"), "{}", graded.out);
+    let of_kim = home.read("out/reports/kim.md");
+    assert!(of_kim.contains("All checks passed") && of_kim.contains("kim/menu is not simulated"), "{of_kim}");
+    let refused = home.read("out/reports/refused.md");
+    assert!(refused.contains("cause: the cluster has refused app.yaml:5"), "{refused}");
 }
 
 #[test]

@@ -14,11 +14,11 @@ use labkit_steps::Step;
 use labkit_text::{Language, Text, text};
 use serde_json::{Value, json};
 
-use crate::checks::WrittenCheck;
 use crate::cluster::Use;
 use crate::names::{slug, title_of_name};
 use crate::objects::{self, Naming, Object};
 use crate::work::Work;
+use crate::written_check::{WrittenCheck, list_item};
 use crate::{Demonstration, DraftError, LabFiles, cluster};
 
 /// The time that a check gets to settle. In a draft's runs, it passes once for all checks.
@@ -189,7 +189,7 @@ impl Bench {
             if !written.deletes.is_empty() {
                 task["deletes"] = json!(written.deletes);
             }
-            let checks: String = written.checks.iter().map(|check| list_item(&check.to_yaml())).collect();
+            let checks: String = written.checks.iter().map(WrittenCheck::to_yaml).collect();
             tasks += &list_item(&format!("{}checks:\n{checks}", to_compact_yaml(&task)));
         }
         format!("{}tasks:\n{tasks}", to_compact_yaml(&lab))
@@ -242,7 +242,7 @@ impl Bench {
         let effect = Effect::between(trial.run(Vec::new()).objects, trial.run_solution().objects);
         let typed: Vec<Value> = trial.solution().iter().flat_map(manifests).collect();
         let naming = if index + 1 == self.tasks.len() { Naming::Student } else { Naming::Author };
-        let objects = objects::of_effect(&effect, &typed, naming);
+        let objects = objects::of_effect(&effect, &typed, naming, self.demonstration.strictness);
         Ok((effect, objects))
     }
 
@@ -254,16 +254,12 @@ impl Bench {
         let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
         let mut problems: Vec<Text> =
             failed.map(|(_, check)| text!("your solution fails the check `{id}`", id = check.id)).collect();
-        let note = |gap: Text| {
-            text!("take this out of the solution and the text, because no check can test it: {gap}")
-        };
-        problems.extend(
-            report
-                .gaps
-                .into_iter()
-                .filter(|gap| !gap.is_offline && !gap.is_stand_in)
-                .map(|gap| note(gap.text)),
-        );
+        for gap in report.gaps.iter().filter(|gap| !gap.is_offline && !gap.is_stand_in) {
+            problems.push(text!(
+                "labkit differs from a real cluster here, so no check tests this part of your task: {gap}",
+                gap = gap.text
+            ));
+        }
         Ok(problems)
     }
 
@@ -339,20 +335,6 @@ impl Trial {
         };
         Run { passed: (0..self.count).map(has_passed).collect(), objects: observation.objects(), report }
     }
-}
-
-/// Indents the YAML of a mapping as an item of a list.
-fn list_item(mapping: &str) -> String {
-    let mut item = String::new();
-    for line in mapping.split_inclusive('\n') {
-        let indent = match line {
-            "\n" => "",
-            _ if item.is_empty() => "  - ",
-            _ => "    ",
-        };
-        item += &format!("{indent}{line}");
-    }
-    item
 }
 
 fn id_of_check_at(problem: &Diagnostic) -> Option<String> {

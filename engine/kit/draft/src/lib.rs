@@ -5,11 +5,11 @@
 //! - `cluster`: the smallest cluster that the lab needs. `names`: converts between titles and ids.
 //! - `bench`: runs the lab while it is being written.
 //! - `objects`: what a task's solution has written. `goals`: what the task asks for. `may_change`: its rule.
-//! - `checks` writes the goals into `lab.yaml`, and `page` into the instructions.
+//! - `checks` writes the goals into `lab.yaml`, and `page` into the instructions. `written_check` is one entry there.
 //! - `edits`: merges a new draft with the author's edits.
 //! - [`template`]: a lab or a course that starts from an example instead. `folder_name`: the names that they can have.
 //!
-//! Invariants: each check was seen to pass with the solution. Each value of the solution is in a check or in a comment.
+//! Invariants: each check that is turned on was seen to pass with the solution. Each value of the solution is in a check or in a comment.
 //! Nothing reads the text of a task. This crate opens no files.
 
 mod assignment;
@@ -29,6 +29,7 @@ pub mod template;
 mod tests;
 mod typed;
 mod work;
+mod written_check;
 
 use std::collections::BTreeMap;
 
@@ -57,7 +58,17 @@ pub struct Demonstration {
     pub language: Language,
     /// The cluster that the author has chosen, as in `lab.yaml`.
     pub cluster: Option<Value>,
+    pub strictness: Strictness,
     pub tasks: Vec<DemonstratedTask>,
+}
+
+/// How much a draft requires of the objects that students create.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Strictness {
+    /// Their kinds, that they work, and their links. A model solution has many values that its task does not ask for.
+    Lenient,
+    /// Also their values, apart from names, labels and programs. In a demonstration, the author types only what matters.
+    Strict,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -95,9 +106,10 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
     for index in 0..bench.tasks.len() {
         let (effect, objects) = bench.solve(index)?;
         let task = SolvedTask { bench: &bench, index, effect: &effect, objects: &objects };
-        let (goals, unchecked) = task.goals()?;
-        notes.extend(notes_on(task, &goals)?);
-        bench.tasks[index].checks = checks::write(task, &goals, &unchecked);
+        let mut goals = task.goals()?;
+        let optional: Vec<Goal> = goals.extract_if(.., |goal| goal.is_optional).collect();
+        notes.extend(notes_on(task, &goals, &optional)?);
+        bench.tasks[index].checks = checks::write(task, &goals, &optional);
         bench.tasks[index].may_change = may_change::of(&effect, &objects);
         let replaced = effect.changes.iter().filter(|change| change.is_replaced);
         bench.tasks[index].deletes = replaced.map(|change| kubectl_name(change.object())).collect();
@@ -116,7 +128,7 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
 }
 
 /// Names the work of a task that its goals miss.
-fn notes_on(task: SolvedTask<'_>, goals: &[Goal]) -> Result<Vec<Text>, DraftError> {
+fn notes_on(task: SolvedTask<'_>, goals: &[Goal], optional: &[Goal]) -> Result<Vec<Text>, DraftError> {
     let demonstrated = &task.bench.demonstration.tasks[task.index];
     let mut notes: Vec<Text> = work::unchecked(demonstrated).into_iter().collect();
     if goals.is_empty() {
@@ -124,7 +136,7 @@ fn notes_on(task: SolvedTask<'_>, goals: &[Goal]) -> Result<Vec<Text>, DraftErro
         notes.push(text!("the work in `{title}` changes nothing that labkit can write a goal for. Replace the check `placeholder`."));
         return Ok(notes);
     }
-    for workload in task.stalled_workloads(goals) {
+    for workload in task.stalled_workloads(&[goals, optional].concat()) {
         notes.push(text!("{workload} does not run with your solution, so no goal checks that it runs. To see the cause, start the lab, apply the solution, and run labkit why."));
     }
     if !demonstrated.solution.steps.is_empty() {

@@ -2,16 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::core::v1::{Container, PodSpec, PodTemplateSpec, Service};
+use k8s_openapi::api::core::v1::{Container, PodSpec, PodTemplateSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::json::Json;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::client::Decode;
-use labkit_lint::effect::workloads::pod_pointer;
-use labkit_lint::effect::{Effect, is_same, kubectl_name, without_defaults, written};
+use labkit_lint::effect::workloads::{is_behind, pod_pointer};
+use labkit_lint::effect::{Effect, is_same, kubectl_name, restore_fields, without_defaults, written};
 use labkit_notation::objects::{ObjectRef, built_in_kind, is_built_in};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
+use crate::Strictness;
 use crate::names::slug;
 
 /// A longer kind has its short name in ids: `pvc`.
@@ -31,6 +32,10 @@ pub(crate) struct Object {
     pub origin: Origin,
     /// Whether checks find the object with `some`, so that students can choose its name.
     pub has_alias: bool,
+    /// Whether students can put it into any namespace.
+    pub has_free_namespace: bool,
+    /// Whether only its structure is required, and the checks of its values are optional.
+    pub has_free_values: bool,
     /// The pod, or the template of the pods.
     pub pod: Option<PodTemplateSpec>,
 }
@@ -53,7 +58,12 @@ pub(crate) enum Naming {
 }
 
 /// `typed` are the manifests in the solution's files. The objects are in an order in which they can be created.
-pub(crate) fn of_effect(effect: &Effect, typed: &[Value], naming: Naming) -> Vec<Object> {
+pub(crate) fn of_effect(
+    effect: &Effect,
+    typed: &[Value],
+    naming: Naming,
+    strictness: Strictness,
+) -> Vec<Object> {
     let mut objects = Vec::new();
     for stored in &effect.after {
         let Some(mut manifest) = written(stored) else { continue };
@@ -63,7 +73,9 @@ pub(crate) fn of_effect(effect: &Effect, typed: &[Value], naming: Naming) -> Vec
                 let is_source =
                     |file: &&Value| file["kind"] == stored["kind"] && file.name() == stored.name();
                 let source = typed.iter().rfind(is_source).unwrap_or(&Value::Null);
-                manifest = with_stated_defaults(&manifest, &without_defaults(&manifest), source);
+                let whole = manifest;
+                manifest = without_defaults(&whole);
+                restore_fields(&mut manifest, &whole, source);
                 Origin::Created
             }
             Some(change) => {
@@ -73,12 +85,20 @@ pub(crate) fn of_effect(effect: &Effect, typed: &[Value], naming: Naming) -> Vec
         };
         let kind = ObjectRef::of(stored).kind;
         let pod = pod_pointer(stored).and_then(|pointer| stored.pointer(pointer));
+        // Checks find a namespace through its objects, and Kubernetes dictates the name of a definition.
+        let has_alias = origin == Origin::Created
+            && naming == Naming::Student
+            && !matches!(kind.as_str(), "Namespace" | "CustomResourceDefinition");
+        let has_free_values = origin == Origin::Created && strictness == Strictness::Lenient;
+        let is_in_new_namespace = effect.changes.iter().any(|change| {
+            change.is_creation() && change.kind() == "Namespace" && change.after.name() == stored.namespace()
+        });
         objects.push(Object {
             id: String::new(),
-            // A namespace is where an assignment wants the work, and Kubernetes dictates the name of a definition.
-            has_alias: origin == Origin::Created
-                && naming == Naming::Student
-                && !matches!(kind.as_str(), "Namespace" | "CustomResourceDefinition"),
+            has_alias,
+            has_free_namespace: has_alias
+                && (stored.namespace() == "default" || (has_free_values && is_in_new_namespace)),
+            has_free_values,
             kind,
             name: stored.name().to_owned(),
             namespace: stored.namespace().to_owned(),
@@ -91,26 +111,6 @@ pub(crate) fn of_effect(effect: &Effect, typed: &[Value], naming: Naming) -> Vec
     objects.sort_by_key(|object| labkit_notation::manifests::stage(&object.stored));
     assign_ids(&mut objects);
     objects
-}
-
-/// Keeps the fields of `whole` that are in `short`, or in the author's own file.
-fn with_stated_defaults(whole: &Value, short: &Value, source: &Value) -> Value {
-    match whole {
-        Value::Object(fields) => {
-            let mut kept = Map::new();
-            for (key, field) in fields {
-                if short.get(key).is_some() || source.get(key).is_some() {
-                    kept.insert(key.clone(), with_stated_defaults(field, &short[key], &source[key]));
-                }
-            }
-            kept.into()
-        }
-        Value::Array(items) => {
-            let items = items.iter().enumerate();
-            items.map(|(index, item)| with_stated_defaults(item, &short[index], &source[index])).collect()
-        }
-        scalar => scalar.clone(),
-    }
 }
 
 /// The only object of a kind is called by its kind, and the others by their names.
@@ -178,12 +178,7 @@ impl Object {
     }
 
     pub fn namespace_in_checks(&self) -> String {
-        if self.has_free_namespace() { format!("${{{}.namespace}}", self.id) } else { self.namespace.clone() }
-    }
-
-    /// If the author has chosen no namespace, students can use any.
-    fn has_free_namespace(&self) -> bool {
-        self.has_alias && self.namespace == "default"
+        if self.has_free_namespace { format!("${{{}.namespace}}", self.id) } else { self.namespace.clone() }
     }
 
     fn by_name(&self) -> Value {
@@ -196,7 +191,7 @@ impl Object {
     /// The objects that the alias selects from: `deployment -A`.
     pub fn selection(&self) -> Value {
         let mut objects = ObjectRef { name: None, ..ObjectRef::of(&self.stored) };
-        if self.has_free_namespace() {
+        if self.has_free_namespace {
             objects.namespace = None;
             objects.all_namespaces = true;
         }
@@ -234,10 +229,6 @@ impl Object {
 
     /// Whether the object is a Service for the pods of a workload.
     pub fn selects(&self, workload: &Object) -> bool {
-        if self.kind != "Service" || self.namespace != workload.namespace {
-            return false;
-        }
-        let labels = self.typed::<Service>().and_then(|service| service.spec?.selector);
-        labels.is_some_and(|labels| workload.has_pods_for(&LabelSelector::from_labels(&labels)))
+        is_behind(&workload.stored, &self.stored)
     }
 }

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::cluster::for_demonstration;
 use crate::typed::Typed;
 use crate::work::Work;
-use crate::{DemonstratedTask, Demonstration, LabFiles};
+use crate::{DemonstratedTask, Demonstration, LabFiles, Strictness};
 
 /// The stage of NAME is NAME-draft, so that the author can also run NAME.
 const SUFFIX: &str = "-draft";
@@ -145,6 +145,7 @@ impl Plan {
             name: self.name.clone(),
             language: self.language,
             cluster: self.cluster.clone(),
+            strictness: Strictness::Strict,
             tasks,
         })
     }

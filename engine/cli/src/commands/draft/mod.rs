@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use labkit_course_files::FolderFiles;
 use labkit_draft::{
-    DemonstratedTask, Demonstration, DraftError, LabFiles, Work, draft, linked_files, title_of_assignment,
+    DemonstratedTask, Demonstration, DraftError, LabFiles, Strictness, Work, draft, linked_files,
+    title_of_assignment,
 };
 use labkit_live::protocol::requests;
 use labkit_notation::document::decode;
@@ -38,6 +39,9 @@ pub struct DraftArguments {
     /// The assignment, in Markdown. It becomes the page of the lab.
     #[arg(long, value_name = "FILE", requires = "solution")]
     pub instructions: Option<PathBuf>,
+    /// Also require the solution's namespace, paths, variables, sizes and counts. By default, their checks are comments.
+    #[arg(long, requires = "solution")]
+    pub strict: bool,
     /// The lab's cluster as in lab.yaml, such as '{preset: standard, nodes: {count: 3}}' [default: what the work needs].
     #[arg(long, value_name = "YAML", value_parser = parse_cluster)]
     pub cluster: Option<Value>,
@@ -66,8 +70,14 @@ pub fn of_solution(
         solution: manifests(screen, solution, arguments.setup.as_deref())?,
     };
     let cluster = arguments.cluster.clone();
-    let demonstration =
-        Demonstration { name: name.to_owned(), language: screen.language, cluster, tasks: vec![task] };
+    let strictness = if arguments.strict { Strictness::Strict } else { Strictness::Lenient };
+    let demonstration = Demonstration {
+        name: name.to_owned(),
+        language: screen.language,
+        cluster,
+        strictness,
+        tasks: vec![task],
+    };
     write(screen, demonstration, folder, &LabFiles::new()).map(|_| Exit::Passed)
 }
 

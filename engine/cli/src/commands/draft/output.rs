@@ -68,5 +68,5 @@ fn print(screen: &Screen, draft: &Draft, folder: &Path, notes: &[Text]) {
         }
     }
     notes.iter().for_each(|note| screen.warn(note));
-    screen.print_prose(text!("Compare the checks in lab.yaml with your text. Comments there list the values that students may choose. Then test the lab: labkit lint {shown}"));
+    screen.print_prose(text!("Compare the checks in lab.yaml with your text. The checks of the other values are comments there: turn on those that your text requires. Then test the lab: labkit lint {shown}"));
 }

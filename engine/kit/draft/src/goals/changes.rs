@@ -31,27 +31,6 @@ pub(super) fn edited_parts(pointer: &str, before: &Value, after: &Value) -> Vec<
     parts
 }
 
-/// `after` with one of its [`edited_parts`] as it was `before`.
-pub(super) fn with_part_undone(before: &Value, after: &Value, pointer: &str) -> Value {
-    let (parent, name) = pointer.rsplit_once('/').expect("a part is inside its object");
-    let old = before.pointer(pointer).cloned();
-    let mut undone = after.clone();
-    match (undone.pointer_mut(parent), old) {
-        (Some(Value::Object(fields)), old) => {
-            let name = name.replace("~1", "/").replace("~0", "~");
-            match old {
-                Some(old) => fields.insert(name, old),
-                None => fields.shift_remove(&name),
-            };
-        }
-        (Some(list), Some(old)) => {
-            *list.pointer_mut(&format!("/{name}")).expect("the list has the item") = old
-        }
-        _ => {}
-    }
-    undone
-}
-
 /// What both versions have in common.
 pub(super) fn unchanged(before: &Value, after: &Value) -> Option<Value> {
     match (before, after) {

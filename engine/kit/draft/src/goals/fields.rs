@@ -1,12 +1,15 @@
-//! Writes a goal for the values of each object that no outcome makes up for, and lists the values that stay free.
+//! Writes goals for the values of each object that no outcome makes up for: a required one, and an optional one for each topic.
 
-use labkit_lint::effect::{is_same, without_defaults};
-use labkit_notation::template::{Pass, substitute};
+use std::collections::BTreeMap;
+
+use labkit_lint::effect::{is_same, replaced, without_defaults};
+use labkit_notation::template::{Pass, escaped, substitute};
 use labkit_text::{Text, text};
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
-use super::changes::{edited_parts, unchanged, with_part_undone};
-use super::values::{Freedom, Path, Sorter, Unchecked};
+use super::changes::{edited_parts, unchanged};
+use super::services::dead_ends;
+use super::values::{Freedom, Path, Sorter, Topic};
 use super::{Goal, GoalKind, SolvedTask};
 use crate::DraftError;
 use crate::objects::{Object, Origin, own_names};
@@ -14,12 +17,9 @@ use crate::objects::{Object, Origin, own_names};
 /// Maximum number of edits of one object that are undone, one in each run. The others are checked.
 const UNDONE_MAX: usize = 12;
 
-pub(super) fn of_objects(
-    task: SolvedTask<'_>,
-    outcomes: &[Goal],
-) -> Result<(Vec<Goal>, Vec<Unchecked>), DraftError> {
+pub(super) fn of_objects(task: SolvedTask<'_>, outcomes: &[Goal]) -> Result<Vec<Goal>, DraftError> {
+    let required: Vec<Goal> = outcomes.iter().filter(|goal| !goal.is_optional).cloned().collect();
     let mut proposed = Vec::new();
-    let mut unchecked = Vec::new();
     for object in task.objects {
         let places =
             outcomes.iter().flat_map(|goal| &goal.replaces).filter(|place| place.object == object.id);
@@ -29,40 +29,94 @@ pub(super) fn of_objects(
             Origin::Given => continue,
             Origin::Created => proposed.extend(of_new_object(&mut sorter, outcomes)),
             Origin::Changed(before) => {
-                sorter.replaced.extend(needed_by_outcomes(task, object, before, outcomes)?);
+                sorter.replaced.extend(needed_by_outcomes(task, object, before, &required)?);
                 let pattern = sorter.pattern_of_edit(&Path::default(), before, &object.manifest);
                 proposed.extend(pattern.map(|pattern| having(object, pattern, task.objects)));
                 proposed.extend(keeping(object, before, task.objects));
             }
         }
-        unchecked.push(sorter.unchecked);
+        proposed.extend(optional_goals(&sorter));
     }
-    let goals = task.confirmed(proposed.clone())?;
-    // The cluster may have changed a value of the solution.
-    let is_lost = |goal: &&Goal| goal.kind == GoalKind::Fields && goals.iter().all(|kept| kept.id != goal.id);
-    for lost in proposed.iter().filter(is_lost) {
-        let fields = lost.values.iter().filter_map(Value::as_object).flatten();
-        let free = fields.map(|(name, value)| (format!(".{name}"), value.clone())).collect();
-        unchecked.push(Unchecked { object: lost.subject.clone(), free, indirect: Vec::new() });
-    }
-    Ok((goals, unchecked))
+    let mut goals = task.confirmed(proposed.clone())?;
+    // The cluster may have changed a value of the solution. The author then has to adapt the check.
+    proposed.retain(|goal| goal.values.is_some() && goals.iter().all(|kept| kept.id != goal.id));
+    goals.extend(proposed.into_iter().map(|lost| Goal { is_optional: true, ..lost }));
+    Ok(goals)
 }
 
 fn of_new_object(sorter: &mut Sorter<'_>, outcomes: &[Goal]) -> Option<Goal> {
     let object = sorter.object;
+    sorter.replaced.extend(dead_ends(object, sorter.objects));
+    let metadata = Path::default().field("metadata");
     if object.has_alias {
-        sorter.leave_free(&Path::default().field("metadata").field("name"), &json!(object.name));
+        sorter.leave_free(&metadata.field("name"), &json!(object.name));
     }
+    if object.has_free_namespace && object.namespace != "default" {
+        sorter.leave_free(&metadata.field("namespace"), &json!(object.namespace));
+    }
+    if outcomes.iter().any(|goal| goal.id == format!("{}-shares", object.id)) {
+        sorter.implied_containers = 2;
+    }
+    let first_outcome = outcomes.iter().find(|goal| goal.subject == object.id);
     if let Some(pattern) = sorter.pattern(&Path::default(), &object.manifest, Freedom::New) {
-        return Some(having(object, pattern, sorter.objects));
+        let is_optional = first_outcome.is_some_and(|outcome| outcome.is_optional);
+        return Some(Goal { is_optional, ..having(object, pattern, sorter.objects) });
     }
     let has_content =
         object.kind == "Namespace" && sorter.objects.iter().any(|other| other.namespace == object.name);
-    if has_content || !sorter.replaced.is_empty() || outcomes.iter().any(|goal| goal.subject == object.id) {
+    if has_content || !sorter.replaced.is_empty() || first_outcome.is_some() {
         return None;
     }
     let title = text!("{object} exists", object = object.title());
     Some(of_fields(object, "exists", title, json!({"of": object.reference()})))
+}
+
+/// The objects of a namespace share their goal for it.
+fn optional_goals(sorter: &Sorter<'_>) -> Vec<Goal> {
+    let object = sorter.object.title();
+    let mut goals = Vec::new();
+    for (topic, parts) in &sorter.optional {
+        let Some(pattern) = pattern_of_parts(&sorter.object.stored, "", parts) else { continue };
+        let (aspect, title) = match topic {
+            Topic::Keys(field) => {
+                (format!("has-{field}-keys"), text!("{object} has the required keys in {field}"))
+            }
+            Topic::Values(field) => (format!("has-{field}"), text!("{object} has the required {field}")),
+            Topic::Wording(field) => {
+                (format!("has-exact-{field}"), text!("{object} has exactly the required {field}"))
+            }
+        };
+        let has = json!({"of": sorter.object.reference(), "fields": pattern});
+        let mut goal = Goal {
+            is_optional: true,
+            values: Some(pattern),
+            ..of_fields(sorter.object, &aspect, title, has)
+        };
+        if parts.contains_key("/metadata/namespace") {
+            let namespace = &sorter.object.namespace;
+            goal.id = format!("in-namespace-{namespace}");
+            goal.title = text!("The objects are in the namespace {namespace}");
+        }
+        goals.push(goal);
+    }
+    goals
+}
+
+/// Puts patterns into their places in a value. `parts` has them by their JSON pointers.
+fn pattern_of_parts(value: &Value, pointer: &str, parts: &BTreeMap<String, Value>) -> Option<Value> {
+    if let Some(part) = parts.get(pointer) {
+        return Some(part.clone());
+    }
+    let inner =
+        |key: &str, value: &Value| pattern_of_parts(value, &format!("{pointer}/{}", escaped(key)), parts);
+    if let Value::Array(items) = value {
+        let items: Vec<Value> =
+            items.iter().enumerate().filter_map(|(index, item)| inner(&index.to_string(), item)).collect();
+        return (!items.is_empty()).then(|| items.into());
+    }
+    let fields = value.as_object()?.iter().filter_map(|(key, field)| Some((key.clone(), inner(key, field)?)));
+    let fields: Map<String, Value> = fields.collect();
+    (!fields.is_empty()).then(|| fields.into())
 }
 
 fn having(object: &Object, pattern: Value, objects: &[Object]) -> Goal {
@@ -106,7 +160,8 @@ fn needed_by_outcomes(
     let mut parts = edited_parts("", before, &object.manifest);
     parts.truncate(UNDONE_MAX);
     parts.retain(|part| {
-        let without = passed_with(&with_part_undone(before, &object.manifest, part));
+        let without =
+            passed_with(&replaced(&object.manifest, part, before.pointer(part).unwrap_or_default()));
         with_all.iter().zip(without).any(|(has_passed, passes)| *has_passed && !passes)
     });
     Ok(parts)

@@ -2,8 +2,8 @@
 //!
 //! - `outcomes`, `sources`, `services`, `policies` and `permissions` propose what could be observed: what runs, and how the
 //!   objects are linked. A proposal becomes a goal if it holds with the solution, and not without it.
-//! - `fields` adds a goal for the other values of each object. `values` sorts them into those that are checked and those that
-//!   are free, `references` finds the names of other objects among them, and `changes` finds those that a solution edits.
+//! - `fields` adds goals for the other values of each object. `values` sorts them into those that are required and those that
+//!   are optional, `references` finds the names of other objects among them, and `changes` finds those that a solution edits.
 
 mod changes;
 mod fields;
@@ -15,8 +15,9 @@ mod services;
 mod sources;
 mod values;
 
+use labkit_checks::alias_in;
 use labkit_lint::effect::Effect;
-use labkit_notation::template::{Pass, substitute};
+use labkit_notation::template::{Pass, expressions, substitute};
 use labkit_text::Text;
 use serde_json::{Value, json};
 
@@ -26,7 +27,6 @@ use crate::names::slug;
 use crate::objects::{Object, Origin, own_names};
 pub(crate) use services::routes_to;
 pub(crate) use sources::uses;
-pub(crate) use values::Unchecked;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Goal {
@@ -45,6 +45,8 @@ pub(crate) struct Goal {
     /// The values that need no check of their own if the goal is kept.
     replaces: Vec<Place>,
     pub holds_at_start: bool,
+    /// Whether its check is a comment, which the author can turn on.
+    pub is_optional: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -88,6 +90,7 @@ impl Goal {
             values: None,
             replaces: Vec::new(),
             holds_at_start: false,
+            is_optional: false,
         }
     }
 
@@ -98,6 +101,20 @@ impl Goal {
 
     fn as_guard(self) -> Goal {
         Goal { kind: GoalKind::Guard, ..self }
+    }
+
+    /// Requires this goal and offers the `exact` one, or else requires only that.
+    fn or_exactly(self, exact: Goal, is_lenient: bool) -> Vec<Goal> {
+        if !is_lenient {
+            return vec![Goal { id: self.id, replaces: self.replaces, ..exact }];
+        }
+        vec![self, Goal { is_optional: true, kind: GoalKind::Fields, ..exact }]
+    }
+
+    pub fn uses_alias_of(&self, object: &Object) -> bool {
+        let mut templates = Vec::new();
+        expressions(&self.check(), "", &mut templates);
+        templates.iter().any(|(_, expression)| alias_in(expression) == object.id)
     }
 
     /// The verb of the check, with its steps and its time window.
@@ -112,21 +129,22 @@ impl Goal {
 }
 
 impl SolvedTask<'_> {
-    /// Returns the goals in the order of their objects, and the values that none of them checks.
-    pub fn goals(self) -> Result<(Vec<Goal>, Vec<Unchecked>), DraftError> {
+    /// Returns the goals in the order of their objects.
+    pub fn goals(self) -> Result<Vec<Goal>, DraftError> {
         let mut proposed = outcomes::propose(self);
         proposed.extend(sources::propose(self.objects));
         proposed.extend(services::propose(self.objects));
         proposed.extend(policies::propose(self)?);
         proposed.extend(permissions::propose(self));
         let mut goals = self.confirmed(proposed)?;
-        let (of_fields, unchecked) = fields::of_objects(self, &goals)?;
+        outcomes::make_helper_pods_optional(&mut goals, self.objects);
+        let of_fields = fields::of_objects(self, &goals)?;
         goals.extend(of_fields);
-        if goals.iter().all(|goal| goal.holds_at_start) {
-            goals.clear();
+        if goals.iter().all(|goal| goal.holds_at_start || goal.is_optional) {
+            goals.retain(|goal| goal.is_optional);
         }
         goals.sort_by_key(|goal| (goal.holds_at_start, self.position_of(&goal.subject)));
-        Ok((goals, unchecked))
+        Ok(goals)
     }
 
     /// The titles of the workloads that the solution writes, but that neither run nor complete.
@@ -140,7 +158,7 @@ impl SolvedTask<'_> {
         self.objects.iter().filter(is_stalled).map(Object::title).collect()
     }
 
-    pub fn position_of(self, id: &str) -> Option<usize> {
+    fn position_of(self, id: &str) -> Option<usize> {
         self.objects.iter().position(|object| object.id == id)
     }
 

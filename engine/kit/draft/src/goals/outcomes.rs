@@ -48,6 +48,19 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
     goals
 }
 
+/// A bare pod beside a workload is a client for trying things out, unless another goal involves it.
+pub(super) fn make_helper_pods_optional(goals: &mut [Goal], objects: &[Object]) {
+    if !objects.iter().any(|object| object.pod.is_some() && object.kind != "Pod" && object.has_free_values) {
+        return;
+    }
+    for pod in objects.iter().filter(|object| object.kind == "Pod" && object.has_free_values) {
+        let mut involving: Vec<&mut Goal> = goals.iter_mut().filter(|goal| goal.uses_alias_of(pod)).collect();
+        if let [only] = &mut involving[..] {
+            only.is_optional = true;
+        }
+    }
+}
+
 /// A workload of the lab keeps its image, because another one would be a way around most repairs.
 fn runs(workload: &Object) -> Goal {
     let title = text!("{object} runs", object = workload.title());

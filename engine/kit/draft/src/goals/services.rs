@@ -1,9 +1,8 @@
 //! Proposes which pods a Service selects, and where the requests to a Service or an Ingress arrive.
 
 use k8s_openapi::api::core::v1::Service;
-use k8s_openapi::api::networking::v1::{Ingress, IngressBackend};
+use labkit_checks::Route;
 use labkit_text::text;
-use serde::Deserialize;
 use serde_json::json;
 
 use super::Goal;
@@ -11,15 +10,6 @@ use crate::objects::{Object, find};
 
 const CONTROLLER: &str = "deployment/ingress-nginx-controller -n ingress-nginx";
 const ENTRANCE: &str = "http://ingress-nginx-controller.ingress-nginx";
-
-/// A way from the outside to a Service.
-struct Route {
-    host: Option<String>,
-    path: String,
-    service: String,
-    /// The JSON pointers of the route's values in its Ingress.
-    pointers: Vec<String>,
-}
 
 pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
     let mut goals = Vec::new();
@@ -30,7 +20,11 @@ pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
                 goals.extend(open_ports(object, objects));
             }
             "Ingress" => {
-                goals.extend(routes(object).iter().filter_map(|route| arrives(object, route, objects)))
+                let mut routes = Route::all_of(&object.stored);
+                routes.retain(|route| find(objects, "Service", &object.namespace, &route.service).is_some());
+                for route in &routes {
+                    goals.extend(arrives(object, route, &routes, objects));
+                }
             }
             _ => {}
         }
@@ -40,10 +34,26 @@ pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
 
 /// Whether an object is an Ingress with a route to a Service.
 pub(crate) fn routes_to(ingress: &Object, service: &Object) -> bool {
-    ingress.kind == "Ingress"
-        && service.kind == "Service"
+    service.kind == "Service"
         && ingress.namespace == service.namespace
-        && routes(ingress).iter().any(|route| route.service == service.name)
+        && Route::all_of(&ingress.stored).iter().any(|route| route.service == service.name)
+}
+
+/// The JSON pointers of the parts of a new object that lead to something that the solution lacks, such as the Service of an
+/// earlier assignment. If the solution has nothing of that kind, these parts are all that a check can go by.
+pub(super) fn dead_ends(object: &Object, objects: &[Object]) -> Vec<String> {
+    let selects_nothing = object.kind == "Service"
+        && object.typed::<Service>().and_then(|service| service.spec?.selector).is_some()
+        && objects.iter().any(|other| other.pod.is_some())
+        && !objects.iter().any(|other| object.selects(other));
+    if selects_nothing && object.has_free_values {
+        return vec!["/spec".to_owned()];
+    }
+    if objects.iter().all(|other| other.kind != "Service") {
+        return Vec::new();
+    }
+    let is_dead = |route: &Route| find(objects, "Service", &object.namespace, &route.service).is_none();
+    Route::all_of(&object.stored).into_iter().filter(is_dead).flat_map(|route| route.pointers).collect()
 }
 
 /// If the lab has other pods beside those of the Service, the Service must leave them out.
@@ -78,42 +88,30 @@ fn open_ports(service: &Object, objects: &[Object]) -> Option<Goal> {
     Some(goal)
 }
 
-fn arrives(ingress: &Object, route: &Route, objects: &[Object]) -> Option<Goal> {
-    let service = find(objects, "Service", &ingress.namespace, &route.service)?;
-    let workload = objects.iter().find(|workload| service.selects(workload))?;
-    let mut reach = json!({"from": CONTROLLER, "to": format!("{ENTRANCE}{}", route.path)});
-    if let Some(host) = &route.host {
-        reach["host"] = host.replace('*', "any").into();
-    }
-    reach["server"] = workload.reference();
-    let title = text!(
-        "Requests through {object} arrive at {workload}",
-        object = ingress.title(),
-        workload = workload.title()
-    );
-    let goal = Goal::new(ingress, &format!("to-{}", workload.id), title, json!({"reach": reach}));
-    let goal = goal.replacing(ingress, "/spec/ingressClassName");
-    Some(route.pointers.iter().fold(goal, |goal, pointer| goal.replacing(ingress, pointer)))
-}
-
-fn routes(ingress: &Object) -> Vec<Route> {
-    let Some(spec) = Ingress::deserialize(&ingress.stored).ok().and_then(|ingress| ingress.spec) else {
+/// The host and the path are only an address, unless the path is what tells the Services of the Ingress apart.
+fn arrives(ingress: &Object, route: &Route, routes: &[Route], objects: &[Object]) -> Vec<Goal> {
+    let service = find(objects, "Service", &ingress.namespace, &route.service);
+    let Some(workload) = service.and_then(|service| objects.iter().find(|other| service.selects(other)))
+    else {
         return Vec::new();
     };
-    let service_of = |backend: IngressBackend| backend.service.map(|service| service.name);
-    let mut routes = Vec::new();
-    for (rule_index, rule) in spec.rules.into_iter().flatten().enumerate() {
-        let of_rule = format!("/spec/rules/{rule_index}");
-        for (index, entry) in rule.http.into_iter().flat_map(|http| http.paths).enumerate() {
-            let Some(service) = service_of(entry.backend) else { continue };
-            let path = entry.path.unwrap_or_else(|| "/".to_owned());
-            let pointers = vec![format!("{of_rule}/host"), format!("{of_rule}/http/paths/{index}")];
-            routes.push(Route { host: rule.host.clone(), path, service, pointers });
-        }
+    let url = format!("{ENTRANCE}{}", route.path);
+    let mut reach = json!({"from": CONTROLLER, "to": url, "server": workload.reference()});
+    let mut exact = reach.clone();
+    if let Some(host) = &route.host {
+        exact["host"] = json!(host);
     }
-    if let Some(service) = spec.default_backend.and_then(service_of) {
-        let pointers = vec!["/spec/defaultBackend".to_owned()];
-        routes.push(Route { host: None, path: "/".to_owned(), service, pointers });
+    reach["through"] = format!("ingresses -n {}", workload.namespace_in_checks()).into();
+    if routes.iter().all(|other| other.service == route.service || other.path == route.path) {
+        reach["to"] = ENTRANCE.into();
     }
-    routes
+    let aspect = format!("to-{}", workload.id);
+    let workload = workload.title();
+    let title = text!("Requests for the required host and path arrive at {workload}");
+    let exact = Goal::new(ingress, &format!("{aspect}-at"), title, json!({"reach": exact}));
+    let title = text!("Requests through {object} arrive at {workload}", object = ingress.title());
+    let goal = Goal::new(ingress, &aspect, title, json!({"reach": reach}));
+    let goal = goal.replacing(ingress, "/spec/ingressClassName");
+    let goal = route.pointers.iter().fold(goal, |goal, pointer| goal.replacing(ingress, pointer));
+    goal.or_exactly(exact, ingress.has_free_values)
 }

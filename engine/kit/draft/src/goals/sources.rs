@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use k8s_openapi::api::core::v1::{ConfigMap, Container, EnvFromSource, EnvVar, Secret, Volume};
+use k8s_openapi::api::core::v1::{ConfigMap, Container, EnvVar, PodSpec, Secret, VolumeMount};
+use labkit_checks::{ANY, Reference, shared_paths};
 use labkit_cluster::client::Decode;
 use labkit_lint::effect::without_templates;
 use labkit_lint::effect::workloads::pod_pointer;
@@ -13,13 +14,11 @@ use serde_json::{Value, json};
 use super::Goal;
 use crate::objects::{Object, Origin, find};
 
-/// The kind and the name of an object in the pod's namespace.
-type Source<'a> = (&'a str, &'a str);
-
 /// A container, with the JSON pointers of itself and of its pod's spec.
 struct Consumer<'a> {
     workload: &'a Object,
     container: &'a Container,
+    spec: &'a PodSpec,
     spec_pointer: &'a str,
     pointer: String,
     objects: &'a [Object],
@@ -29,101 +28,130 @@ pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
     let mut goals = Vec::new();
     // A CronJob may have no pod to look at.
     for workload in objects.iter().filter(|object| object.kind != "CronJob") {
-        let Some(pod) = pod_pointer(&workload.stored) else { continue };
+        let Some((pod, spec)) = pod_pointer(&workload.stored).zip(workload.pod_spec()) else { continue };
         let spec_pointer = format!("{pod}/spec");
         for (index, container) in workload.containers().iter().enumerate() {
             let pointer = format!("{spec_pointer}/containers/{index}");
-            let consumer = Consumer { workload, container, spec_pointer: &spec_pointer, pointer, objects };
+            let consumer =
+                Consumer { workload, container, spec, spec_pointer: &spec_pointer, pointer, objects };
             goals.extend(consumer.mounts());
             goals.extend(consumer.variables());
-            goals.extend(consumer.whole_sources());
         }
     }
     goals
 }
 
 /// Whether a workload has a volume with an object, which then consists of files.
-pub(super) fn is_mounted(object: &Object, objects: &[Object]) -> bool {
-    let neighbours = objects.iter().filter(|workload| workload.namespace == object.namespace);
-    let mut volumes = neighbours.filter_map(|workload| workload.pod_spec()?.volumes.as_ref()).flatten();
-    volumes.any(|volume| source_of_volume(volume) == Some((&object.kind, &object.name)))
+pub(super) fn mounts(workload: &Object, object: &Object) -> bool {
+    let volumes = workload.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter().flatten());
+    workload.namespace == object.namespace
+        && volumes.flat_map(Reference::of_volume).any(|source| is(source, object))
 }
 
 /// Whether a workload has a volume or a variable from an object.
 pub(crate) fn uses(workload: &Object, object: &Object) -> bool {
-    let Some(spec) = workload.pod_spec() else { return false };
-    let mut sources: Vec<Source<'_>> = spec.volumes.iter().flatten().filter_map(source_of_volume).collect();
-    for container in spec.containers.iter().chain(spec.init_containers.iter().flatten()) {
-        sources.extend(
-            container.env.iter().flatten().filter_map(|variable| Some(source_of_variable(variable)?.0)),
-        );
-        sources.extend(container.env_from.iter().flatten().filter_map(whole_source));
-    }
-    workload.namespace == object.namespace
-        && sources.iter().any(|(kind, name)| *kind == object.kind && *name == object.name)
+    let Some(spec) = workload.pod_spec().filter(|_| workload.namespace == object.namespace) else {
+        return false;
+    };
+    let containers = spec.containers.iter().chain(spec.init_containers.iter().flatten());
+    mounts(workload, object)
+        || containers.flat_map(Reference::of_environment).any(|source| is(source, object))
+}
+
+fn is(reference: Reference<'_>, object: &Object) -> bool {
+    reference.kind == object.kind && reference.name == object.name
 }
 
 impl Consumer<'_> {
     fn mounts(&self) -> Vec<Goal> {
-        let object = self.workload.title();
-        let volumes = self.workload.pod_spec().and_then(|spec| spec.volumes.as_deref()).unwrap_or_default();
+        let volumes = self.spec.volumes.as_deref().unwrap_or_default();
         let mut goals = Vec::new();
         for (index, mount) in self.container.volume_mounts.iter().flatten().enumerate() {
             let Some(place) = volumes.iter().position(|volume| volume.name == mount.name) else { continue };
-            let path = &mount.mount_path;
-            let goal = match source_of_volume(&volumes[place]).and_then(|source| self.find(source)) {
-                Some(source) => {
-                    let title = text!("{object} mounts {source} at {path}", source = source.title());
-                    let pods = self.pods("mounts", json!({path: source.reference()}));
-                    Goal::new(self.workload, &format!("mounts-{}", source.id), title, pods)
-                        .replacing(self.workload, format!("{}/volumes/{place}", self.spec_pointer))
-                }
-                None => {
-                    let title = text!("The containers of {object} share a volume");
-                    Goal::new(self.workload, "shares", title, self.pods("shares", json!(path)))
-                }
-            };
-            goals.push(
-                goal.replacing(self.workload, format!("{}/volumeMounts/{index}/mountPath", self.pointer)),
-            );
+            // Admission gives every container of a pod the volume with its token.
+            if self.workload.manifest.pointer(&format!("{}/volumes/{place}", self.spec_pointer)).is_none() {
+                continue;
+            }
+            let mut of_mount =
+                match Reference::of_volume(&volumes[place]).first().and_then(|source| self.find(*source)) {
+                    Some(source) => self.mounting(source, &mount.mount_path, place),
+                    None => self.sharing(mount),
+                };
+            // A field such as `readOnly` needs the path, which tells the mounts apart.
+            let is_plain = mount.read_only.is_none() && mount.sub_path.is_none();
+            if is_plain && let Some(goal) = of_mount.first_mut() {
+                *goal = goal
+                    .clone()
+                    .replacing(self.workload, format!("{}/volumeMounts/{index}/mountPath", self.pointer));
+            }
+            goals.extend(of_mount);
         }
         goals
+    }
+
+    /// `place` is the index of the volume.
+    fn mounting(&self, source: &Object, path: &str, place: usize) -> Vec<Goal> {
+        let object = self.workload.title();
+        let aspect = format!("mounts-{}", source.id);
+        let at = |path: &str| self.pods("mounts", json!({path: source.reference()}));
+        let title = text!("{object} mounts {source} at {path}", source = source.title());
+        let exact = Goal::new(self.workload, &format!("{aspect}-at"), title, at(path));
+        Goal::new(self.workload, &aspect, text!("{object} mounts {source}", source = source.title()), at(ANY))
+            .replacing(self.workload, format!("{}/volumes/{place}", self.spec_pointer))
+            .or_exactly(exact, self.is_lenient_about(source))
+    }
+
+    fn sharing(&self, mount: &VolumeMount) -> Vec<Goal> {
+        if !shared_paths(self.container, self.spec).any(|path| path == mount.mount_path.trim_end_matches('/'))
+        {
+            return Vec::new();
+        }
+        let object = self.workload.title();
+        let title = text!("The containers of {object} share a volume at the required paths");
+        let exact =
+            Goal::new(self.workload, "shares-at", title, self.pods("shares", json!(mount.mount_path)));
+        let title = text!("The containers of {object} share a volume");
+        Goal::new(self.workload, "shares", title, self.pods("shares", json!(ANY)))
+            .or_exactly(exact, self.workload.has_free_values)
     }
 
     fn variables(&self) -> Vec<Goal> {
         let mut goals = Vec::new();
         for (index, variable) in self.container.env.iter().flatten().enumerate() {
-            let Some((source, key)) = source_of_variable(variable) else { continue };
-            let Some(source) = self.find(source) else { continue };
-            let goal =
-                self.reading(source, self.pods("envFrom", json!({&variable.name: source.reference()})));
-            goals.push(goal.replacing(self.workload, format!("{}/env/{index}", self.pointer)));
+            let source = Reference::of_variable(variable).and_then(|source| self.find(source));
+            let Some((source, key)) = source.zip(key_of(variable)) else { continue };
+            goals.extend(self.reading(&variable.name, source, format!("{}/env/{index}", self.pointer)));
             goals.extend(self.new_value(&variable.name, source, key));
         }
-        goals
-    }
-
-    fn whole_sources(&self) -> Vec<Goal> {
-        let mut goals = Vec::new();
         for (index, entry) in self.container.env_from.iter().flatten().enumerate() {
-            let Some(source) = whole_source(entry).and_then(|source| self.find(source)) else { continue };
+            let Some(source) = Reference::of_source(entry).and_then(|source| self.find(source)) else {
+                continue;
+            };
             for key in values_of(source, &source.manifest).keys() {
                 let name = format!("{}{key}", entry.prefix.as_deref().unwrap_or_default());
-                let goal = self.reading(source, self.pods("envFrom", json!({&name: source.reference()})));
-                goals.push(goal.replacing(self.workload, format!("{}/envFrom/{index}", self.pointer)));
+                goals.extend(self.reading(&name, source, format!("{}/envFrom/{index}", self.pointer)));
                 goals.extend(self.new_value(&name, source, key));
             }
         }
         goals
     }
 
-    fn reading(&self, source: &Object, condition: Value) -> Goal {
-        let title = text!(
-            "{object} has variables from {source}",
-            object = self.workload.title(),
-            source = source.title()
-        );
-        Goal::new(self.workload, &format!("reads-{}", source.id), title, condition)
+    /// `pointer` leads to the entry that defines the variable.
+    fn reading(&self, variable: &str, source: &Object, pointer: String) -> Vec<Goal> {
+        let object = self.workload.title();
+        let aspect = format!("reads-{}", source.id);
+        let named = |name: &str| self.pods("envFrom", json!({name: source.reference()}));
+        let title = text!("{object} has the required variables from {source}", source = source.title());
+        let exact = Goal::new(self.workload, &format!("{aspect}-as"), title, named(variable));
+        let title = text!("{object} has variables from {source}", source = source.title());
+        Goal::new(self.workload, &aspect, title, named(ANY))
+            .replacing(self.workload, pointer)
+            .or_exactly(exact, self.is_lenient_about(source))
+    }
+
+    /// Between two objects of the lab, the path or the name may be the mistake to repair.
+    fn is_lenient_about(&self, source: &Object) -> bool {
+        self.workload.has_free_values || source.has_free_values
     }
 
     /// A container gets the new value of a ConfigMap or a Secret only when it starts again.
@@ -143,8 +171,8 @@ impl Consumer<'_> {
         json!({"pods": {"of": self.workload.reference(), field: value}})
     }
 
-    fn find(&self, (kind, name): Source<'_>) -> Option<&Object> {
-        find(self.objects, kind, &self.workload.namespace, name)
+    fn find(&self, source: Reference<'_>) -> Option<&Object> {
+        find(self.objects, source.kind, &self.workload.namespace, source.name)
     }
 }
 
@@ -160,29 +188,9 @@ fn values_of(source: &Object, manifest: &Value) -> BTreeMap<String, String> {
     data.into_iter().map(|(key, bytes)| (key, String::from_utf8_lossy(&bytes.0).into_owned())).collect()
 }
 
-fn source_of_volume(volume: &Volume) -> Option<Source<'_>> {
-    if let Some(claim) = &volume.persistent_volume_claim {
-        return Some(("PersistentVolumeClaim", &claim.claim_name));
-    }
-    if let Some(config_map) = &volume.config_map {
-        return Some(("ConfigMap", &config_map.name));
-    }
-    Some(("Secret", volume.secret.as_ref()?.secret_name.as_ref()?))
-}
-
-/// Also returns the key in the source.
-fn source_of_variable(variable: &EnvVar) -> Option<(Source<'_>, &str)> {
+/// The key in the ConfigMap or the Secret that a variable comes from.
+fn key_of(variable: &EnvVar) -> Option<&str> {
     let from = variable.value_from.as_ref()?;
-    if let Some(selector) = &from.config_map_key_ref {
-        return Some((("ConfigMap", &selector.name), &selector.key));
-    }
-    let selector = from.secret_key_ref.as_ref()?;
-    Some((("Secret", &selector.name), &selector.key))
-}
-
-fn whole_source(entry: &EnvFromSource) -> Option<Source<'_>> {
-    if let Some(config_map) = &entry.config_map_ref {
-        return Some(("ConfigMap", &config_map.name));
-    }
-    Some(("Secret", &entry.secret_ref.as_ref()?.name))
+    let in_config_map = from.config_map_key_ref.as_ref().map(|selector| selector.key.as_str());
+    in_config_map.or(from.secret_key_ref.as_ref().map(|selector| selector.key.as_str()))
 }

@@ -1,7 +1,10 @@
-//! Sorts the values of a manifest into a pattern, and a list of those that the pattern leaves free.
+//! Sorts the values of a manifest into a required pattern, and optional ones.
 //!
 //! A student who creates an object chooses its names, its labels and its images. What only describes the program in an image
-//! is then free, too: its command, its ports, how it is probed and how much it needs.
+//! is then free, too: its command, its ports, how it is probed and how much it needs. A lenient draft goes further,
+//! and requires only the references to other objects, and the fields that decide what an object does.
+
+use std::collections::BTreeMap;
 
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
 use k8s_openapi::api::core::v1::Service;
@@ -12,7 +15,7 @@ use labkit_notation::template::escaped;
 use serde_json::{Map, Value, json};
 
 use super::references::referred;
-use super::sources::is_mounted;
+use super::sources::mounts;
 use crate::objects::Object;
 
 /// How much of a value a student decides.
@@ -43,18 +46,16 @@ pub(super) struct Path<'a> {
     /// The names of the fields that lead to it.
     pub fields: Vec<&'a str>,
     pub pointer: String,
-    /// Such as `.spec.containers[0].image`.
-    shown: String,
 }
 
-/// The values of an object that its pattern lacks, by paths such as `.spec.containers[0].image`.
-#[derive(Debug, Default)]
-pub(crate) struct Unchecked {
-    /// The id of the object.
-    pub object: String,
-    pub free: Vec<(String, Value)>,
-    /// Those that an outcome depends on.
-    pub indirect: Vec<(String, Value)>,
+/// The field that optional values are about. They become one goal.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Topic {
+    /// The field has the solution's keys, with any values.
+    Keys(String),
+    Values(String),
+    /// Values that an outcome stands for, or that lead nowhere, with the solution's own names.
+    Wording(String),
 }
 
 pub(super) struct Sorter<'a> {
@@ -62,7 +63,10 @@ pub(super) struct Sorter<'a> {
     pub objects: &'a [Object],
     /// The JSON pointers of the values that other goals make up for.
     pub replaced: Vec<String>,
-    pub unchecked: Unchecked,
+    /// The number of containers that other goals require.
+    pub implied_containers: usize,
+    /// The patterns that the required one lacks, by their JSON pointers.
+    pub optional: BTreeMap<Topic, BTreeMap<String, Value>>,
 }
 
 impl<'a> Path<'a> {
@@ -70,23 +74,35 @@ impl<'a> Path<'a> {
         Path {
             fields: [&self.fields[..], &[name]].concat(),
             pointer: format!("{}/{}", self.pointer, escaped(name)),
-            shown: format!("{}.{name}", self.shown),
         }
     }
 
     pub fn item(&self, index: usize) -> Path<'a> {
-        Path {
-            fields: self.fields.clone(),
-            pointer: format!("{}/{index}", self.pointer),
-            shown: format!("{}[{index}]", self.shown),
+        Path { fields: self.fields.clone(), pointer: format!("{}/{index}", self.pointer) }
+    }
+
+    /// The field that says what a value is about: `replicas`, `env`, or `volumes.name`.
+    fn topic(&self) -> String {
+        let only_nests = |field: &str| {
+            matches!(
+                field,
+                "spec" | "template" | "jobTemplate" | "metadata" | "containers" | "initContainers"
+            )
+        };
+        let index = self.fields.iter().position(|field| !only_nests(field)).unwrap_or_default();
+        match self.fields[index..] {
+            ["name"] if index > 0 => format!("{}.name", self.fields[index - 1]),
+            [field @ ("volumes" | "volumeMounts" | "volumeClaimTemplates"), .., "name"] => {
+                format!("{field}.name")
+            }
+            _ => self.fields[index].to_owned(),
         }
     }
 }
 
 impl<'o> Sorter<'o> {
     pub fn new(object: &'o Object, objects: &'o [Object]) -> Sorter<'o> {
-        let unchecked = Unchecked { object: object.id.clone(), ..Unchecked::default() };
-        Sorter { object, objects, replaced: Vec::new(), unchecked }
+        Sorter { object, objects, replaced: Vec::new(), implied_containers: 1, optional: BTreeMap::new() }
     }
 
     /// Returns `None` if nothing in the value is checked.
@@ -106,6 +122,10 @@ impl<'o> Sorter<'o> {
                 (!pattern.is_empty()).then(|| pattern.into())
             }
             Value::Array(items) if !items.is_empty() => self.list_pattern(path, items, freedom),
+            _ if self.object.has_free_values && !self.is_decisive(&path.fields, value) => {
+                self.leave_free(path, value);
+                None
+            }
             _ => Some(without_templates(value)),
         }
     }
@@ -134,13 +154,19 @@ impl<'o> Sorter<'o> {
         if !is_own_name && let Some(other) = referred(self.object, &path.fields, parent, self.objects) {
             return Some(other.name_in_checks().into());
         }
+        let is_feature = self.object.has_free_values && is_feature(&path.fields, value);
         match (latitude, freedom) {
             (None, _) | (Some(Latitude::Program), Freedom::Kept) | (_, Freedom::Edited) => {
-                self.pattern(path, value, freedom)
+                self.pattern(path, value, freedom).or_else(|| is_feature.then(any_value))
+            }
+            (Some(Latitude::Content), _) if self.object.has_free_values && !is_feature => {
+                self.offer(Topic::Keys(path.topic()), path, any_value());
+                self.leave_free(path, value);
+                None
             }
             (Some(Latitude::Content), _) => {
                 self.leave_free(path, value);
-                Some(json!({"$not": null}))
+                Some(any_value())
             }
             (Some(Latitude::Arbitrary | Latitude::Program), _) => {
                 self.leave_free(path, value);
@@ -152,7 +178,7 @@ impl<'o> Sorter<'o> {
     fn list_pattern<'a>(&mut self, path: &Path<'a>, items: &'a [Value], freedom: Freedom) -> Option<Value> {
         // A pod needs its containers, even if nothing in them is checked.
         let counts = match path.fields.last() {
-            Some(&"containers") => items.len() > 1,
+            Some(&"containers") => items.len() > self.implied_containers,
             field => field == Some(&"initContainers"),
         };
         let mut patterns = Vec::new();
@@ -167,11 +193,27 @@ impl<'o> Sorter<'o> {
     }
 
     pub fn leave_free(&mut self, path: &Path<'_>, value: &Value) {
-        self.unchecked.free.push((path.shown.clone(), value.clone()));
+        self.offer(Topic::Values(path.topic()), path, without_templates(value));
     }
 
     pub fn leave_to_outcome(&mut self, path: &Path<'_>, value: &Value) {
-        self.unchecked.indirect.push((path.shown.clone(), value.clone()));
+        self.offer(Topic::Wording(path.topic()), path, without_templates(value));
+    }
+
+    fn offer(&mut self, topic: Topic, path: &Path<'_>, pattern: Value) {
+        self.optional.entry(topic).or_default().insert(path.pointer.clone(), pattern);
+    }
+
+    /// Whether another value would make the object do something else, and no outcome shows it.
+    fn is_decisive(&self, fields: &[&str], value: &Value) -> bool {
+        match (self.object.kind.as_str(), fields) {
+            // These decide who can reach a Service, and whether it balances at all.
+            ("Service", ["spec", "type"]) => *value != "ClusterIP",
+            ("Service", ["spec", "clusterIP"]) => *value == "None",
+            // A policy or a role is nothing but its rules.
+            ("NetworkPolicy", ["spec", ..]) | ("Role" | "ClusterRole", ["rules", ..]) => true,
+            _ => false,
+        }
     }
 
     fn latitude(&self, fields: &[&str], value: &Value) -> Option<Latitude> {
@@ -179,7 +221,10 @@ impl<'o> Sorter<'o> {
             // Here, the same words are the names of the fields that the author defines.
             ("CustomResourceDefinition", _) => None,
             ("Secret", ["data", _]) => Some(Latitude::Content),
-            ("ConfigMap", ["data", _]) => is_mounted(self.object, self.objects).then_some(Latitude::Content),
+            ("ConfigMap", ["data", _]) => {
+                let is_mounted = self.objects.iter().any(|workload| mounts(workload, self.object));
+                (is_mounted || self.object.has_free_values).then_some(Latitude::Content)
+            }
             ("Service", ["spec", "ports", "name" | "nodePort"]) => Some(Latitude::Arbitrary),
             ("Service", ["spec", "ports", "port"]) => self.has_free_port().then_some(Latitude::Arbitrary),
             (_, ["spec", "replicas"]) => (*value == 1 || self.is_autoscaled()).then_some(Latitude::Arbitrary),
@@ -225,6 +270,22 @@ impl<'o> Sorter<'o> {
             .filter_map(|object| Some(object.typed::<HorizontalPodAutoscaler>()?.spec.scale_target_ref));
         targets.any(|target| target.kind == self.object.kind && target.name == self.object.name)
     }
+}
+
+fn any_value() -> Value {
+    json!({"$not": null})
+}
+
+/// Whether a field turns on a behavior that a running pod does not show: it is watched, it is placed, or it keeps its data.
+fn is_feature(fields: &[&str], value: &Value) -> bool {
+    let is_empty = value.entries().is_empty() && value.items().is_empty();
+    !is_empty
+        && matches!(
+            fields,
+            [.., "containers", "livenessProbe" | "readinessProbe" | "startupProbe"]
+                | [.., "containers", "lifecycle", _]
+                | [.., "spec", "affinity" | "topologySpreadConstraints" | "volumeClaimTemplates"]
+        )
 }
 
 fn latitude_in_container(field: &str) -> Option<Latitude> {

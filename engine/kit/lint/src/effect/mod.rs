@@ -160,7 +160,7 @@ impl Change {
 }
 
 /// Copies the fields from `whole` that `short` lacks and `spelled` has.
-fn restore_fields(short: &mut Value, whole: &Value, spelled: &Value) {
+pub fn restore_fields(short: &mut Value, whole: &Value, spelled: &Value) {
     match short {
         Value::Object(fields) => {
             for (key, field) in spelled.entries().into_iter().filter(|(key, _)| !whole[key].is_null()) {
@@ -189,7 +189,7 @@ pub fn without_templates(value: &Value) -> Value {
 }
 
 /// Returns a copy with another value at a JSON pointer. Null removes the field or the item.
-pub(crate) fn replaced(whole: &Value, pointer: &str, value: &Value) -> Value {
+pub fn replaced(whole: &Value, pointer: &str, value: &Value) -> Value {
     let mut whole = whole.clone();
     let Some((parent, last)) = pointer.rsplit_once('/') else { return value.clone() };
     let key = last.replace("~1", "/").replace("~0", "~");

@@ -1,5 +1,7 @@
 //! Drafts small labs, and grades other solutions.
 
+mod lenient;
+
 use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
 use labkit_notation::document::Document;
 use labkit_replay::{grade, trusted};
@@ -7,7 +9,7 @@ use labkit_steps::Step;
 use labkit_text::Language;
 use serde_json::{Value, json};
 
-use crate::{DemonstratedTask, Demonstration, LabFiles, Typed, Work, draft};
+use crate::{DemonstratedTask, Demonstration, LabFiles, Strictness, Typed, Work, draft};
 
 fn commands(lines: &[&str]) -> Work {
     Work { steps: lines.iter().map(|line| json!({"kubectl": line})).collect(), files: LabFiles::new() }
@@ -21,10 +23,15 @@ fn manifests(yaml: &str) -> Work {
 struct Drafted {
     lab: LabFolder,
     yaml: String,
+    files: LabFiles,
     notes: Vec<String>,
 }
 
 fn drafted_with_text(setup: Work, solution: Work, instructions: Option<&str>) -> Drafted {
+    drafted_as(Strictness::Strict, setup, solution, instructions)
+}
+
+fn drafted_as(strictness: Strictness, setup: Work, solution: Work, instructions: Option<&str>) -> Drafted {
     let task = DemonstratedTask {
         title: "Do the work".to_owned(),
         instructions: instructions.map(str::to_owned),
@@ -32,12 +39,17 @@ fn drafted_with_text(setup: Work, solution: Work, instructions: Option<&str>) ->
         solution,
         ..DemonstratedTask::default()
     };
-    let demonstration =
-        Demonstration { name: "made".to_owned(), language: Language::En, cluster: None, tasks: vec![task] };
+    let demonstration = Demonstration {
+        name: "made".to_owned(),
+        language: Language::En,
+        cluster: None,
+        strictness,
+        tasks: vec![task],
+    };
     let draft = draft(demonstration).unwrap();
     let yaml = String::from_utf8(draft.files["lab.yaml"].clone()).unwrap();
-    let lab = load_lab(&MemoryFiles(draft.files), "").unwrap();
-    Drafted { lab, yaml, notes: draft.notes.into_iter().map(|note| note.en).collect() }
+    let lab = load_lab(&MemoryFiles(draft.files.clone()), "").unwrap();
+    Drafted { lab, yaml, files: draft.files, notes: draft.notes.into_iter().map(|note| note.en).collect() }
 }
 
 /// The solution must earn all points, and doing nothing none.
@@ -69,6 +81,17 @@ impl Drafted {
         let step =
             |document: &str| json!({"apply": {"manifest": Document::parse("", document).unwrap().value()}});
         assert_eq!(self.failed_checks(yaml.split("---\n").map(step).collect()), failed, "{}", self.yaml);
+    }
+
+    /// The lab after the author has turned on the optional checks whose ids begin with this.
+    #[track_caller]
+    fn with(&self, id: &str) -> Drafted {
+        let yaml = self.yaml.replace(&format!("# - {{id: {id}"), &format!("- {{id: {id}"));
+        assert_ne!(yaml, self.yaml, "{id}");
+        let mut files = self.files.clone();
+        files.insert("lab.yaml".to_owned(), yaml.clone().into_bytes());
+        let lab = load_lab(&MemoryFiles(files.clone()), "").unwrap();
+        Drafted { lab, yaml, files, notes: Vec::new() }
     }
 
     #[track_caller]
@@ -109,7 +132,7 @@ fn students_choose_names_labels_and_programs() {
     lab.has(&[
         "cluster: local\n",
         "deployment: deployments -A",
-        "#   containers[0].image:",
+        "# - {id: deployment-has-image,",
         "limits: {memory: 64Mi}",
     ]);
     let choices = [
@@ -184,7 +207,7 @@ fn a_repair_is_graded_by_its_outcome() {
     ]);
     let repair = r#"patch service web -p '{"spec":{"ports":[{"port":80,"targetPort":80}]}}'"#;
     let lab = drafted(setup, commands(&[repair]));
-    lab.has(&["count only by their effect:\n        #   spec.ports[0]"]);
+    lab.has(&["# - {id: service-has-exact-ports,", "ports: [{targetPort: 80}]"]);
     lab.check(&["delete service web", "create service clusterip web --tcp=80"], &[]);
     lab.check(&["rollout restart deployment web"], &["service-answers", "service-intact"]);
 }
