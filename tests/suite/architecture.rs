@@ -79,7 +79,7 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("built-in", &[]),
             ("course-files", &["grader", "built-in"]),
             ("class-client", &["storage"]),
-            ("daemon", &["workbench", "course-files", "class-client"]),
+            ("daemon", &["workbench", "course-files", "class-client", "real-cluster"]),
         ],
     ),
     ("", &[("web", &["workbench"]), ("cli", &["daemon", "book", "draft", "scenario", "class"])]),

@@ -1,6 +1,6 @@
 // Polls the results of the checks. Evaluating them takes processor time, so polls become rare while nothing changes.
 
-import { t } from "../book/messages.js";
+import { localized, t } from "../book/messages.js";
 import { messageOf } from "./controls.js";
 import { Interrupted } from "./session.js";
 
@@ -43,6 +43,7 @@ export function followChecks(session, { onResults, onNote, onBusy }) {
       const { paused } = await session.request({ verb: "clock", forwardMs: 0 });
       onNote(paused ? PAUSED : "");
       const update = paused ? null : await session.request({ verb: "news", after: null });
+      if (update?.checked.cluster?.pending) onNote(localized(update.checked.cluster.pending));
       if (update && !isOvertaken) report(update.checked);
     } catch (error) {
       if (!(error instanceof Interrupted)) onNote(messageOf(error));

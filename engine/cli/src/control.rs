@@ -53,6 +53,9 @@ impl Client for Connection<'_> {
                     progress.set_message(format!("{} / {}", format_duration(done), format_duration(total)));
                 }
             }
+            Reply::Activity(activity) => {
+                progress.get_or_init(|| Progress::spinning(screen)).set_detail(activity);
+            }
             Reply::Warning(warning) => match progress.get() {
                 Some(progress) => progress.suspend(|| screen.warn(warning)),
                 None => screen.warn(warning),
@@ -78,7 +81,11 @@ impl Client for Connection<'_> {
 /// Says what a slow request waits for. Returns `None` if the request reports its own progress, or waits for news.
 fn activity(request: &Request) -> Option<Text> {
     match request {
-        Request::Clock(_) | Request::Step(_) | Request::CheckOnChange(_) | Request::Logs(_) => None,
+        Request::Clock(_)
+        | Request::Step(_)
+        | Request::Conclude(_)
+        | Request::CheckOnChange(_)
+        | Request::Logs(_) => None,
         Request::Submit(_) => Some(text!("Replaying your actions on a new cluster…")),
         Request::Undo(_)
         | Request::Redo(_)

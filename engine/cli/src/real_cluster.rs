@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use labkit_course_files::{SelectedLab, course_files, with_folder};
-use labkit_real_cluster::{BUILD_SECONDS, BuildCommand, ClusterError, ClusterOptions, verify_claim};
+use labkit_real_cluster::{BUILD_SECONDS, BuildCommand, ClusterOptions, verify_claim};
 use labkit_screen::{Failure, Screen};
 
 #[derive(Debug, Args)]
@@ -47,14 +47,7 @@ pub fn warn_about_build(screen: &Screen, options: &ClusterOptions, found: &Selec
     }
 }
 
-pub fn failure(context: &str, error: &ClusterError) -> Failure {
-    let message = error.message(context);
-    let failure = if error.is_usage() { Failure::usage(message) } else { Failure::failed(message) };
-    match error.next_command(context) {
-        Some(command) => failure.next(command),
-        None => failure,
-    }
-}
+pub use labkit_daemon::cluster_failure as failure;
 
 /// Refuses a lab that needs the simulation, with the lines that do.
 pub fn require_portable(found: &SelectedLab) -> Result<(), Failure> {

@@ -18,6 +18,14 @@ pub fn run(arguments: &[OsString]) -> ! {
         eprintln!("Error: an argument is not valid UTF-8. Pass a binary value on the standard input.");
         std::process::exit(1);
     };
+    let is_on_real_cluster =
+        || select_cluster(&LabSelector { name: None }).is_ok_and(|lab| lab.is_on_real_cluster());
+    if !selects_cluster(&arguments) && is_on_real_cluster() {
+        eprintln!(
+            "Error: the lab runs on a real cluster, and only the simulation lets etcdctl reach its etcd."
+        );
+        std::process::exit(1);
+    }
     let lab = if selects_cluster(&arguments) { Vec::new() } else { flags_of_lab().unwrap_or_default() };
     let words: Vec<&str> = lab.iter().map(String::as_str).chain(arguments).collect();
     std::process::exit(labkit_sim::run(Pace::Wall, 0, async |world| ctl::run_process(&world, &words).await))

@@ -125,6 +125,7 @@ pub enum Command {
         "labkit start ./labs/my-lab --foreground",
         "labkit start 2.4 --student kim",
         "labkit start kill-the-leader --continue",
+        "labkit start keep-it-running --cluster minikube",
     ]))]
     Start(start::StartArguments),
     #[command(flatten)]
@@ -181,7 +182,7 @@ pub enum Command {
     /// Stop the running lab.
     ///
     /// Stops the control plane and removes its files. Your work is saved. Run `labkit shell LAB` to resume it,
-    /// and add --fresh to start over.
+    /// and add --fresh to start over. On a real cluster, it deletes the objects that the lab has created, and names yours.
     #[command(after_help = examples(&["labkit stop", "labkit stop 2.4", "labkit stop --all"]))]
     Stop(stop::StopArguments),
     /// Print a script that completes labkit's commands in your shell.

@@ -33,7 +33,11 @@ pub fn run(screen: &Screen, global: &Global, arguments: &NextArguments) -> Outco
     let checked = ask(screen, &place, requests::CheckOnChange { after: None })?.checked;
     let is_solved = checked.is_last_task_solved();
     let is_unread = checked.is_new_task && !checked.is_attempted && !is_solved;
-    if checked.exam.is_some() || is_unread || checked.tasks.iter().any(|task| !task.begun) {
+    if checked.exam.is_some()
+        || checked.cluster.is_some()
+        || is_unread
+        || checked.tasks.iter().any(|task| !task.begun)
+    {
         return next_task();
     }
     let following = lab_after(screen, global, &place.name)?;

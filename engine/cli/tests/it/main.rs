@@ -44,6 +44,7 @@ mod names;
 mod new_course;
 mod node;
 mod operators;
+mod own_cluster;
 mod pack;
 mod playground;
 mod port_forward;

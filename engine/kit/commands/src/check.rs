@@ -26,7 +26,12 @@ pub enum Detail {
 }
 
 pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
-    let checked = lab.ask(requests::Check {}).await?;
+    let mut checked = lab.ask(requests::Check {}).await?;
+    if checked.cluster.is_some()
+        && let Some(concluded) = lab.ask(requests::Conclude {}).await?
+    {
+        checked = concluded;
+    }
     if screen.json {
         screen.print_json(&checked);
         return Ok(checked.exit());
@@ -128,7 +133,7 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
             has_explained |= lines.len() > 1 && is_open(check);
             page.extend(lines);
         }
-        if is_done && checked.can_earn_more(task) {
+        if is_done && checked.can_earn_more(task) && checked.cluster.is_none() {
             let text = text!(
                 "These are the results from when you left this task. To retry it, run labkit reset --task {number}.",
                 number = index + 1
@@ -162,7 +167,8 @@ pub fn points(screen: &Screen, checked: &CheckResults) -> String {
     }
     let points = format!("{}/{}", checked.points, checked.points_max);
     let style = if checked.points == checked.points_max { Style::Green } else { Style::Yellow };
-    format!("{} {}", screen.paint(style, &points), screen.localize(text!("points")))
+    let unit = if checked.cluster.is_some() { text!("points (practice)") } else { text!("points") };
+    format!("{} {}", screen.paint(style, &points), screen.localize(unit))
 }
 
 /// Explains the checks that get fewer points in grading than in the running lab, and how to earn the points.
@@ -358,6 +364,13 @@ pub fn all_done(screen: &Screen) -> Text {
     text!("All done. Next: labkit submit. To go on to the next lab, run labkit next.")
 }
 
+/// What to do at the end of a lab on a real cluster.
+pub fn end_of_practice() -> Text {
+    text!(
+        "The last task is done. These points are practice: if the lab is graded, submit your manifests. To remove the lab's objects, run labkit stop."
+    )
+}
+
 /// What to do at the end of a lab in which the student has left a task unfinished.
 pub(super) fn retry_or_submit(screen: &Screen, number: usize) -> Text {
     if screen.is_in_class {
@@ -393,6 +406,9 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     if !checked.mode().shows_results() {
         return exam::next(screen, checked);
     }
+    if checked.cluster.is_some() {
+        return screen.wrap("", next_on_real_cluster(checked));
+    }
     let Some(index) = checked.current_task else { return screen.wrap("", all_done(screen)) };
     let task = &checked.tasks[index];
     let is_stuck =
@@ -416,4 +432,18 @@ fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
         ),
     };
     screen.wrap("", text)
+}
+
+fn next_on_real_cluster(checked: &CheckResults) -> Text {
+    if let Some(pending) = checked.pending() {
+        pending.clone()
+    } else if checked.is_last_task_solved() {
+        end_of_practice()
+    } else if checked.is_waiting {
+        task_done()
+    } else {
+        text!(
+            "Run labkit task to read the task again, or labkit hint if you are stuck. Check again after each step, or run labkit watch to check continuously."
+        )
+    }
 }

@@ -5,7 +5,7 @@ use labkit_live::protocol::{Client, requests};
 use labkit_screen::{Exit, Outcome, Screen, Style};
 use labkit_text::text;
 
-use super::check::{all_done, retry_or_submit, setback, task_done};
+use super::check::{all_done, end_of_practice, retry_or_submit, setback, task_done};
 
 pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
     let hints = lab.ask(requests::Hint {}).await?;
@@ -30,12 +30,14 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
         page.extend(screen.wrap("  ", &hint.text));
     }
     let more = match (hints.given.is_empty(), hints.left) {
+        _ if hints.is_complete && hints.is_on_real_cluster => end_of_practice(),
         _ if hints.is_complete => {
             hints.task_to_retry.map_or_else(|| all_done(screen), |number| retry_or_submit(screen, number))
         }
         (true, 0) => {
             text!("There are no hints for the remaining checks. Run labkit check to see why they fail.")
         }
+        (false, 0) if hints.is_on_real_cluster => text!("That was the last hint for now."),
         (false, 0) => text!(
             "That was the last hint for now. If a command has gone wrong, labkit undo takes it back, and labkit history returns to an earlier state."
         ),

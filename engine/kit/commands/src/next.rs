@@ -92,7 +92,7 @@ fn left(checked: &CheckResults) -> Option<Text> {
     let task = &checked.tasks[number - 1];
     let (points, max) = task.points();
     // Resetting a task returns neither tries nor the points that wrong answers have cost.
-    if points < max && !checked.can_earn_more(task) {
+    if points < max && (!checked.can_earn_more(task) || checked.cluster.is_some()) {
         return Some(text!("Task {number} ended with {points} of {max} points."));
     }
     (points < max).then(|| {

@@ -35,7 +35,10 @@ pub async fn run(screen: &Screen, lab: &dyn Client, scores: impl Fn(&Status) -> 
     let (elapsed, now, pid) = (format_duration(status.elapsed_ms), &status.now, status.host.pid);
     // A lab in a web page has no process.
     let process = if pid == 0 { Text::default() } else { text!("; process {pid}") };
-    screen.print_prose(text!("running for {elapsed} in lab time; the lab's date is {now}{process}"));
+    screen.print_prose(match &status.cluster {
+        Some(cluster) => text!("running for {elapsed} on the cluster {cluster}{process}"),
+        None => text!("running for {elapsed} in lab time; the lab's date is {now}{process}"),
+    });
     if status.points.is_some() || status.points_max > 0 {
         print_points(screen, &status, scores);
     }
@@ -43,8 +46,10 @@ pub async fn run(screen: &Screen, lab: &dyn Client, scores: impl Fn(&Status) -> 
         let text = text!("time is paused: run labkit step to advance it, or labkit resume to continue");
         screen.print_prose(screen.paint(Style::Cyan, &text));
     }
-    screen.print("");
-    print_components(screen, &status.components);
+    if status.cluster.is_none() {
+        screen.print("");
+        print_components(screen, &status.components);
+    }
     if !status.faults.is_empty() {
         screen.print("");
         print_faults(screen, &status.faults);
@@ -70,7 +75,9 @@ fn print_points(screen: &Screen, status: &Status, scores: impl Fn(&Status) -> Op
         Some(points) => text!("{points} of {points_max} points"),
         None => text!("not checked yet; the maximum is {points_max} points"),
     });
-    if let Some(scores) = scores(status) {
+    if status.cluster.is_some() {
+        screen.print_prose(text!("Points on a real cluster are practice, and are not saved."));
+    } else if let Some(scores) = scores(status) {
         screen.print_prose(in_course(&scores));
     }
 }

@@ -1,6 +1,7 @@
 //! The process that runs a lab on this computer, and the socket through which terminals and pages reach it.
 //!
-//! - `process`: [`run`] gives a lab its ports, its control socket, the disk and the clock.
+//! - `process`: [`run`] gives a lab its ports, its control socket, the disk and the clock. [`run_in_place`] runs it on a
+//!   real cluster.
 //! - `socket`: a client's side of the control socket. `node_session`: sessions on the nodes of a cluster.
 //! - [`ShutdownSignals`]: the signals that end the process. [`open_files`]: its limit on connections.
 //!
@@ -13,6 +14,9 @@ mod signals;
 mod socket;
 
 pub use node_session::{NodeInput, NodeOutput};
-pub use process::{Announcement, DaemonOptions, components, run, run_playground, serve_without_tasks};
+pub use process::{
+    Announcement, DaemonOptions, InPlaceOptions, clean_up, cluster_failure, components, run, run_in_place,
+    run_playground, serve_without_tasks,
+};
 pub use signals::ShutdownSignals;
 pub use socket::{ask_if_running, connect, exchange, json_line};

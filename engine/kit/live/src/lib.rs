@@ -3,6 +3,7 @@
 //! - [`session`]: the lab in real time, with its tasks, snapshots and restores. `recording`: turns the student's actions into steps.
 //! - [`LiveLab`]: executes the requests of the [`protocol`] on a session, and owns the student's work. Its [`Host`] stores the
 //!   changed records and the points, and its [`Machine`] measures real time.
+//! - [`OwnCluster`]: a student's real cluster, on which a session can run instead of the simulation.
 //! - [`Restart`]: the saved work that a new world begins with. [`home`]: the student's files. [`programs`]: their programs.
 //! - [`readme`]: a lab's page as plain text. `finish`: the advice at the end of a lab.
 //!
@@ -21,7 +22,7 @@ mod restart;
 pub mod session;
 
 pub use finish::{finish_advice, nothing_to_submit};
-pub use host::{BestScore, BestScores, Host, Machine};
+pub use host::{BestScore, BestScores, Host, Machine, OwnCluster};
 pub use lab::refusals::{fixed_order, not_paused};
 pub use lab::{Computer, Ending, LiveLab, LiveOptions, StartPoint, trial_view};
 pub use restart::{Restart, grading_digest};

@@ -42,6 +42,10 @@ impl ApiServer {
     /// Reads the files of `KUBECONFIG`, or else `~/.kube/config`. It sends no request.
     pub async fn of_context(context: &str) -> Result<ApiServer, ClusterError> {
         let kubeconfig = Kubeconfig::read().map_err(|error| ClusterError::Kubeconfig(error.to_string()))?;
+        ApiServer::of_kubeconfig(kubeconfig, context).await
+    }
+
+    pub async fn of_kubeconfig(kubeconfig: Kubeconfig, context: &str) -> Result<ApiServer, ClusterError> {
         let known: Vec<String> = kubeconfig.contexts.iter().map(|named| named.name.clone()).collect();
         if !known.iter().any(|name| name == context) {
             return Err(ClusterError::UnknownContext { known });

@@ -71,7 +71,7 @@ pub struct RealCluster {
     /// Runs the watches, the renewals and the requests.
     component: Component,
     outage: Outage,
-    guard: Arc<Guard>,
+    pub(crate) guard: Arc<Guard>,
     containers: Containers,
     kubectl: OutsideKubectl,
 }
@@ -106,7 +106,16 @@ impl RealCluster {
         purpose: Purpose,
         notify: &(dyn Fn(Notice) + Sync),
     ) -> Result<Arc<RealCluster>, ClusterError> {
-        let api = ApiServer::of_context(context).await?;
+        RealCluster::open_at(ApiServer::of_context(context).await?, world, context, purpose, notify).await
+    }
+
+    pub(crate) async fn open_at(
+        api: ApiServer,
+        world: &World,
+        context: &str,
+        purpose: Purpose,
+        notify: &(dyn Fn(Notice) + Sync),
+    ) -> Result<Arc<RealCluster>, ClusterError> {
         let Claim { probe_image } = Claim::read(&api).await?;
         let report = ClusterReport { context: context.to_owned(), version: api.version().await? };
         let reservation = reserve(&api, world, &purpose, notify).await?;

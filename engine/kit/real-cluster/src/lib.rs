@@ -9,6 +9,7 @@
 //! - `grading`: [`RealGrading`], one submission from a clean cluster to a clean cluster.
 //! - `build`: the instructor's command for a student's image. `own_program`: the sources of the lab's own submissions.
 //! - `pool`: [`ClusterPool`], which builds and grades on whichever of several clusters is free and works.
+//! - `practice`: [`PracticeCluster`], a student's own cluster for the time of a live lab.
 //!
 //! Invariants: no context is used unless it is named, and none is written to unless it is claimed. No object that was there
 //! before a run is deleted, and none is changed, apart from a label of the namespace `default` during the run. A failure of
@@ -30,6 +31,7 @@ mod mirror;
 mod outage;
 mod own_program;
 mod pool;
+mod practice;
 mod reservation;
 
 pub use build::{BUILD_SECONDS, BuildCommand, BuildError};
@@ -40,3 +42,4 @@ pub use grading::{RealGrading, require_portable_steps};
 pub use guard::BuiltImage;
 pub use own_program::own_program;
 pub use pool::{ClusterOptions, ClusterPool, NoGrade, PoolJob};
+pub use practice::PracticeCluster;

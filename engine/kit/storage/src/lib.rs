@@ -1,6 +1,7 @@
 //! What labkit keeps on a student's computer.
 //!
 //! - [`State`]: the folders of running labs. [`running`] finds the lab that a command is for, unless it is [`suspended`].
+//! - [`ClusterRecord`]: the real cluster that has the objects of a lab.
 //! - [`SavedWork`]: the work of one [`Student`] in one lab. [`unfinished`]: labs that can continue.
 //! - [`progress`]: the student's best scores. [`last_run`]: the report of the last run.
 //! - [`CourseKey`] and [`Owner`]: recognize the course that all of these belong to.
@@ -9,6 +10,7 @@
 //! Invariants: the files of a newer release are never changed. Only their owner has access to these folders. This crate
 //! loads no course and contacts no class server.
 
+mod cluster_record;
 mod course_key;
 pub mod environment;
 pub mod files;
@@ -22,6 +24,7 @@ mod state;
 pub mod suspended;
 pub mod unfinished;
 
+pub use cluster_record::ClusterRecord;
 pub use course_key::CourseKey;
 pub use owner::Owner;
 pub use saved::copies::{Copies, StoreError};

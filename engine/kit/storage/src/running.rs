@@ -73,6 +73,11 @@ fn not_running(wanted: &str, running: &[LabState]) -> Failure {
 
 fn no_lab_running(state: &State) -> Failure {
     let message = text!("no lab is running");
+    if let Some(lab) = state.with_abandoned_cluster().first() {
+        let name = &lab.name;
+        return Failure::usage(message)
+            .next(text!("{name} has left objects in a real cluster; to remove them, run labkit stop"));
+    }
     let ended = ended(state);
     let terminals_lab = variable(LAB_VARIABLE);
     let of_terminal = ended.iter().find(|(saved, _)| Some(&saved.lab) == terminals_lab.as_ref());

@@ -82,12 +82,16 @@ impl State {
 
     /// Returns the running labs, sorted by name. Deletes the files of crashed ones.
     pub fn running(&self) -> Vec<LabState> {
+        self.labs().filter(|lab| lab.is_running() || !lab.remove_if_stale()).collect()
+    }
+
+    /// Returns the labs that have a folder, sorted by name.
+    pub(crate) fn labs(&self) -> impl Iterator<Item = LabState> {
         let entries = fs::read_dir(&self.root).into_iter().flatten().flatten();
         let mut names: Vec<String> =
             entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
         names.sort();
-        let labs = names.into_iter().map(|name| self.lab(&name)).filter(|lab| lab.dir.is_dir());
-        labs.filter(|lab| lab.is_running() || !lab.remove_if_stale()).collect()
+        names.into_iter().map(|name| self.lab(&name)).filter(|lab| lab.dir.is_dir())
     }
 
     /// The folder for the links through which a shell finds labkit's clients. No lab can have this name.

@@ -84,7 +84,10 @@ fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
     }
     remember(class)?;
     for place in State::open()?.running() {
-        if !place.occupant().is_some_and(|occupant| class.is_for(&occupant.owner.course)) {
+        // A lab on a real cluster has no saved work.
+        if place.is_on_real_cluster()
+            || !place.occupant().is_some_and(|occupant| class.is_for(&occupant.owner.course))
+        {
             continue;
         }
         if class.owns(&place.saved_work()?) {

@@ -2,7 +2,7 @@
 
 use labkit_commands::{exam, restore, task};
 use labkit_course::{LabFolder, drills};
-use labkit_live::protocol::replies::{ExamView, Ready};
+use labkit_live::protocol::replies::{ExamView, Ready, Resumed};
 use labkit_live::readme::{Part, Readme};
 use labkit_live::{LiveLab, LiveOptions};
 use labkit_notation::shell_words::shell_quoted;
@@ -10,14 +10,18 @@ use labkit_screen::{Failure, Screen, Style};
 use labkit_storage::{LabState, State};
 use labkit_text::{Text, text};
 
+use super::Pace;
 use super::plan::StartPlan;
 
 /// A lab that has just started.
 pub struct Started {
     /// With the student's variants.
     lab: LabFolder,
-    ready: Ready,
-    start: StartPlan,
+    pub(super) ready: Ready,
+    /// About the previous lab.
+    messages: Vec<Text>,
+    resumed: Option<Resumed>,
+    pace: Pace,
     student_advice: Option<Text>,
 }
 
@@ -28,32 +32,44 @@ impl Started {
             student_advice: LiveOptions::student_advice(lab, ready.student.as_deref(), seed),
             lab: lab.with_variants_of(seed),
             ready,
-            start,
+            resumed: start.resumed(),
+            pace: start.pace,
+            messages: start.messages,
         }
+    }
+
+    pub(super) fn on_real_cluster(lab: &LabFolder, ready: Ready, pace: Pace) -> Started {
+        let has_other_variants = !lab.lab.variants.is_empty() && ready.student.is_none();
+        let student_advice = has_other_variants.then(|| {
+            text!("This lab differs between students. If an instructor will grade your manifests, start it with --student ID.")
+        });
+        let lab = lab.with_variants_of(ready.seed_text.parse().unwrap_or_default());
+        Started { lab, ready, messages: Vec::new(), resumed: None, pace, student_advice }
     }
 
     /// Returns the messages about the previous lab.
     #[cfg(feature = "book")]
     pub fn into_messages(self) -> Vec<Text> {
         let advice = self.student_advice.filter(|_| self.ready.student.is_some());
-        self.start.messages.into_iter().chain(advice).collect()
+        self.messages.into_iter().chain(advice).collect()
     }
 
     /// Prints the introduction and the current task.
     pub fn print(&self, screen: &Screen) {
-        let (Started { lab, ready, start, student_advice }, language) = (self, screen.language);
+        let (Started { lab, ready, messages, resumed, pace, student_advice }, language) =
+            (self, screen.language);
         if screen.json {
-            return screen.print_json(&Ready { resumed: start.resumed(), ..ready.clone() });
+            return screen.print_json(&Ready { resumed: resumed.clone(), ..ready.clone() });
         }
         let page = Readme::new(&lab.lab, lab.readme_in(language).map_or("", String::as_str), language, false);
         screen.print_prose(screen.paint(Style::Bold, &lab.lab.title));
-        for message in &start.messages {
+        for message in messages {
             screen.print("");
             screen.print_prose(screen.paint(Style::Cyan, message));
         }
         let introduction = page.text(Part::Introduction);
         // A student who continues has already read the introduction.
-        if !introduction.is_empty() && start.resumed().is_none() {
+        if !introduction.is_empty() && resumed.is_none() {
             screen.print("");
             screen.print_prose(&introduction);
         }
@@ -63,7 +79,7 @@ impl Started {
             let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
             let instructions = Text::plain(page.text(Part::Task(&task.id)));
             // Only the running lab knows how many tries a student who continues has left.
-            let instructions = match start.resumed() {
+            let instructions = match resumed {
                 Some(_) => instructions,
                 None => {
                     let whole = task.with_limits(instructions, |_| 0);
@@ -82,7 +98,7 @@ impl Started {
             screen.print_prose(screen.paint(Style::Yellow, advice));
         }
         screen.print("");
-        if start.pace == super::Pace::Auto && ready.exam.is_none() && lab.lab.tasks.len() > 1 {
+        if *pace == Pace::Auto && ready.exam.is_none() && lab.lab.tasks.len() > 1 {
             screen.print_prose(text!(
                 "Each task begins as soon as the one before it is done. With --pace student, you open it yourself."
             ));
@@ -95,7 +111,14 @@ impl Started {
     /// Also names the components, for `labkit start`. A shell leaves the room to the task.
     pub(super) fn print_with_components(&self, screen: &Screen) {
         self.print(screen);
-        if !screen.json {
+        if screen.json {
+            return;
+        }
+        if let Some(cluster) = &self.ready.cluster {
+            screen.print_prose(text!(
+                "This lab runs on the cluster {cluster}. Its points are practice, and are not saved. It runs until labkit stop, which deletes the objects that the lab has created, and everything in the lab's namespaces."
+            ));
+        } else {
             let components = self.ready.components.join(", ");
             screen.print_prose(text!("Ready in {boot_ms} ms: {components}", boot_ms = self.ready.boot_ms));
         }
@@ -104,7 +127,7 @@ impl Started {
     /// Prints only on the error stream, because the output belongs to a command.
     pub fn print_briefly(&self, screen: &Screen) {
         let name = self.lab.name();
-        self.start.messages.iter().for_each(|message| screen.print_error(message));
+        self.messages.iter().for_each(|message| screen.print_error(message));
         if let (Some(advice), Some(_)) = (&self.student_advice, &self.ready.student) {
             screen.print_error(advice);
         }
@@ -119,7 +142,11 @@ pub(super) fn print_how_to_connect(screen: &Screen, place: &LabState, exam: Opti
     let command = |line: String| screen.print(screen.paint(Style::Cyan, format!("  {line}")));
     screen.print_prose(text!("Run this command in every terminal that you use:"));
     command(format!("labkit shell {}", place.name));
-    screen.print_prose(text!("If you have installed kubectl and etcdctl, you can instead set their variables in your current shell:"));
+    screen.print_prose(if place.is_on_real_cluster() {
+        text!("You can instead point kubectl at this cluster in your current shell:")
+    } else {
+        text!("If you have installed kubectl and etcdctl, you can instead set their variables in your current shell:")
+    });
     command(format!(". {}", shell_quoted(&place.env().display().to_string())));
     print_commands(screen, place, exam);
 }
@@ -142,6 +169,9 @@ fn print_commands(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
     }
     let commands = match place.mode().has_tasks() {
         false => "labkit status, labkit fault, labkit clock, labkit timeline, labkit stop",
+        true if place.is_on_real_cluster() => {
+            "labkit check, labkit watch, labkit hint, labkit next, labkit stop"
+        }
         true if drills::number_of(&place.name).is_some() => {
             "labkit task, labkit check, labkit hint, labkit undo, labkit give-up, labkit stop"
         }

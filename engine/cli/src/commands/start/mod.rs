@@ -1,6 +1,7 @@
 //! `labkit start`: runs a lab in a background process, or in this terminal.
 
 mod banner;
+mod in_place;
 mod pace;
 mod plan;
 mod student;
@@ -56,6 +57,10 @@ pub struct StartArguments {
     /// When the next task begins [default: student if you type this command, auto in a script].
     #[arg(long, value_enum, value_name = "PACE")]
     pub pace: Option<Pace>,
+    /// Run the lab on this context of your kubeconfig instead of the simulation. Claim it first with `labkit claim`. The
+    /// points are practice, and are not saved.
+    #[arg(long, value_name = "CONTEXT", conflicts_with_all = ["snapshot", "continue_last"])]
+    pub cluster: Option<String>,
 }
 
 impl StartArguments {
@@ -80,6 +85,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         require_same_lab(&place, &found)?;
         return Err(running_already(&place));
     }
+    if let Some(context) = &arguments.cluster {
+        return in_place::start(screen, global, arguments, &found, context);
+    }
     let start = plan(screen, arguments, &found, arguments.continues())?;
     start.confirm_author(screen, global, &found)?;
     if arguments.foreground {
@@ -91,14 +99,26 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
         return outcome;
     }
     let ready = background(screen, global, arguments, &found.folder, &place, &start)?;
-    let (exam, has_switched) = (ready.exam, shell_link::switch_to(&place, global.output.lang)?);
-    Started::new(&found.folder, ready, start).print_with_components(screen);
+    print_started(screen, global, &place, &Started::new(&found.folder, ready, start))?;
+    Ok(Exit::Passed)
+}
+
+/// Connects the shell in which the command was typed, if there is one, and prints the first task.
+fn print_started(
+    screen: &Screen,
+    global: &Global,
+    place: &LabState,
+    started: &Started,
+) -> Result<(), Failure> {
+    let exam = started.ready.exam.as_ref();
+    let has_switched = shell_link::switch_to(place, global.output.lang)?;
+    started.print_with_components(screen);
     match (screen.json, has_switched) {
         (true, _) => {}
-        (false, true) => print_connected(screen, &place, exam.as_ref())?,
-        (false, false) => banner::print_how_to_connect(screen, &place, exam.as_ref()),
+        (false, true) => print_connected(screen, place, exam)?,
+        (false, false) => banner::print_how_to_connect(screen, place, exam),
     }
-    Ok(Exit::Passed)
+    Ok(())
 }
 
 /// Starts a lab in the background for `labkit shell`, which also continues a lab that was stopped.
@@ -182,13 +202,15 @@ fn prepare(
     arguments: &StartArguments,
     found: &SelectedLab,
 ) -> Result<(RunLock, StartPlan), Failure> {
-    let state = State::open()?;
-    let place = state.lab(found.folder.name());
-    let claimed = place.claim().map_err(|error| cannot_write(&place.dir, &error))?;
-    let running = claimed.ok_or_else(|| running_already(&place))?;
+    let running = claim(&State::open()?.lab(found.folder.name()))?;
     let saved = open_saved_work(screen, arguments, found, arguments.continues())?;
     running.occupy(found.owner(), &saved.name)?;
     Ok((running, StartPlan::of(screen, arguments, found, saved, arguments.continues())?))
+}
+
+fn claim(place: &LabState) -> Result<RunLock, Failure> {
+    let claimed = place.claim().map_err(|error| cannot_write(&place.dir, &error))?;
+    claimed.ok_or_else(|| running_already(place))
 }
 
 fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -> Outcome {
@@ -225,50 +247,71 @@ fn background(
     place: &LabState,
     start: &StartPlan,
 ) -> Result<Ready, Failure> {
-    let log = open_log(place).map_err(|error| cannot_write(&place.log(), &error))?;
+    let mut command = daemon_command(screen, global, arguments, start.student.as_deref())?;
+    command.args(start.flags());
+    await_daemon(screen, command, place, booting(lab, start), start.resumed().map(|_| lab.name()))
+}
+
+fn daemon_command(
+    screen: &Screen,
+    global: &Global,
+    arguments: &StartArguments,
+    student: Option<&str>,
+) -> Result<Command, Failure> {
     let mut command = Command::new(executable()?);
-    command.arg("daemon").arg(&arguments.lab).args(["--lang", screen.language.code()]).args(start.flags());
-    if start.pace == Pace::Student {
+    command.arg("daemon").arg(&arguments.lab).args(["--lang", screen.language.code()]);
+    if arguments.pace == Some(Pace::Student) {
         command.arg("--pace=student");
     }
     if let Some(course) = &global.course {
         command.arg("--course").arg(course);
     }
-    for (flag, value) in [("--student", &start.student), ("--snapshot", &arguments.snapshot)] {
-        command.args(value.iter().map(|value| format!("{flag}={value}")));
+    for (flag, value) in [("--student", student), ("--snapshot", arguments.snapshot.as_deref())] {
+        command.args(value.map(|value| format!("{flag}={value}")));
     }
+    Ok(command)
+}
+
+/// `resumed` is the name of the lab if it continues saved work.
+fn await_daemon(
+    screen: &Screen,
+    mut command: Command,
+    place: &LabState,
+    activity: Text,
+    resumed: Option<&str>,
+) -> Result<Ready, Failure> {
+    let log = open_log(place).map_err(|error| cannot_write(&place.log(), &error))?;
     let spawned = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(log).spawn();
     let mut child = spawned.map_err(|error| Failure::failed(text!("cannot start a process: {error}")))?;
     let progress = Progress::spinning(screen);
-    progress.set_message(booting(lab, start));
-    let line = BufReader::new(child.stdout.take().expect("it is piped")).lines().next();
-    drop(progress);
-    let announcement = line.and_then(Result::ok).and_then(|line| serde_json::from_str(&line).ok());
-    match announcement {
-        Some(Announcement::Ready(ready)) => {
-            // `labkit book serve` outlives the lab, whose process would remain a zombie.
-            let _ = std::thread::Builder::new().spawn(move || child.wait());
-            Ok(ready)
-        }
-        Some(Announcement::Failed(error)) => {
-            // Wait until the process has deleted its files.
-            let _ = child.wait();
-            Err(error.into())
-        }
-        None => {
-            let _ = child.wait();
-            let log = fs::read_to_string(place.log()).unwrap_or_default();
-            let why = log.lines().rfind(|line| !line.trim().is_empty());
-            let why = why.map_or_else(|| text!("no reason given"), Text::plain);
-            let see_log = text!("see the log in {log}", log = place.log().display().to_string());
-            let next = match start.resumed() {
-                None => see_log,
-                // Replaying the saved work may be what fails. `--fresh` avoids it.
-                Some(_) => text!("labkit start {name} --fresh; {see_log}", name = lab.name()),
-            };
-            Err(Failure::bug(text!("the lab exited before it was ready: {why}")).next(next))
+    progress.set_message(activity);
+    let lines = BufReader::new(child.stdout.take().expect("it is piped")).lines();
+    for announcement in lines.map_while(|line| serde_json::from_str(&line.ok()?).ok()) {
+        match announcement {
+            Announcement::Notice(notice) => progress.suspend(|| screen.print_error(&notice)),
+            Announcement::Ready(ready) => {
+                // `labkit book serve` outlives the lab, whose process would remain a zombie.
+                let _ = std::thread::Builder::new().spawn(move || child.wait());
+                return Ok(ready);
+            }
+            Announcement::Failed(error) => {
+                // Wait until the process has deleted its files.
+                let _ = child.wait();
+                return Err(error.into());
+            }
         }
     }
+    let _ = child.wait();
+    let log = fs::read_to_string(place.log()).unwrap_or_default();
+    let why = log.lines().rfind(|line| !line.trim().is_empty());
+    let why = why.map_or_else(|| text!("no reason given"), Text::plain);
+    let see_log = text!("see the log in {log}", log = place.log().display().to_string());
+    let next = match resumed {
+        None => see_log,
+        // Replaying the saved work may be what fails. `--fresh` avoids it.
+        Some(name) => text!("labkit start {name} --fresh; {see_log}"),
+    };
+    Err(Failure::bug(text!("the lab exited before it was ready: {why}")).next(next))
 }
 
 fn open_log(place: &LabState) -> std::io::Result<File> {
@@ -290,17 +333,20 @@ pub fn daemon(screen: &Screen, global: &Global, arguments: &StartArguments) -> O
 
 fn detached(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
     let found = course::find(global, &arguments.lab)?;
+    if let Some(context) = &arguments.cluster {
+        return in_place::detached(screen, arguments, &found, context);
+    }
     let (running, start) = prepare(screen, arguments, &found)?;
     let place = running.lab().clone();
-    let (dir, log) = (place.dir.clone(), place.log());
-    let options = start.options(screen, found, place, false)?;
-    labkit_daemon::run(options, running, |ready| {
-        announce(&Announcement::Ready(ready.clone()))?;
-        // The terminal closes the pipe now. Later output goes to the log.
-        let log = OpenOptions::new().append(true).create(true).mode(0o600).open(log)?;
-        nix::unistd::dup2_stdout(&log)?;
-        std::env::set_current_dir(dir)
-    })
+    let options = start.options(screen, found, place.clone(), false)?;
+    labkit_daemon::run(options, running, |ready| detach(&place, ready))
+}
+
+/// Tells the terminal that the lab is ready. It closes the pipe then, so later output goes to the log.
+fn detach(place: &LabState, ready: &Ready) -> std::io::Result<()> {
+    announce(&Announcement::Ready(ready.clone()))?;
+    nix::unistd::dup2_stdout(&open_log(place)?)?;
+    std::env::set_current_dir(&place.dir)
 }
 
 fn announce(announcement: &Announcement) -> std::io::Result<()> {

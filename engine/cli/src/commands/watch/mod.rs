@@ -33,13 +33,23 @@ const PAUSE_PER_CHECK: u32 = 2;
 /// Delay before reconnecting to a lab that does not answer, for example during a reset.
 const RECONNECT_DELAY: Duration = Duration::from_millis(50);
 
+/// Delay before asking again after a real cluster has failed.
+const OUTAGE_DELAY: Duration = Duration::from_secs(2);
+
 pub fn run(screen: &Screen, global: &Global, selector: &LabSelector) -> Outcome {
     let lab = select_lab(selector)?;
     block_on(async {
         let mut input = TerminalInput::listen(View::is_page(screen))?;
         let view = View::open(screen, input.has_keys());
-        let mut watch =
-            Watch { global, lab: &lab, view, last: None, last_change: None, next_check: Instant::now() };
+        let mut watch = Watch {
+            global,
+            lab: &lab,
+            view,
+            last: None,
+            is_in_outage: false,
+            last_change: None,
+            next_check: Instant::now(),
+        };
         let reason = watch.run(&mut input).await?;
         let Watch { view, last, .. } = watch;
         drop((view, input));
@@ -67,6 +77,8 @@ struct Watch<'a> {
     lab: &'a LabState,
     view: View<'a>,
     last: Option<CheckResults>,
+    /// Whether the lab's real cluster has failed since the last results.
+    is_in_outage: bool,
     /// Last change count that was shown. `None` makes the next check start at once.
     last_change: Option<u64>,
     /// Earliest time of the next check.
@@ -84,12 +96,28 @@ impl Watch<'_> {
             let reason = tokio::select! {
                 biased;
                 event = input.next_event() => self.handle_event(event, input).await?,
-                reply = reply => self.handle_update(reply?),
+                reply = reply => match reply {
+                    Err(failure) if self.lab.is_on_real_cluster() => {
+                        self.handle_outage(&failure);
+                        None
+                    }
+                    reply => self.handle_update(reply?),
+                },
             };
             if let Some(reason) = reason {
                 return Ok(reason);
             }
         }
+    }
+
+    fn handle_outage(&mut self, failure: &Failure) {
+        if !std::mem::replace(&mut self.is_in_outage, true) {
+            self.view.show_outage(text!(
+                "{why}. The checks continue when the cluster is back.",
+                why = failure.message
+            ));
+        }
+        self.next_check = Instant::now() + OUTAGE_DELAY;
     }
 
     fn handle_update(&mut self, update: Option<CheckUpdate>) -> Option<ExitReason> {
@@ -98,6 +126,7 @@ impl Watch<'_> {
             (self.last_change, self.next_check) = (None, Instant::now() + RECONNECT_DELAY);
             return (!self.lab.is_running()).then_some(ExitReason::LabEnded);
         };
+        self.is_in_outage = false;
         self.last_change = Some(update.change_count);
         self.next_check =
             Instant::now() + PAUSE_MIN.max(Duration::from_millis(update.took_ms) * PAUSE_PER_CHECK);
@@ -217,10 +246,13 @@ fn print_summary(
         screen.print(check::points(screen, checked));
     }
     closing.iter().for_each(|line| screen.print(line));
+    let is_practice = last.is_some_and(|checked| checked.cluster.is_some());
     let text = match reason {
         ExitReason::Quit => {
             text!("The lab is still running. To watch it again: labkit watch. To stop it: labkit stop.")
         }
+        ExitReason::LabEnded if is_practice => text!("The lab has ended."),
+        ExitReason::AllDone if is_practice => check::end_of_practice(),
         ExitReason::LabEnded => text!("The lab has ended. Run labkit timeline to see what happened."),
         ExitReason::AllDone => check::all_done(screen),
     };

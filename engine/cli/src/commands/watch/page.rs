@@ -17,6 +17,8 @@ const SEPARATOR: &str = " │ ";
 pub(super) struct Page {
     pub screen: Screen,
     pub update: Option<CheckUpdate>,
+    /// The failure of a real cluster. It hides the checks.
+    pub outage: Option<Text>,
     pub has_keys: bool,
     /// A text that was opened with a key. It hides the checks.
     pub overlay: Option<Vec<String>>,
@@ -29,7 +31,16 @@ pub(super) struct Page {
 
 impl Page {
     pub fn new(screen: Screen, has_keys: bool) -> Page {
-        Page { screen, update: None, has_keys, overlay: None, top: 0, note: None, confirms: None }
+        Page {
+            screen,
+            update: None,
+            outage: None,
+            has_keys,
+            overlay: None,
+            top: 0,
+            note: None,
+            confirms: None,
+        }
     }
 
     /// Returns the rows to draw. The footer is always complete.
@@ -41,6 +52,7 @@ impl Page {
         let room = rows_max.saturating_sub(footer.len());
         let mut rows = match (&self.overlay, &self.update) {
             (Some(overlay), _) => window(screen, overlay, &mut self.top, room),
+            (None, _) if let Some(outage) = &self.outage => shortened(screen, screen.wrap("", outage), room),
             (None, Some(update)) => {
                 let mut rows = header(screen, update);
                 let (checked, left) = (&update.checked, room.saturating_sub(height(screen, &rows)));
@@ -126,6 +138,9 @@ fn check_rows(screen: &Screen, checked: &CheckResults, room: usize) -> Vec<Strin
         questions.insert(0, String::new());
     }
     let mut news = check::setback(screen, checked.setback.as_ref());
+    if let Some(pending) = checked.pending() {
+        news.extend(screen.wrap("", pending).iter().map(|row| screen.paint(Style::Cyan, row)));
+    }
     if checked.is_waiting {
         let done = text!("This task is done. Press n to open the next one.");
         news.extend(screen.wrap("", screen.paint(Style::Green, done)));
@@ -276,6 +291,7 @@ pub(super) mod tests {
             bugs: Vec::new(),
             exam: None,
             lost: Vec::new(),
+            cluster: None,
         };
         CheckUpdate { change_count: 1, took_ms: 1, paused: false, checked }
     }

@@ -43,6 +43,7 @@ impl<'a> View<'a> {
     pub fn show(&mut self, update: &CheckUpdate) {
         match self {
             View::Page { .. } => self.change(|page| {
+                page.outage = None;
                 let before = page.update.replace(update.clone()).map(|before| before.checked.current_task);
                 if before != Some(update.checked.current_task) && page.overlay.is_none() {
                     page.top = 0;
@@ -113,6 +114,14 @@ impl<'a> View<'a> {
 
     pub fn note(&mut self, text: Text) {
         self.change(|page| page.note = Some(text));
+    }
+
+    /// Shows why there are no results, in place of the last ones.
+    pub fn show_outage(&mut self, text: Text) {
+        match self {
+            View::Page { .. } => self.change(|page| page.outage = Some(text)),
+            View::Lines { screen, .. } | View::Json { screen, .. } => screen.warn(text),
+        }
     }
 
     /// Whether the student was asked to confirm the end of this task with the last key.
@@ -190,7 +199,7 @@ fn differs(one: &CheckResults, other: &CheckResults) -> bool {
         let checks = checked.tasks.iter().flat_map(|task| &task.checks);
         checks.map(|check| (check.verdict, check.points)).collect::<Vec<_>>()
     };
-    (one.is_waiting, &one.setback) != (other.is_waiting, &other.setback)
+    (one.is_waiting, &one.setback, &one.cluster) != (other.is_waiting, &other.setback, &other.cluster)
         || (one.current_task, &one.questions, &one.bugs)
             != (other.current_task, &other.questions, &other.bugs)
         || verdicts(one) != verdicts(other)

@@ -5,6 +5,7 @@ mod control;
 mod edits;
 mod host;
 mod idle;
+mod in_place;
 mod interruptions;
 mod own_user;
 mod page;
@@ -47,13 +48,16 @@ use reporter::Reporter;
 use reserve::Reserve;
 use writer::WorkWriter;
 
+pub use in_place::{InPlaceOptions, clean_up, cluster_failure, run_in_place};
 pub use page::run_playground;
 pub use without_tasks::serve_without_tasks;
 
-/// What the lab's process reports to the terminal that started it, as one line of JSON.
+/// What the lab's process reports to the terminal that started it, as lines of JSON.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Announcement {
+    /// Precedes the others, and says why the start takes longer.
+    Notice(Text),
     Ready(Ready),
     Failed(ErrorReply),
 }
@@ -245,6 +249,7 @@ async fn live(
         later_tasks: session.later_tasks(),
         seed_text: variants.to_string(),
         student: options.live.student(),
+        cluster: None,
     };
     // Save at once, so that an interrupted lab is always found. The first request reports an error.
     let _ = daemon.lab.save(None).await;

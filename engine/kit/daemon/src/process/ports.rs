@@ -86,14 +86,8 @@ pub(super) fn write_files(
     served: &ServedEndpoints,
 ) -> Result<Vec<(String, String)>, Failure> {
     let shown = |path: &Path| path.display().to_string();
-    let mut env = Vec::new();
+    let mut env = own_variables(place, live);
     let mut set = |name: &str, value: String| env.push((name.to_owned(), value));
-    set(LAB_VARIABLE, place.name.clone());
-    // If the terminal already has this variable, overwrite it. Otherwise its old value would override `--lang`.
-    let is_set = std::env::var_os(LAB_LANGUAGE_VARIABLE).is_some();
-    if is_set || live.language != language_of_system() {
-        set(LAB_LANGUAGE_VARIABLE, live.language.code().to_owned());
-    }
     if let Some(kubeconfig) = &served.kubeconfig {
         LabState::write_private(&place.kubeconfig(), kubeconfig)?;
         set("KUBECONFIG", shown(&place.kubeconfig()));
@@ -115,12 +109,43 @@ pub(super) fn write_files(
         LabState::write_private(&path, pem)?;
         set(name, shown(&path));
     }
+    write_env_file(place, live, env)
+}
+
+/// Like [`write_files`], for a cluster that has only a kubeconfig.
+pub(super) fn write_files_for_real_cluster(
+    place: &LabState,
+    live: &LiveOptions,
+    kubeconfig: &str,
+) -> Result<Vec<(String, String)>, Failure> {
+    LabState::write_private(&place.kubeconfig(), kubeconfig)?;
+    let mut env = own_variables(place, live);
+    env.push(("KUBECONFIG".to_owned(), place.kubeconfig().display().to_string()));
+    write_env_file(place, live, env)
+}
+
+/// Returns the variables that labkit's commands read.
+fn own_variables(place: &LabState, live: &LiveOptions) -> Vec<(String, String)> {
+    let mut env = vec![(LAB_VARIABLE.to_owned(), place.name.clone())];
+    // If the terminal already has this variable, overwrite it. Otherwise its old value would override `--lang`.
+    let is_set = std::env::var_os(LAB_LANGUAGE_VARIABLE).is_some();
+    if is_set || live.language != language_of_system() {
+        env.push((LAB_LANGUAGE_VARIABLE.to_owned(), live.language.code().to_owned()));
+    }
+    env
+}
+
+fn write_env_file(
+    place: &LabState,
+    live: &LiveOptions,
+    mut env: Vec<(String, String)>,
+) -> Result<Vec<(String, String)>, Failure> {
     let mut script = String::new();
     if live.lab.lab.mode().has_tasks() {
         // The terminal may have been connected to `labkit up` before.
         script += &format!("export {UP_FOLDER}=\n");
     } else {
-        set(UP_FOLDER, shown(&place.dir));
+        env.push((UP_FOLDER.to_owned(), place.dir.display().to_string()));
     }
     script.extend(env.iter().map(|(name, value)| format!("export {name}={}\n", shell_quoted(value))));
     LabState::write_private(&place.env(), &script)?;

@@ -64,7 +64,10 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         // The answer is recorded, although the time is paused or its task is over.
         _ if live.session.has_answer(id, &value) => Ok(None),
         Err(timeout) => Err(timeout),
-        Ok(Err(error)) if let Some(number) = earlier_task(live, id) => {
+        Ok(Err(error))
+            if live.session.is_simulated()
+                && let Some(number) = earlier_task(live, id) =>
+        {
             Err(Failure::usage(error).next(text!("to retry that task, run labkit reset --task {number}")))
         }
         Ok(Err(error)) if live.session.is_waiting() => {

@@ -14,16 +14,19 @@ use super::announcements::Position;
 use super::{LiveLab, answers, exam, tasks};
 use crate::host::BestScore;
 use crate::protocol::replies::{
-    CheckResults, CheckUpdate, CheckView, HintView, Hints, SetbackView, ShownValues, TaskView,
+    CheckResults, CheckUpdate, CheckView, HintView, Hints, RealClusterView, SetbackView, ShownValues,
+    TaskView,
 };
 use crate::readme::Part;
 use crate::session::Setback;
+use crate::session::in_place::untried;
 
 /// Maximum time between two checks of a client that waits for changes.
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(1);
 
 /// Timeout of a check that only updates the points.
 const POINTS_TIMEOUT: Duration = Duration::from_millis(500);
+const REAL_POINTS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Checks the lab. `marks_task_shown` is set for requests that show the text of a new task to the student.
 pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
@@ -32,8 +35,9 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
     let lab = live.session.lab();
     // Wrong answers may have cost points, although all checks pass.
     let passes = report.bugs.is_empty() && report.checks().all(|(_, check)| check.verdict.is_good());
-    let complete = passes && lab.mode().shows_results();
     let current = live.session.task_index();
+    let pending = live.session.pending(&report.tasks[current].checks);
+    let complete = passes && lab.mode().shows_results() && pending.is_none();
     let is_new_task = {
         let mut state = live.state();
         state.points = Some(report.points);
@@ -44,13 +48,16 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         }
         is_new
     };
-    let tasks: Vec<TaskView> = lab
+    let mut tasks: Vec<TaskView> = lab
         .tasks
         .iter()
         .zip(&report.tasks)
         .enumerate()
         .map(|(index, (task, report))| task_view(live, task, &report.checks, index <= current))
         .collect();
+    if pending.is_some() {
+        tasks[current].explanation = None;
+    }
     let gave_up = live.session.has_given_up();
     CheckResults {
         is_waiting: live.session.is_waiting(),
@@ -75,6 +82,10 @@ pub(super) async fn check(live: &LiveLab, marks_task_shown: bool) -> CheckResult
         bugs: report.bugs,
         exam: live.exam(),
         lost: Vec::new(),
+        cluster: live
+            .session
+            .real_cluster()
+            .map(|cluster| RealClusterView { context: cluster.context, pending }),
     }
 }
 
@@ -144,18 +155,19 @@ pub(super) async fn points(live: &LiveLab) -> Option<u32> {
     check_briefly(live).await.map(|checked| checked.points).or_else(|| live.state().points)
 }
 
-/// Returns `None` if the check takes too long.
+/// Returns `None` if the check takes too long, or the cluster fails.
 async fn check_briefly(live: &LiveLab) -> Option<CheckResults> {
+    let time_max = if live.session.is_simulated() { POINTS_TIMEOUT } else { REAL_POINTS_TIMEOUT };
     let timeout = async {
         tokio::select! {
             biased;
             () = live.clock().frozen() => {}
-            () = tokio::time::sleep(POINTS_TIMEOUT) => {}
+            () = tokio::time::sleep(time_max) => {}
         }
     };
     tokio::select! {
         biased;
-        checked = check(live, false) => Some(checked),
+        checked = live.session.unless_cluster_fails(check(live, false)) => checked.ok(),
         () = timeout => None,
     }
 }
@@ -171,8 +183,10 @@ fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -
         let tries_left = |id: &str| task.answer_limit(id)?.tries_left(live.session.wrong_answers(id));
         let has_tries = view.question.as_deref().and_then(tries_left) != Some(0);
         let hint = if gives_advice { view.hint } else { advice_after_reading_ahead(live, check, report) };
+        let is_untried = report.finding.as_ref().is_some_and(|finding| finding.notes.contains(&untried()));
         CheckView {
-            hint: hint.filter(|_| has_tries),
+            hint: hint.filter(|_| has_tries && !is_untried),
+            is_trial: view.is_trial && live.session.is_simulated(),
             can_still_pass: view.can_still_pass && has_tries,
             ..view
         }
@@ -301,6 +315,7 @@ pub(super) async fn hint(live: &LiveLab) -> Hints {
         is_complete: hints.is_complete,
         is_waiting: live.session.is_waiting(),
         task_to_retry: checked.as_ref().and_then(CheckResults::task_to_retry),
+        is_on_real_cluster: !live.session.is_simulated(),
         setback: checked.and_then(|checked| checked.setback),
     }
 }

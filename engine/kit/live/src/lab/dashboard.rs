@@ -40,7 +40,7 @@ pub(super) async fn read(session: &Session, request: &requests::Objects) -> Resu
     let requests::Objects { resource, namespace, name } = request;
     let path = path(resource, namespace.as_deref(), name.as_deref())?;
     // The read would add to the messages that the student delivers one by one.
-    if session.cluster().holds_messages() {
+    if session.is_simulated() && session.cluster().holds_messages() {
         return Err(Failure::failed(text!("objects cannot be read while Raft messages are being held")));
     }
     let accept = if name.is_some() { "application/json" } else { TABLE };

@@ -9,6 +9,7 @@ mod exam;
 mod faults;
 mod files;
 mod history;
+mod in_place;
 mod inspection;
 mod moves;
 mod open_work;
@@ -111,12 +112,13 @@ impl LiveLab {
     pub const RECORDS_WITHOUT_TASKS: usize = 20_000;
 
     pub fn new(session: Session, options: LiveOptions, host: impl Host + 'static) -> LiveLab {
-        let now = session.cluster().world().clock().now();
+        let now = session.world().clock().now();
         let files = options.disk.files(now);
         home::write_missing(&files, &starter_files(&options.lab), now);
-        if session.mode().records_work() {
+        if session.records_work() {
             session.follow_work();
         }
+        let last_fault = if session.is_simulated() { faults::last_number(&session) } else { 0 };
         LiveLab {
             host: Arc::new(host),
             state: Mutex::new(State {
@@ -130,7 +132,7 @@ impl LiveLab {
             unsaved_files: Mutex::new(files.root().changes()),
             files,
             ending: watch::Sender::new(None),
-            faults_injected: faults::last_number(&session).into(),
+            faults_injected: last_fault.into(),
             session,
             options,
         }
@@ -196,8 +198,12 @@ impl LiveLab {
         })
     }
 
-    /// Adds a timeout in real time while the lab's time is paused. A timeout in lab time would never fire.
+    /// Adds a timeout in real time while the lab's time is paused. A timeout in lab time would never fire. On a real cluster,
+    /// the work fails with the cluster instead.
     async fn with_host_timeout<T>(&self, work: impl Future<Output = T>) -> Result<T, Failure> {
+        if !self.session.is_simulated() {
+            return self.session.unless_cluster_fails(work).await;
+        }
         let timeout = async {
             self.clock().frozen().await;
             self.host.machine().sleep(PAUSED_TIMEOUT).await;
@@ -216,7 +222,7 @@ impl LiveLab {
     }
 
     pub fn clock(&self) -> &Clock {
-        self.session.cluster().world().clock()
+        self.session.world().clock()
     }
 
     /// Returns the date on the student's computer.

@@ -22,8 +22,7 @@ const POINTS_TIMEOUT: Duration = Duration::from_millis(200);
 impl LiveLab {
     pub(super) fn has_unsaved_work(&self) -> bool {
         let is_new = self.state().recorded_changes.is_none();
-        self.session.mode().records_work()
-            && (is_new || self.wait_for_unsaved_work().now_or_never().is_some())
+        self.session.records_work() && (is_new || self.wait_for_unsaved_work().now_or_never().is_some())
     }
 
     /// Waits until the stored work is out of date, for example after a request of kubectl.
@@ -45,7 +44,7 @@ impl LiveLab {
     /// Saves the work with the points that it has reached. After a failure, the next save stores its records, too.
     pub fn save(&self, end: Option<EndReason>) -> BoxFuture<'_, Result<(), Text>> {
         Box::pin(async move {
-            if !self.session.mode().records_work() {
+            if !self.session.records_work() {
                 return Ok(());
             }
             self.update_points(end).await;

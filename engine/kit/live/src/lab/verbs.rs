@@ -13,8 +13,8 @@ use serde_json::Value;
 
 use super::refusals::not_paused;
 use super::{
-    Events, LiveLab, announcements, answers, checks, dashboard, exam, faults, files, history, inspection,
-    programs, replay, student, submit, tasks, trials,
+    Events, LiveLab, announcements, answers, checks, dashboard, exam, faults, files, history, in_place,
+    inspection, programs, replay, student, submit, tasks, trials,
 };
 use crate::protocol::replies::{Clock, Faults, Status};
 use crate::protocol::{Property, Reply, Request, TypedRequest};
@@ -23,14 +23,14 @@ use crate::protocol::{Property, Reply, Request, TypedRequest};
 const PROGRESS_MESSAGES: u32 = 50;
 
 pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_>) -> Result<Value, Failure> {
-    let (session, cluster) = (&live.session, live.session.cluster());
+    let session = &live.session;
     live.permit(request)?;
-    if needs_the_clock(request) {
+    if session.is_simulated() && needs_the_clock(request) {
         session.attend().await;
     }
     // The graph shows neither Leases nor revisions.
-    if !matches!(request, Request::Application(_)) {
-        cluster.world().sleep().catch_up().await;
+    if session.is_simulated() && !matches!(request, Request::Application(_)) {
+        session.world().sleep().catch_up().await;
     }
     if request.has(Property::ReportsOmissions) {
         let of_exam = [exam::new_disallowed_verbs(live), exam::new_copied_revision(live)];
@@ -44,6 +44,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Check(it) => {
             it.reply(replay::with_lost_points(live, checks::check_for_student(live).await?).await?)
         }
+        Request::Conclude(it) => it.reply(in_place::conclude(live, events).await?),
         Request::CheckOnChange(it) => it.reply(checks::check_on_change(live, it.after).await?),
         Request::Task(it) => it.reply(tasks::text(live, it).await?),
         Request::Quizzes(it) => it.reply(tasks::quizzes(live, it).await),
@@ -90,20 +91,20 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Raft(it) => it.reply(raft(live, it.raft).await?),
         Request::Why(it) => it.reply(inspection::why(live, it).await?),
         Request::Stuck(it) => it.reply(inspection::stuck(live, it).await?),
-        Request::ExplainSchedule(it) => it.reply(inspection::schedule(cluster, it)?),
+        Request::ExplainSchedule(it) => it.reply(inspection::schedule(session.cluster(), it)?),
         Request::ExplainPacket(it) => {
-            it.reply(live.with_host_timeout(inspection::packet(cluster, it)).await??)
+            it.reply(live.with_host_timeout(inspection::packet(session.cluster(), it)).await??)
         }
-        Request::ExplainApiCall(it) => it.reply(inspection::request(cluster, &it.audit_id)?),
+        Request::ExplainApiCall(it) => it.reply(inspection::request(session.cluster(), &it.audit_id)?),
         Request::RecordedRequests(it) => {
-            let mut requests = inspection::requests(cluster)?;
+            let mut requests = inspection::requests(session.cluster())?;
             if session.hide_setup_requests(&mut requests) {
                 events(Reply::Warning(hidden_setup::notice().in_language(live.options.language)));
             }
             it.reply(requests)
         }
-        Request::ControlPlaneNodes(it) => it.reply(cluster.spec().control_plane_nodes()),
-        Request::CustomKinds(it) => it.reply(cluster.custom_kinds()),
+        Request::ControlPlaneNodes(it) => it.reply(session.cluster().spec().control_plane_nodes()),
+        Request::CustomKinds(it) => it.reply(session.cluster().custom_kinds()),
         Request::Timeline(it) => it.reply(session.timeline_report(&it.query)),
         Request::Past(it) => it.reply(live.with_host_timeout(inspection::past(session, it)).await??),
         Request::Frames(it) => it.reply(live.with_host_timeout(session.frames(it.since)).await?),
@@ -143,6 +144,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
 async fn status(live: &LiveLab) -> Status {
     let points = if live.session.mode().has_tasks() { checks::points(live).await } else { None };
     let Clock { now, elapsed_ms, paused } = clock(live);
+    let is_simulated = live.session.is_simulated();
     Status {
         lab: live.options.lab.name().to_owned(),
         title: live.session.lab().title.clone(),
@@ -150,11 +152,12 @@ async fn status(live: &LiveLab) -> Status {
         now,
         elapsed_ms,
         paused,
-        components: faults::components(live),
-        faults: faults::faults(live),
+        components: if is_simulated { faults::components(live) } else { Vec::new() },
+        faults: if is_simulated { faults::faults(live) } else { Vec::new() },
+        cluster: live.session.real_cluster(),
         points: points.filter(|_| live.session.mode().shows_results()),
         points_max: live.session.lab().points_max(),
-        bugs: live.session.cluster().world().bugs(),
+        bugs: live.session.world().bugs(),
         exam: live.exam(),
     }
 }

@@ -10,11 +10,11 @@ use crate::protocol::requests::Clock;
 use crate::protocol::{Property, Request};
 
 impl LiveLab {
-    /// Rejects the requests that need tasks or saved work, if the lab has none.
+    /// Rejects the requests that need tasks or saved work, if the lab has none, and those that its cluster cannot serve.
     pub(super) fn permit(&self, request: &Request) -> Result<(), Failure> {
         let (lab, name) = (self.session.lab(), self.options.lab.name());
         if lab.mode().has_tasks() {
-            return Ok(());
+            return super::in_place::permit(self, request);
         }
         let is_playground = lab.mode() == Mode::Playground;
         let has_external_etcd = lab.cluster.etcd.as_ref().is_some_and(|etcd| etcd.external.is_some());

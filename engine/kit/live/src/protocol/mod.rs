@@ -47,6 +47,8 @@ pub enum Property {
     ReportsOmissions,
     /// The result does not wait until the work is stored, because clients send the request often.
     DefersSaving,
+    /// A lab on a real cluster accepts it.
+    Portable,
 }
 
 /// A connection to a running lab.
@@ -82,6 +84,8 @@ pub enum Reply {
         done: u64,
         total: u64,
     },
+    /// What a slow request is doing.
+    Activity(String),
     /// A message for the student that is unrelated to the request, such as a full disk.
     Warning(String),
     Done(Value),

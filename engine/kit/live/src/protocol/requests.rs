@@ -73,13 +73,16 @@ macro_rules! requests {
 }
 
 requests! {
-    "status": Status {} -> replies::Status, ShowsWarnings;
+    "status": Status {} -> replies::Status, ShowsWarnings, Portable;
 
     // Tasks
 
-    "check": Check {} -> CheckResults, NeedsTasks, ShowsWarnings, ReportsOmissions;
+    "check": Check {} -> CheckResults, NeedsTasks, ShowsWarnings, ReportsOmissions, Portable;
+    /// On a real cluster, waits until the judge has seen whether the state lasts, and runs the trials in that cluster. Returns
+    /// nothing if the task does not seem done.
+    "conclude": Conclude {} -> Option<CheckResults>, NeedsTasks, ShowsWarnings, Portable;
     /// Waits until the lab's change count exceeds `after`, then checks. Without `after` it checks at once.
-    "news": CheckOnChange { after: Option<u64> } -> replies::CheckUpdate, NeedsTasks, DefersSaving;
+    "news": CheckOnChange { after: Option<u64> } -> replies::CheckUpdate, NeedsTasks, DefersSaving, Portable;
     /// Returns the text of the task with this number or id, or of the current one.
     "task": Task {
         task: Option<String>,
@@ -89,18 +92,18 @@ requests! {
         /// The client does not show the text, so the next `check` still treats the task as new.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         title_only: bool,
-    } -> replies::TaskText, NeedsTasks;
+    } -> replies::TaskText, NeedsTasks, Portable;
     /// Returns the student's value for each placeholder of a variant in the book's page.
-    "placeholders": Placeholders {} -> BTreeMap<String, String>, NeedsTasks, DefersSaving;
+    "placeholders": Placeholders {} -> BTreeMap<String, String>, NeedsTasks, DefersSaving, Portable;
     /// Returns the quizzes of the lab's page in one language, with their outcomes.
     "quizzes": Quizzes {
         language: Language,
         /// The number of a quiz that the student has just answered.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         answered: Option<usize>,
-    } -> Vec<replies::QuizView>, NeedsTasks;
+    } -> Vec<replies::QuizView>, NeedsTasks, Portable;
     /// Returns the closing section of the lab's page. Without `now`, the last task must be solved.
-    "lesson": Lesson { now: bool } -> replies::Lesson, NeedsTasks;
+    "lesson": Lesson { now: bool } -> replies::Lesson, NeedsTasks, Portable;
     /// Lists the trials, and opens the one with this id, or else the first failed one of the current task.
     "trial": Trial {
         id: Option<String>,
@@ -117,24 +120,24 @@ requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         seed: Option<u64>,
     } -> replies::Trials, NeedsTasks;
-    "hint": Hint {} -> replies::Hints, NeedsTasks;
+    "hint": Hint {} -> replies::Hints, NeedsTasks, Portable;
     /// Returns the explanation of a drill, which then counts as failed unless it was repaired before.
-    "giveUp": GiveUp {} -> Text, NeedsTasks, ShowsWarnings;
+    "giveUp": GiveUp {} -> Text, NeedsTasks, ShowsWarnings, Portable;
     /// Ends the current task as it is and begins the next one.
-    "next": Next {} -> CheckResults, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;
+    "next": Next {} -> CheckResults, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions, Portable;
     /// Begins the next task only if the current one is finished.
-    "openNext": OpenNext {} -> CheckResults, NeedsTasks, ShowsWarnings, ReportsOmissions;
+    "openNext": OpenNext {} -> CheckResults, NeedsTasks, ShowsWarnings, ReportsOmissions, Portable;
     /// Says that a task is finished or has begun, unless a command has said so already.
-    "announce": Announce {} -> Option<Text>, NeedsTasks, DefersSaving, ShowsWarnings;
+    "announce": Announce {} -> Option<Text>, NeedsTasks, DefersSaving, ShowsWarnings, Portable;
     /// Records an answer. Returns whether it has completed its task, or nothing if it cannot be checked now.
     "answer": Answer { id: String, value: Value }
-        -> Option<bool>, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions;
+        -> Option<bool>, NeedsTasks, NeedsExamTime, ShowsWarnings, ReportsOmissions, Portable;
     /// Lists all questions without checking the lab, so it also works while the time is paused.
-    "questions": Questions {} -> Vec<replies::QuestionOutline>, NeedsTasks;
+    "questions": Questions {} -> Vec<replies::QuestionOutline>, NeedsTasks, Portable;
     /// Returns the student's ID, after changing it if one is given.
-    "student": Student { id: Option<String> } -> replies::StudentView, NeedsTasks;
+    "student": Student { id: Option<String> } -> replies::StudentView, NeedsTasks, Portable;
     /// Sets the time limit of an exam by the clock of the class server. Other labs ignore it.
-    "deadline": Deadline { seconds_left: u32, minutes: u32 } -> ();
+    "deadline": Deadline { seconds_left: u32, minutes: u32 } -> (), Portable;
     /// Returns the work that counts as a submission.
     "submit": Submit {} -> replies::ExportedSubmission, NeedsTasks, ShowsWarnings;
     /// Like `submit`, with the current state even if earlier work is better.
@@ -203,9 +206,9 @@ requests! {
     /// Returns the frames of the cluster's picture after the position of an earlier reply, or all of them.
     "frames": Frames { since: Option<usize> } -> NewFrames;
     /// Returns the graph of the applications, unless it still has the version of an earlier reply.
-    "application": Application { version: Option<u64> } -> ApplicationUpdate, DefersSaving;
+    "application": Application { version: Option<u64> } -> ApplicationUpdate, DefersSaving, Portable;
     /// Returns the dashboard's table for a resource such as `pods`, or the YAML of one of its objects.
-    "objects": Objects { resource: String, namespace: Option<String>, name: Option<String> } -> replies::Objects;
+    "objects": Objects { resource: String, namespace: Option<String>, name: Option<String> } -> replies::Objects, Portable;
 
     // The workstation's files. A path is absolute, or relative to the home folder.
 
@@ -236,7 +239,7 @@ requests! {
         language: Language,
         /// Messages about the start of the lab, for the page to show.
         notes: Vec<Text>,
-    } -> (), NotForPages;
+    } -> (), NotForPages, Portable;
 
     // Saved work. After a restart, a client on the daemon's socket gets `Ready`. A page and the workstation restart with
     // the lab, so they get an empty reply before that.
@@ -266,5 +269,5 @@ requests! {
     "resetTask": ResetTask { task: Option<String> } -> Option<Ready>, Moves, NeedsJournal, NeedsExamTime;
     /// Restarts an exam in an earlier task, as the student has left it.
     "returnToTask": ReturnToTask { task: String } -> Option<Ready>, Moves, NeedsJournal, NeedsExamTime;
-    "stop": Stop {} -> ();
+    "stop": Stop {} -> (), Portable;
 }

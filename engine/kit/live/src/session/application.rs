@@ -1,14 +1,15 @@
 //! The graph of a live lab's applications. Its objects come from etcd's memory, so reading them takes no time, wakes no
 //! cluster and adds nothing to the trace. This module withholds them whenever kubectl would not get them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use labkit_cluster::{Cluster, Target};
+use labkit_cluster::Target;
 use labkit_course::{Mode, PictureView};
 use labkit_reports::application::{ApplicationGraph, PodCall};
+use labkit_run::cluster::LabCluster;
 use labkit_sim::ComponentState;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -70,14 +71,14 @@ pub(super) struct LiveApplication {
 
 impl LiveApplication {
     /// Decodes the objects that have changed. Returns whether any has.
-    fn read_objects(&mut self, cluster: &Cluster) -> bool {
+    fn read_objects(&mut self, cluster: &dyn LabCluster, foreign_namespaces: &BTreeSet<String>) -> bool {
         let mut previous = std::mem::take(&mut self.objects);
         let mut has_changed = false;
         for (kind, prefix) in KINDS {
-            for stored in cluster.etcd().peek(prefix).into_iter().flatten() {
+            for stored in cluster.stored(prefix).into_iter().flatten() {
                 let path = String::from_utf8_lossy(&stored.key[prefix.len()..]);
                 let Some((namespace, name)) = path.split_once('/') else { continue };
-                if SYSTEM_NAMESPACES.contains(&namespace) {
+                if SYSTEM_NAMESPACES.contains(&namespace) || foreign_namespaces.contains(namespace) {
                     continue;
                 }
                 let object = match previous.remove(&stored.key) {
@@ -105,6 +106,9 @@ fn decode(stored: &[u8], kind: &str, namespace: &str, name: &str) -> Value {
 impl Session {
     /// Returns the view that the picture shows first, or `None` if the cluster has no objects to draw.
     pub fn first_view(&self) -> Option<PictureView> {
+        if !self.is_simulated() {
+            return Some(PictureView::Application);
+        }
         let view = self.lab().picture.unwrap_or(PictureView::ControlPlane);
         super::why::has_stored_objects(self.cluster()).then_some(view)
     }
@@ -113,7 +117,11 @@ impl Session {
     pub fn application(&self, known: Option<u64>) -> BoxFuture<'_, ApplicationUpdate> {
         Box::pin(async move {
             let mut live = self.inner.application.lock().await;
-            let is_available = self.api_server_answers(&mut live.answered_at).await;
+            let is_available = if self.is_simulated() {
+                self.api_server_answers(&mut live.answered_at).await
+            } else {
+                self.unless_cluster_fails(std::future::ready(())).await.is_ok()
+            };
             // kubectl waits for the end of a setup, whose steps would show how the puzzle is made.
             if self.inner.setting_up.try_lock().is_err() {
                 return ApplicationUpdate::Unchanged;
@@ -130,10 +138,13 @@ impl Session {
     }
 
     fn update_graph(&self, live: &mut LiveApplication) {
-        let has_changed = live.read_objects(self.cluster());
+        let none = BTreeSet::new();
+        let foreign_namespaces =
+            self.inner.in_place.as_ref().map_or(&none, |in_place| &in_place.foreign_namespaces);
+        let has_changed = live.read_objects(&*self.inner.run.cluster, foreign_namespaces);
         let objects = Vec::from_iter(live.objects.values().map(|(_, object)| object));
         let is_exam = self.mode() == Mode::Exam;
-        let calls = if is_exam { Vec::new() } else { self.recent_calls(&objects) };
+        let calls = if is_exam || !self.is_simulated() { Vec::new() } else { self.recent_calls(&objects) };
         if !has_changed && calls == live.calls {
             return;
         }

@@ -4,6 +4,7 @@
 //! for it. Students who cannot finish a task can skip it with [`Session::next`]. In an exam, which has no checks, that is
 //! the only way to end a task.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -16,6 +17,7 @@ use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::Session;
+use super::in_place::Trials;
 use super::look_ahead::Outlook;
 use crate::recording::Command;
 
@@ -74,7 +76,9 @@ impl Session {
     pub(super) fn begin(&self, index: usize, setup_began: Option<Duration>) {
         let task = &self.lab().tasks[index];
         let work_ahead = std::mem::take(&mut self.inner.state.lock().work_ahead);
-        let watches = begin_task(&self.inner.run, task, work_ahead, LIVE_READ_INTERVAL);
+        let watched =
+            if self.is_simulated() { Cow::Borrowed(task) } else { Cow::Owned(task.without_trials()) };
+        let watches = begin_task(&self.inner.run, &watched, work_ahead, LIVE_READ_INTERVAL);
         self.inner.recorder.begin_task(&task.id, setup_began, self.moment());
         let mut state = self.inner.state.lock();
         state.task = index;
@@ -105,6 +109,10 @@ impl Session {
             return self.move_on_from(index).await;
         }
         if is_restoring || !self.mode().shows_results() {
+            return false;
+        }
+        if let Some(in_place) = &self.inner.in_place {
+            in_place.wake.notify_one();
             return false;
         }
         run.trials.note_actions(Some(self.snapshot_changes()), run.now());
@@ -184,15 +192,22 @@ impl Session {
     /// Begins the next task. If the current one is unfinished, it gets the points that it has at rest.
     pub fn next(&self) -> BoxFuture<'_, Result<Report, Text>> {
         Box::pin(async move {
+            let asked_in = self.task_index();
+            if !self.is_simulated() {
+                self.conclude(Trials::Skip).await.map_err(|failure| failure.message)?;
+            }
             {
+                let _judge_waits = self.exclude_observation().await;
                 let _guard = self.lock_judging().await;
-                let has_advanced = self.advance().await;
+                let has_concluded = !self.is_simulated() && self.task_index() != asked_in;
+                let has_advanced = has_concluded || self.advance().await;
                 if !self.open_if_waiting().await && !has_advanced {
                     let index = self.inner.state.lock().task;
                     if index + 1 == self.lab().tasks.len() {
                         return Err(text!("this is the last task"));
                     }
-                    let outlook = self.outlook().await;
+                    let outlook =
+                        self.unless_cluster_fails(self.outlook()).await.map_err(|failure| failure.message)?;
                     self.inner.recorder.note_command(outlook.moment.0, Command::single("labkit next"));
                     self.complete_schedule().await;
                     self.end_task(index, outlook, false).await;

@@ -35,6 +35,9 @@ pub(super) struct Lapses {
 impl Session {
     /// Evaluates the current task at this moment. A state that does not last fails. The caller must hold the `judging` lock.
     pub(super) async fn judge_present(&self) -> Vec<Judgement> {
+        if !self.is_simulated() {
+            return self.judge_present_in_place().await;
+        }
         let watches = self.inner.state.lock().watches.clone();
         let mut present = judge_now(&self.inner.run, self.task(), &watches).await;
         if !self.awaits_judge(&present) {
@@ -84,7 +87,7 @@ impl Session {
     pub(super) fn awaits_judge(&self, present: &[Judgement]) -> bool {
         let run = &self.inner.run;
         let seems_done = !self.task().is_in_progress(run) && present.iter().all(|judged| judged.passed);
-        seems_done && needs_look_ahead(run, self.task(), present)
+        seems_done && self.is_simulated() && needs_look_ahead(run, self.task(), present)
     }
 
     /// For each check, its failure at rest. Empty if none is known.
@@ -100,6 +103,9 @@ impl Session {
 
     /// Judges the current task as grading would if it ended now. The caller must hold the `judging` lock.
     pub(super) async fn outlook(&self) -> Outlook {
+        if !self.is_simulated() {
+            return Outlook { judged: self.judge_present_in_place().await, moment: self.moment(), steps: 0 };
+        }
         let run = &self.inner.run;
         run.trials.note_actions(None, run.now());
         let watches = self.inner.state.lock().watches.clone();

@@ -1,5 +1,5 @@
 //! A live lab, on a cluster that runs in real time. The session evaluates the tasks in the background: see
-//! [`judge`](self::judge).
+//! [`judge`](self::judge), and `in_place` for a real cluster.
 
 mod absence;
 mod answers;
@@ -10,6 +10,7 @@ mod earlier_runs;
 mod effort;
 mod forms;
 mod hints;
+pub(crate) mod in_place;
 mod judge;
 mod look_ahead;
 mod next_task;
@@ -50,7 +51,7 @@ use labkit_reports::query::ObjectOrKey;
 use labkit_reports::report::CheckReport;
 use labkit_reports::store_history::{self, StoreAtRevision, StoreHistory};
 use labkit_run::state::Run;
-use labkit_sim::{RecordId, Seed};
+use labkit_sim::{RecordId, Seed, World};
 use labkit_steps::faults::FaultSpec;
 use labkit_steps::{Heal, ProgramStep, Raft, Start, Step, Stop};
 use labkit_text::{Language, Text, text};
@@ -104,6 +105,8 @@ struct Inner {
     /// `None` without an API server, or if etcd is external.
     changes: Option<ChangeLog>,
     points: labkit_sim::watch::Sender<points::PointsLog>,
+    /// `None` in the simulation.
+    in_place: Option<in_place::InPlace>,
 }
 
 #[derive(Debug, Default)]
@@ -176,40 +179,45 @@ pub struct Hints {
     pub is_complete: bool,
 }
 
+impl Inner {
+    fn new(lab: &LabFolder, run: Arc<Run>, seed: u64) -> Inner {
+        let (drawn, variants) = lab.draw_variants(Seed(seed));
+        Inner {
+            picture: LivePicture::new(drawn.hides_faults).into(),
+            application: Default::default(),
+            changes: None,
+            lab: drawn,
+            run,
+            seed,
+            version: lab.version(),
+            variants,
+            recorder: Recorder::default(),
+            setup_policy: SetupPolicy::of(lab),
+            state: Mutex::default(),
+            points: Default::default(),
+            judging: Default::default(),
+            setting_up: Default::default(),
+            in_place: None,
+        }
+    }
+}
+
 impl Session {
     /// Runs the setup in virtual time and begins the first task. A lab without tasks evaluates nothing.
     pub fn start(lab: LabFolder, cluster: Cluster, seed: u64) -> BoxFuture<'static, Session> {
         Box::pin(async move {
-            let version = lab.version();
-            let (drawn, variants) = lab.draw_variants(Seed(seed));
             let changes = why::has_stored_objects(&cluster).then(|| ChangeLog::follow(&cluster));
             cluster.allow_sleep();
             let run = Run::new(cluster, false, false, Duration::MAX);
             run.component().spawn(thinning::thin_out(run.clone()));
-            let (recorder, mut trouble) = (Recorder::default(), Vec::new());
-            if drawn.mode().records_work() {
-                run.cluster.world().clock().run_accelerated(run_setup(&run, &drawn, &mut trouble)).await;
-                recorder.follow_clients(&run, &drawn);
+            let inner = Inner { changes, ..Inner::new(&lab, run.clone(), seed) };
+            if inner.lab.mode().records_work() {
+                let mut errors = Vec::new();
+                run.cluster.world().clock().run_accelerated(run_setup(&run, &inner.lab, &mut errors)).await;
+                inner.recorder.follow_clients(&run, &inner.lab);
+                inner.state.lock().setup_errors = errors;
             }
-            let state = Mutex::new(State { setup_errors: trouble, ..State::default() });
-            let session = Session {
-                inner: Arc::new(Inner {
-                    picture: LivePicture::new(drawn.hides_faults).into(),
-                    application: Default::default(),
-                    changes,
-                    lab: drawn,
-                    run,
-                    seed,
-                    version,
-                    variants,
-                    recorder,
-                    setup_policy: SetupPolicy::of(&lab),
-                    state,
-                    points: Default::default(),
-                    judging: Default::default(),
-                    setting_up: Default::default(),
-                }),
-            };
+            let session = Session { inner: Arc::new(inner) };
             if session.mode().records_work() {
                 session.inner.run.component().spawn(session.clone().pause_when_unused());
             }
@@ -233,6 +241,11 @@ impl Session {
         self.inner.lab.mode()
     }
 
+    /// Whether the student's work is recorded and saved.
+    pub fn records_work(&self) -> bool {
+        self.mode().records_work() && self.is_simulated()
+    }
+
     pub fn variant_seed(&self) -> u64 {
         self.inner.seed
     }
@@ -242,8 +255,13 @@ impl Session {
         fill_in(text, &self.inner.variants)
     }
 
+    /// The simulation. Panics on a real cluster.
     pub fn cluster(&self) -> &Cluster {
         self.inner.run.simulation()
+    }
+
+    pub fn world(&self) -> &World {
+        self.inner.run.cluster.world()
     }
 
     /// The current task. Panics if the lab has none.
@@ -275,7 +293,10 @@ impl Session {
     /// Whether the student has done something in the current task, or has answered one of its questions.
     pub fn was_attempted(&self) -> bool {
         let mut questions = self.task().checks.iter().filter_map(|check| check.answer.as_ref());
+        let has_changed_object =
+            || self.inner.run.student_changes().iter().any(|change| change.is_of_current_task);
         self.inner.recorder.has_step_in_task()
+            || (!self.is_simulated() && has_changed_object())
             || questions.any(|question| self.inner.run.answered(&question.id).is_some())
     }
 
@@ -570,8 +591,10 @@ impl Session {
     /// Returns the warnings since the last call. They include each new gap of an object that makes it seem to work.
     pub fn take_warnings(&self) -> Vec<Text> {
         let mut warnings = std::mem::take(&mut self.inner.state.lock().warnings);
-        let gaps = self.inner.run.gaps.read_objects(self.cluster());
-        warnings.extend(gaps.iter().filter(|found| found.gap.hides_failure()).map(|found| found.text()));
+        if let Some(simulation) = self.inner.run.cluster.simulation() {
+            let gaps = self.inner.run.gaps.read_objects(simulation);
+            warnings.extend(gaps.iter().filter(|found| found.gap.hides_failure()).map(|found| found.text()));
+        }
         warnings
     }
 }

@@ -113,7 +113,10 @@ impl Session {
         let run = &self.inner.run;
         let index = self.inner.state.lock().task;
         let tasks = &self.lab().tasks[index..];
-        if WorkAhead::is_possible(tasks) && self.inner.recorder.begin_work_ahead(run.now()) {
+        if self.is_simulated()
+            && WorkAhead::is_possible(tasks)
+            && self.inner.recorder.begin_work_ahead(run.now())
+        {
             let work_ahead = WorkAhead::begin(run, tasks);
             self.inner.state.lock().work_ahead = work_ahead;
         }
@@ -141,6 +144,9 @@ impl Session {
             let (session, guard) = (self.clone(), self.inner.setting_up.clone().lock_owned().await);
             // A task of its own completes the setup even if the request that has ended the previous task is cancelled.
             let moved = self.inner.run.component().spawn(async move {
+                if !session.is_simulated() {
+                    return session.set_up_and_begin(index).await;
+                }
                 let was_holding = std::mem::take(&mut session.inner.state.lock().frozen_for_messages);
                 let was_paused = session.thaw().await && !was_holding;
                 session.cluster().world().clock().run_accelerated(session.set_up_and_begin(index)).await;
@@ -158,7 +164,11 @@ impl Session {
         if let Some(failure) = run_task_setup(&self.inner.run, self.lab(), index).await
             && !self.inner.state.lock().is_restoring
         {
-            self.warn(text!("{failure}. Your earlier work may have caused this. To go back, run labkit reset --task {index}"));
+            self.warn(if self.is_simulated() {
+                text!("{failure}. Your earlier work may have caused this. To go back, run labkit reset --task {index}")
+            } else {
+                text!("{failure}. Your earlier work or your cluster may have caused this")
+            });
         }
         self.begin(index, setup_began);
     }

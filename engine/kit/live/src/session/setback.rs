@@ -21,7 +21,8 @@ pub struct Setback {
 impl Session {
     /// `checks` are the results of the current task.
     pub fn setback(&self, checks: &[CheckReport]) -> Option<Setback> {
-        if self.has_task_ended() || !self.mode().shows_results() {
+        // A real cluster has no undo.
+        if !self.is_simulated() || self.has_task_ended() || !self.mode().shows_results() {
             return None;
         }
         self.missing_object(checks).or_else(|| self.broken_rule(checks))

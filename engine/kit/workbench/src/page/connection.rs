@@ -93,6 +93,13 @@ impl Connection {
     }
 
     fn open(&mut self, number: u32, size: (u16, u16)) {
+        if let Some(cluster) = self.lab.session().real_cluster() {
+            let notice = text!(
+                "This lab runs on the cluster {cluster}. To work in it, run labkit shell in a terminal on your computer."
+            );
+            let text = notice.in_language(self.outbox.language) + "\r\n";
+            return self.outbox.send(&ToPage::Output { terminal: number, text });
+        }
         self.terminals.retain(|other, events| *other != number && !events.is_closed());
         if self.terminals.len() == TERMINALS_MAX {
             self.outbox.warn(&text!("a page can have at most {TERMINALS_MAX} terminals"));

@@ -6,7 +6,7 @@ mod tasks;
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use labkit_reports::report::Translations;
+use labkit_reports::report::{ClusterReport, Translations};
 use labkit_text::Text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -17,7 +17,7 @@ pub use history::{
 };
 pub use tasks::{
     CheckResults, CheckUpdate, CheckView, HintView, Hints, Lesson, Question, QuestionOutline, QuizOptionView,
-    QuizView, SetbackView, ShownValues, TaskText, TaskView, TrialView, Trials,
+    QuizView, RealClusterView, SetbackView, ShownValues, TaskText, TaskView, TrialView, Trials,
 };
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -42,6 +42,9 @@ pub struct Status {
     pub bugs: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<ExamView>,
+    /// Absent in the simulation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<ClusterReport>,
 }
 
 /// The time limit of an exam. A reply that includes it has no points and no checks.
@@ -337,6 +340,9 @@ pub struct Ready {
     /// The student's ID, if one was entered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub student: Option<String>,
+    /// Absent in the simulation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<ClusterReport>,
 }
 
 /// The point at which an earlier lab continues.

@@ -44,6 +44,18 @@ pub struct CheckResults {
     /// Checks that would get fewer points in grading, because the submission leaves out an action.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost: Vec<LostPoints>,
+    /// Absent in the simulation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cluster: Option<RealClusterView>,
+}
+
+/// The real cluster of a lab. The points on it are practice.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct RealClusterView {
+    pub context: String,
+    /// Says that the current task is waiting for the judge.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pending: Option<Text>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -55,6 +67,11 @@ pub struct SetbackView {
 }
 
 impl CheckResults {
+    /// Says that the current task is not done until the judge has watched a real cluster.
+    pub fn pending(&self) -> Option<&Text> {
+        self.cluster.as_ref()?.pending.as_ref()
+    }
+
     /// Returns the number of the first task that the student has left, and that a retry can improve.
     pub fn task_to_retry(&self) -> Option<usize> {
         let earlier = &self.tasks[..self.current_task?];
@@ -75,7 +92,7 @@ impl CheckResults {
     pub fn is_last_task_solved(&self) -> bool {
         let is_solved =
             |task: &TaskView| task.begun && task.checks.iter().all(|check| check.verdict.is_good());
-        self.mode().shows_results() && self.tasks.last().is_some_and(is_solved)
+        self.mode().shows_results() && self.pending().is_none() && self.tasks.last().is_some_and(is_solved)
     }
 
     /// Whether a check waits for a question that has no tries left.
@@ -91,7 +108,8 @@ impl CheckResults {
     pub fn exit(&self) -> Exit {
         if !self.bugs.is_empty() {
             Exit::Bug
-        } else if self.points == self.points_max || !self.mode().shows_results() {
+        } else if (self.points == self.points_max && self.pending().is_none()) || !self.mode().shows_results()
+        {
             Exit::Passed
         } else {
             Exit::Failed
@@ -356,6 +374,8 @@ pub struct Hints {
     /// The number of a task that the student has left unfinished.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub task_to_retry: Option<usize>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_on_real_cluster: bool,
     /// A mistake that the hints do not allow for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub setback: Option<SetbackView>,

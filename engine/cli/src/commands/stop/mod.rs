@@ -1,5 +1,7 @@
 //! `labkit stop`: stops running labs, and waits until their processes have ended.
 
+mod in_place;
+
 use std::time::Duration;
 
 use clap::Args;
@@ -19,6 +21,8 @@ use serde_json::json;
 
 use crate::control::ask;
 
+pub(super) use in_place::print_cleanup;
+
 /// A lab normally ends within milliseconds. A busy machine may take longer.
 const END_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -27,7 +31,7 @@ pub struct StopArguments {
     /// Stop every running lab.
     #[arg(long, conflicts_with = "name")]
     pub all: bool,
-    /// Stop the lab even if your latest work cannot be saved because the disk is full.
+    /// Stop the lab even if your latest work cannot be saved because the disk is full, or if its real cluster is gone.
     #[arg(long)]
     pub force: bool,
     #[command(flatten)]
@@ -35,16 +39,24 @@ pub struct StopArguments {
 }
 
 pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
-    let labs =
-        if arguments.all { State::open()?.running() } else { vec![find_cluster(&arguments.selector)?] };
+    let (on_real_clusters, labs): (Vec<_>, Vec<_>) = select(&arguments)?
+        .into_iter()
+        .partition(|lab| lab.is_on_real_cluster() || (!lab.is_running() && lab.cluster_record().is_some()));
     let saved = labs.iter().map(LabState::saved_work).collect::<Result<Vec<_>, _>>()?;
     let mut courses = Vec::from_iter(labs.iter().filter_map(LabState::occupant).map(|own| own.owner.course));
     courses.dedup();
+    // These come first, because their cluster can be one of `labkit up`. A failure must not keep the others running.
+    let ended =
+        Vec::from_iter(on_real_clusters.iter().map(|lab| in_place::end(screen, lab, arguments.force)));
     for lab in &labs {
         end(screen, lab, arguments.force)?;
     }
-    let names: Vec<&str> = labs.iter().map(|lab| lab.name.as_str()).collect();
-    if screen.json {
+    let cleaned = ended.into_iter().filter_map(Result::transpose).collect::<Result<Vec<_>, _>>()?;
+    let names: Vec<&str> = labs.iter().chain(&on_real_clusters).map(|lab| lab.name.as_str()).collect();
+    if screen.json && !cleaned.is_empty() {
+        let clusters = cleaned.iter().map(|record| json!({"context": record.context, "kept": record.kept}));
+        screen.print_json(&json!({"stopped": names, "clusters": Vec::from_iter(clusters)}));
+    } else if screen.json {
         screen.print_json(&json!({ "stopped": names }));
     } else if names.is_empty() {
         screen.print(text!("No lab was running."));
@@ -52,11 +64,28 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
         let names = names.join(", ");
         screen.print(text!("Stopped: {names}"));
         print_saved_work(screen, &saved);
+        cleaned.iter().for_each(|record| print_cleanup(screen, record));
     }
     for course in &courses {
         send_rest(screen, course);
     }
     Ok(Exit::Passed)
+}
+
+/// Returns the running labs that are meant, and those whose process has left objects in a real cluster.
+fn select(arguments: &StopArguments) -> Result<Vec<LabState>, Failure> {
+    let state = State::open()?;
+    let wanted = arguments.selector.name.as_ref();
+    let mut abandoned = state.with_abandoned_cluster();
+    abandoned.retain(|lab| !lab.is_running() && wanted.is_none_or(|name| *name == lab.name));
+    if arguments.all {
+        return Ok([state.running(), abandoned].concat());
+    }
+    match find_cluster(&arguments.selector) {
+        Ok(lab) => Ok(vec![lab]),
+        Err(_) if !abandoned.is_empty() => Ok(abandoned),
+        Err(failure) => Err(failure),
+    }
 }
 
 /// Prints how to continue each lab that has saved work.
@@ -71,6 +100,9 @@ fn print_saved_work(screen: &Screen, saved: &[SavedWork]) {
 
 /// Asks a lab to end. If it does not, sends SIGTERM, then SIGKILL. A lab refuses to end if that would lose work.
 pub(super) fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<(), Failure> {
+    if lab.is_on_real_cluster() {
+        return in_place::end(screen, lab, force).map(drop);
+    }
     let saved = lab.saved_work()?;
     // A suspended lab must continue in order to save its work.
     send(lab, Signal::SIGCONT);

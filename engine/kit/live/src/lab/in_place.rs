@@ -1,0 +1,99 @@
+//! The requests to a lab on a real cluster: which ones it refuses, and how the others meet the judge and the cluster's failures.
+
+use std::time::Duration;
+
+use labkit_checks::{Check, TrialCheck};
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
+
+use super::{Events, LiveLab, checks};
+use crate::protocol::replies::CheckResults;
+use crate::protocol::requests::Clock;
+use crate::protocol::{Property, Reply, Request};
+use crate::session::in_place::Trials;
+
+/// The time between two messages about the judge's progress.
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Rejects the requests that need the simulation.
+pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
+    let Some(cluster) = live.session.real_cluster() else { return Ok(()) };
+    let context = cluster.context;
+    let name = live.options.lab.name();
+    let failure = match request {
+        _ if request.has(Property::Portable) => return Ok(()),
+        Request::Clock(Clock { forward_ms: 0 }) => return Ok(()),
+        Request::Submit(_) | Request::SubmitCurrent(_) => Failure::usage(text!(
+            "the points on the cluster {context} are practice, and labkit has no recording of your work to submit"
+        ))
+        .next(text!("submit your manifests instead; to test them, run labkit run {name} --submission DIR")),
+        _ if request.has(Property::Moves) => {
+            Failure::usage(text!("only the simulation can return to an earlier state, and this lab runs on the cluster {context}"))
+                .next(text!("to start over, run labkit stop, and then start the lab again"))
+        }
+        _ => Failure::usage(text!("this needs the simulation, and this lab runs on the cluster {context}"))
+            .next(text!("to use the simulation, run labkit stop, and then labkit shell {name}")),
+    };
+    Err(failure)
+}
+
+/// Waits for the judge, and lets it run the trials. Returns `None` if it has had nothing to judge.
+pub(super) async fn conclude(live: &LiveLab, events: Events<'_>) -> Result<Option<CheckResults>, Failure> {
+    if live.session.is_simulated() {
+        return Ok(None);
+    }
+    let mut notice =
+        describe_trials(&live.session.task().checks).map(|notice| notice.in_language(live.options.language));
+    let has_result = tokio::select! {
+        biased;
+        concluded = live.session.conclude(Trials::Run) => concluded?,
+        never = report_progress(live, events, &mut notice) => match never {},
+    };
+    if !has_result {
+        return Ok(None);
+    }
+    // Quick trials end before the first message about their progress.
+    notice.map(Reply::Warning).into_iter().for_each(events);
+    checks::check_for_student(live).await.map(Some)
+}
+
+/// Sends the notice about trials as soon as the judge is at work.
+async fn report_progress(
+    live: &LiveLab,
+    events: Events<'_>,
+    notice: &mut Option<String>,
+) -> std::convert::Infallible {
+    let language = live.options.language;
+    loop {
+        tokio::time::sleep(PROGRESS_INTERVAL).await;
+        let Some((time, trials)) = live.session.observation() else { continue };
+        notice.take().map(Reply::Warning).into_iter().for_each(events);
+        let seconds = time.as_secs();
+        let activity = match trials {
+            Trials::Run => text!("checking whether this state lasts, then running the trials: {seconds}s"),
+            Trials::Skip => {
+                text!("checking whether this state lasts, which takes about half a minute: {seconds}s")
+            }
+        };
+        events(Reply::Activity(activity.in_language(language)));
+    }
+}
+
+fn describe_trials(checks: &[Check]) -> Option<Text> {
+    let accounts =
+        Vec::from_iter(trials_of(checks).iter().map(|trial| trial.does.map(|does| format!("  “{does}”"))));
+    if accounts.is_empty() {
+        return None;
+    }
+    let trials = Text::joined(&accounts, "\n");
+    Some(text!("labkit runs these trials in your cluster, and does not undo them:\n{trials}"))
+}
+
+fn trials_of(checks: &[Check]) -> Vec<&TrialCheck> {
+    let mut trials = Vec::new();
+    for check in checks {
+        trials.extend(check.trial.as_ref());
+        trials.extend(trials_of(check.parts()));
+    }
+    trials
+}
