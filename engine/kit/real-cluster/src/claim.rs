@@ -10,13 +10,10 @@ use serde_json::json;
 use crate::api::{ApiServer, MERGE_PATCH};
 use crate::cluster::{Notice, Purpose, RealCluster};
 use crate::error::ClusterError;
+use crate::reservation::{NAMESPACE, RECORDS};
 
 /// The image from which `reach` connects. It needs `sh` and `curl`.
 pub const DEFAULT_PROBE_IMAGE: &str = "curlimages/curl:latest";
-
-/// The namespace of labkit's own records.
-pub(crate) const NAMESPACE: &str = "labkit-system";
-pub(crate) const RECORDS: &str = "/api/v1/namespaces/labkit-system/configmaps";
 
 const NAME: &str = "claim";
 const PROBE_IMAGE: &str = "probeImage";

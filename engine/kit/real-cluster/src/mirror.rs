@@ -22,10 +22,10 @@ use serde_json::Value;
 
 use crate::api::ApiServer;
 use crate::authors::Components;
-use crate::claim::NAMESPACE;
 use crate::error::ClusterError;
 use crate::kinds::{Kind, discover, key_in};
 use crate::outage::Outage;
+use crate::reservation::NAMESPACE;
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 

@@ -14,9 +14,12 @@ use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use crate::api::{ApiServer, JSON_PATCH};
-use crate::claim::RECORDS;
 use crate::error::ClusterError;
 use crate::outage::Outage;
+
+/// The namespace of labkit's own records, and their collection.
+pub(crate) const NAMESPACE: &str = "labkit-system";
+pub(crate) const RECORDS: &str = "/api/v1/namespaces/labkit-system/configmaps";
 
 const NAME: &str = "run";
 const HOLDER: &str = "holder";

@@ -132,7 +132,9 @@ fn keeping(object: &Object, before: &Value, objects: &[Object]) -> Option<Goal> 
     let kept = unchanged(&without_defaults(before), &without_defaults(&object.manifest))?;
     let pattern = Sorter::new(object, objects).pattern(&Path::default(), &kept, Freedom::Kept)?;
     let title = text!("{object} keeps its other values", object = object.title());
-    Some(of_fields(object, "intact", title, json!({"of": object.reference(), "fields": pattern})).as_guard())
+    Some(
+        of_fields(object, "intact", title, json!({"of": object.reference(), "fields": pattern})).into_guard(),
+    )
 }
 
 fn of_fields(object: &Object, aspect: &str, title: Text, has: Value) -> Goal {

@@ -99,7 +99,7 @@ impl Goal {
         self
     }
 
-    fn as_guard(self) -> Goal {
+    fn into_guard(self) -> Goal {
         Goal { kind: GoalKind::Guard, ..self }
     }
 

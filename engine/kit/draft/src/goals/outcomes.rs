@@ -181,7 +181,7 @@ fn orphans(deleted: &Value) -> Option<Goal> {
     let of = format!("pods -l {key}={} -n {}", value.text(), deleted.namespace());
     let title = text!("The pods of {object} keep running", object = deleted.name());
     let id = format!("{}-pods-stay", deleted.name());
-    Some(Goal::without_subject(&id, title, json!({"pods": {"of": of, "are": "Ready"}})).as_guard())
+    Some(Goal::without_subject(&id, title, json!({"pods": {"of": of, "are": "Ready"}})).into_guard())
 }
 
 /// The new objects of a kind, including those that a controller manages.

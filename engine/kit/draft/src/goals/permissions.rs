@@ -154,7 +154,7 @@ impl Grant<'_> {
 
     fn limit(&self, condition: Value) -> Goal {
         self.goal("nothing-more", text!("{user} has no other permissions", user = self.user.title), condition)
-            .as_guard()
+            .into_guard()
     }
 
     fn goal(&self, aspect: &str, title: labkit_text::Text, condition: Value) -> Goal {

@@ -38,7 +38,8 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Result<Vec<Goal>, DraftError> {
     let workloads: Vec<&Object> =
         task.objects.iter().filter(|object| object.keeps_running()).take(WORKLOADS_MAX).collect();
     let open = |reach: Value| {
-        Goal::new(first, "allows", text!("The allowed connections work"), json!({"reach": reach})).as_guard()
+        Goal::new(first, "allows", text!("The allowed connections work"), json!({"reach": reach}))
+            .into_guard()
     };
     let blocked = |reach: Value| {
         let title = text!("The forbidden connections are blocked");
