@@ -80,9 +80,17 @@ const GROUPS: &[(&str, &[Arrows])] = &[
             ("course-files", &["grader", "built-in"]),
             ("class-client", &["storage"]),
             ("daemon", &["workbench", "course-files", "class-client", "real-cluster"]),
+            ("cluster-runs", &["course-files"]),
+            ("etcd-command", &["daemon"]),
         ],
     ),
-    ("", &[("web", &["workbench"]), ("cli", &["daemon", "book", "draft", "scenario", "class"])]),
+    (
+        "",
+        &[
+            ("web", &["workbench"]),
+            ("cli", &["etcd-command", "cluster-runs", "book", "draft", "scenario", "class"]),
+        ],
+    ),
 ];
 
 /// The most lines of a crate of the kit, and of the command line, without their tests.

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use clap::builder::{StringValueParser, TypedValueParser};
-use clap::{Arg, Command};
+use clap::{Arg, Args, Command};
 use labkit_commands::arguments::{LabSelector, OutputOptions};
 use labkit_commands::help::{self, EarlyOptions};
 use labkit_screen::{Exit, Failure, Screen};
@@ -11,7 +11,7 @@ use labkit_storage::State;
 use labkit_text::text;
 
 use crate::arguments::Global;
-use crate::commands::{Arguments, clap_command, etcd};
+use crate::commands::{Arguments, clap_command};
 use crate::course;
 use crate::terminal::{self, language};
 
@@ -51,7 +51,11 @@ fn lab_name(global: &Global, word: String) -> String {
 
 /// Translates the flags and variables of `labkit etcd` into flags that clap knows.
 fn translate_etcd_flags(screen: &Screen, arguments: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
-    let words = etcd::flags::translate(arguments, std::env::vars_os())?;
+    let words = labkit_etcd_command::translate(
+        Global::augment_args(Command::new("labkit")),
+        arguments,
+        std::env::vars_os(),
+    )?;
     for variable in &words.unknown {
         screen.warn(text!("unrecognized environment variable {variable}: `labkit etcd` has no such flag"));
     }

@@ -4,9 +4,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use labkit_cluster_runs::LabOnClusters;
 use labkit_course::Submission;
 use labkit_course::variants::starting_seed;
-use labkit_course_files::{LabOnClusters, SelectedLab, is_authors, read_submission, require_submissions};
+use labkit_course_files::{SelectedLab, is_authors, read_submission, require_submissions};
 use labkit_grader::Assignment;
 use labkit_handout::require_checks;
 use labkit_live::BestScore;

@@ -3,14 +3,13 @@
 use std::collections::BTreeSet;
 
 use labkit_course::{LabFolder, Submission};
+use labkit_lint::SEED;
+use labkit_lint::executor::{self, Executor};
 use labkit_replay::{GradeOptions, for_verdicts, grade};
 use labkit_reports::report::{CheckReport, ClusterReport, Report};
 use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
 use serde::Serialize;
-
-use crate::executor::{self, Executor};
-use crate::seeds::SEED;
 
 const FINDING_INDENT: &str = "      ";
 

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 use labkit_course::{Files, Submission};
+use labkit_course_files::{SelectedLab, course_files};
 use labkit_lint::executor::Executor;
-use labkit_lint::{ClusterComparison, RealRun};
 use labkit_real_cluster::{
     ClusterOptions, ClusterPool, NoGrade, PoolJob, own_program, require_portable_steps,
 };
@@ -18,8 +18,7 @@ use labkit_submission_files::unpack::unpack;
 use labkit_text::{Text, text};
 use tempfile::TempDir;
 
-use crate::embedded::course_files;
-use crate::selected_lab::SelectedLab;
+use crate::comparison::{ClusterComparison, RealRun};
 
 /// A portable lab and its clusters.
 pub struct LabOnClusters<'a> {

@@ -3,7 +3,6 @@
 //! - [`FolderFiles`] and [`EmbeddedFiles`]: the files of a course. `locate`: finds its folder.
 //! - [`OpenCourse`] and [`Outline`]: a course with its numbered labs. `scores`: the student's points in them.
 //! - [`SelectedLab`] and `submission`: the lab and the submission that a command names.
-//! - [`LabOnClusters`]: builds and grades such submissions on real clusters.
 //! - [`handout`]: unpacks the course of a class. [`course_lock`]: the versions of the built-in labs that a course uses.
 //! - [`lab_lock`]: records an earlier version of a lab.
 //! - [`Stamp`]: notices that an author has saved a file.
@@ -16,7 +15,6 @@ mod embedded;
 mod folder_files;
 pub mod handout;
 pub mod lab_lock;
-mod lab_on_clusters;
 mod locate;
 mod outline;
 mod scores;
@@ -26,7 +24,6 @@ mod submission;
 pub use edits::{POLL_INTERVAL, Stamp};
 pub use embedded::{EmbeddedFiles, built_in_course, course_files};
 pub use folder_files::FolderFiles;
-pub use lab_on_clusters::LabOnClusters;
 pub use locate::{course_above, course_folder, use_catalogues, with_folder};
 pub use outline::{
     OpenCourse, Outline, Session, course_drills, course_key, course_lab_names, course_outline, open_course,

@@ -10,8 +10,7 @@ use labkit_flags::{Lexer, Syntax, Token};
 use labkit_screen::Failure;
 use labkit_text::text;
 
-use super::EtcdArguments;
-use crate::arguments::Global;
+use crate::arguments::EtcdArguments;
 
 const PREFIX: &str = "ETCD_";
 
@@ -24,13 +23,14 @@ pub struct EtcdCommandLine {
 }
 
 /// Translates the arguments after `labkit etcd`. The arguments of other commands stay as they are. `variables` is the
-/// environment.
+/// environment, and `global` has the flags that all commands share.
 pub fn translate(
+    global: Command,
     arguments: Vec<OsString>,
     variables: impl IntoIterator<Item = (OsString, OsString)>,
 ) -> Result<EtcdCommandLine, Failure> {
     let own = flags(EtcdArguments::augment_args(Command::new("etcd")));
-    let global = flags(Global::augment_args(Command::new("labkit")));
+    let global = flags(global);
     // A path need not be UTF-8, so such a word is copied from `arguments`.
     let words: Vec<_> = arguments.iter().map(|word| word.to_string_lossy().into_owned()).collect();
     let Some(begin) = index_after_etcd(&words, &global) else {
@@ -140,11 +140,19 @@ fn parse_bool(name: &str, value: &OsStr) -> Result<bool, Failure> {
 
 #[cfg(test)]
 mod tests {
+    use clap::{Arg, ArgAction};
+
     use super::*;
 
     fn rewrite(line: &str, variables: &[(&str, &str)]) -> Result<EtcdCommandLine, Failure> {
         let variables = variables.iter().map(|(name, value)| ((*name).into(), (*value).into()));
-        translate(line.split(' ').map(OsString::from).collect(), variables.collect::<Vec<_>>())
+        let global =
+            [Arg::new("lang").long("lang"), Arg::new("json").long("json").action(ArgAction::SetTrue)];
+        translate(
+            Command::new("labkit").args(global),
+            line.split(' ').map(OsString::from).collect(),
+            variables.collect::<Vec<_>>(),
+        )
     }
 
     #[track_caller]

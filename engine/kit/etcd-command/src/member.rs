@@ -1,7 +1,4 @@
-//! `labkit etcd`: runs one etcd member, with etcd's flags.
-
-mod arguments;
-pub mod flags;
+//! Runs one etcd member until a signal ends it.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
@@ -23,9 +20,7 @@ use labkit_text::{Text, text};
 use serde_json::json;
 use tokio::net::TcpListener;
 
-use arguments::{ClusterState, CompactionMode};
-
-pub use arguments::EtcdArguments;
+use crate::arguments::{ClusterState, CompactionMode, EtcdArguments};
 
 /// Maximum election timeout and default client URL, as in etcd.
 const ELECTION_TIMEOUT_MAX: u64 = 50_000;

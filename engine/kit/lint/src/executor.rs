@@ -26,7 +26,7 @@ pub fn reporting<'a>(
 }
 
 /// Returns the result of `work` for each item, in the order of the items.
-pub(crate) fn map<T: Sync, R: Send + Sync>(
+pub fn map<T: Sync, R: Send + Sync>(
     executor: Executor<'_>,
     items: &[T],
     work: impl Fn(&T) -> R + Sync,

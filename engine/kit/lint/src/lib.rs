@@ -5,8 +5,6 @@
 //!
 //! `lint_drills` tests the drills, or the part in a `drill_selection`. `lint_languages`, `page_commands` and `lint_numbers`
 //! test a course's translations and numbers. `pasted_share` judges how many points the open commands of the pages give away.
-//! `cluster_comparison` compares the verdicts in the simulation with those on a real cluster. `printing` shows the
-//! other results.
 //!
 //! `subject` is a task and its runs, and [`effect`] is what its solution achieves. Below them are `actions`, the kinds of
 //! steps; `seeds`, the seeds to grade on; `failures`, the summary of a failed run; and [`executor`], which runs the jobs.
@@ -15,7 +13,6 @@
 //! Invariant: lint does not interpret a task's text. It reports what runs have shown, and the author decides what it means.
 
 mod actions;
-mod cluster_comparison;
 mod drill_selection;
 pub mod effect;
 mod equivalents;
@@ -31,7 +28,6 @@ mod observed;
 pub mod own_submission;
 mod page_commands;
 mod pasted_share;
-mod printing;
 mod probes;
 mod record;
 mod seeds;
@@ -39,7 +35,6 @@ mod silent_checks;
 mod subject;
 
 pub use actions::manifests;
-pub use cluster_comparison::{ClusterComparison, RealRun};
 pub use drill_selection::DrillSelection;
 pub use free::{FREE_LINES_MAX, FreeSummary, FreeValue, Freedom, Weight};
 pub use lint::{LintOptions, LintResult, lint_with};
@@ -49,7 +44,7 @@ pub use lint_numbers::lint_numbers;
 pub use mutants::Survivor;
 pub use observed::observed_steps;
 pub use pasted_share::PastedShare;
-pub use printing::{FreeListing, print_results};
 pub use record::{Recorded, readable, record};
+pub use seeds::SEED;
 pub use silent_checks::SilentCheck;
 pub use subject::Finding;

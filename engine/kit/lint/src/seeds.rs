@@ -8,7 +8,7 @@ use labkit_sim::Seed;
 use serde_json::Value;
 
 /// The seed of all probes. They look for mistakes in checks, which do not depend on chance.
-pub(crate) const SEED: u64 = 1;
+pub const SEED: u64 = 1;
 
 /// Number of seeds to search for a combination of variants.
 const VARIANT_SEEDS_MAX: u64 = 1000;

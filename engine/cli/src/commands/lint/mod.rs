@@ -1,25 +1,28 @@
-//! `labkit lint`: tests labs.
+//! `labkit lint`: tests labs. `printing` shows the results.
+
+mod printing;
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use clap::Args;
+use labkit_cluster_runs::{ClusterComparison, LabOnClusters};
 use labkit_course::drills::{self, Catalogue};
 use labkit_course::{Files, LabFolder, Page, load_pages};
 use labkit_course_files::{
-    LabOnClusters, SelectedLab, as_path, course_files, course_lock, lab_lock, read_lab, require_submissions,
-    with_folder,
+    SelectedLab, as_path, course_files, course_lock, lab_lock, read_lab, require_submissions, with_folder,
 };
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::{
-    ClusterComparison, DrillSelection, FreeListing, LintOptions, LintResult, lint_drills, lint_languages,
-    lint_numbers, lint_with, misnamed_pages, print_results,
+    DrillSelection, LintOptions, LintResult, lint_drills, lint_languages, lint_numbers, lint_with,
+    misnamed_pages,
 };
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::Pace;
 use labkit_text::{Text, text};
 use labkit_workbench::paste;
 
+use self::printing::{FreeListing, print_results};
 use super::grade::install_interrupt_flag;
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
