@@ -197,7 +197,7 @@ fn the_crates_of_a_running_lab_do_no_io() {
     let modules = [
         (
             "std::",
-            "borrow cmp collections error ffi fmt future hash iter marker mem num ops path pin str sync task time",
+            "borrow cmp collections convert error ffi fmt future hash iter marker mem num ops path pin str sync task time",
         ),
         ("tokio::", "join select sync task time"),
     ];

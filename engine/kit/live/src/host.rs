@@ -1,15 +1,13 @@
 //! What a running lab needs from the program around it.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use jiff::Timestamp;
 use labkit_course::{LabFolder, Submission};
 use labkit_replay::GradeOptions;
-use labkit_reports::report::{ClusterReport, Report};
-use labkit_run::cluster::LabCluster;
+use labkit_reports::report::Report;
 use labkit_screen::Failure;
 use labkit_text::Text;
 use labkit_work::Changes;
@@ -69,20 +67,6 @@ pub trait Machine: Send + Sync {
 
     /// Returns a function that reads the real date.
     fn calendar(&self) -> fn() -> Timestamp;
-}
-
-/// A real cluster of the student. It can fail at any time, and come back.
-#[async_trait]
-pub trait OwnCluster: Send + Sync {
-    fn cluster(&self) -> Arc<dyn LabCluster>;
-
-    fn report(&self) -> ClusterReport;
-
-    /// Fails unless the cluster answers. Returns the number of its failures so far.
-    async fn confirm(&self) -> Result<u64, Failure>;
-
-    /// Returns the last failure, if there have been more than `count`.
-    fn failure_after(&self, count: u64) -> Option<Failure>;
 }
 
 /// Best scores by lab name.

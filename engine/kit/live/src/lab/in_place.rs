@@ -1,25 +1,25 @@
 //! The requests to a lab on a real cluster: which ones it refuses, and how the others meet the judge and the cluster's failures.
 
+use std::convert::Infallible;
 use std::time::Duration;
 
 use labkit_checks::{Check, TrialCheck};
 use labkit_screen::Failure;
-use labkit_text::{Text, text};
+use labkit_text::{Language, Text, text};
 
-use super::{Events, LiveLab, checks};
-use crate::protocol::replies::CheckResults;
 use crate::protocol::requests::Clock;
 use crate::protocol::{Property, Reply, Request};
+use crate::session::Session;
 use crate::session::in_place::Trials;
 
 /// The time between two messages about the judge's progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Rejects the requests that need the simulation.
-pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
-    let Some(cluster) = live.session.real_cluster() else { return Ok(()) };
+pub(super) fn permit(session: &Session, request: &Request) -> Result<(), Failure> {
+    let Some(cluster) = session.real_cluster() else { return Ok(()) };
     let context = cluster.context;
-    let name = live.options.lab.name();
+    let name = &session.lab().metadata.name;
     let failure = match request {
         _ if request.has(Property::Portable) => return Ok(()),
         Request::Clock(Clock { forward_ms: 0 }) => return Ok(()),
@@ -37,36 +37,39 @@ pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
     Err(failure)
 }
 
-/// Waits for the judge, and lets it run the trials. Returns `None` if it has had nothing to judge.
-pub(super) async fn conclude(live: &LiveLab, events: Events<'_>) -> Result<Option<CheckResults>, Failure> {
-    if live.session.is_simulated() {
-        return Ok(None);
+/// Waits for the judge, and lets it run the trials. Returns whether it has judged anything.
+pub(super) async fn conclude(
+    session: &Session,
+    language: Language,
+    events: impl Fn(Reply),
+) -> Result<bool, Failure> {
+    if session.is_simulated() {
+        return Ok(false);
     }
-    let mut notice =
-        describe_trials(&live.session.task().checks).map(|notice| notice.in_language(live.options.language));
+    let mut notice = describe_trials(&session.task().checks).map(|notice| notice.in_language(language));
     let has_result = tokio::select! {
         biased;
-        concluded = live.session.conclude(Trials::Run) => concluded?,
-        never = report_progress(live, events, &mut notice) => match never {},
+        concluded = session.conclude(Trials::Run) => concluded?,
+        never = report_progress(session, language, &events, &mut notice) => match never {},
     };
     if !has_result {
-        return Ok(None);
+        return Ok(false);
     }
     // Quick trials end before the first message about their progress.
     notice.map(Reply::Warning).into_iter().for_each(events);
-    checks::check_for_student(live).await.map(Some)
+    Ok(true)
 }
 
 /// Sends the notice about trials as soon as the judge is at work.
 async fn report_progress(
-    live: &LiveLab,
-    events: Events<'_>,
+    session: &Session,
+    language: Language,
+    events: &impl Fn(Reply),
     notice: &mut Option<String>,
-) -> std::convert::Infallible {
-    let language = live.options.language;
+) -> Infallible {
     loop {
         tokio::time::sleep(PROGRESS_INTERVAL).await;
-        let Some((time, trials)) = live.session.observation() else { continue };
+        let Some((time, trials)) = session.observation() else { continue };
         notice.take().map(Reply::Warning).into_iter().for_each(events);
         let seconds = time.as_secs();
         let activity = match trials {

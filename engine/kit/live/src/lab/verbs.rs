@@ -44,7 +44,12 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
         Request::Check(it) => {
             it.reply(replay::with_lost_points(live, checks::check_for_student(live).await?).await?)
         }
-        Request::Conclude(it) => it.reply(in_place::conclude(live, events).await?),
+        Request::Conclude(it) => {
+            match in_place::conclude(&live.session, live.options.language, events).await? {
+                true => it.reply(Some(checks::check_for_student(live).await?)),
+                false => it.reply(None),
+            }
+        }
         Request::CheckOnChange(it) => it.reply(checks::check_on_change(live, it.after).await?),
         Request::Task(it) => it.reply(tasks::text(live, it).await?),
         Request::Quizzes(it) => it.reply(tasks::quizzes(live, it).await),

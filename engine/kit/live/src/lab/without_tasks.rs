@@ -14,7 +14,7 @@ impl LiveLab {
     pub(super) fn permit(&self, request: &Request) -> Result<(), Failure> {
         let (lab, name) = (self.session.lab(), self.options.lab.name());
         if lab.mode().has_tasks() {
-            return super::in_place::permit(self, request);
+            return super::in_place::permit(&self.session, request);
         }
         let is_playground = lab.mode() == Mode::Playground;
         let has_external_etcd = lab.cluster.etcd.as_ref().is_some_and(|etcd| etcd.external.is_some());

@@ -24,7 +24,7 @@ use tokio::sync::Notify;
 
 use super::look_ahead::Outlook;
 use super::{Inner, Session};
-use crate::host::OwnCluster;
+use crate::own_cluster::OwnCluster;
 
 /// The time between two looks at whether the cluster has changed.
 const PAUSE: Duration = Duration::from_secs(1);
