@@ -4,6 +4,8 @@
 export type Requests = {
   status: {};
   check: {};
+  /** On a real cluster, waits until the judge has seen whether the state lasts, and runs the trials in that cluster. Returns nothing if the task does not seem done. */
+  conclude: {};
   /** Waits until the lab's change count exceeds `after`, then checks. Without `after` it checks at once. */
   news: { after?: number | null };
   /** Returns the text of the task with this number or id, or of the current one. */
@@ -167,6 +169,7 @@ export type Requests = {
 export type Results = {
   status: unknown;
   check: CheckResults;
+  conclude: CheckResults | null;
   news: CheckUpdate;
   task: unknown;
   placeholders: Record<string, string>;
@@ -328,6 +331,8 @@ export type CheckResults = {
   exam?: ExamView | null;
   /** Checks that would get fewer points in grading, because the submission leaves out an action. */
   lost?: Array<LostPoints>;
+  /** Absent in the simulation. */
+  cluster?: RealClusterView | null;
 };
 
 export type Text = { en: string; ko: string; [language: string]: string };
@@ -516,6 +521,13 @@ export type Divergence = {
 /** The result of a step in the live lab. */
 export type StepOutcome = "accepted" | "refused";
 
+/** The real cluster of a lab. The points on it are practice. */
+export type RealClusterView = {
+  context: string;
+  /** Says that the current task is waiting for the judge. */
+  pending?: Text | null;
+};
+
 export type CheckUpdate = {
   /** The lab's change count before the check. */
   news: number;
@@ -621,6 +633,7 @@ export type Hints = {
   isWaiting?: boolean;
   /** The number of a task that the student has left unfinished. */
   taskToRetry?: number | null;
+  isOnRealCluster?: boolean;
   /** A mistake that the hints do not allow for. */
   setback?: SetbackView | null;
 };
@@ -915,7 +928,7 @@ export type ErrorReply = { exit: Exit; message: string; next: string | null };
 export type Exit = "passed" | "failed" | "usage" | "bug";
 
 /** A line that the lab sends back. */
-export type Reply = { progress: { done: number; total: number } } | { warning: string } | { done: unknown } | { failed: ErrorReply };
+export type Reply = { progress: { done: number; total: number } } | { activity: string } | { warning: string } | { done: unknown } | { failed: ErrorReply };
 
 /** The facts about work that a page shows without the engine. */
 export type WorkSummary = {
