@@ -220,6 +220,8 @@ export class Session {
   /** @param {number} id @param {Reply} reply */
   #settle(id, reply) {
     const request = this.#requests.get(id);
+    // This is the text of a terminal's spinner. The request goes on.
+    if ("activity" in reply) return;
     if ("progress" in reply) {
       request?.onProgress?.(reply.progress);
     } else if ("warning" in reply) {
