@@ -191,7 +191,10 @@ impl ComparedSubmission {
             // A check that has passed has no finding.
             print_finding(screen, if real.verdict.is_good() { simulated } else { real });
         }
-        for warning in self.warnings.iter().filter(|_| !self.differences.is_empty()) {
+        if self.differences.is_empty() {
+            return;
+        }
+        for warning in &self.warnings {
             screen.print_indented("    ", text!("{name}, on the real cluster: {warning}"));
         }
     }

@@ -84,7 +84,8 @@ impl Workloads {
                 )
             })
         };
-        self.pods.iter().find_map(lacks_room).filter(|_| self.would_fit(nodes))
+        let shortage = self.pods.iter().find_map(lacks_room)?;
+        self.would_fit(nodes).then_some(shortage)
     }
 
     fn would_fit(&self, nodes: &NodesSpec) -> bool {

@@ -101,7 +101,10 @@ impl ClusterOptions {
 
     /// Warns if the lab's students build an image, and there is no command for that.
     pub fn missing_build(&self, lab: &LabFolder) -> Option<Text> {
-        let image = image_of(lab).filter(|_| self.build.is_none())?;
+        if self.build.is_some() {
+            return None;
+        }
+        let image = image_of(lab)?;
         Some(text!(
             "without --build, labkit does not build the image {image} of {lab}, so the pods run whatever the cluster finds under that name",
             lab = lab.name()

@@ -66,7 +66,9 @@ fn grade(
     let interrupted = install_interrupt_flag()?;
     arguments.check(options)?;
     let found = arguments.lab.as_ref().map(|lab| course::find(global, lab)).transpose()?;
-    if let Some(found) = found.as_ref().filter(|_| !arguments.cluster.is_empty()) {
+    if let Some(found) = &found
+        && !arguments.cluster.is_empty()
+    {
         real_cluster::require_portable(found)?;
         options.clusters.unused_build(&found.folder).iter().for_each(|warning| screen.warn(warning));
     }

@@ -76,7 +76,9 @@ fn foreground(
         }
         Ok(())
     })?;
-    if let Some(record) = place.cluster_record().filter(|_| !screen.json) {
+    if !screen.json
+        && let Some(record) = place.cluster_record()
+    {
         stop::print_cleanup(screen, &record);
     }
     place.forget_cluster();
