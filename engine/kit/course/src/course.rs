@@ -131,10 +131,11 @@ impl Course {
     /// Numbers the entries by their position. A session has the number that ends its id, else its own position.
     /// Sessions with the same number count their labs together.
     pub fn positions(&self) -> Vec<String> {
-        let (mut counts, mut positions) = (BTreeMap::new(), Vec::new());
+        let mut counts = BTreeMap::new();
+        let mut positions = Vec::new();
         for (index, session) in self.sessions.iter().enumerate() {
-            let own = session.id.rsplit('-').next().and_then(|number| number.parse().ok());
-            let number: usize = own.unwrap_or(index + 1);
+            let number_in_id = session.id.rsplit('-').next().and_then(|number| number.parse().ok());
+            let number: usize = number_in_id.unwrap_or(index + 1);
             let count = counts.entry(number).or_insert(0);
             positions.extend((1..=session.labs.len()).map(|place| format!("{number}.{}", *count + place)));
             *count += session.labs.len();
@@ -150,10 +151,12 @@ impl Course {
             entry.number.clone().or_else(|| stated(&entry.lab)).unwrap_or_else(|| position.clone())
         };
         let mut numbers: Vec<String> = self.entries().zip(&positions).map(wanted).collect();
-        while let Some(index) = (0..numbers.len()).rfind(|index| {
-            let number = &numbers[*index];
-            *number != positions[*index] && numbers.iter().filter(|other| *other == number).count() > 1
-        }) {
+        // A lab that falls back to its position can collide with another one there, so this repeats.
+        let collides = |numbers: &[String], index: usize| {
+            let number = &numbers[index];
+            *number != positions[index] && numbers.iter().filter(|other| *other == number).count() > 1
+        };
+        while let Some(index) = (0..numbers.len()).rfind(|index| collides(&numbers, *index)) {
             numbers[index].clone_from(&positions[index]);
         }
         self.entries().map(|entry| entry.lab.clone()).zip(numbers).collect()
@@ -211,13 +214,13 @@ mod tests {
     /// In a folder such as `a=1.2`, lab.yaml states a number.
     #[track_caller]
     fn check(sessions: &[(&str, &[&str])], expected: &[&str]) {
-        let sessions =
-            Vec::from_iter(sessions.iter().map(|(id, labs)| json!({"id": id, "title": "T", "labs": labs})));
+        let sessions: Vec<_> =
+            sessions.iter().map(|(id, labs)| json!({"id": id, "title": "T", "labs": labs})).collect();
         let course =
             json!({"apiVersion": ApiVersion::V1Alpha1, "kind": "Course", "title": "T", "sessions": sessions});
         let course: Course = serde_json::from_value(course).unwrap();
         let numbers = course.numbers(|folder| Some(folder.split_once('=')?.1.to_owned()));
-        assert_eq!(Vec::from_iter(numbers.values()), expected);
+        assert_eq!(numbers.values().collect::<Vec<_>>(), expected);
     }
 
     #[test]

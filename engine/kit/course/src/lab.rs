@@ -265,7 +265,9 @@ impl Lab {
 
     /// Total points of all checks.
     pub fn points_max(&self) -> u32 {
-        let points = self.checks().map(|check| check.points);
-        self.exam.as_ref().map_or_else(|| points.sum(), |exam| exam.points)
+        match &self.exam {
+            Some(exam) => exam.points,
+            None => self.checks().map(|check| check.points).sum(),
+        }
     }
 }

@@ -50,11 +50,14 @@ impl Files for MemoryFiles {
 
 /// Reads all files below a folder. Their paths are relative to it.
 pub fn files_below(files: &dyn Files, folder: &str) -> MemoryFiles {
-    let (mut found, mut names) = (BTreeMap::new(), files.list(folder));
+    let mut found = BTreeMap::new();
+    let mut names = files.list(folder);
     while let Some(name) = names.pop() {
         let path = join(folder, &name);
         names.extend(files.list(&path).iter().map(|entry| join(&name, entry)));
-        found.extend(files.read(&path).ok().map(|bytes| (name, bytes)));
+        if let Ok(bytes) = files.read(&path) {
+            found.insert(name, bytes);
+        }
     }
     MemoryFiles(found)
 }

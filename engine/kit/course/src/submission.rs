@@ -190,7 +190,7 @@ impl Played {
 
     /// The mode of the lab in which the work was done.
     pub fn mode(&self) -> Mode {
-        self.exam.map_or(Mode::Practice, |_| Mode::Exam)
+        if self.exam.is_some() { Mode::Exam } else { Mode::Practice }
     }
 }
 
@@ -273,11 +273,17 @@ impl Submission {
 
     /// Fills in the variants, which only the course's own submissions can use.
     pub fn with_variants(&self, variants: &BTreeMap<String, Value>) -> Submission {
-        let (mut filled, values) = (self.clone(), template_values(variants));
-        filled.answers.values_mut().for_each(|answer| substitute(answer, &values, Pass::First));
+        let mut filled = self.clone();
+        let values = template_values(variants);
+        for answer in filled.answers.values_mut() {
+            substitute(answer, &values, Pass::First);
+        }
         filled.steps = labkit_steps::with_tasks(&self.steps);
         filled.steps.retain(|step| step.applies_to(variants));
-        for step in filled.steps.iter_mut().filter(|_| !values.is_empty()) {
+        if values.is_empty() {
+            return filled;
+        }
+        for step in &mut filled.steps {
             step.only.clear();
             if step.program.is_some() {
                 continue;

@@ -65,7 +65,9 @@ impl DrillExam {
             .iter()
             .flat_map(|domain| std::iter::repeat_n(domain, domain.weight.into()))
             .collect();
-        let (count, offset) = (usize::from(self.drills), (random % slots.len() as u64) as usize);
+        // Each domain has as many slots as its weight. The drills take slots at equal distances, from a random offset.
+        let count = usize::from(self.drills);
+        let offset = (random % slots.len() as u64) as usize;
         (0..count).map(|index| slots[(index * slots.len() + offset) / count]).collect()
     }
 }

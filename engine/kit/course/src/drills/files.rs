@@ -1,35 +1,34 @@
 //! Writes the files of a drill, as an author would write those of a lab.
 
+use std::collections::BTreeMap;
+
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::{Cause, Drill};
-use crate::source::MemoryFiles;
+use crate::source::{MemoryFiles, join};
 use crate::submission::Submission;
 
 impl Drill<'_> {
     /// Returns a lab folder that has the name of the drill. Its YAML files are written as JSON, in which no value depends
     /// on the YAML version.
     pub fn files(&self) -> MemoryFiles {
-        let start = Submission::new(&self.name());
+        let name = self.name();
+        let start = Submission::new(&name);
         let steps = self.in_order_of_repair().flat_map(|cause| cause.repair.clone()).collect();
         let documents = [
             ("lab.yaml", self.lab()),
             ("start/submission.yaml", json!(start)),
             ("solution/submission.yaml", json!(Submission { steps, ..start })),
         ];
-        let documents = documents.map(|(file, document)| (file.to_owned(), format!("{document:#}\n")));
-        let pages = self
-            .catalogue
-            .readme
-            .iter()
-            .map(|(language, page)| (language.markdown_file("README"), page.clone()));
-        MemoryFiles(
-            pages
-                .chain(documents)
-                .map(|(file, text)| (format!("{}/{file}", self.name()), text.into()))
-                .collect(),
-        )
+        let mut files = BTreeMap::new();
+        for (language, page) in &self.catalogue.readme {
+            files.insert(join(&name, &language.markdown_file("README")), page.clone().into_bytes());
+        }
+        for (file, document) in documents {
+            files.insert(join(&name, file), format!("{document:#}\n").into_bytes());
+        }
+        MemoryFiles(files)
     }
 
     /// Explains each cause, and the shortest way to find it.
@@ -38,7 +37,8 @@ impl Drill<'_> {
             let commands = find.join("\n    ");
             text!("Cause: {title}\n{explanation}\nThe shortest way to find it:\n    {commands}")
         };
-        Text::joined(&Vec::from_iter(self.in_order_of_repair().map(explain)), "\n\n")
+        let explanations: Vec<Text> = self.in_order_of_repair().map(explain).collect();
+        Text::joined(&explanations, "\n\n")
     }
 
     fn in_order_of_repair(&self) -> impl Iterator<Item = &Cause> {
@@ -46,7 +46,9 @@ impl Drill<'_> {
     }
 
     fn lab(&self) -> Value {
-        let (mut lab, number, level) = (self.catalogue.lab.clone(), self.id(), self.level);
+        let mut lab = self.catalogue.lab.clone();
+        let number = self.id();
+        let level = self.level;
         lab["metadata"] = json!({"name": self.name()});
         lab["title"] = json!(text!("Drill {number}, level {level}"));
         append(

@@ -37,7 +37,7 @@ pub const MAIN: &str = "main";
 const NUMBER_MAX: u32 = 999;
 
 /// A drill has as many causes as its level.
-pub const LEVEL_MAX: usize = 3;
+pub(crate) const LEVEL_MAX: usize = 3;
 
 /// The drills of a course.
 #[derive(Debug, Clone)]

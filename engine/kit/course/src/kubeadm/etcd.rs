@@ -15,7 +15,7 @@ impl Reader {
                 "heartbeat-interval" => &mut etcd.heartbeat_interval,
                 "election-timeout" => &mut etcd.election_timeout,
                 _ => {
-                    self.not_served(&format!("etcd.local.extraArgs: {name}"));
+                    self.unsupported(&format!("etcd.local.extraArgs: {name}"));
                     continue;
                 }
             };
@@ -27,9 +27,12 @@ impl Reader {
                 }
             }
         }
-        if self.at("etcd.external").is_none() {
-            return;
+        if self.at("etcd.external").is_some() {
+            self.external_etcd(etcd, read);
         }
+    }
+
+    fn external_etcd(&mut self, etcd: &mut EtcdSpec, read: ReadFile<'_>) {
         if self.at("etcd.local").is_some() {
             self.problems.push(text!("etcd.local and etcd.external are mutually exclusive"));
         }
@@ -45,37 +48,51 @@ impl Reader {
                 Some(_) => text!("its certificates are not on this computer"),
                 None => text!("a lab cannot reach other hosts"),
             };
-            let (endpoints, members) = (endpoints.join(", "), endpoints.len());
+            let members = endpoints.len();
+            let endpoints = endpoints.join(", ");
             self.warnings.push(text!("etcd.external: {why}, so labkit runs {members} etcd members of its own in place of {endpoints}"));
             etcd.members = u8::try_from(members).unwrap_or(u8::MAX);
             return;
         };
-        let mut file = |name: &str| {
-            let path = format!("etcd.external.{name}");
-            let named = self.text(&path)?;
-            if !Path::new(&named).is_absolute() {
-                self.invalid(&path, text!("an absolute path"));
-                return None;
-            }
-            let read = read(Path::new(&named));
-            read.map_err(|error| self.problems.push(Text::plain(format!("{path}: {named}: {error}")))).ok()
-        };
-        let (ca, cert, key) = (file("caFile"), file("certFile"), file("keyFile"));
+        let ca = self.certificate_file("caFile", read);
+        let cert = self.certificate_file("certFile", read);
+        let key = self.certificate_file("keyFile", read);
         // An empty name counts as missing.
-        let names = |name: &str| {
+        let is_set = |name: &str| {
             self.at(&format!("etcd.external.{name}")).is_some_and(|named| named.as_str() != Some(""))
         };
-        if names("certFile") != names("keyFile") {
+        if is_set("certFile") != is_set("keyFile") {
             self.problems.push(text!("etcd.external: certFile and keyFile must be set together"));
-        } else if names("certFile") && !names("caFile") {
+        } else if is_set("certFile") && !is_set("caFile") {
             self.problems.push(text!("etcd.external: certFile and keyFile require caFile"));
-        } else if names("caFile")
+        } else if is_set("caFile")
             && let Some(plain) = endpoints.iter().find(|url| !url.starts_with("https://"))
         {
             self.problems
                 .push(text!("etcd.external.endpoints: {plain:?} must use https if certificates are set"));
         }
         etcd.external = Some(ExternalEtcd { endpoints, ca, cert, key });
+    }
+
+    /// Returns the content of the file that a field of `etcd.external` names.
+    fn certificate_file(
+        &mut self,
+        field: &str,
+        read: &dyn Fn(&Path) -> std::io::Result<String>,
+    ) -> Option<String> {
+        let path = format!("etcd.external.{field}");
+        let file = self.text(&path)?;
+        if !Path::new(&file).is_absolute() {
+            self.invalid(&path, text!("an absolute path"));
+            return None;
+        }
+        match read(Path::new(&file)) {
+            Ok(content) => Some(content),
+            Err(error) => {
+                self.problems.push(Text::plain(format!("{path}: {file}: {error}")));
+                None
+            }
+        }
     }
 
     /// Whether the file names certificates for the external etcd and none of them exists. This is typical of an example

@@ -41,57 +41,57 @@ enum Version {
 /// Whether labkit supports a field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Field {
-    Served,
-    NotServed,
+    Supported,
+    Unsupported,
     /// A field of one API version only, which labkit does not support.
-    NotServedIn(Version),
+    UnsupportedIn(Version),
 }
 
-use Field::{NotServed, NotServedIn, Served};
+use Field::{Supported, Unsupported, UnsupportedIn};
 use Version::{V1Beta3, V1Beta4};
 
 /// All fields of a ClusterConfiguration.
 const FIELDS: &[(&str, Field)] = &[
-    ("apiVersion", Served),
-    ("kind", Served),
-    ("clusterName", Served),
-    ("kubernetesVersion", Served),
-    ("networking.serviceSubnet", Served),
-    ("networking.podSubnet", Served),
-    ("networking.dnsDomain", Served),
-    ("etcd.external.endpoints", Served),
-    ("etcd.external.caFile", Served),
-    ("etcd.external.certFile", Served),
-    ("etcd.external.keyFile", Served),
-    ("etcd.local.extraArgs", Served),
-    ("etcd.local.dataDir", NotServed),
-    ("etcd.local.imageRepository", NotServed),
-    ("etcd.local.imageTag", NotServed),
-    ("etcd.local.serverCertSANs", NotServed),
-    ("etcd.local.peerCertSANs", NotServed),
-    ("etcd.local.extraEnvs", NotServedIn(V1Beta4)),
-    ("apiServer.extraArgs", Served),
-    ("apiServer.extraVolumes", NotServed),
-    ("apiServer.certSANs", Served),
-    ("apiServer.timeoutForControlPlane", NotServedIn(V1Beta3)),
-    ("apiServer.extraEnvs", NotServedIn(V1Beta4)),
-    ("controllerManager.extraArgs", Served),
-    ("controllerManager.extraVolumes", NotServed),
-    ("controllerManager.extraEnvs", NotServedIn(V1Beta4)),
-    ("scheduler.extraArgs", Served),
-    ("scheduler.extraVolumes", NotServed),
-    ("scheduler.extraEnvs", NotServedIn(V1Beta4)),
-    ("controlPlaneEndpoint", Served),
-    ("certificatesDir", NotServed),
-    ("imageRepository", NotServed),
-    ("featureGates", NotServed),
-    ("dns.imageRepository", NotServed),
-    ("dns.imageTag", NotServed),
-    ("dns.disabled", NotServedIn(V1Beta4)),
-    ("proxy.disabled", NotServedIn(V1Beta4)),
-    ("encryptionAlgorithm", NotServedIn(V1Beta4)),
-    ("caCertificateValidityPeriod", NotServedIn(V1Beta4)),
-    ("certificateValidityPeriod", NotServedIn(V1Beta4)),
+    ("apiVersion", Supported),
+    ("kind", Supported),
+    ("clusterName", Supported),
+    ("kubernetesVersion", Supported),
+    ("networking.serviceSubnet", Supported),
+    ("networking.podSubnet", Supported),
+    ("networking.dnsDomain", Supported),
+    ("etcd.external.endpoints", Supported),
+    ("etcd.external.caFile", Supported),
+    ("etcd.external.certFile", Supported),
+    ("etcd.external.keyFile", Supported),
+    ("etcd.local.extraArgs", Supported),
+    ("etcd.local.dataDir", Unsupported),
+    ("etcd.local.imageRepository", Unsupported),
+    ("etcd.local.imageTag", Unsupported),
+    ("etcd.local.serverCertSANs", Unsupported),
+    ("etcd.local.peerCertSANs", Unsupported),
+    ("etcd.local.extraEnvs", UnsupportedIn(V1Beta4)),
+    ("apiServer.extraArgs", Supported),
+    ("apiServer.extraVolumes", Unsupported),
+    ("apiServer.certSANs", Supported),
+    ("apiServer.timeoutForControlPlane", UnsupportedIn(V1Beta3)),
+    ("apiServer.extraEnvs", UnsupportedIn(V1Beta4)),
+    ("controllerManager.extraArgs", Supported),
+    ("controllerManager.extraVolumes", Unsupported),
+    ("controllerManager.extraEnvs", UnsupportedIn(V1Beta4)),
+    ("scheduler.extraArgs", Supported),
+    ("scheduler.extraVolumes", Unsupported),
+    ("scheduler.extraEnvs", UnsupportedIn(V1Beta4)),
+    ("controlPlaneEndpoint", Supported),
+    ("certificatesDir", Unsupported),
+    ("imageRepository", Unsupported),
+    ("featureGates", Unsupported),
+    ("dns.imageRepository", Unsupported),
+    ("dns.imageTag", Unsupported),
+    ("dns.disabled", UnsupportedIn(V1Beta4)),
+    ("proxy.disabled", UnsupportedIn(V1Beta4)),
+    ("encryptionAlgorithm", UnsupportedIn(V1Beta4)),
+    ("caCertificateValidityPeriod", UnsupportedIn(V1Beta4)),
+    ("certificateValidityPeriod", UnsupportedIn(V1Beta4)),
 ];
 
 /// Other kinds that a kubeadm file may contain.
@@ -118,7 +118,8 @@ pub fn parse(text: &str, read: ReadFile<'_>) -> Result<Kubeadm, Vec<Text>> {
             continue;
         }
         let field = |name: &str| document.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-        let (kind, version) = (field("kind"), field("apiVersion"));
+        let kind = field("kind");
+        let version = field("apiVersion");
         match (kind.as_str(), version.as_str()) {
             ("ClusterConfiguration", _) if found.is_some() => {
                 return Err(vec![text!("the file contains more than one ClusterConfiguration")]);
@@ -166,9 +167,10 @@ impl Reader {
             ("scheduler", &mut kubeadm.scheduler),
         ] {
             for (name, value) in self.arguments(&format!("{component}.extraArgs")) {
-                let is_file = component == "apiServer" && names_a_file(&name);
-                if let Some(value) = if is_file { self.flag_file(&name, &value, read) } else { Some(value) } {
+                if component != "apiServer" || !names_a_file(&name) {
                     self.flag(component, name, value, flags);
+                } else if let Some(content) = self.flag_file(&name, &value, read) {
+                    self.flag(component, name, content, flags);
                 }
             }
         }
@@ -185,10 +187,10 @@ impl Reader {
             self.warnings.push(text!("apiServer.extraArgs: audit-log-path: the log stays empty unless audit-policy-file is also set"));
         }
         kubeadm.certificate_names = self.certificate_names();
-        let is_served = |version: &str| {
+        let is_supported = |version: &str| {
             format!("{}.", version.trim_start_matches('v')).starts_with(&format!("{KUBERNETES_RELEASE}."))
         };
-        self.warn_if_different("kubernetesVersion", KUBERNETES_RELEASE, is_served);
+        self.warn_if_different("kubernetesVersion", KUBERNETES_RELEASE, is_supported);
         self.warn_if_different("networking.podSubnet", POD_SUBNET, |subnet| subnet == POD_SUBNET);
         self.warn_if_different("networking.dnsDomain", DNS_DOMAIN, |domain| domain == DNS_DOMAIN);
         kubeadm.warnings = std::mem::take(&mut self.warnings);
@@ -201,23 +203,30 @@ impl Reader {
             self.warnings.push(text!("apiServer.extraArgs: {name}: a lab cannot read {path}; put the file's contents in cluster.apiServer.flags"));
             return None;
         };
-        let failed = |error| Text::plain(format!("apiServer.extraArgs: {name}: {path}: {error}"));
-        let (read, file) = (|path: &Path| read(path).map_err(|error| error.to_string()), Path::new(path));
-        let text = read(file).and_then(|text| with_referenced_files(name, file, text, &read));
-        text.map_err(|error| self.problems.push(failed(error))).ok()
+        let read = |path: &Path| read(path).map_err(|error| error.to_string());
+        let file = Path::new(path);
+        match read(file).and_then(|text| with_referenced_files(name, file, text, &read)) {
+            Ok(text) => Some(text),
+            Err(error) => {
+                self.problems.push(Text::plain(format!("apiServer.extraArgs: {name}: {path}: {error}")));
+                None
+            }
+        }
     }
 
     /// Returns `certSANs` and the host of `controlPlaneEndpoint`.
     fn certificate_names(&mut self) -> Vec<String> {
         let path = "apiServer.certSANs";
-        let names = self.at(path).map(serde_yaml::from_value::<Vec<String>>).transpose();
-        let mut names = names.unwrap_or_else(|_| {
-            self.invalid(path, text!("a list of strings"));
-            None
-        });
+        let mut names = match self.at(path).map(serde_yaml::from_value::<Vec<String>>) {
+            Some(Ok(names)) => names,
+            Some(Err(_)) => {
+                self.invalid(path, text!("a list of strings"));
+                Vec::new()
+            }
+            None => Vec::new(),
+        };
         let endpoint = self.text("controlPlaneEndpoint").unwrap_or_default();
         let host = endpoint.rsplit_once(':').map_or(endpoint.as_str(), |(host, _)| host);
-        let names = names.get_or_insert_default();
         if !host.is_empty() {
             self.warnings.push(text!("controlPlaneEndpoint: {host} is added to the API server's certificate, but no DNS record is created for it"));
             if !names.iter().any(|name| name == host) {
@@ -227,7 +236,7 @@ impl Reader {
         if !names.iter().all(|name| name.is_ascii()) {
             self.invalid(path, text!("a list of DNS names and IP addresses"));
         }
-        std::mem::take(names)
+        names
     }
 
     /// Warns about unknown and unsupported fields.
@@ -238,9 +247,9 @@ impl Reader {
             let within = format!("{path}.");
             let has_fields = FIELDS.iter().any(|(known, _)| known.starts_with(&within));
             match (known, value) {
-                (Some(Served), _) => {}
-                (Some(NotServedIn(version)), _) if version != self.version => self.unknown(&path),
-                (Some(_), _) => self.not_served(&path),
+                (Some(Supported), _) => {}
+                (Some(UnsupportedIn(version)), _) if version != self.version => self.unknown(&path),
+                (Some(_), _) => self.unsupported(&path),
                 (None, Value::Mapping(fields)) if has_fields => self.warn_about_fields(fields, &within),
                 (None, Value::Null) if has_fields => {}
                 (None, _) if has_fields => self.invalid(&path, text!("a map")),
@@ -254,7 +263,7 @@ impl Reader {
         self.warnings.push(warning);
     }
 
-    fn not_served(&mut self, path: &str) {
+    fn unsupported(&mut self, path: &str) {
         self.warnings.push(text!("{path} is not supported"));
     }
 
@@ -262,8 +271,8 @@ impl Reader {
         self.problems.push(text!("{path} must be {wanted}"));
     }
 
-    fn warn_if_different(&mut self, path: &str, served: &str, is_served: impl Fn(&str) -> bool) {
-        let Some(asked) = self.text(path).filter(|asked| !is_served(asked)) else { return };
+    fn warn_if_different(&mut self, path: &str, served: &str, is_supported: impl Fn(&str) -> bool) {
+        let Some(asked) = self.text(path).filter(|asked| !is_supported(asked)) else { return };
         self.warnings.push(text!("{path}: {asked} is not supported; using {served}"));
     }
 
@@ -313,13 +322,15 @@ impl Reader {
         };
         match upstream_flags::parse(program, &alone) {
             Err(FlagError::Unknown(_) | FlagError::Removed { .. }) => {
-                self.not_served(&format!("{component}.extraArgs: {name}"));
+                self.unsupported(&format!("{component}.extraArgs: {name}"));
             }
             Err(FlagError::Invalid(message)) => {
                 self.problems.push(Text::plain(format!("{component}: {message}")))
             }
             // A flag may need another one. The spec of the whole cluster checks that.
-            Err(FlagError::Inconsistent(_)) | Ok(()) => drop(flags.insert(name, value)),
+            Err(FlagError::Inconsistent(_)) | Ok(()) => {
+                flags.insert(name, value);
+            }
         }
     }
 }

@@ -30,13 +30,14 @@ fn both_forms_of_extra_args_are_equivalent() {
             controllerManager: {extraArgs: [{name: node-monitor-grace-period, value: 20s}]}\n\
             networking: {serviceSubnet: 10.7.0.0/24, podSubnet: 10.244.0.0/16}\n\
             etcd: {local: {extraArgs: [{name: heartbeat-interval, value: '200'}, {name: quota-backend-bytes, value: '1'}]}}\n";
-    let (mut three, mut four) = (read(three).unwrap(), read(&four).unwrap());
-    let not_served = [
+    let mut three = read(three).unwrap();
+    let mut four = read(&four).unwrap();
+    let unsupported = [
         "etcd.local.extraArgs: quota-backend-bytes is not supported",
         "apiServer.extraArgs: profiling is not supported",
     ];
     assert!(three.warnings.remove(0).en.contains("deprecated API spec"));
-    assert_eq!(english(&three.warnings), not_served);
+    assert_eq!(english(&three.warnings), unsupported);
     assert_eq!(four.warnings.remove(0).en, "InitConfiguration is not supported");
     assert_eq!(three, four);
     assert_eq!(three.cluster_name.as_deref(), Some("mine"));

@@ -61,7 +61,8 @@ pub(super) fn fill_in_samples(lab: &mut Value) {
 pub(super) fn is_template_of_alias(lab: &Lab, pointer: &str, expression: &str) -> bool {
     let segments: Vec<&str> = pointer.split('/').collect();
     let [_, "tasks", task, "checks", check, field, ..] = segments[..] else { return false };
-    let (Ok(task), Ok(check)) = (task.parse::<usize>(), check.parse::<usize>()) else { return false };
+    let Ok(task) = task.parse::<usize>() else { return false };
+    let Ok(check) = check.parse::<usize>() else { return false };
     let mut so_far = lab.tasks[task].checks.iter().take(check + 1);
     !TEXT_FIELDS.contains(&field) && so_far.any(|check| check.some.contains_key(alias_in(expression)))
 }

@@ -1,5 +1,7 @@
 //! Adds a lab to `course.yaml`. The file is edited as text, so that its comments and its layout stay.
 
+use std::ops::Range;
+
 use labkit_notation::document::{Document, Part};
 use serde_json::Value;
 
@@ -24,23 +26,38 @@ pub fn add_lab_to_course(text: &str, folder: &str) -> Option<(String, String)> {
     let last = document.locate(&format!("/sessions/{index}/labs/{last}"), Part::Value);
     expected["sessions"][index]["labs"].as_array_mut()?.push(Value::from(folder));
 
-    let indent = text[..last.start].rsplit('\n').next()?;
-    // The item may be a mapping, so each place at which it could end is tried.
-    let rest = &text[last.start..];
-    let (ends, separator): (Vec<usize>, _) = if indent.trim() == "-" {
-        let ends = rest.match_indices(['\r', '\n']).map(|(end, _)| last.start + end).chain([text.len()]);
-        (ends.collect(), format!("{}{indent}", if text.contains('\r') { "\r\n" } else { "\n" }))
-    } else {
-        let ends = rest.match_indices('}').map(|(end, _)| last.start + end + 1);
-        ([last.end].into_iter().chain(ends).collect(), ", ".to_owned())
-    };
-    let items = [folder.to_owned(), Value::from(folder).to_string()];
-    let edit =
-        |at: usize| items.clone().map(|item| format!("{}{separator}{item}{}", &text[..at], &text[at..]));
-    let is_right =
-        |edited: &String| Document::parse("", edited).is_ok_and(|edited| edited.value() == expected);
-    let edited = ends.into_iter().flat_map(edit).find(is_right)?;
+    let edited = append_item(text, last, folder, &expected)?;
     Some((format!("{mark}{edited}"), sessions[index].id.clone()))
+}
+
+/// Adds an item to the YAML list whose `last` item is at these bytes. That item may be a mapping, so each place at which it
+/// could end is tried, until the text has the `expected` content.
+fn append_item(text: &str, last: Range<usize>, item: &str, expected: &Value) -> Option<String> {
+    let line_start = text[..last.start].rsplit('\n').next()?;
+    let rest = &text[last.start..];
+    let mut ends = Vec::new();
+    let separator = if line_start.trim() == "-" {
+        ends.extend(rest.match_indices(['\r', '\n']).map(|(end, _)| last.start + end));
+        ends.push(text.len());
+        let line_end = if text.contains('\r') { "\r\n" } else { "\n" };
+        format!("{line_end}{line_start}")
+    } else {
+        ends.push(last.end);
+        ends.extend(rest.match_indices('}').map(|(end, _)| last.start + end + 1));
+        ", ".to_owned()
+    };
+
+    let quoted = Value::from(item).to_string();
+    for end in ends {
+        let (before, after) = text.split_at(end);
+        for spelling in [item, &quoted] {
+            let edited = format!("{before}{separator}{spelling}{after}");
+            if Document::parse("", &edited).is_ok_and(|document| document.value() == *expected) {
+                return Some(edited);
+            }
+        }
+    }
+    None
 }
 
 fn parent_and_name(folder: &str) -> (&str, &str) {

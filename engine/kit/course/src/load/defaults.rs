@@ -67,30 +67,33 @@ impl Lab {
             if lab.api_version == ApiVersion::V1 { Settling::OutcomesAndPods } else { Settling::Outcomes };
         let puzzles: Vec<bool> = lab.tasks.iter().map(|task| lab.is_puzzle(task)).collect();
         let has_programs = !lab.cluster.programs.is_empty();
-        let mut definitions = inputs::definitions(lab.setup.iter().filter(|_| has_programs));
+        // The trials of a program inherit the custom resource definitions of all setups so far.
+        let mut definitions = if has_programs { inputs::definitions(&lab.setup) } else { Vec::new() };
         for (index, task) in lab.tasks.iter_mut().enumerate() {
-            definitions.extend(inputs::definitions(task.setup.iter().filter(|_| has_programs)));
+            if has_programs {
+                definitions.extend(inputs::definitions(&task.setup));
+            }
             let written = &document["tasks"][index];
             let on_page = printed.get(&task.id);
+            // The templates that the titles and the page keep secret, for a check or for the task's rule.
             let hidden_in = |part: &Value| {
-                let texts = [&document["title"], &written["title"], &part["title"], &part["trial"]["does"]];
-                let texts: Vec<&Value> = texts.into_iter().chain(on_page).collect();
-                // A text that shows a variant in one form discloses the others.
-                let mut hidden = secret.clone();
-                hidden.retain(|name, _| !texts.iter().any(|text| uses_variant(text, name)));
-                template_values(&hidden)
+                let mut texts =
+                    vec![&document["title"], &written["title"], &part["title"], &part["trial"]["does"]];
+                texts.extend(on_page);
+                undisclosed(secret, &texts)
             };
             let is_puzzle = puzzles[index];
-            for (index, check) in task.checks.iter_mut().enumerate() {
-                let hidden = hidden_in(&written["checks"][index]);
-                check.secrets = Secrets::of(&written["checks"][index], &hidden);
+            for (check_index, check) in task.checks.iter_mut().enumerate() {
+                let written_check = &written["checks"][check_index];
+                let hidden = hidden_in(written_check);
+                check.secrets = Secrets::of(written_check, &hidden);
                 check.hides_cause = is_puzzle;
-                check.add_titles(&as_shown(&written["checks"][index], variants, &hidden));
+                check.add_titles(&as_shown(written_check, variants, &hidden));
                 check.complete(settling);
                 if let Some(trial) = check.trial.as_mut().filter(|trial| trial.program.is_some()) {
                     inputs::inherit(trial, &definitions);
                     let written = WrittenTrial {
-                        check: written["checks"][index].clone(),
+                        check: written_check.clone(),
                         inputs: lab.inputs.clone(),
                         combine: trial.combine.clone(),
                         variants: variants.clone(),
@@ -102,9 +105,8 @@ impl Lab {
                 }
             }
             task.link_aliases();
-            if let Some(rule) =
-                task.rule_of_changes(Secrets::of(&written["mayChange"], &hidden_in(&Value::Null)))
-            {
+            let secrets = Secrets::of(&written["mayChange"], &hidden_in(&Value::Null));
+            if let Some(rule) = task.rule_of_changes(secrets) {
                 task.rule = Some(rule.title.clone());
                 // A handout states the rule, but has no checks.
                 if lab.exam.is_none() {
@@ -123,6 +125,14 @@ impl Lab {
             keep_steps_of_checks(checks, variants);
         }
     }
+}
+
+/// Returns the templates of the variants that none of the texts shows. A text that shows a variant in one form discloses the
+/// others.
+fn undisclosed(secret: &BTreeMap<String, Value>, texts: &[&Value]) -> BTreeMap<String, Value> {
+    let mut hidden = secret.clone();
+    hidden.retain(|name, _| !texts.iter().any(|text| uses_variant(text, name)));
+    template_values(&hidden)
 }
 
 /// Fills the variants into a check, and a mask in place of those that are `hidden`.

@@ -17,19 +17,21 @@ use crate::source::{Files, MemoryFiles, files_below, is_absent, join};
 
 /// Loads a course's drills, if it has any.
 pub fn load_drills(files: &dyn Files) -> Result<Option<Drills>, Vec<Diagnostic>> {
-    let (mut drills, mut problems) = (Drills { catalogues: Vec::new(), exam: None }, Vec::new());
-    let (further, misnamed): (Vec<_>, Vec<_>) =
-        files.list(APPLICATIONS).into_iter().partition(|name| is_application_name(name));
-    for folder in misnamed.iter().map(|name| join(APPLICATIONS, name)) {
-        let message = text!(
-            "the name of an application must consist of lowercase letters, digits and `-`, and must not be `main`"
-        );
-        problems.extend(has_causes(files, &folder).then(|| Diagnostic::of_file(&folder, message)));
+    let mut drills = Drills { catalogues: Vec::new(), exam: None };
+    let mut problems = Vec::new();
+    let mut applications = vec![MAIN.to_owned()];
+    for name in files.list(APPLICATIONS) {
+        let folder = join(APPLICATIONS, &name);
+        if is_application_name(&name) {
+            applications.push(name);
+        } else if has_causes(files, &folder) {
+            let message = text!(
+                "the name of an application must consist of lowercase letters, digits and `-`, and must not be `main`"
+            );
+            problems.push(Diagnostic::of_file(&folder, message));
+        }
     }
-    let applications = further.iter().map(String::as_str);
-    for application in
-        [MAIN].into_iter().chain(applications).filter(|name| has_causes(files, &folder_of(name)))
-    {
+    for application in applications.iter().filter(|name| has_causes(files, &folder_of(name))) {
         match load_catalogue(files, application) {
             Ok(catalogue) => drills.catalogues.push(catalogue),
             Err(of_catalogue) => problems.extend(of_catalogue),
@@ -41,7 +43,8 @@ pub fn load_drills(files: &dyn Files) -> Result<Option<Drills>, Vec<Diagnostic>>
     if drills.catalogues.is_empty() {
         return Ok(None);
     }
-    drills.exam = load_exam(files, &Vec::from_iter(drills.topics()))?;
+    let topics: Vec<&str> = drills.topics().into_iter().collect();
+    drills.exam = load_exam(files, &topics)?;
     Ok(Some(drills))
 }
 
@@ -62,11 +65,14 @@ fn load_catalogue(files: &dyn Files, application: &str) -> Result<Catalogue, Vec
     let mut causes = BTreeMap::new();
     for (name, file) in cause_files(files, &folder) {
         match load_cause(files, &folder, &file, &loaded.typed) {
-            Ok(cause) => drop(causes.insert(name, cause)),
+            Ok(cause) => {
+                causes.insert(name, cause);
+            }
             Err(of_cause) => problems.extend(of_cause),
         }
     }
-    let (application, title) = (application.to_owned(), loaded.typed.title);
+    let application = application.to_owned();
+    let title = loaded.typed.title;
     if problems.is_empty() {
         Ok(Catalogue { application, title, lab, readme: readme.pages, causes })
     } else {
@@ -80,7 +86,8 @@ fn load_exam(files: &dyn Files, topics: &[&str]) -> Result<Option<DrillExam>, Ve
         return Ok(None);
     }
     let loaded: LoadedFile<DrillExam> = reader::read(files, &path, FileKind::DrillExam, &BTreeMap::new())?;
-    let (known, mut problems) = (topics.join(", "), Vec::new());
+    let known = topics.join(", ");
+    let mut problems = Vec::new();
     for (index, domain) in loaded.typed.domains.iter().enumerate() {
         let at = |field: &str, message| {
             loaded.document.problem(&format!("/domains/{index}{field}"), Part::Value, message)
@@ -103,9 +110,10 @@ fn load_exam(files: &dyn Files, topics: &[&str]) -> Result<Option<DrillExam>, Ve
 
 /// Returns the files of a lab such as `drill-42`, unless the course has a folder of that name, or no such drills.
 pub fn drill_files(files: &dyn Files, folder: &str) -> Result<Option<MemoryFiles>, Vec<Diagnostic>> {
-    let Some((application, number)) = parse_name(folder).filter(|_| is_drill(files, folder)) else {
+    let Some((application, number)) = parse_name(folder) else { return Ok(None) };
+    if !is_drill(files, folder) {
         return Ok(None);
-    };
+    }
     Ok(Some(load_catalogue(files, application)?.draw(number).files()))
 }
 

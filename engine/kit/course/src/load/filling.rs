@@ -12,7 +12,9 @@ use crate::variants;
 pub(super) fn with_variants(document: &Value, values: &BTreeMap<String, Value>) -> Value {
     let mut value = document.clone();
     aliases::write_out(&mut value);
-    if let Some(tasks) = value.get_mut("tasks").filter(|_| document["inputs"].is_object()) {
+    if document["inputs"].is_object()
+        && let Some(tasks) = value.get_mut("tasks")
+    {
         let inputs = variants::draw_inputs(&variants::parse_field(document, "inputs"), 0);
         template::substitute(tasks, &variants::template_values(&inputs), Pass::First);
     }
@@ -22,10 +24,14 @@ pub(super) fn with_variants(document: &Value, values: &BTreeMap<String, Value>) 
             // The expressions in a setup step are evaluated when the step runs.
             ("setup", steps) => template::substitute(steps, &templates, Pass::First),
             ("tasks", Value::Array(tasks)) => {
-                tasks.iter_mut().for_each(|task| *task = with_variants(task, values))
+                for task in tasks {
+                    *task = with_variants(task, values);
+                }
             }
             ("checks", Value::Array(checks)) => {
-                checks.iter_mut().for_each(|check| fill_in_check(check, &templates))
+                for check in checks {
+                    fill_in_check(check, &templates);
+                }
             }
             (_, field) => template::substitute(field, &templates, Pass::Only),
         }
@@ -37,8 +43,13 @@ pub(super) fn with_variants(document: &Value, values: &BTreeMap<String, Value>) 
 pub(super) fn fill_in_check(check: &mut Value, templates: &BTreeMap<String, Value>) {
     const STEPS: [&str; 3] = ["/when", "/trial/setup", "/trial/steps"];
     const PARTS: [&str; 2] = ["/all", "/any"];
-    let lists = STEPS.into_iter().chain(PARTS);
-    let taken = Vec::from_iter(lists.filter_map(|list| Some((list, check.pointer_mut(list)?.take()))));
+    // These lists are taken out meanwhile, so that the pass over the rest of the check skips them.
+    let mut taken = Vec::new();
+    for list in STEPS.into_iter().chain(PARTS) {
+        if let Some(entries) = check.pointer_mut(list) {
+            taken.push((list, entries.take()));
+        }
+    }
     template::substitute(check, templates, Pass::Only);
     for (list, mut entries) in taken {
         for entry in entries.as_array_mut().into_iter().flatten() {

@@ -42,7 +42,8 @@ impl LabFolder {
         remove(lab.get_mut("submission"), &["earlier", "continues"]);
         // The handout includes the files themselves.
         remove_from_embedded(&mut lab, "manifest");
-        (lab["minutes"], lab["exam"]) = (json!(minutes), json!(exam));
+        lab["minutes"] = json!(minutes);
+        lab["exam"] = json!(exam);
         for (question, mut form) in items(&mut lab["exam"], "questions").zip(forms) {
             // Authors tend to give other names only to the correct option.
             remove(Some(&mut form), &["aliases"]);

@@ -40,17 +40,8 @@ pub(super) fn embed_files<T>(
                 if let Err(of_edits) = program_edits::embed(originals, document, &pointer, program) {
                     problems.extend(of_edits);
                 }
-            }
-            if let Some(program) = step.get_mut("program").and_then(Value::as_object_mut)
-                && let Some(Value::String(file)) = program.shift_remove("file")
-            {
-                match read_source(files, folder, &file) {
-                    Ok(source) => drop(program.insert("source".to_owned(), source.into())),
-                    Err(problem) => problems.push(document.problem(
-                        &format!("{list}/{index}/program/file"),
-                        Part::Value,
-                        problem,
-                    )),
+                if let Err(message) = embed_source(files, folder, program) {
+                    problems.push(document.problem(&format!("{pointer}/file"), Part::Value, message));
                 }
             }
             for verb in Step::VERBS.iter().filter(|verb| **verb != "script") {
@@ -58,17 +49,28 @@ pub(super) fn embed_files<T>(
                 if let Some(value) = step.get_mut(verb).filter(|value| is_manifest(value)) {
                     objects += embed_file(files, folder, document, &pointer, value, &mut problems);
                 }
+                if objects > OBJECTS_MAX {
+                    let message = text!("the manifests contain more than {OBJECTS_MAX} objects in total");
+                    problems.push(document.problem(&pointer, Part::Key, message));
+                }
                 if objects > OBJECTS_MAX || problems.len() >= PROBLEMS_MAX {
-                    if objects > OBJECTS_MAX {
-                        let message = text!("the manifests contain more than {OBJECTS_MAX} objects in total");
-                        problems.push(document.problem(&pointer, Part::Key, message));
-                    }
                     return (value, problems);
                 }
             }
         }
     }
     (value, problems)
+}
+
+/// Replaces the `file` of a `program` step by its `source`.
+fn embed_source(files: &dyn Files, folder: &str, program: &mut Value) -> Result<(), Text> {
+    if let Value::Object(fields) = program
+        && let Some(Value::String(file)) = fields.shift_remove("file")
+    {
+        let source = read_source(files, folder, &file)?;
+        fields.insert("source".to_owned(), source.into());
+    }
+    Ok(())
 }
 
 /// A step whose file is embedded has both `file` and `manifest`. Removes one of them, so that the document is valid again.
@@ -150,7 +152,9 @@ fn objects_in_folder(files: &dyn Files, folder: &str, path: &str) -> Result<Vec<
         return Err(Diagnostic { file: join(folder, &problem.file), ..problem });
     }
     let mut values: Vec<Value> = objects.into_iter().map(|object| object.value).collect();
-    values.iter_mut().for_each(|value| escape_templates(value, &[]));
+    for value in &mut values {
+        escape_templates(value, &[]);
+    }
     Ok(values)
 }
 

@@ -31,11 +31,12 @@ pub(super) fn definitions<'a>(steps: impl IntoIterator<Item = &'a Step>) -> Vec<
 /// Lets the setup begin with those definitions that the trial does not create itself.
 pub(super) fn inherit(trial: &mut TrialCheck, of_lab: &[Value]) {
     // A step can have the definition in any form, such as the input of kubectl.
-    let own = serde_json::json!([trial.setup, trial.steps]).to_string();
-    let is_own = |object: &Value| {
-        own.contains(DEFINITION) && object["metadata"]["name"].as_str().is_some_and(|name| own.contains(name))
+    let steps = serde_json::json!([trial.setup, trial.steps]).to_string();
+    let is_created = |object: &Value| {
+        steps.contains(DEFINITION)
+            && object["metadata"]["name"].as_str().is_some_and(|name| steps.contains(name))
     };
-    let missing = Vec::from_iter(of_lab.iter().filter(|object| !is_own(object)).cloned());
+    let missing: Vec<Value> = of_lab.iter().filter(|object| !is_created(object)).cloned().collect();
     if !missing.is_empty() {
         let manifest = Manifest { manifest: Some(missing.into()), ..Manifest::default() };
         trial.setup.insert(0, Step { apply: Some(Apply(manifest)), ..Step::default() });
@@ -56,7 +57,7 @@ impl WrittenTrial {
     /// Returns the trial with the first inputs, or `None` if it uses none.
     pub fn into_trial(mut self) -> Option<TrialCheck> {
         let steps = ["setup", "steps"].into_iter().filter_map(|list| self.check["trial"][list].as_array());
-        let steps = Vec::from_iter(steps.flatten());
+        let steps: Vec<_> = steps.flatten().collect();
         let is_condition = |name: &String| steps.iter().any(|step| step["only"].get(name).is_some());
         self.inputs.retain(|name, _| uses_variant(&self.check, name) || is_condition(name));
         if self.inputs.is_empty() {
@@ -99,7 +100,8 @@ impl WrittenTrial {
         check.pass_on_object(None);
         check.complete(Settling::None);
         let mut trial = check.trial.expect("the check has a trial");
-        let values = BTreeMap::from_iter(self.variants.clone().into_iter().chain(inputs.clone()));
+        let mut values = self.variants.clone();
+        values.extend(inputs.clone());
         for steps in [&mut trial.setup, &mut trial.steps] {
             steps.retain(|step| step.applies_to(&values));
         }
@@ -114,10 +116,13 @@ impl WrittenTrial {
 fn describe(inputs: &BTreeMap<String, Value>, seed: u64) -> Text {
     let of_input = |(name, value): (&String, &Value)| {
         let value = value.to_string();
-        let rest = value.chars().nth(SHOWN_LENGTH_MAX).map(|_| '…');
-        format!("{name} = {}", String::from_iter(value.chars().take(SHOWN_LENGTH_MAX).chain(rest)))
+        let mut shown: String = value.chars().take(SHOWN_LENGTH_MAX).collect();
+        if shown.len() < value.len() {
+            shown.push('…');
+        }
+        format!("{name} = {shown}")
     };
-    let inputs = Vec::from_iter(inputs.iter().map(of_input)).join(", ");
+    let inputs = inputs.iter().map(of_input).collect::<Vec<_>>().join(", ");
     if seed > 0 {
         text!("The inputs of seed {seed}: {inputs}.")
     } else {

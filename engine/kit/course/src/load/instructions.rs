@@ -1,4 +1,4 @@
-//! What the instructions of a task mean for the rest of the lab: advice must not show the commands that they fold away.
+//! Adapts a lab to the instructions of its tasks: advice must not show the commands that they fold away.
 
 use std::collections::BTreeMap;
 
@@ -21,9 +21,10 @@ pub(super) fn with_folded_advice(mut lab: Lab, readme: &str) -> Lab {
             let first = task.hints.iter().find(|hint| hint.after_failed.as_ref() == Some(&check.id));
             let advice = check.hint.clone().or_else(|| first.map(Hint::text));
             if advice.is_some_and(|advice| folded.iter().any(|command| shows(&advice, command))) {
-                let own =
-                    check.hint.replace(text!("Run `labkit hint` for a hint that includes the command."));
-                task.hints.extend(own.map(|advice| Hint::for_check(&check.id, &advice)));
+                let reference = text!("Run `labkit hint` for a hint that includes the command.");
+                if let Some(advice) = check.hint.replace(reference) {
+                    task.hints.push(Hint::for_check(&check.id, &advice));
+                }
             }
         }
     }
@@ -39,7 +40,9 @@ pub(super) fn printed_texts(readme: &str) -> BTreeMap<String, Value> {
     for (task, blocks) in by_task(&blocks) {
         let blocks = if task.is_some() { up_to_next_section(blocks) } else { blocks };
         shown.extend(blocks.iter().map(|block| &*block.source));
-        texts.extend(task.map(|id| (id.to_owned(), Value::from(shown.as_str()))));
+        if let Some(id) = task {
+            texts.insert(id.to_owned(), Value::from(shown.as_str()));
+        }
     }
     texts
 }

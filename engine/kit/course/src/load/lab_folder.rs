@@ -121,7 +121,7 @@ impl LabFolder {
     /// they have in the file.
     pub fn readme_with_gaps(&self, language: Language) -> Option<String> {
         let (language, page) = choose(&self.readme, language)?;
-        let mut lines = Vec::from_iter(page.split_inclusive('\n'));
+        let mut lines: Vec<_> = page.split_inclusive('\n').collect();
         for &line in self.removed_lines.get(&language).into_iter().flatten() {
             if line < lines.len() {
                 lines.insert(line, "\n");
@@ -158,7 +158,8 @@ impl LabFolder {
     pub fn with_variants_of(&self, seed: u64) -> LabFolder {
         let (lab, values) = self.draw_variants(Seed(seed));
         let lab = Lab { variants: BTreeMap::new(), ..lab };
-        let (readme, solution) = (self.readme_with(&values), self.solution.with_variants(&values));
+        let readme = self.readme_with(&values);
+        let solution = self.solution.with_variants(&values);
         LabFolder { lab, readme, solution, ..self.clone() }
     }
 
@@ -184,15 +185,14 @@ impl LabFolder {
         let names: BTreeMap<String, Value> = self.lab.variants.keys().flat_map(placeholder).collect();
         let fill_in = |owner: &mut Value| {
             for field in ["title", "objectives", "hints"] {
-                owner
-                    .get_mut(field)
-                    .into_iter()
-                    .for_each(|text| template::substitute(text, &names, Pass::First));
+                if let Some(text) = owner.get_mut(field) {
+                    template::substitute(text, &names, Pass::First);
+                }
             }
         };
         let mut document = self.document.clone();
         fill_in(&mut document);
-        for task in document["tasks"].as_array_mut().into_iter().flatten() {
+        for task in items(&mut document, "tasks") {
             fill_in(task);
             items(task, "checks").for_each(fill_in);
         }
@@ -216,7 +216,7 @@ impl LabFolder {
         let listed = &self.lab.submission.continues;
         digest == self.digest()
             || listed.contains(&digest.to_string())
-            || listed.iter().any(|own| own == "any")
+            || listed.iter().any(|entry| entry == "any")
     }
 
     /// The checks that `lab.yaml` defines, as `TASK/CHECK`. The rule of `mayChange` is not among them.
@@ -250,7 +250,9 @@ impl LabFolder {
             task.faults.clear();
             task.setup.clear();
         }
-        items(&mut bare.document, "tasks").for_each(|task| remove(Some(task), &["faults", "setup"]));
+        for task in items(&mut bare.document, "tasks") {
+            remove(Some(task), &["faults", "setup"]);
+        }
         bare
     }
 

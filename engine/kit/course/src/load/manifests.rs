@@ -64,9 +64,16 @@ impl Homework {
             homework.problems.extend(problems);
             homework.notes.extend(notes);
             for object in objects {
-                let tasks = task.map_or_else(|| tasks_of_object(lab, &object.value), |task| vec![task]);
+                let tasks = match task {
+                    Some(task) => vec![task],
+                    None => tasks_of_object(lab, &object.value),
+                };
                 match step(object) {
-                    Ok(step) => tasks.into_iter().for_each(|task| steps[task].push(step.clone())),
+                    Ok(step) => {
+                        for task in tasks {
+                            steps[task].push(step.clone());
+                        }
+                    }
                     Err(note) => homework.notes.push(note),
                 }
             }
@@ -87,9 +94,10 @@ impl Homework {
     /// Like [`Homework::of`], for one of the lab's own solutions. Of its templates, only variants are filled in.
     pub(super) fn of_author(lab: &Lab, files: &[ManifestFile]) -> Option<Homework> {
         let mut homework = Homework::of(lab, files)?;
+        let variants: Vec<&String> = lab.variants.keys().collect();
         let applied = homework.submission.steps.iter_mut().filter_map(|step| step.apply.as_mut());
         for manifest in applied.filter_map(|apply| apply.0.manifest.as_mut()) {
-            escape_templates(manifest, &Vec::from_iter(lab.variants.keys()));
+            escape_templates(manifest, &variants);
         }
         Some(homework)
     }
@@ -149,16 +157,16 @@ fn task_of_folder(lab: &Lab, path: &str) -> Option<usize> {
 /// An object is applied in the tasks whose `mayChange` names it. Any other one is applied in the first task, and again
 /// after each setup, which may have brought its namespace or changed it.
 fn tasks_of_object(lab: &Lab, object: &Value) -> Vec<usize> {
-    let tasks_where = |is_wanted: &dyn Fn(usize, &Task) -> bool| -> Vec<usize> {
-        (0..lab.tasks.len()).filter(|index| is_wanted(*index, &lab.tasks[*index])).collect()
+    let names_object = |task: &Task| {
+        let mut changeable = task.may_change.iter().flatten();
+        changeable.any(|allowed| allowed.name.is_some() && allowed.reference().names(object))
     };
-    let naming = tasks_where(&|_, task| {
-        task.may_change
-            .iter()
-            .flatten()
-            .any(|allowed| allowed.name.is_some() && allowed.reference().names(object))
-    });
-    if naming.is_empty() { tasks_where(&|index, task| index == 0 || !task.setup.is_empty()) } else { naming }
+    let indexes = 0..lab.tasks.len();
+    if lab.tasks.iter().any(names_object) {
+        indexes.filter(|index| names_object(&lab.tasks[*index])).collect()
+    } else {
+        indexes.filter(|index| *index == 0 || !lab.tasks[*index].setup.is_empty()).collect()
+    }
 }
 
 /// Keeps `${HOME}` in a shell command from being read as a template.
@@ -197,8 +205,8 @@ fn manifests_at(files: &dyn Files, folder: &str, path: &str) -> Vec<ManifestFile
     let whole = join(folder, path);
     let names = files.list(&whole);
     if !names.is_empty() && path.matches('/').count() < DEPTH_MAX {
-        let mut found =
-            Vec::from_iter(names.iter().flat_map(|name| manifests_at(files, folder, &join(path, name))));
+        let mut found: Vec<_> =
+            names.iter().flat_map(|name| manifests_at(files, folder, &join(path, name))).collect();
         found.sort_by_cached_key(|file| precedence(&file.path));
         return found;
     }

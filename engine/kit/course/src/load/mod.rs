@@ -116,7 +116,9 @@ impl LoadedCourse {
                 self.labs.remove(&entry.lab);
                 self.withheld.push(format!("{}/", crate::page::within("", &entry.lab).unwrap_or_default()));
             }
-            session.labs.iter_mut().for_each(|entry| entry.number = numbers.remove(&entry.lab));
+            for entry in &mut session.labs {
+                entry.number = numbers.remove(&entry.lab);
+            }
         }
         for session in self.course.sessions.extract_if(.., |session| session.labs.is_empty()) {
             self.sessions.remove(&session.id);
@@ -129,7 +131,8 @@ impl LoadedCourse {
 pub fn load_course(files: &dyn Files) -> Result<LoadedCourse, Vec<Diagnostic>> {
     let mut problems = Vec::new();
     let (course, labs) = load_labs_with(files, |folder| load_lab(files, folder), &mut problems)?;
-    let labs = BTreeMap::from_iter(labs.into_iter().map(|lab| (lab.dir.to_string_lossy().into_owned(), lab)));
+    let labs: BTreeMap<_, _> =
+        labs.into_iter().map(|lab| (lab.dir.to_string_lossy().into_owned(), lab)).collect();
     let mut sessions = BTreeMap::new();
     // If the folder of a session is a lab, its README.md belongs to the lab.
     for id in course.sessions.iter().map(|session| &session.id).filter(|id| !labs.contains_key(*id)) {
@@ -168,20 +171,17 @@ fn load_labs_with<L>(
     let loaded: LoadedFile<Course> = reader::read(files, "course.yaml", FileKind::Course, &BTreeMap::new())?;
     problems.extend(references::check_course(&loaded));
     let mut labs = Vec::new();
-    let paths = loaded.typed.sessions.iter().enumerate().flat_map(|(session, of)| {
-        of.labs
-            .iter()
-            .enumerate()
-            .map(move |(index, entry)| (format!("/sessions/{session}/labs/{index}/lab"), &entry.lab))
-    });
-    for (pointer, path) in paths {
-        if let Some((message, help)) = missing_lab(files, path) {
-            problems.push(loaded.document.problem(&pointer, Part::Value, message).with_help(help));
-            continue;
-        }
-        match load(path) {
-            Ok(lab) => labs.push(lab),
-            Err(of_lab) => problems.extend(of_lab),
+    for (session_index, session) in loaded.typed.sessions.iter().enumerate() {
+        for (index, entry) in session.labs.iter().enumerate() {
+            if let Some((message, help)) = missing_lab(files, &entry.lab) {
+                let pointer = format!("/sessions/{session_index}/labs/{index}/lab");
+                problems.push(loaded.document.problem(&pointer, Part::Value, message).with_help(help));
+                continue;
+            }
+            match load(&entry.lab) {
+                Ok(lab) => labs.push(lab),
+                Err(of_lab) => problems.extend(of_lab),
+            }
         }
     }
     Ok((loaded.typed, labs))
@@ -189,7 +189,10 @@ fn load_labs_with<L>(
 
 /// Returns the problem and the next step if a folder has no lab.
 fn missing_lab(files: &dyn Files, path: &str) -> Option<(Text, Text)> {
-    let error = files.read(&join(path, "lab.yaml")).err().filter(|_| !drills::is_drill(files, path))?;
+    let error = files.read(&join(path, "lab.yaml")).err()?;
+    if drills::is_drill(files, path) {
+        return None;
+    }
     Some((text!("there is no lab in {path}: {error}"), text!("a lab is a folder that contains lab.yaml")))
 }
 
@@ -217,13 +220,16 @@ pub fn load_lab_by_name(
     let course = load_course_file(files)?;
     let listed =
         course.entries().map(|entry| entry.lab.as_str()).find(|path| path.rsplit('/').next() == Some(name));
-    let is_drawn = || drills::is_drill(files, name) || drills::reviewed_folder(files, name).is_some();
-    let drawn = || is_drawn().then_some(name);
     let question = crate::drills::question_folder(name);
-    let has_lab = |path: &&str| missing_lab(files, path).is_none();
-    let Some(path) =
-        listed.filter(has_lab).or_else(drawn).or_else(|| Some(question.as_str()).filter(has_lab))
-    else {
+    let path = if let Some(path) = listed
+        && missing_lab(files, path).is_none()
+    {
+        path
+    } else if drills::is_drill(files, name) || drills::reviewed_folder(files, name).is_some() {
+        name
+    } else if missing_lab(files, &question).is_none() {
+        &question
+    } else {
         return Ok(None);
     };
     let lab = load_lab(files, path)?;
@@ -245,16 +251,15 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     let (readme, of_readme) = readme::load(files, folder, &loaded.typed);
     problems.extend(of_readme);
     problems.extend(of_parts);
-    let skeletons = programs::skeletons(files, folder, (&loaded.document, &loaded.typed), &mut problems);
-    let command_files =
-        programs::command_files(files, folder, (&loaded.document, &loaded.typed), &mut problems);
-    let low = variants::samples(&loaded.typed.variants).remove(0);
-    let lab: Lab = serde_json::from_value(with_variants(&document, &low))
+    let skeletons = programs::skeletons(files, folder, &loaded, &mut problems);
+    let command_files = programs::command_files(files, folder, &loaded, &mut problems);
+    let first_sample = variants::samples(&loaded.typed.variants).remove(0);
+    let lab: Lab = serde_json::from_value(with_variants(&document, &first_sample))
         .expect("the lab was valid before its files were embedded");
     if !problems.is_empty() {
         return Err(problems);
     }
-    let lab = lab.completed(&document, &low, &low, &readme.pages);
+    let lab = lab.completed(&document, &first_sample, &first_sample, &readme.pages);
     let CourseSubmissions { start, solution, is_students_copy, right, wrong, invalid } =
         submissions::load_own(files, folder, &lab);
     document["metadata"]["name"] = Value::from(loaded.typed.metadata.name.clone());

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use labkit_cluster::programs::{SOURCE_BYTES_MAX, too_large};
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_notation::document::{Document, Part, decode_leniently};
+use labkit_notation::document::{Part, decode_leniently};
 use labkit_text::Text;
 
+use super::reader::LoadedFile;
 use crate::lab::Lab;
 use crate::source::{Files, read_within};
 
@@ -29,37 +30,42 @@ pub(super) fn read_source(files: &dyn Files, folder: &str, file: &str) -> Result
 pub(super) fn skeletons(
     files: &dyn Files,
     folder: &str,
-    (document, lab): (&Document, &Lab),
+    loaded: &LoadedFile<Lab>,
     problems: &mut Vec<Diagnostic>,
 ) -> BTreeMap<String, String> {
-    let skeletons = lab.cluster.programs.iter().filter_map(|(name, program)| {
-        let source = read_source(files, folder, program.skeleton.as_ref()?).map_err(|problem| {
-            problems.push(document.problem(
-                &format!("/cluster/programs/{name}/skeleton"),
-                Part::Value,
-                problem,
-            ));
-        });
-        Some((name.clone(), source.ok()?))
-    });
-    skeletons.collect()
+    let mut skeletons = BTreeMap::new();
+    for (name, program) in &loaded.typed.cluster.programs {
+        let Some(file) = &program.skeleton else { continue };
+        match read_source(files, folder, file) {
+            Ok(source) => {
+                skeletons.insert(name.clone(), source);
+            }
+            Err(problem) => {
+                let at = format!("/cluster/programs/{name}/skeleton");
+                problems.push(loaded.document.problem(&at, Part::Value, problem));
+            }
+        }
+    }
+    skeletons
 }
 
 /// Returns the skeletons for the commands of programs, by the names of their files.
 pub(super) fn command_files(
     files: &dyn Files,
     folder: &str,
-    (document, lab): (&Document, &Lab),
+    loaded: &LoadedFile<Lab>,
     problems: &mut Vec<Diagnostic>,
 ) -> BTreeMap<String, String> {
     let mut skeletons = BTreeMap::new();
-    for (name, program) in &lab.cluster.programs {
+    for (name, program) in &loaded.typed.cluster.programs {
         let Some(command) = &program.command else { continue };
         match read_source(files, folder, &command.file) {
-            Ok(source) => drop(skeletons.insert(command.file.clone(), source)),
+            Ok(source) => {
+                skeletons.insert(command.file.clone(), source);
+            }
             Err(problem) => {
                 let at = format!("/cluster/programs/{name}/command/file");
-                problems.push(document.problem(&at, Part::Value, problem));
+                problems.push(loaded.document.problem(&at, Part::Value, problem));
             }
         }
     }

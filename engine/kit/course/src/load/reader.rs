@@ -86,7 +86,8 @@ fn read_text<T: DeserializeOwned>(
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
     let mut document = Document::parse(path, text)?;
     let checks = scalars::check_pointers(&document.value());
-    for path in BTreeSet::from_iter(checks.iter().map(|pointer| without_indexes(pointer))) {
+    let paths: BTreeSet<Vec<&str>> = checks.iter().map(|pointer| without_indexes(pointer)).collect();
+    for path in paths {
         document.nest(&path, "cel", &schema::BESIDE_CEL);
     }
     let mut value = scalars::content(&document);

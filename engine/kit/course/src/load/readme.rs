@@ -72,7 +72,8 @@ pub(super) fn load_translations(
 
 fn check(path: &str, page: &Page<'_>, lab: &Lab) -> Vec<Diagnostic> {
     let source: Arc<str> = page.text.into();
-    let (mut mistakes, mut section) = (page.misplaced.clone(), 0);
+    let mut mistakes = page.misplaced.clone();
+    let mut section = 0;
     let mut current_task = None;
     for block in &page.blocks {
         if let Kind::Heading { level, .. } = block.kind {
@@ -153,9 +154,9 @@ fn check_selection(directive: &str, options: &str, lab: &Lab) -> Result<(), Text
     let checks = lab.checks().filter(|check| !check.verb().1.patterns().is_empty());
     let Figure::Messages(selection) = Figure::parse(directive, options)? else { return Ok(()) };
     // An exam's handout has no checks.
-    let check = selection.check.filter(|_| lab.mode().shows_results());
-    Selection { check, ..selection }
-        .validate(&tasks, &checks.map(|check| check.id.as_str()).collect::<Vec<_>>())
+    let check = if lab.mode().shows_results() { selection.check } else { None };
+    let check_ids: Vec<&str> = checks.map(|check| check.id.as_str()).collect();
+    Selection { check, ..selection }.validate(&tasks, &check_ids)
 }
 
 /// Reports links to missing files in the lab or in a neighbouring lab. URLs are not checked, because loading a lab uses

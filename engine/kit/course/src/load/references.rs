@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_checks::TrialCheck;
 use labkit_notation::cel::VARIABLES;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::{Document, PROBLEMS_MAX, Part, list_of, suggestion};
@@ -25,21 +26,32 @@ use crate::lab::{ApiVersion, Lab, SubmissionRules};
 use crate::submission::Submission;
 use crate::variants::is_template_of;
 
+/// The purpose of some steps, which decides what they may contain.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    /// The lab runs them itself.
+    Setup,
+    Submission,
+}
+
 pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
-    let (mut problems, mut seen) = (Vec::new(), BTreeSet::new());
+    let mut problems = Vec::new();
+    let mut seen = BTreeSet::new();
     let mut report = |pointer: String, message: Text| {
         problems.push(loaded.document.problem(&pointer, Part::Value, message));
     };
-    for (session, of) in loaded.typed.sessions.iter().enumerate() {
-        if !seen.insert(&of.id) {
-            report(format!("/sessions/{session}/id"), text!("duplicate `{name}`", name = of.id));
+    for (session_index, session) in loaded.typed.sessions.iter().enumerate() {
+        if !seen.insert(&session.id) {
+            report(format!("/sessions/{session_index}/id"), text!("duplicate `{name}`", name = session.id));
         }
-        for (index, entry) in of.labs.iter().enumerate() {
-            let at = |field: &str| format!("/sessions/{session}/labs/{index}/{field}");
+        for (index, entry) in session.labs.iter().enumerate() {
+            let at = |field: &str| format!("/sessions/{session_index}/labs/{index}/{field}");
             if !seen.insert(&entry.lab) {
                 report(at("lab"), text!("duplicate `{name}`", name = entry.lab));
             }
-            if let Some(field) = entry.changed_field().filter(|_| entry.built_in().is_none()) {
+            if entry.built_in().is_none()
+                && let Some(field) = entry.changed_field()
+            {
                 report(
                     at(field),
                     text!("`{field}` applies only to built-in labs; edit this lab's own files"),
@@ -59,7 +71,7 @@ pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
 /// Validates a lab. `with_files` is the document including the files that its steps refer to.
 pub(super) fn check_lab(loaded: &LoadedFile<Lab>, with_files: &Value, folder: &str) -> Vec<Diagnostic> {
     let lab = &loaded.typed;
-    let mut validator = validator(&loaded.document, with_files, lab, false);
+    let mut validator = validator(&loaded.document, with_files, lab, Role::Setup);
     validate_lab(&mut validator, lab, with_files, folder);
     validator.problems
 }
@@ -71,14 +83,21 @@ pub(super) fn check_submission(
     lab: &Lab,
 ) -> Vec<Diagnostic> {
     let submission = &loaded.typed;
-    let mut validator = validator(&loaded.document, with_files, lab, true);
+    let mut validator = validator(&loaded.document, with_files, lab, Role::Submission);
     if submission.lab != lab.metadata.name {
-        let (theirs, ours) = (&submission.lab, &lab.metadata.name);
+        let theirs = &submission.lab;
+        let ours = &lab.metadata.name;
         validator.report("/lab", text!("this submission is for the lab `{theirs}`, not for `{ours}`"));
     }
-    validate_steps(&mut validator, "/steps", &submission.steps, lab, true);
+    validate_steps(&mut validator, "/steps", &submission.steps, lab, Role::Submission);
     for (index, run) in submission.earlier_runs().iter().enumerate() {
-        validate_steps(&mut validator, &format!("/played/earlierRuns/{index}/steps"), &run.steps, lab, true);
+        validate_steps(
+            &mut validator,
+            &format!("/played/earlierRuns/{index}/steps"),
+            &run.steps,
+            lab,
+            Role::Submission,
+        );
     }
     let answers = lab.answer_ids();
     for id in submission.answers.keys().filter(|id| !answers.contains(&id.as_str())) {
@@ -106,12 +125,18 @@ pub(super) fn check_submission(
 pub(super) fn check_cause(loaded: &LoadedFile<Cause>, with_files: &Value, lab: &Lab) -> Vec<Diagnostic> {
     let Cause { breaking, repair, right, wrong, .. } = &loaded.typed;
     let broken = Lab { setup: [&lab.setup[..], breaking].concat(), ..lab.clone() };
-    let mut validator = validator(&loaded.document, with_files, &broken, false);
-    validate_steps(&mut validator, "/break", breaking, lab, false);
-    validate_steps(&mut validator, "/repair", repair, lab, true);
+    let mut validator = validator(&loaded.document, with_files, &broken, Role::Setup);
+    validate_steps(&mut validator, "/break", breaking, lab, Role::Setup);
+    validate_steps(&mut validator, "/repair", repair, lab, Role::Submission);
     for (field, named) in [("right", right), ("wrong", wrong)] {
         for (name, steps) in named {
-            validate_steps(&mut validator, &format!("/{field}/{}", escaped(name)), steps, lab, true);
+            validate_steps(
+                &mut validator,
+                &format!("/{field}/{}", escaped(name)),
+                steps,
+                lab,
+                Role::Submission,
+            );
         }
     }
     validator.problems
@@ -119,18 +144,15 @@ pub(super) fn check_cause(loaded: &LoadedFile<Cause>, with_files: &Value, lab: &
 
 /// Creates a validator for a document, which is the lab itself or a submission. `with_files` is its content including
 /// the files that its steps refer to.
-fn validator<'a>(
-    document: &'a Document,
-    with_files: &Value,
-    lab: &Lab,
-    in_submission: bool,
-) -> Validator<'a> {
+fn validator<'a>(document: &'a Document, with_files: &Value, lab: &Lab, role: Role) -> Validator<'a> {
+    let in_submission = role == Role::Submission;
     Validator::new(document, known_names(lab), &lab.cluster, custom_kinds(lab, with_files), in_submission)
 }
 
 fn custom_kinds(lab: &Lab, document: &Value) -> CustomKinds {
     let mut custom = CustomKinds::default();
-    let setup = serde_json::to_value(Vec::from_iter(lab.setup_steps())).expect("steps are plain data");
+    let setup: Vec<&Step> = lab.setup_steps().collect();
+    let setup = serde_json::to_value(setup).expect("steps are plain data");
     collect_custom_kinds(&setup, &mut custom);
     collect_custom_kinds(document, &mut custom);
     if lab.cluster.gateway_controller.is_some() {
@@ -139,11 +161,8 @@ fn custom_kinds(lab: &Lab, document: &Value) -> CustomKinds {
     custom
 }
 
-pub(super) fn validate_unique<'a>(
-    validator: &mut Validator<'_>,
-    what: &Text,
-    ids: impl Iterator<Item = (String, &'a str)>,
-) {
+/// Reports the duplicates among some ids, each of which comes with its JSON pointer.
+pub(super) fn validate_unique(validator: &mut Validator<'_>, what: &Text, ids: Vec<(String, &str)>) {
     let mut seen: BTreeMap<&str, String> = BTreeMap::new();
     for (pointer, id) in ids {
         if let Some(earlier) = seen.get(id) {
@@ -180,31 +199,34 @@ fn validate_lab(validator: &mut Validator<'_>, lab: &Lab, value: &Value, folder:
     validate_variants(validator, lab);
     validate_combinations(validator, lab);
     validate_templates(validator, value, lab);
-    validate_steps(validator, "/setup", &lab.setup, lab, false);
-    validate_steps(validator, "/submission/earlier", &lab.submission.earlier, lab, false);
-    let step_ids = lab
-        .setup
-        .iter()
-        .enumerate()
-        .filter_map(|(i, step)| Some((format!("/setup/{i}/id"), step.id.as_deref()?)));
-    validate_unique(validator, &text!("step"), step_ids);
-    validate_unique(
-        validator,
-        &text!("task"),
-        lab.tasks.iter().enumerate().map(|(i, task)| (format!("/tasks/{i}/id"), task.id.as_str())),
-    );
-    let fault_ids = lab.tasks.iter().enumerate().flat_map(|(t, task)| {
-        task.faults
-            .iter()
-            .enumerate()
-            .map(move |(f, fault)| (format!("/tasks/{t}/faults/{f}/id"), fault.id.as_str()))
-    });
-    validate_unique(validator, &text!("fault"), fault_ids);
+    validate_steps(validator, "/setup", &lab.setup, lab, Role::Setup);
+    validate_steps(validator, "/submission/earlier", &lab.submission.earlier, lab, Role::Setup);
+    validate_ids(validator, lab);
     for (index, task) in lab.tasks.iter().enumerate() {
-        validate_steps(validator, &format!("/tasks/{index}/setup"), &task.setup, lab, false);
+        validate_steps(validator, &format!("/tasks/{index}/setup"), &task.setup, lab, Role::Setup);
         validate_task(validator, &format!("/tasks/{index}"), task, lab);
         aliases::validate(validator, &format!("/tasks/{index}"), task, &value["tasks"][index], lab);
     }
+}
+
+fn validate_ids(validator: &mut Validator<'_>, lab: &Lab) {
+    let mut step_ids = Vec::new();
+    for (index, step) in lab.setup.iter().enumerate() {
+        if let Some(id) = &step.id {
+            step_ids.push((format!("/setup/{index}/id"), id.as_str()));
+        }
+    }
+    let mut task_ids = Vec::new();
+    let mut fault_ids = Vec::new();
+    for (task_index, task) in lab.tasks.iter().enumerate() {
+        task_ids.push((format!("/tasks/{task_index}/id"), task.id.as_str()));
+        for (index, fault) in task.faults.iter().enumerate() {
+            fault_ids.push((format!("/tasks/{task_index}/faults/{index}/id"), fault.id.as_str()));
+        }
+    }
+    validate_unique(validator, &text!("step"), step_ids);
+    validate_unique(validator, &text!("task"), task_ids);
+    validate_unique(validator, &text!("fault"), fault_ids);
 }
 
 fn validate_submission_rules(validator: &mut Validator<'_>, lab: &Lab, value: &Value) {
@@ -291,14 +313,14 @@ fn validate_templates(validator: &mut Validator<'_>, value: &Value, lab: &Lab) {
         }
     }
     // A check validates the expressions in its sentences.
-    found.retain(|(pointer, _)| match Vec::from_iter(pointer.split('/'))[..] {
+    found.retain(|(pointer, _)| match segments(pointer)[..] {
         [.., "checks" | "all" | "any", _, "says", _] | [.., "program", "source"] => false,
         [.., "checks" | "all" | "any", _, "says", _, field] => field == "when",
         _ => true,
     });
     for (pointer, expression) in found {
         let in_setup = matches!(
-            Vec::from_iter(pointer.split('/'))[..],
+            segments(&pointer)[..],
             [_, "setup", ..]
                 | [_, "tasks", _, "setup", ..]
                 | [_, "tasks", _, "checks", _, "trial", "setup" | "steps", ..]
@@ -317,25 +339,29 @@ fn validate_templates(validator: &mut Validator<'_>, value: &Value, lab: &Lab) {
             let help = suggestion(&expression, variants.iter().copied());
             Some(text!("unknown variant `{expression}`; {help}"))
         };
-        if let Some(problem) = problem.filter(|_| validator.problems.len() < PROBLEMS_MAX) {
+        if let Some(problem) = problem
+            && validator.problems.len() < PROBLEMS_MAX
+        {
             let problem = validator.document.problem(&pointer, Part::Value, problem);
             validator.problems.push(with_escape_help(problem, &expression));
         }
     }
 }
 
+fn segments(pointer: &str) -> Vec<&str> {
+    pointer.split('/').collect()
+}
+
+/// Returns the trial that a JSON pointer leads into.
+fn trial_at<'a>(lab: &'a Lab, pointer: &str) -> Option<&'a TrialCheck> {
+    let [_, "tasks", task, "checks", check, "trial", ..] = segments(pointer)[..] else { return None };
+    let task = lab.tasks.get(task.parse::<usize>().ok()?)?;
+    let check = task.checks.get(check.parse::<usize>().ok()?)?;
+    check.trial.as_ref()
+}
+
 fn validate_use_of_input(validator: &mut Validator<'_>, pointer: &str, name: &str, lab: &Lab) {
-    let trial = || match Vec::from_iter(pointer.split('/'))[..] {
-        [_, "tasks", task, "checks", check, "trial", ..] => lab
-            .tasks
-            .get(task.parse::<usize>().ok()?)?
-            .checks
-            .get(check.parse::<usize>().ok()?)?
-            .trial
-            .as_ref(),
-        _ => None,
-    };
-    if trial().is_none_or(|trial| trial.program.is_none()) {
+    if trial_at(lab, pointer).is_none_or(|trial| trial.program.is_none()) {
         validator.report(pointer, text!("`{name}` is an input, so only the trial of a program can use it"));
     }
 }
@@ -345,13 +371,13 @@ pub(super) fn validate_steps(
     pointer: &str,
     steps: &[Step],
     lab: &Lab,
-    is_submitted: bool,
+    role: Role,
 ) {
     for (index, step) in steps.iter().enumerate() {
         let at = format!("{pointer}/{index}");
         let (name, verb) = step.verb();
         validate_only(validator, &at, step, lab);
-        if is_submitted {
+        if role == Role::Submission {
             validate_submission_step(validator, &at, step, lab);
         } else if step.task.is_some() {
             validator.report(&format!("{at}/task"), text!("a setup step cannot belong to a task"));
@@ -379,7 +405,10 @@ fn validate_only(validator: &mut Validator<'_>, at: &str, step: &Step, lab: &Lab
             continue;
         };
         let choices: Vec<String> = variant.choice.iter().flatten().map(plain_text).collect();
-        for value in values.iter().filter(|_| !choices.is_empty()) {
+        if choices.is_empty() {
+            continue;
+        }
+        for value in values.iter() {
             validator.one_of(&at, &text!("value"), value, &choices);
         }
     }

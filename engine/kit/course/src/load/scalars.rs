@@ -18,7 +18,9 @@ pub(super) fn content(document: &Document) -> Value {
     let mut value = document.value();
     let spellings = document.spellings();
     for list in step_lists(&value) {
-        items(&mut value, &spellings, &list).for_each(|(step, spellings)| read_step(step, spellings));
+        for (step, spellings) in items(&mut value, &spellings, &list) {
+            read_step(step, spellings);
+        }
     }
     for (task, spellings) in items(&mut value, &spellings, "/tasks") {
         for (check, spellings) in items(task, spellings, "/checks") {
@@ -64,7 +66,9 @@ fn read_patterns(check: &mut Value, spellings: &Value, outer: Option<&'static Gr
         read_manifest_as_kubectl(manifest, &spellings["matches"]["manifest"]);
     }
     for list in ["/all", "/any", "/trial/checks"] {
-        items(check, spellings, list).for_each(|(part, spellings)| read_patterns(part, spellings, inherited));
+        for (part, spellings) in items(check, spellings, list) {
+            read_patterns(part, spellings, inherited);
+        }
     }
 }
 
@@ -87,13 +91,14 @@ pub(super) fn check_pointers(file: &Value) -> Vec<String> {
         let length = file.pointer(&list).and_then(Value::as_array).map_or(0, Vec::len);
         (0..length).map(move |index| format!("{list}/{index}"))
     };
-    let mut checks =
-        Vec::from_iter(within("/tasks".to_owned()).flat_map(|task| within(format!("{task}/checks"))));
+    let mut checks: Vec<_> =
+        within("/tasks".to_owned()).flat_map(|task| within(format!("{task}/checks"))).collect();
+    // The list grows while it is searched.
     let mut next = 0;
     while let Some(check) = checks.get(next).cloned() {
-        checks.extend(
-            ["all", "any", "trial/checks"].into_iter().flat_map(|list| within(format!("{check}/{list}"))),
-        );
+        for list in ["all", "any", "trial/checks"] {
+            checks.extend(within(format!("{check}/{list}")));
+        }
         next += 1;
     }
     checks
@@ -128,9 +133,10 @@ pub fn parse_lab(text: &str) -> Option<Value> {
 /// Parses an answer from a command line: a JSON value, a list such as `[a, b]`, or any other text.
 pub fn parse_answer(text: &str) -> Value {
     let has_structure = text.trim_start().starts_with('[') || serde_json::from_str::<Value>(text).is_ok();
-    let Some(document) = Document::parse("", text).ok().filter(|_| has_structure) else {
+    if !has_structure {
         return Value::from(text);
-    };
+    }
+    let Ok(document) = Document::parse("", text) else { return Value::from(text) };
     let mut answer = document.value();
     keep_as_written(&mut answer, &document.spellings());
     answer
@@ -154,7 +160,8 @@ fn read_step(step: &mut Value, spellings: &Value) {
         keep_as_written(only, &spellings["only"]);
     }
     for (verb, fields) in step.as_object_mut().into_iter().flatten() {
-        let (kind, spellings) = (built_in_kind(fields), &spellings[verb.as_str()]);
+        let kind = built_in_kind(fields);
+        let spellings = &spellings[verb.as_str()];
         for (name, field) in fields.as_object_mut().into_iter().flatten() {
             let spellings = &spellings[name.as_str()];
             match (verb.as_str(), name.as_str()) {

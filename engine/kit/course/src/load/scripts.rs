@@ -19,8 +19,8 @@ pub(super) fn embed(
     document: &Document,
     value: &mut Value,
 ) -> Vec<Diagnostic> {
-    let variants =
-        Vec::from_iter(value["variants"].as_object().into_iter().flatten().map(|(name, _)| name.clone()));
+    let variants: Vec<_> =
+        value["variants"].as_object().into_iter().flatten().map(|(name, _)| name.clone()).collect();
     let mut problems = Vec::new();
     for pointer in script_pointers(value) {
         let Some(script) = value.pointer_mut(&pointer) else { continue };

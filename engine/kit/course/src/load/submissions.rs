@@ -58,34 +58,49 @@ pub(super) struct CourseSubmissions {
 /// Loads start/, solution/, right/* and wrong/*. start/ is optional, and the copy for students has no others.
 pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubmissions {
     let mut invalid = BTreeMap::new();
-    let mut of = |name: &str| match load_one(files, folder, name, lab) {
+    let mut load_valid = |name: &str| match load_one(files, folder, name, lab) {
         Ok(submission) => Some(submission),
         Err(problems) => {
             invalid.insert(name.to_owned(), problems);
             None
         }
     };
-    let list = |kind: &str| files.list(&join(folder, kind));
     let lacks = |name: &str| is_absent(files, &join(folder, &format!("{name}/submission.yaml")));
     let is_students_copy = lacks("solution") && manifest_files(files, folder, "solution").is_empty();
-    let start = if lacks("start") { None } else { of("start") };
-    let solution = if is_students_copy { None } else { of("solution") };
-    let [right, wrong]: [BTreeMap<String, Submission>; 2] = ["right", "wrong"].map(|kind| {
-        let names = if is_students_copy { Vec::new() } else { list(kind) };
-        names
-            .iter()
-            .filter_map(|name| Some((without_ending(name).to_owned(), of(&format!("{kind}/{name}"))?)))
-            .collect()
-    });
-    let [start, solution] =
-        [start, solution].map(|own| own.unwrap_or_else(|| Submission::new(&lab.metadata.name)));
-    CourseSubmissions { start, solution, is_students_copy, right, wrong, invalid }
+    let start = if lacks("start") { None } else { load_valid("start") };
+    let solution = if is_students_copy { None } else { load_valid("solution") };
+    let mut load_all = |kind: &str| {
+        let mut submissions = BTreeMap::new();
+        if is_students_copy {
+            return submissions;
+        }
+        for name in files.list(&join(folder, kind)) {
+            if let Some(submission) = load_valid(&format!("{kind}/{name}")) {
+                submissions.insert(without_ending(&name).to_owned(), submission);
+            }
+        }
+        submissions
+    };
+    let right = load_all("right");
+    let wrong = load_all("wrong");
+    let empty = || Submission::new(&lab.metadata.name);
+    CourseSubmissions {
+        start: start.unwrap_or_else(empty),
+        solution: solution.unwrap_or_else(empty),
+        is_students_copy,
+        right,
+        wrong,
+        invalid,
+    }
 }
 
 /// The name of a solution that is one manifest or a ZIP file.
 fn without_ending(name: &str) -> &str {
     let is_file = has_manifest_ending(name) || name.ends_with(".zip");
-    name.rsplit_once('.').filter(|_| is_file).map_or(name, |(stem, _)| stem)
+    match name.rsplit_once('.') {
+        Some((stem, _)) if is_file => stem,
+        _ => name,
+    }
 }
 
 /// Loads a solution that consists of manifests. Only a wrong one may have a broken file.
@@ -100,7 +115,9 @@ fn load_manifests(
     if problems.is_empty() || name.starts_with("wrong/") {
         return Some(Ok(submission));
     }
-    problems.iter_mut().for_each(|problem| problem.file = join(folder, &problem.file));
+    for problem in &mut problems {
+        problem.file = join(folder, &problem.file);
+    }
     Some(Err(problems))
 }
 
@@ -177,21 +194,25 @@ fn template_problems(loaded: &LoadedFile<Submission>, with_files: &Value, lab: &
         !pointer.ends_with("/program/source")
             && !names.variants.iter().any(|name| template_names(name).contains(expression))
     });
-    let submitted: Vec<String> =
+    let fault_ids: Vec<String> =
         loaded.typed.steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect();
-    let bad =
-        found.into_iter().filter(|(_, expression)| expression != "n").filter_map(|(pointer, expression)| {
-            let problem = names.check_expression(&expression, &[], &submitted)?;
-            Some(template::with_escape_help(
-                loaded.document.problem(&pointer, Part::Value, problem),
-                &expression,
-            ))
-        });
-    let conditions = loaded.typed.answers.iter().filter_map(|(id, answer)| {
-        let condition = Condition::from_answer(answer)?;
-        let problem = names.check_expression(condition.cel.source(), &condition.bound_names(), &submitted)?;
-        let pointer = format!("/answers/{}/cel", template::escaped(id));
-        Some(loaded.document.problem(&pointer, Part::Value, problem))
-    });
-    bad.chain(conditions).collect()
+    let mut problems = Vec::new();
+    for (pointer, expression) in found {
+        if expression != "n"
+            && let Some(message) = names.check_expression(&expression, &[], &fault_ids)
+        {
+            let problem = loaded.document.problem(&pointer, Part::Value, message);
+            problems.push(template::with_escape_help(problem, &expression));
+        }
+    }
+    for (id, answer) in &loaded.typed.answers {
+        let Some(condition) = Condition::from_answer(answer) else { continue };
+        if let Some(message) =
+            names.check_expression(condition.cel.source(), &condition.bound_names(), &fault_ids)
+        {
+            let pointer = format!("/answers/{}/cel", template::escaped(id));
+            problems.push(loaded.document.problem(&pointer, Part::Value, message));
+        }
+    }
+    problems
 }

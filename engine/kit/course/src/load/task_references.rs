@@ -5,19 +5,35 @@ use labkit_notation::document::{Part, list_of};
 use labkit_run::{Validator, exclusive_fields};
 use labkit_text::text;
 
-use super::references::{validate_steps, validate_unique};
+use super::references::{Role, validate_steps, validate_unique};
 use crate::lab::Lab;
 
 pub(super) fn validate_task(validator: &mut Validator<'_>, at: &str, task: &Task, lab: &Lab) {
-    validate_unique(
-        validator,
-        &text!("check"),
-        task.checks
-            .iter()
-            .enumerate()
-            .filter(|(_, check)| !check.id.is_empty())
-            .map(|(i, check)| (format!("{at}/checks/{i}/id"), check.id.as_str())),
-    );
+    let mut ids = Vec::new();
+    for (index, check) in task.checks.iter().enumerate() {
+        if !check.id.is_empty() {
+            ids.push((format!("{at}/checks/{index}/id"), check.id.as_str()));
+        }
+    }
+    validate_unique(validator, &text!("check"), ids);
+    validate_faults(validator, at, task);
+    validate_changes(validator, at, task);
+    validate_hints(validator, at, task);
+    for (index, check) in task.checks.iter().enumerate() {
+        let at = format!("{at}/checks/{index}");
+        validate_after(validator, &at, task, index, lab);
+        validate_check(validator, &at, check, lab);
+    }
+    for (place, condition) in task.conditions() {
+        validate_condition(validator, &format!("{at}/{place}"), condition, lab);
+    }
+}
+
+fn check_ids(task: &Task) -> Vec<&str> {
+    task.checks.iter().map(|check| check.id.as_str()).collect()
+}
+
+fn validate_faults(validator: &mut Validator<'_>, at: &str, task: &Task) {
     for (index, fault) in task.faults.iter().enumerate() {
         let at = format!("{at}/faults/{index}");
         if fault.at.is_none() && fault.when.is_none() {
@@ -30,59 +46,57 @@ pub(super) fn validate_task(validator: &mut Validator<'_>, at: &str, task: &Task
         }
         fault.validate_times(&at, validator);
     }
-    let checks: Vec<&str> = task.checks.iter().map(|check| check.id.as_str()).collect();
+}
+
+/// Validates `mayChange` and `deletes`.
+fn validate_changes(validator: &mut Validator<'_>, at: &str, task: &Task) {
     for (index, selection) in task.may_change.iter().flatten().enumerate() {
         let at = format!("{at}/mayChange/{index}");
         selection.validate(&at, validator);
-        selection.fields.iter().for_each(|path| validator.field_path(&at, path, &selection.reference()));
+        for path in &selection.fields {
+            validator.field_path(&at, path, &selection.reference());
+        }
     }
     for (index, selection) in task.deletes.iter().enumerate() {
         selection.validate(&format!("{at}/deletes/{index}"), validator);
     }
-    if task.may_change.is_some() && checks.contains(&MAY_CHANGE) {
-        validator.report(
-            &format!("{at}/mayChange"),
-            text!("`{name}` is a reserved name; choose another one", name = MAY_CHANGE),
-        );
+    if task.may_change.is_some() && check_ids(task).contains(&MAY_CHANGE) {
+        let message = text!("`{name}` is a reserved name; choose another one", name = MAY_CHANGE);
+        validator.report(&format!("{at}/mayChange"), message);
     }
-    let with_rule =
-        Vec::from_iter(checks.iter().copied().chain(task.may_change.as_ref().map(|_| MAY_CHANGE)));
+}
+
+fn validate_hints(validator: &mut Validator<'_>, at: &str, task: &Task) {
+    let mut known = check_ids(task);
+    if task.may_change.is_some() {
+        known.push(MAY_CHANGE);
+    }
     for (index, hint) in task.hints.iter().enumerate() {
         for (field, id) in [("afterFailed", &hint.after_failed), ("untilPassed", &hint.until_passed)] {
             if let Some(id) = id {
-                validator.one_of(&format!("{at}/hints/{index}/{field}"), &text!("check"), id, &with_rule);
+                validator.one_of(&format!("{at}/hints/{index}/{field}"), &text!("check"), id, &known);
             }
         }
     }
-    for (index, check) in task.checks.iter().enumerate() {
-        let at = format!("{at}/checks/{index}");
-        for (number, id) in check.after.iter().enumerate() {
-            if id.contains('/') {
-                let earlier = lab.tasks.iter().take_while(|other| other.id != task.id);
-                let names = earlier
-                    .flat_map(|task| task.checks.iter().map(|check| format!("{}/{}", task.id, check.id)));
-                validator.one_of(
-                    &format!("{at}/after/{number}"),
-                    &text!("check"),
-                    id,
-                    &Vec::from_iter(names),
-                );
-            } else if !checks[..index].contains(&id.as_str()) {
-                let pointer = format!("{at}/after/{number}");
-                if checks.contains(&id.as_str()) {
-                    validator.report(
-                        &pointer,
-                        text!("`{id}` is defined later; `after` can only refer to earlier checks"),
-                    )
-                } else {
-                    validator.report_unknown(&pointer, Part::Value, &text!("check"), id, &checks)
-                }
+}
+
+/// The `after` of the check with this index may name earlier checks of its task, and `task/check` of earlier tasks.
+fn validate_after(validator: &mut Validator<'_>, at: &str, task: &Task, index: usize, lab: &Lab) {
+    let checks = check_ids(task);
+    for (number, id) in task.checks[index].after.iter().enumerate() {
+        let pointer = format!("{at}/after/{number}");
+        if id.contains('/') {
+            let mut known = Vec::new();
+            for earlier in lab.tasks.iter().take_while(|other| other.id != task.id) {
+                known.extend(earlier.checks.iter().map(|check| format!("{}/{}", earlier.id, check.id)));
             }
+            validator.one_of(&pointer, &text!("check"), id, &known);
+        } else if !checks.contains(&id.as_str()) {
+            validator.report_unknown(&pointer, Part::Value, &text!("check"), id, &checks);
+        } else if !checks[..index].contains(&id.as_str()) {
+            let message = text!("`{id}` is defined later; `after` can only refer to earlier checks");
+            validator.report(&pointer, message);
         }
-        validate_check(validator, &at, check, lab);
-    }
-    for (place, condition) in task.conditions() {
-        validate_condition(validator, &format!("{at}/{place}"), condition, lab);
     }
 }
 
@@ -150,8 +164,8 @@ fn validate_trial(validator: &mut Validator<'_>, at: &str, check: &Check, trial:
     } else if trial.quiet || !trial.faults.is_empty() {
         validator.report(&at, text!("`faults` and `quiet` need `program`"));
     }
-    validate_steps(validator, &format!("{at}/setup"), &trial.setup, lab, false);
-    validate_steps(validator, &format!("{at}/steps"), &trial.steps, lab, false);
+    validate_steps(validator, &format!("{at}/setup"), &trial.setup, lab, Role::Setup);
+    validate_steps(validator, &format!("{at}/steps"), &trial.steps, lab, Role::Setup);
     validate_task(validator, &at, &Task { checks: trial.checks.clone(), ..Task::default() }, lab);
 }
 
@@ -175,7 +189,9 @@ fn validate_check(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &
             text!("`atRest` cannot be used with `answer`, `trial`, `never`, `sometime` or `throughout`"),
         );
     }
-    if let Some(timing) = set.first().filter(|_| check.script.is_some()) {
+    if check.script.is_some()
+        && let Some(timing) = set.first()
+    {
         validator.report(&format!("{at}/{timing}"), exclusive_fields("script", timing));
     }
     if let Some(during) = &check.during {
@@ -227,8 +243,8 @@ fn validate_when(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &L
     if has_tried_part(check) && !matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_)) {
         validator.report(at, text!("a trial is evaluated once; give the time window to its own checks"));
     }
-    let steps = Vec::from_iter(check.when.iter().map(|step| step.0.clone()));
-    validate_steps(validator, &format!("{at}/when"), &steps, lab, false);
+    let steps: Vec<_> = check.when.iter().map(|step| step.0.clone()).collect();
+    validate_steps(validator, &format!("{at}/when"), &steps, lab, Role::Setup);
 }
 
 fn has_tried_part(check: &Check) -> bool {

@@ -8,7 +8,9 @@ const LEAD: &str = ". ";
 /// Returns a line without emphasis, escapes and comments. Code keeps its backticks. `cite` gets the target of each link
 /// or image, and returns what follows its text.
 pub fn without_markup(line: &str, mut cite: impl FnMut(&str) -> String) -> String {
-    let (line, mut plain, mut targets) = (format!("{LEAD}{line}"), String::new(), Vec::new());
+    let line = format!("{LEAD}{line}");
+    let mut plain = String::new();
+    let mut targets = Vec::new();
     for (event, span) in Parser::new(&line).into_offset_iter() {
         match event {
             Event::Text(text) => plain += &text,

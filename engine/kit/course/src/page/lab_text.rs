@@ -36,7 +36,7 @@ impl<'a> LabText<'a> {
     pub(super) fn parse(name: &str, argument: &'a str) -> Option<Result<LabText<'a>, Text>> {
         let hint = |after_failed, until_passed| LabText::Hint { after_failed, until_passed };
         let expected = |forms: &str| Some(Err(text!("write this directive as {forms}")));
-        let words = Vec::from_iter(argument.split_whitespace());
+        let words: Vec<_> = argument.split_whitespace().collect();
         Some(Ok(match (name, words.as_slice()) {
             ("objective", []) => LabText::Objective,
             ("explanation", []) => LabText::Explanation,
@@ -66,7 +66,7 @@ impl Page<'_> {
     /// Returns the paragraph that a directive applies to, as one line.
     pub(crate) fn paragraph_of(&self, directive: &Block<'_>) -> String {
         let paragraph = &self.text[directive.start + directive.source.len()..directive.scope.end];
-        Vec::from_iter(paragraph.trim().lines().map(str::trim)).join(" ")
+        paragraph.trim().lines().map(str::trim).collect::<Vec<_>>().join(" ")
     }
 
     /// Removes the texts of the lab, and the blank lines that set them off.

@@ -61,23 +61,17 @@ pub(super) fn find(text: &str, events: &[Spanned<Event<'_>>], definitions: &RefD
                 Tag::Link { link_type: LinkType::Inline, dest_url, .. }
                 | Tag::Image { link_type: LinkType::Inline, dest_url, .. },
             ) => {
-                let start = span.start
-                    + if matches!(event, Event::Start(Tag::Link { .. })) { "[".len() } else { "![".len() };
-                let end = inner(events, index).last().map_or(start, |(_, last)| last.end);
-                links.extend(link(
-                    dest_url,
-                    end..span.end - ")".len(),
-                    Some([span.start..start, end..span.end]),
-                ));
+                let opening = if matches!(event, Event::Start(Tag::Link { .. })) { "[" } else { "![" };
+                let text_start = span.start + opening.len();
+                let text_end = inner(events, index).last().map_or(text_start, |(_, last)| last.end);
+                let markup = [span.start..text_start, text_end..span.end];
+                links.extend(link(dest_url, text_end..span.end - ")".len(), Some(markup)));
             }
             Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => {
-                let spans =
-                    HTML_TARGET.captures_iter(&text[span.clone()]).map(|found| span_of(found, span.start));
-                links.extend(spans.map(|span| Link {
-                    target: text[span.clone()].to_owned(),
-                    span,
-                    markup: None,
-                }));
+                for found in HTML_TARGET.captures_iter(&text[span.clone()]) {
+                    let span = span_of(found, span.start);
+                    links.push(Link { target: text[span.clone()].to_owned(), span, markup: None });
+                }
             }
             _ => {}
         }
@@ -92,7 +86,9 @@ pub fn within(folder: &str, path: &str) -> Option<String> {
     for part in path.split('/') {
         match part {
             "" | "." => {}
-            ".." => drop(parts.pop()?),
+            ".." => {
+                parts.pop()?;
+            }
             part => parts.push(part),
         }
     }

@@ -154,13 +154,20 @@ impl<'a> Block<'a> {
 
     /// Returns the source, without the `>` if this is a line of a quotation.
     pub fn unquoted(&self) -> &str {
-        let quoted = self.source.trim_start().strip_prefix('>').filter(|_| self.kind == Kind::Quote);
-        quoted.map_or(&self.source, |line| line.strip_prefix(' ').unwrap_or(line))
+        if self.kind == Kind::Quote
+            && let Some(line) = self.source.trim_start().strip_prefix('>')
+        {
+            return line.strip_prefix(' ').unwrap_or(line);
+        }
+        &self.source
     }
 
     /// Reads an option of a quiz, such as `- [x] blue`. Returns whether it is marked as right, and its text.
     pub fn option(&self) -> Option<(bool, &str)> {
-        let item = self.source.strip_prefix(['-', '*', '+']).filter(|_| self.kind == Kind::Prose)?;
+        if self.kind != Kind::Prose {
+            return None;
+        }
+        let item = self.source.strip_prefix(['-', '*', '+'])?;
         let (mark, text) = item.trim_start().strip_prefix('[')?.split_once(']')?;
         matches!(mark, "" | " " | "x" | "X").then(|| (mark.eq_ignore_ascii_case("x"), text.trim()))
     }

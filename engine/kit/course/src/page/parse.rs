@@ -37,6 +37,8 @@ impl<'a> Page<'a> {
         let (alone, inline): (Vec<_>, Vec<_>) = directives(text).partition(|(_, span)| {
             text[whole_lines(text, span)].trim_start_matches(BYTE_ORDER_MARK).trim() == &text[span.clone()]
         });
+
+        // Blanks of the same length keep all offsets valid.
         let mark = 0..text.len() - text.trim_start_matches(BYTE_ORDER_MARK).len();
         let mut markdown = text.to_owned();
         for span in alone.iter().map(|(_, span)| span).chain([&mark]) {
@@ -73,7 +75,7 @@ impl<'a> Page<'a> {
 
         let mut blocks = cover(text, mark.end, found);
         for index in 0..blocks.len() {
-            if let Err(message) = apply(&mut blocks, index) {
+            if let Err(message) = extend_scope(&mut blocks, index) {
                 // A comment in HTML contains no blocks that a directive could apply to.
                 let is_in_html =
                     is_inside(&events, &blocks[index].scope, |event| *event == Event::Start(Tag::HtmlBlock));
@@ -109,7 +111,9 @@ fn markdown_blocks<'a>(
     events: &[Spanned<Event<'_>>],
     blanked: &[Spanned<Kind<'_>>],
 ) -> Vec<Spanned<Kind<'a>>> {
-    let (mut found, mut depth, mut quote_end) = (Vec::new(), 0, 0);
+    let mut found = Vec::new();
+    let mut depth = 0;
+    let mut quote_end = 0;
     for (index, (event, span)) in events.iter().enumerate() {
         let kind = match event {
             _ if span.start < quote_end => None,
@@ -142,8 +146,14 @@ fn markdown_blocks<'a>(
             }
             _ => None,
         };
-        found.extend(kind.map(|kind| (kind, span.clone())));
-        depth += i32::from(matches!(event, Event::Start(_))) - i32::from(matches!(event, Event::End(_)));
+        if let Some(kind) = kind {
+            found.push((kind, span.clone()));
+        }
+        match event {
+            Event::Start(_) => depth += 1,
+            Event::End(_) => depth -= 1,
+            _ => {}
+        }
     }
     found
 }
@@ -169,7 +179,8 @@ fn whole_lines(text: &str, span: &Range<usize>) -> Range<usize> {
 /// Covers the text from `start` on with the blocks that were found, and with a block for each other line.
 fn cover<'a>(text: &'a str, mut start: usize, mut found: Vec<Spanned<Kind<'a>>>) -> Vec<Block<'a>> {
     found.sort_by_key(|(_, span)| span.start);
-    let (mut blocks, mut found) = (Vec::new(), found.into_iter().peekable());
+    let mut blocks = Vec::new();
+    let mut found = found.into_iter().peekable();
     while let Some(line) = text[start..].split_inclusive('\n').next() {
         let line_end = start + line.len();
         let (kind, end) = match found.next_if(|(_, span)| span.start < line_end) {
@@ -224,8 +235,29 @@ fn folded_length(blocks: &[Block<'_>]) -> Result<usize, Text> {
     Err(text!("the `<details>` after this `fold` needs a line that ends with `</details>`"))
 }
 
+/// Returns the number of blocks up to the end of the first quotation, and marks all its lines as quoted. Up to the next blank
+/// line, only the first of them needs its `>`. `name` is that of the directive.
+fn mark_quotation(blocks: &mut [Block<'_>], name: &str) -> Result<usize, Text> {
+    let may_precede = |block: &&Block<'_>| {
+        matches!(block.kind, Kind::Blank | Kind::Prose | Kind::Code { .. } | Kind::Table(_))
+    };
+    let start = blocks.iter().take_while(may_precede).count();
+    if blocks.get(start).is_none_or(|block| block.kind != Kind::Quote) {
+        return Err(text!("`{name}` must be followed by a quotation: lines that start with `>`"));
+    }
+    let mut end = start;
+    for line in &mut blocks[start..] {
+        if !matches!(line.kind, Kind::Quote | Kind::Prose | Kind::Table(_)) {
+            break;
+        }
+        line.kind = Kind::Quote;
+        end += 1;
+    }
+    Ok(end)
+}
+
 /// Extends the scope of a directive to the blocks that it applies to.
-fn apply(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
+fn extend_scope(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
     let level =
         |block: &Block<'_>| if let Kind::Heading { level, .. } = block.kind { Some(level) } else { None };
     let (before, rest) = blocks.split_at_mut(index);
@@ -242,22 +274,7 @@ fn apply(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
         Some(Directive::Fold) => folded_length(after)?,
         Some(directive @ (Directive::Quiz | Directive::Notes)) => {
             let name = if directive == Directive::Quiz { "quiz" } else { "notes" };
-            let is_lead = |kind: &Kind<'_>| {
-                matches!(kind, Kind::Blank | Kind::Prose | Kind::Code { .. } | Kind::Table(_))
-            };
-            let first = after.iter().position(|block| !is_lead(&block.kind));
-            let first = first.filter(|first| after[*first].kind == Kind::Quote).ok_or_else(|| {
-                text!("`{name}` must be followed by a quotation: lines that start with `>`")
-            })?;
-            // Up to the next blank line, only the first line of the quotation needs its `>`.
-            let is_quoted =
-                |block: &&mut Block<'_>| matches!(block.kind, Kind::Quote | Kind::Prose | Kind::Table(_));
-            let mut count = first;
-            for line in after[first..].iter_mut().take_while(is_quoted) {
-                line.kind = Kind::Quote;
-                count += 1;
-            }
-            count
+            mark_quotation(after, name)?
         }
         Some(Directive::Text(_) | Directive::Question(_) | Directive::Only(_)) => paragraph_length(after)?,
         _ => 0,

@@ -107,7 +107,9 @@ impl TryFrom<String> for QuizId {
 impl Quiz {
     /// `blocks` are those after the directive.
     pub fn new(blocks: &[Block<'_>]) -> Result<Quiz, Text> {
-        let (mut question, mut options, mut outcome) = (String::new(), Vec::new(), String::new());
+        let mut question = String::new();
+        let mut options = Vec::new();
+        let mut outcome = String::new();
         for block in blocks {
             match (block.option(), options.last_mut()) {
                 _ if block.kind == Kind::Quote => outcome.push_str(block.unquoted()),

@@ -72,7 +72,7 @@ fn a_directive_is_a_line_outside_of_code() {
         assert_eq!(Page::parse(&page).misplaced, []);
     }
     let page = Page::parse("  ~~~sh\n{{end}}\n    {{end}}\n  ~~~\n");
-    assert_eq!(Vec::from_iter(page.fenced_code()), [("sh", "{{end}}\n  {{end}}\n")]);
+    assert_eq!(page.fenced_code().collect::<Vec<_>>(), [("sh", "{{end}}\n  {{end}}\n")]);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Values that differ from student to student. Students cannot copy from each other, and every submission can still be
 //! graded again with the same values.
 //!
-//! - `secrets`: keeps the values out of the results of checks. `templates`: the forms in which files use a variant.
+//! - `templates`: the forms in which files use a variant.
 
 mod templates;
 
@@ -172,13 +172,15 @@ mod tests {
     fn seeds_go_through_the_choices_of_an_input_and_invent_words() {
         let inputs = json!({"size": {"choice": [2, 0, 7]}, "name": {"word": [4, 9]}});
         let inputs = serde_json::from_value(inputs).unwrap();
-        let draws = Vec::from_iter((0..6).map(|seed| draw_inputs(&inputs, seed)));
+        let draws: Vec<_> = (0..6).map(|seed| draw_inputs(&inputs, seed)).collect();
         assert_eq!(
-            Vec::from_iter(draws.iter().map(|drawn| drawn["size"].as_i64().unwrap())),
+            draws.iter().map(|drawn| drawn["size"].as_i64().unwrap()).collect::<Vec<_>>(),
             [2, 0, 7, 2, 0, 7]
         );
-        let words =
-            std::collections::BTreeSet::from_iter(draws.iter().map(|drawn| drawn["name"].as_str().unwrap()));
+        let words = draws
+            .iter()
+            .map(|drawn| drawn["name"].as_str().unwrap())
+            .collect::<std::collections::BTreeSet<_>>();
         assert_eq!(words.len(), 6);
         assert!(words.iter().all(|word| (4..=9).contains(&word.len())), "{words:?}");
     }

@@ -31,9 +31,12 @@ pub fn renamed_copy(
             "lab.yaml" => definition(text, name, built_in),
             "submission.yaml" => with_value(text, "/lab", name),
             _ if path.ends_with(".md") && !path.contains('/') => {
-                let (page, language) =
-                    (moved(text, from, to), split(path).map_or(Language::En, |(_, own)| own));
-                Some(built_in.map(|course| course.with_titles(&page, language)).unwrap_or(page))
+                let page = moved(text, from, to);
+                let language = split(path).map_or(Language::En, |(_, language)| language);
+                match built_in {
+                    Some(course) => Some(course.with_titles(&page, language)),
+                    None => Some(page),
+                }
             }
             _ => None,
         };
@@ -73,7 +76,8 @@ fn with_value(text: &str, pointer: &str, value: &str) -> Option<String> {
 /// Adjusts the links that lead out of a page's folder.
 fn moved(text: &str, from: &str, to: &str) -> String {
     // A link can lead to the manual, which is one level above the course in the book.
-    let (from, up) = (format!("labs/{from}"), "../".repeat(to.split('/').count()));
+    let from = format!("labs/{from}");
+    let up = "../".repeat(to.split('/').count());
     let mut changed = text.to_owned();
     for link in Page::parse(text).links.into_iter().rev().filter(|link| link.target.starts_with("../")) {
         let Some(target) = within(&from, &text[link.span.clone()]) else { continue };

@@ -16,24 +16,33 @@ use crate::load::scalars::parse_lab;
 use crate::load::version::version_of;
 use crate::source::{Files, MemoryFiles};
 
-/// Returns the field of an entry that cannot be applied, with the reason and the next step.
-pub(super) fn check(original: &MemoryFiles, entry: &LabEntry) -> Result<(), (String, Text, Text)> {
-    let (mut lab, name) = (definition_in(original, ""), entry.name());
-    let ids = Vec::from_iter(list(&lab, "tasks").iter().filter_map(|task| task["id"].as_str()));
+/// Why an entry cannot be applied.
+pub(super) struct InvalidEntry {
+    /// A JSON pointer within the entry, without the leading slash.
+    pub field: String,
+    pub message: Text,
+    pub help: Text,
+}
+
+pub(super) fn check(original: &MemoryFiles, entry: &LabEntry) -> Result<(), InvalidEntry> {
+    let mut lab = definition_in(original, "");
+    let name = entry.name();
+    let ids: Vec<_> = list(&lab, "tasks").iter().filter_map(|task| task["id"].as_str()).collect();
     if let Some(index) = entry.tasks.iter().position(|id| !ids.contains(&id.as_str())) {
         let task = &entry.tasks[index];
         let help = suggestion(task, ids.iter().copied());
-        return Err((format!("tasks/{index}"), text!("{name} has no task `{task}`"), help));
+        let message = text!("{name} has no task `{task}`");
+        return Err(InvalidEntry { field: format!("tasks/{index}"), message, help });
     }
-    if let Some(last) = ids.iter().rposition(|id| entry.tasks.iter().any(|own| own == id))
+    if let Some(last) = ids.iter().rposition(|id| entry.tasks.iter().any(|kept| kept == id))
         && entry.tasks != ids[..=last]
     {
         let tasks = ids[..=last].join(", ");
-        return Err((
-            "tasks".to_owned(),
-            text!("each task continues where the one before it ends, so only the last tasks can be left out"),
-            text!("write `tasks: [{tasks}]`, or change a copy: labkit new lab NAME --from builtin:{name}"),
-        ));
+        let message =
+            text!("each task continues where the one before it ends, so only the last tasks can be left out");
+        let help =
+            text!("write `tasks: [{tasks}]`, or change a copy: labkit new lab NAME --from builtin:{name}");
+        return Err(InvalidEntry { field: "tasks".to_owned(), message, help });
     }
     let Some(points) = entry.points else { return Ok(()) };
     cut_tasks(&mut lab, entry);
@@ -47,7 +56,7 @@ pub(super) fn check(original: &MemoryFiles, entry: &LabEntry) -> Result<(), (Str
         return Ok(());
     };
     let help = text!("to change how much the lab counts, set its `weight` in the grading policy");
-    Err(("points".to_owned(), message, help))
+    Err(InvalidEntry { field: "points".to_owned(), message, help })
 }
 
 /// Whether a file or a folder belongs to the changed lab. The other right and wrong solutions need all tasks.
@@ -117,7 +126,10 @@ pub(super) fn replace_numbers(value: &mut Value, built_in: &BuiltInCourse) {
 
 /// Returns the tasks that an entry leaves out.
 pub(super) fn left_out<'a>(lab: &'a Value, entry: &LabEntry) -> &'a [Value] {
-    list(lab, "tasks").get(entry.tasks.len()..).filter(|_| !entry.tasks.is_empty()).unwrap_or_default()
+    if entry.tasks.is_empty() {
+        return &[];
+    }
+    list(lab, "tasks").get(entry.tasks.len()..).unwrap_or_default()
 }
 
 /// Returns whether there were tasks to remove.
@@ -133,15 +145,14 @@ fn cut_tasks(lab: &mut Value, entry: &LabEntry) -> bool {
 fn cut_submission(mut submission: Value, mut lab: Value, entry: &LabEntry) -> Value {
     cut_tasks(&mut lab, entry);
     let is_kept =
-        |step: &&Value| step["task"].as_str().is_none_or(|id| entry.tasks.iter().any(|own| own == id));
+        |step: &&Value| step["task"].as_str().is_none_or(|id| entry.tasks.iter().any(|kept| kept == id));
     submission["steps"] = list(&submission, "steps").iter().take_while(is_kept).cloned().collect();
     let checks = || list(&lab, "tasks").iter().flat_map(|task| list(task, "checks"));
     if let Some(Value::Object(answers)) = submission.get_mut("answers") {
-        answers.retain(|id, _| {
-            checks()
-                .filter(|check| check["answer"].is_object())
-                .any(|check| check["answer"].get("id").unwrap_or(&check["id"]) == id)
-        });
+        // A question without an id has that of its check.
+        let questions = || checks().filter(|check| check["answer"].is_object());
+        answers
+            .retain(|id, _| questions().any(|check| check["answer"].get("id").unwrap_or(&check["id"]) == id));
     }
     remove(Some(&mut submission), &["equivalent"]);
     submission
@@ -154,7 +165,7 @@ fn scoring_checks(lab: &mut Value) -> Vec<&mut Value> {
 
 /// Distributes a new total over the checks. The penalty for a wrong answer keeps its share of its check's points.
 fn scale(checks: Vec<&mut Value>, total: u32) {
-    let old = Vec::from_iter(checks.iter().map(|check| check["points"].as_u64().unwrap_or(1)));
+    let old: Vec<_> = checks.iter().map(|check| check["points"].as_u64().unwrap_or(1)).collect();
     for ((check, new), old) in checks.into_iter().zip(apportion(&old, total)).zip(&old) {
         check["points"] = json!(new);
         if let Some(penalty) = check["answer"]["penalty"].as_u64() {
@@ -168,6 +179,7 @@ fn scale(checks: Vec<&mut Value>, total: u32) {
 fn apportion(weights: &[u64], total: u32) -> Vec<u64> {
     let mut shares = vec![1; weights.len()];
     for _ in weights.len()..total as usize {
+        // Compares the quotients `weight / (2 * share + 1)` without dividing.
         let claim = |one: usize, other: usize| weights[one] * (2 * shares[other] + 1);
         if let Some(next) = (0..weights.len()).rev().max_by(|a, b| claim(*a, *b).cmp(&claim(*b, *a))) {
             shares[next] += 1;

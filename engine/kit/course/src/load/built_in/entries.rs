@@ -7,6 +7,7 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::{Part, did_you_mean};
 use labkit_text::{Text, text};
 
+use super::definition::InvalidEntry;
 use super::{BuiltInCourse, ReferredLab, definition};
 use crate::course::{BUILT_IN_FOLDER, BUILT_IN_PREFIX, Course, CourseSession, LabEntry};
 use crate::drills;
@@ -80,10 +81,16 @@ impl Resolver<'_> {
             let help = text!("write a name such as `builtin:session-2`");
             self.report(&format!("{at}/chapter"), text!("there is no built-in session `{name}`"), help);
         }
-        let whole = session.labs.iter().filter_map(LabEntry::built_in);
-        let sources = named.map_or_else(|| whole.collect(), |name| vec![name]);
-        let sources = sources.into_iter().filter(|name| built_in.session(name).is_some());
-        self.resolved.chapters.extend(sources.map(|name| (session.id.clone(), name.to_owned())));
+        // Without `chapter`, the session takes the pages of the whole sessions among its entries.
+        let sources = match named {
+            Some(name) => vec![name],
+            None => session.labs.iter().filter_map(LabEntry::built_in).collect(),
+        };
+        for source in sources {
+            if built_in.session(source).is_some() {
+                self.resolved.chapters.push((session.id.clone(), source.to_owned()));
+            }
+        }
         if !labs.is_empty() {
             self.resolved.course.sessions.push(CourseSession { labs, chapter: None, ..session.clone() });
         }
@@ -91,7 +98,8 @@ impl Resolver<'_> {
 
     /// Returns the folders that an entry stands for.
     fn entry(&mut self, at: &str, entry: &LabEntry) -> Vec<LabEntry> {
-        let (built_in, course) = (self.built_in, &self.written.typed);
+        let built_in = self.built_in;
+        let course = &self.written.typed;
         let Some(name) = entry.built_in() else {
             if let Some((message, help)) = missing_lab(self.own, &entry.lab) {
                 let exact = built_in.exact(&entry.lab);
@@ -125,7 +133,7 @@ impl Resolver<'_> {
         }
         if entry.points.is_some() || !entry.tasks.is_empty() {
             let original = built_in.merged_lab_files(name).unwrap_or_default();
-            if let Err((field, message, help)) = definition::check(&original, entry) {
+            if let Err(InvalidEntry { field, message, help }) = definition::check(&original, entry) {
                 self.report(&format!("{at}/{field}"), message, help);
             }
         }
@@ -146,8 +154,9 @@ impl Resolver<'_> {
 
     /// Records a built-in lab, and returns the entry of its folder.
     fn add(&mut self, entry: LabEntry) -> LabEntry {
-        let (name, number, released) =
-            (entry.name().to_owned(), entry.number.clone(), entry.released.clone());
+        let name = entry.name().to_owned();
+        let number = entry.number.clone();
+        let released = entry.released.clone();
         let folder = LabEntry::new(&join(BUILT_IN_FOLDER, &name));
         let folder = LabEntry { number, exam: entry.exam, released, ..folder };
         self.resolved.labs.insert(name, ReferredLab { entry, original: OnceCell::new() });
@@ -159,7 +168,7 @@ impl BuiltInCourse {
     /// Returns the name of what a word certainly means: a name, the path of a lab, or its number.
     fn exact<'a>(&'a self, word: &'a str) -> Option<&'a str> {
         let name = word.rsplit('/').next().unwrap_or(word);
-        let is_known = self.names().any(|own| own == name) || is_drill(self.files.as_ref(), name);
+        let is_known = self.names().any(|known| known == name) || is_drill(self.files.as_ref(), name);
         is_known.then_some(name).or_else(|| self.name_of(word))
     }
 

@@ -33,8 +33,8 @@ impl Lock {
 
     /// Hashes what a course refers to. `course` is course.yaml as it is written.
     pub fn of(course: &Course, built_in: &BuiltInCourse) -> Lock {
-        let mut names = Vec::from_iter(course.entries().filter_map(LabEntry::built_in));
-        let sessions = Vec::from_iter(names.iter().filter_map(|name| built_in.session(name)));
+        let mut names: Vec<_> = course.entries().filter_map(LabEntry::built_in).collect();
+        let sessions: Vec<_> = names.iter().filter_map(|name| built_in.session(name)).collect();
         let of_sessions = sessions.into_iter().flat_map(|session| &session.labs).map(LabEntry::name);
         // A lab of the course's own replaces the one with its name in a session.
         names.extend(of_sessions.filter(|name| course.entries().all(|entry| entry.name() != *name)));
@@ -53,17 +53,21 @@ impl Lock {
 
     /// Describes what differs from an earlier lock.
     pub fn changes_since(&self, earlier: &Lock) -> Vec<Text> {
-        let change = |(name, now): (&String, &Hashes)| match earlier.0.get(name)? {
-            then if then.grading == now.grading => (then != now)
-                .then(|| text!("builtin:{name} has changed: its texts differ, but it is graded as before")),
-            _ if name.starts_with("session-") => {
-                Some(text!("builtin:{name} has changed: it has other labs, or another order"))
+        let mut changes = Vec::new();
+        for (name, hashes) in &self.0 {
+            let Some(old) = earlier.0.get(name) else { continue };
+            if old == hashes {
+                continue;
             }
-            _ => Some(text!(
-                "builtin:{name} has changed: its setup, checks or points differ, so grades may differ"
-            )),
-        };
-        self.0.iter().filter_map(change).collect()
+            changes.push(if old.grading == hashes.grading {
+                text!("builtin:{name} has changed: its texts differ, but it is graded as before")
+            } else if name.starts_with("session-") {
+                text!("builtin:{name} has changed: it has other labs, or another order")
+            } else {
+                text!("builtin:{name} has changed: its setup, checks or points differ, so grades may differ")
+            });
+        }
+        changes
     }
 
     /// Returns the lock with the earlier hashes of everything that it already had.
@@ -76,7 +80,8 @@ impl Lock {
 }
 
 fn hashes(built_in: &BuiltInCourse, name: &str) -> Hashes {
-    let (mut grading, mut texts) = (Vec::new(), Vec::new());
+    let mut grading = Vec::new();
+    let mut texts = Vec::new();
     let MemoryFiles(mut files) = if name == drills::FOLDER || built_in.session(name).is_some() {
         files_below(built_in.files.as_ref(), name)
     } else {
@@ -88,11 +93,14 @@ fn hashes(built_in: &BuiltInCourse, name: &str) -> Hashes {
     }
     files.retain(|path, _| !super::super::is_of_solutions(path));
     for (path, bytes) in with_merged_definitions(MemoryFiles(files)).0 {
-        let yaml = str::from_utf8(&bytes).ok().filter(|_| path.ends_with(".yaml")).and_then(parse_lab);
+        let yaml =
+            if path.ends_with(".yaml") { str::from_utf8(&bytes).ok().and_then(parse_lab) } else { None };
         match yaml {
             Some(mut value) => {
                 for pointer in ["/metadata/number", "/minutes", "/submission/continues"] {
-                    value.pointer_mut(pointer).map(Value::take);
+                    if let Some(field) = value.pointer_mut(pointer) {
+                        *field = Value::Null;
+                    }
                 }
                 remove_presentation(&mut value);
                 take_texts(&mut value, &mut texts);
@@ -102,8 +110,7 @@ fn hashes(built_in: &BuiltInCourse, name: &str) -> Hashes {
             None => grading.extend(bytes),
         }
     }
-    let [grading, texts] = [grading, texts].map(|bytes| format!("{:016x}", fnv1a(&bytes)));
-    Hashes { grading, texts }
+    Hashes { grading: format!("{:016x}", fnv1a(&grading)), texts: format!("{:016x}", fnv1a(&texts)) }
 }
 
 /// Moves the texts for students out of a file's content.

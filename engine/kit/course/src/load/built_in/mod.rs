@@ -70,7 +70,7 @@ impl BuiltInCourse {
 
     fn name_of(&self, number: &str) -> Option<&str> {
         let mut labs = self.course.entries().zip(self.course.positions());
-        labs.find(|(_, own)| own == number).map(|(entry, _)| entry.name())
+        labs.find(|(_, position)| position == number).map(|(entry, _)| entry.name())
     }
 
     /// Returns the title of the lab or the session with this number, in quotation marks.
@@ -107,7 +107,7 @@ pub fn with_built_in(
         resolved,
         chapters: BTreeMap::new(),
         numbers: OnceCell::new(),
-        made: RefCell::default(),
+        cache: RefCell::default(),
     };
     files.chapters = files.find_chapters();
     Ok(Box::new(files))
@@ -134,7 +134,7 @@ struct CourseFiles {
     chapters: BTreeMap<String, (Language, Vec<String>)>,
     numbers: OnceCell<BTreeMap<String, String>>,
     /// The files of labs that have been read, which the loader does several times.
-    made: RefCell<BTreeMap<String, Vec<u8>>>,
+    cache: RefCell<BTreeMap<String, Vec<u8>>>,
 }
 
 impl CourseFiles {
@@ -174,7 +174,9 @@ impl CourseFiles {
     }
 
     fn lab_file(&self, lab: &ReferredLab, file: &str) -> io::Result<Vec<u8>> {
-        if let Some(language) = self.page_languages(lab).find(|of| of.markdown_file("README") == file) {
+        if let Some(language) =
+            self.page_languages(lab).find(|language| language.markdown_file("README") == file)
+        {
             return Ok(self.lab_page(lab, language).into_bytes());
         }
         definition::file(&self.built_in, lab.original(&self.built_in), &lab.entry, file)
@@ -184,17 +186,18 @@ impl CourseFiles {
 impl Files for CourseFiles {
     fn read(&self, path: &str) -> io::Result<Vec<u8>> {
         if let Some((lab, file)) = self.lab_at(path) {
-            if let Some(bytes) = self.made.borrow().get(path) {
+            if let Some(bytes) = self.cache.borrow().get(path) {
                 return Ok(bytes.clone());
             }
             let bytes = self.lab_file(lab, file)?;
-            self.made.borrow_mut().insert(path.to_owned(), bytes.clone());
+            self.cache.borrow_mut().insert(path.to_owned(), bytes.clone());
             return Ok(bytes);
         }
         match self.chapters.get(path) {
             Some((language, sources)) => {
-                let pages = sources.iter().map(|source| text_of(self.built_in.files.as_ref(), source));
-                Ok(self.adapt(&Vec::from_iter(pages).join("\n"), *language, "").into_bytes())
+                let pages: Vec<String> =
+                    sources.iter().map(|source| text_of(self.built_in.files.as_ref(), source)).collect();
+                Ok(self.adapt(&pages.join("\n"), *language, "").into_bytes())
             }
             None if path == "course.yaml" => Ok(to_yaml(&self.resolved.course).into_bytes()),
             None if self.is_in_drills(path) => self.built_in.files.read(path),
@@ -215,8 +218,9 @@ impl Files for CourseFiles {
             Some((lab, inside)) => {
                 let mut names = lab.original(&self.built_in).list(inside);
                 names.retain(|name| definition::keeps(&lab.entry, &join(inside, name)));
-                let languages = self.page_languages(lab).filter(|_| inside.is_empty());
-                names.extend(languages.map(|language| language.markdown_file("README")));
+                if inside.is_empty() {
+                    names.extend(self.page_languages(lab).map(|language| language.markdown_file("README")));
+                }
                 names
             }
             None if self.is_in_drills(folder) => self.built_in.files.list(folder),

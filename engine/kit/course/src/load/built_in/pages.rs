@@ -14,11 +14,13 @@ impl CourseFiles {
     /// A lab also gets a page in each further language of the instructor's texts. A language may be repeated.
     pub(super) fn page_languages(&self, lab: &ReferredLab) -> impl Iterator<Item = Language> + use<> {
         let texts = [&lab.entry.title, &lab.entry.before, &lab.entry.after].into_iter().flatten();
-        Vec::from_iter(Language::built_in().chain(texts.flat_map(Text::languages))).into_iter()
+        let languages: Vec<Language> = Language::built_in().chain(texts.flat_map(Text::languages)).collect();
+        languages.into_iter()
     }
 
     pub(super) fn lab_page(&self, lab: &ReferredLab, language: Language) -> String {
-        let (entry, original) = (&lab.entry, lab.original(&self.built_in));
+        let entry = &lab.entry;
+        let original = lab.original(&self.built_in);
         let exists = |language: &Language| original.read(&language.markdown_file("README")).is_ok();
         let written_in = language.closest(Language::built_in().filter(exists)).unwrap_or(Language::En);
         let text = text_of(original, &written_in.markdown_file("README"));
@@ -39,14 +41,16 @@ impl CourseFiles {
             }
             parts.push(from_course_folder(after));
         }
-        Vec::from_iter(parts.iter().map(|part| part.trim_matches('\n'))).join("\n\n") + "\n"
+        parts.iter().map(|part| part.trim_matches('\n')).collect::<Vec<_>>().join("\n\n") + "\n"
     }
 
     /// Gives the labs that a page mentions their numbers in this course, or their titles if it lacks them. Replaces the
-    /// figures of runs that it lacks. `own` is the page's lab, and empty for a chapter.
-    pub(super) fn adapt(&self, text: &str, language: Language, own: &str) -> String {
+    /// figures of runs that it lacks. `lab_name` is the page's lab, and empty for a chapter.
+    pub(super) fn adapt(&self, text: &str, language: Language, lab_name: &str) -> String {
         let source = |block: &Block<'_>| match block.directive() {
-            Some(Directive::Figure { lab, options, .. }) if !self.has_run(lab.unwrap_or(own), options) => {
+            Some(Directive::Figure { lab, options, .. })
+                if !self.has_run(lab.unwrap_or(lab_name), options) =>
+            {
                 let note = text!("This figure is omitted, because its task is not part of this course.");
                 format!("*{}*\n", note.for_language(language))
             }
@@ -79,7 +83,7 @@ impl CourseFiles {
 /// Removes the tasks that follow those in `kept`, unless it is empty.
 fn without_tasks(text: &str, kept: &[String]) -> String {
     let blocks = Page::parse(text).blocks;
-    let is_left_out = |id: &str| !kept.is_empty() && kept.iter().all(|own| own != id);
+    let is_left_out = |id: &str| !kept.is_empty() && kept.iter().all(|task| task != id);
     let is_cut = |block: &Block<'_>| block.task().is_some_and(is_left_out);
     let (Some(first), Some(last)) = (blocks.iter().position(is_cut), blocks.iter().rposition(is_cut)) else {
         return text.to_owned();

@@ -21,6 +21,8 @@ use super::scalars::content;
 use crate::page::Page;
 use crate::source::{Files, MemoryFiles, join};
 
+use texts::PageFile;
+
 pub use lab_lock::LabLock;
 pub(super) use manifests::include_manifests;
 
@@ -74,11 +76,12 @@ fn parse(path: &str, text: &str) -> Result<Document, Vec<Diagnostic>> {
 pub(super) fn with_merged_definitions(mut files: MemoryFiles) -> MemoryFiles {
     let definitions = files.0.keys().filter_map(|path| path.strip_suffix("lab.yaml"));
     let prefixes = definitions.filter(|prefix| prefix.is_empty() || prefix.ends_with('/'));
-    for prefix in Vec::from_iter(prefixes.map(str::to_owned)) {
+    let prefixes: Vec<String> = prefixes.map(str::to_owned).collect();
+    for prefix in prefixes {
         let folder = prefix.trim_end_matches('/');
         let Ok(definition) = merged_definition(&files, folder) else { continue };
         let mut remaining_text = definition.text.clone();
-        for (_, path, text) in texts::read_pages(&files, folder) {
+        for PageFile { path, text, .. } in texts::read_pages(&files, folder) {
             let page = Page::parse(&text).without_lab_texts().text;
             remaining_text.push_str(&page);
             files.0.insert(path, page.into_bytes());

@@ -48,12 +48,19 @@ struct PageTexts<'a> {
     fields: BTreeMap<Field<'a>, Vec<Paragraph<'a>>>,
 }
 
-/// Returns the language, the path and the text of each page that can be read. `readme` reports the others.
-pub(super) fn read_pages(files: &dyn Files, folder: &str) -> Vec<(Language, String, String)> {
+/// The README in one language.
+pub(super) struct PageFile {
+    pub language: Language,
+    pub path: String,
+    pub text: String,
+}
+
+/// Returns the pages that can be read. `readme` reports the others.
+pub(super) fn read_pages(files: &dyn Files, folder: &str) -> Vec<PageFile> {
     let read = |language: Language| {
         let path = join(folder, &language.markdown_file("README"));
         let text = decode(&path, &files.read(&path).ok()?).ok()?;
-        Some((language, path, text))
+        Some(PageFile { language, path, text })
     };
     languages_of(files, folder, "README").into_iter().filter_map(read).collect()
 }
@@ -62,7 +69,7 @@ pub(super) fn merge(files: &dyn Files, folder: &str, lab: &mut Value) -> Vec<Dia
     let sources = read_pages(files, folder);
     let mut problems = Vec::new();
     let mut pages = Vec::new();
-    for (language, path, text) in &sources {
+    for PageFile { language, path, text } in &sources {
         let mut page =
             PageTexts { language: *language, path, source: text.as_str().into(), fields: BTreeMap::new() };
         page.collect(text, lab, &mut problems);
@@ -188,12 +195,14 @@ impl<'a> PageTexts<'a> {
             );
             return Err(problem(message).into());
         }
-        if let Some(first) = self.paragraph(&field, 0).filter(|_| !field.is_list()) {
+        if !field.is_list()
+            && let Some(first) = self.paragraph(&field, 0)
+        {
             let line = self.problem(first, Text::default()).line;
             return Err(problem(text!("this text is already defined on line {line}")).into());
         }
-        let variants =
-            Vec::from_iter(lab["variants"].as_object().into_iter().flat_map(Map::keys).map(String::as_str));
+        let variants: Vec<_> =
+            lab["variants"].as_object().into_iter().flat_map(Map::keys).map(String::as_str).collect();
         for piece in pieces(&paragraph.text).unwrap_or_default() {
             if let Piece::Expression(expression) = piece
                 && !variants.iter().any(|name| is_template_of(&expression, name))
@@ -237,7 +246,7 @@ impl<'a> PageTexts<'a> {
 
 /// Fails if a directive names a check that its task does not have.
 fn validate_checks(kind: LabText<'_>, task: &Value) -> Result<(), Text> {
-    let mut known = Vec::from_iter(list(task, "checks").iter().filter_map(|check| check["id"].as_str()));
+    let mut known: Vec<_> = list(task, "checks").iter().filter_map(|check| check["id"].as_str()).collect();
     let named = match kind {
         LabText::Hint { after_failed, until_passed } => {
             known.extend(task.get("mayChange").map(|_| MAY_CHANGE));
