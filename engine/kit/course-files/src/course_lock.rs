@@ -15,7 +15,8 @@ use crate::folder_files::FolderFiles;
 /// New labs are recorded at once. A change is reported until it is accepted.
 pub fn compare(screen: &Screen, folder: &Path, accepts: bool) {
     let Ok(written) = load_course_file(&FolderFiles::new(folder)) else { return };
-    let (now, path) = (Lock::of(&written, &built_in_course()), folder.join(Lock::FILE));
+    let now = Lock::of(&written, &built_in_course());
+    let path = folder.join(Lock::FILE);
     let shown = path.display();
     let earlier = match fs::read_to_string(&path) {
         Ok(text) => Lock::parse(&text),
@@ -26,7 +27,9 @@ pub fn compare(screen: &Screen, folder: &Path, accepts: bool) {
         None => return screen.warn(text!("{shown} is damaged; to write it again, run labkit lint --accept")),
         Some(earlier) => {
             let changes = now.changes_since(earlier);
-            changes.iter().for_each(|change| screen.warn(change));
+            for change in &changes {
+                screen.warn(change);
+            }
             if !changes.is_empty() {
                 screen.print_error(text!("Review these labs, and then run labkit lint --accept."));
             }

@@ -26,15 +26,18 @@ pub struct Stamp(u64);
 impl Stamp {
     pub fn of(folder: &Path) -> Stamp {
         let mut files = files_below(folder);
-        if !files.iter().any(|(path, _)| {
+        let is_in_solution = |path: &Path| {
             path.strip_prefix(folder).is_ok_and(|inside| inside.iter().any(|part| part == "solution"))
-        }) {
+        };
+        if !files.iter().any(|(path, _)| is_in_solution(path)) {
             files.retain(|(path, _)| is_definition(path));
         }
         // This process may write its log there.
-        let own = ["/dev/stdout", "/dev/stderr"]
-            .map(|stream| fs::metadata(stream).ok().map(|own| (own.dev(), own.ino())));
-        files.retain(|(_, metadata)| !own.contains(&Some((metadata.dev(), metadata.ino()))));
+        for stream in ["/dev/stdout", "/dev/stderr"] {
+            if let Ok(log) = fs::metadata(stream) {
+                files.retain(|(_, metadata)| metadata.dev() != log.dev() || metadata.ino() != log.ino());
+            }
+        }
         files.sort_by(|(one, _), (other, _)| one.cmp(other));
         let mut hasher = DefaultHasher::new();
         for (path, metadata) in files {
@@ -51,17 +54,21 @@ fn is_definition(path: &Path) -> bool {
 }
 
 fn files_below(folder: &Path) -> Vec<(PathBuf, Metadata)> {
-    let (mut files, mut folders, mut count) = (Vec::new(), vec![folder.to_owned()], 0);
+    let mut files = Vec::new();
+    let mut folders = vec![folder.to_owned()];
+    let mut count = 0;
     while let Some(folder) = folders.pop() {
-        for entry in
-            fs::read_dir(folder).into_iter().flatten().flatten().take(ENTRIES_MAX.saturating_sub(count))
-        {
+        let Ok(entries) = fs::read_dir(folder) else { continue };
+        for entry in entries.flatten().take(ENTRIES_MAX.saturating_sub(count)) {
             count += 1;
-            let (name, path) = (entry.file_name(), entry.path());
+            let name = entry.file_name();
+            let path = entry.path();
             let name = name.to_string_lossy();
             // Editors keep their own files beside the one that is open.
-            let is_leftover = name.starts_with(['.', '#']) || name.ends_with('~');
-            let Some(metadata) = entry.metadata().ok().filter(|_| !is_leftover) else { continue };
+            if name.starts_with(['.', '#']) || name.ends_with('~') {
+                continue;
+            }
+            let Ok(metadata) = entry.metadata() else { continue };
             if !metadata.is_dir() {
                 files.push((path, metadata));
             } else if !OUTPUT_FOLDERS.contains(&&*name) && !path.join(".labkit-book").exists() {

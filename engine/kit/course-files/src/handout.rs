@@ -47,7 +47,9 @@ pub fn unpack(screen: &Screen, archive: Vec<u8>, folder: &Path) -> Result<(), Fa
     }
     let mut digests = earlier.clone();
     for (name, bytes) in files {
-        let (path, new, old) = (folder.join(&name), fnv1a(&bytes), earlier.get(&name).copied());
+        let path = folder.join(&name);
+        let new = fnv1a(&bytes);
+        let old = earlier.get(&name).copied();
         match fs::read(&path).ok().map(|present| fnv1a(&present)) {
             Some(present) if present == new || old == Some(new) => {}
             Some(present) if old != Some(present) => {
@@ -68,7 +70,8 @@ fn read(archive: Vec<u8>) -> io::Result<BTreeMap<String, Vec<u8>>> {
     if zip.len() > FILES_MAX {
         return Err(too_large());
     }
-    let (mut files, mut total) = (BTreeMap::new(), 0);
+    let mut files = BTreeMap::new();
+    let mut total = 0;
     for index in 0..zip.len() {
         let entry = zip.by_index(index)?;
         let name = String::from_utf8_lossy(entry.name_raw()).into_owned();

@@ -45,8 +45,12 @@ fn relative(here: &Path, folder: PathBuf) -> PathBuf {
 /// Installs the catalogues of the course that is named, else of the one around the working folder. Their problems are
 /// left to the commands that load the course.
 pub fn use_catalogues(named: Option<&Path>) {
-    if let Some(folder) =
-        named.map_or_else(std::env::current_dir, Path::canonicalize).ok().and_then(|here| course_above(&here))
+    let start = match named {
+        Some(named) => named.canonicalize(),
+        None => std::env::current_dir(),
+    };
+    if let Ok(start) = start
+        && let Some(folder) = course_above(&start)
     {
         let _ = install_catalogues(&FolderFiles::new(&folder));
     }
@@ -61,9 +65,8 @@ pub(crate) fn load<T>(
     let shown = folder.as_deref().unwrap_or(Path::new("(built-in course)"));
     let loaded = resolved_files(folder.as_deref())
         .and_then(|files| install_catalogues(files.as_ref()).and_then(|()| read(files.as_ref())));
-    let loaded = loaded.map_err(|problems| with_folder(shown, problems));
-    let place = folder.and_then(|folder| folder.canonicalize().ok());
-    loaded.map(|loaded| (loaded, place)).map_err(Failure::diagnostics)
+    let loaded = loaded.map_err(|problems| Failure::diagnostics(with_folder(shown, problems)))?;
+    Ok((loaded, folder.and_then(|folder| folder.canonicalize().ok())))
 }
 
 pub(crate) fn key(course: &Course, folder: Option<PathBuf>) -> CourseKey {

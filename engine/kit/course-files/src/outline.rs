@@ -124,14 +124,16 @@ impl Outline {
 
     /// Finds a lab by its name or number.
     pub fn lab(&self, wanted: &str) -> Result<&LabOutline, Failure> {
-        let found = self.labs().find(|(number, lab)| *number == wanted || lab.name() == wanted);
-        found.map(|(_, lab)| lab).ok_or_else(|| {
-            let message = text!("there is no lab {wanted} in this course");
-            let update = text!("if your instructor has just released it, run labkit join --update");
-            let is_of_class = self.folder.as_deref().and_then(Path::parent).is_some_and(is_unpacked);
-            let advice = [self.suggestion(wanted)].into_iter().chain(is_of_class.then_some(update));
-            Failure::usage(message).next(Text::joined(&Vec::from_iter(advice), "; "))
-        })
+        if let Some((_, lab)) = self.labs().find(|(number, lab)| *number == wanted || lab.name() == wanted) {
+            return Ok(lab);
+        }
+        let mut advice = vec![self.suggestion(wanted)];
+        let is_of_class = self.folder.as_deref().and_then(Path::parent).is_some_and(is_unpacked);
+        if is_of_class {
+            advice.push(text!("if your instructor has just released it, run labkit join --update"));
+        }
+        let message = text!("there is no lab {wanted} in this course");
+        Err(Failure::usage(message).next(Text::joined(&advice, "; ")))
     }
 
     /// Suggests the labs of the session with this number, else those whose name contains the word, else the most

@@ -26,9 +26,14 @@ pub struct SelectedLab {
 impl SelectedLab {
     /// The lab's folder, unless it is a built-in lab, a drill or an exam.
     pub fn authors_folder(&self) -> Option<PathBuf> {
-        let in_course = || Some(self.course.folder.as_ref()?.join(&self.folder.dir));
-        let is_own = self.folder.lab.mode().shows_results() && !self.folder.is_referred();
-        self.path.clone().or_else(in_course).filter(|folder| is_own && folder.join("lab.yaml").is_file())
+        if !self.folder.lab.mode().shows_results() || self.folder.is_referred() {
+            return None;
+        }
+        let folder = match &self.path {
+            Some(path) => path.clone(),
+            None => self.course.folder.as_ref()?.join(&self.folder.dir),
+        };
+        folder.join("lab.yaml").is_file().then_some(folder)
     }
 
     /// Identifies the lab's saved work. A lab that was selected by its path belongs to the course that lists it.
@@ -40,10 +45,10 @@ impl SelectedLab {
             (folder.join(lab.dir).canonicalize().ok()? == path).then(|| key(&course, Some(folder)))
         };
         let alone = || CourseKey::new(None, format!("(lab) {}", self.folder.lab.title.en), self.path.clone());
-        let course = self
-            .path
-            .as_deref()
-            .map_or_else(|| self.course.clone(), |path| listed(path).unwrap_or_else(alone));
+        let course = match &self.path {
+            Some(path) => listed(path).unwrap_or_else(alone),
+            None => self.course.clone(),
+        };
         Owner { course, mode: self.folder.lab.mode() }
     }
 }
@@ -54,16 +59,17 @@ pub fn find_labs(named: Option<&Path>, labs: &[String]) -> Result<Vec<SelectedLa
     let mut found = Vec::new();
     for lab in labs {
         if let Some(path) = as_path(lab) {
-            let (folder, path) = (read_lab(&path)?, path.canonicalize().ok());
+            let folder = read_lab(&path)?;
+            let path = path.canonicalize().ok();
             found.push(SelectedLab { folder, course: CourseKey::of_labs_by_path(), path });
             continue;
         }
         let by_name = |files: &dyn Files| load_lab_by_name(files, lab);
         if course.is_none()
-            && let (Some((own, mut folder)), place) = load(named, by_name)?
+            && let (Some((definition, mut folder)), place) = load(named, by_name)?
         {
             locate_problems(named, &mut folder)?;
-            found.push(SelectedLab { folder, course: key(&own, place), path: None });
+            found.push(SelectedLab { folder, course: key(&definition, place), path: None });
             continue;
         }
         let course: &Outline = match &course {

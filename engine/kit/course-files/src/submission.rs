@@ -23,17 +23,22 @@ pub fn read_submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Res
         return Err(Failure::usage(message).next(submission_help()));
     };
     if let Some(Ok(controller)) = find_command(&whole, &[], &found.folder) {
-        let (file, command) = (controller.command.file, controller.command.run.join(" "));
+        let file = controller.command.file;
+        let command = controller.command.run.join(" ");
         let failure = Failure::usage(text!("{file} runs in real time, so it is not replayed"));
         return Err(failure.next(format!("labkit trial --lab {} -- {command}", found.folder.name())));
     }
     if let Some(sources) = find_sources(&whole, &[], &found.folder) {
         let (submission, notes) = sources.map_err(|problem| Failure::usage(text!("{shown}: {problem}")))?;
-        notes.iter().for_each(|note| screen.print_error(note));
+        for note in &notes {
+            screen.print_error(note);
+        }
         return Ok(submission);
     }
     if let Some(found) = FoundHomework::find(&whole, &[], &found.folder) {
-        found.notes().into_iter().for_each(|note| screen.warn(note));
+        for note in found.notes() {
+            screen.warn(note);
+        }
         if found.homework.submission.steps.is_empty() {
             return Err(Failure::usage(text!("{shown} has no manifest that can be applied")));
         }
