@@ -1,5 +1,6 @@
-//! Tells what a step does, and rewrites lists of steps.
+//! Classifies steps by their effect, and rewrites lists of steps.
 
+use labkit_api::json::Json;
 use labkit_steps::{RequestMethod, Step, documents};
 use serde_json::Value;
 
@@ -41,7 +42,8 @@ pub(crate) fn may_write(step: &Step) -> bool {
 /// Whether a step acts on objects that a controller manages, so that no manifest can stand for it.
 pub(crate) fn acts_on_managed_objects(step: &Step) -> bool {
     let words = step.kubectl.as_ref().map(|kubectl| kubectl.words_from_command()).unwrap_or_default();
-    match Vec::from_iter(words.iter().map(String::as_str))[..] {
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    match words[..] {
         ["drain" | "certificate", ..] | ["rollout", "restart", ..] => true,
         ["delete", kind, ..] => kind.starts_with("pod"),
         ["create", "job", ref rest @ ..] => rest.iter().any(|word| word.starts_with("--from")),
@@ -64,7 +66,7 @@ pub(crate) fn mentions(write: &Step, name: &str) -> bool {
         || write.patch.as_ref().is_some_and(|patch| patch.name == name)
         || write.scale.as_ref().is_some_and(|scale| scale.name == name)
         || write.delete.as_ref().is_some_and(|delete| delete.name.as_deref() == Some(name))
-        || manifests(write).iter().any(|object| object["metadata"]["name"] == name)
+        || manifests(write).iter().any(|object| object.name() == name)
 }
 
 /// Whether a step acts on etcd or on a component.

@@ -27,8 +27,10 @@ impl DrillSelection {
             ["applications", name, inside @ ..] => (Some(*name), inside),
             inside => (Some(drills::MAIN), inside),
         };
-        let cause = path.file_stem().filter(|_| matches!(inside, ["causes", _]));
-        let cause = cause.map(|cause| cause.to_string_lossy().into_owned());
+        let cause = match inside {
+            ["causes", _] => path.file_stem().map(|name| name.to_string_lossy().into_owned()),
+            _ => None,
+        };
         Some((folder.parent()?, DrillSelection { application: application.map(str::to_owned), cause }))
     }
 }

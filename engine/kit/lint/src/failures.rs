@@ -5,13 +5,15 @@ use labkit_text::{Text, text};
 
 /// The failed checks of a report, with their expected and actual values.
 pub(crate) fn failure_summary(report: &Report) -> Text {
-    let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
-    let failed = failed.map(|(task, check)| {
-        let (id, (expected, actual)) = (&check.id, check.values());
+    let mut failures = Vec::new();
+    for (task, check) in report.checks().filter(|(_, check)| !check.verdict.is_good()) {
+        let id = &check.id;
+        let (expected, actual) = check.values();
         if expected.en.is_empty() || check.expects_code {
-            return actual.map(|actual| format!("{task}/{id} ({actual})"));
+            failures.push(actual.map(|actual| format!("{task}/{id} ({actual})")));
+        } else {
+            failures.push(text!("{task}/{id} (expected {expected}; actual {actual})"));
         }
-        text!("{task}/{id} (expected {expected}; actual {actual})")
-    });
-    Text::joined(&failed.collect::<Vec<_>>(), "; ")
+    }
+    Text::joined(&failures, "; ")
 }

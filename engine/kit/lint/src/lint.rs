@@ -105,10 +105,11 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     }
     // labkit's own tests cover a built-in lab. A course only needs to know that it can still be solved.
     if lab.is_referred() {
-        let own = Own { name: "solution".to_owned(), submission: &lab.solution, role: Role::Right };
+        let solution =
+            OwnSubmission { name: "solution".to_owned(), submission: &lab.solution, role: Role::Right };
         let seeds: Vec<u64> = (1..=options.seeds).collect();
         let problems = executor::map(options.executor, &seeds, |seed| {
-            own.problems(&grade(lab, own.submission, &for_verdicts(&own.name, *seed)))
+            solution.problems(&grade(lab, solution.submission, &for_verdicts(&solution.name, *seed)))
         });
         return LintResult { runs: options.seeds, problems: problems.concat(), ..result };
     }
@@ -213,7 +214,7 @@ fn undeclared_deletions(subject: &Subject<'_>) -> Vec<Text> {
 }
 
 /// One of the lab's own submissions, and the result that it must get.
-struct Own<'a> {
+struct OwnSubmission<'a> {
     name: String,
     submission: &'a Submission,
     role: Role,
@@ -237,36 +238,47 @@ struct OwnRuns {
     refused_answers: BTreeSet<(String, String)>,
 }
 
+/// The parts of a report that lint keeps. A timeline for each of thousands of seeds would fill the memory.
+struct Graded {
+    problems: Vec<Text>,
+    /// Empty except for the solution.
+    gaps: Vec<GapReport>,
+    /// The verdicts, if the submission does nothing.
+    idle: Option<Report>,
+}
+
+/// Lists the submissions to grade. The first one does nothing: it is `start`, or else `nothing`.
+fn own_submissions<'a>(lab: &'a LabFolder, nothing: &'a Submission) -> Vec<OwnSubmission<'a>> {
+    let mut all = Vec::new();
+    let mut add = |name: String, submission, role| all.push(OwnSubmission { name, submission, role });
+    if !lab.start.steps.is_empty() || !lab.start.answers.is_empty() {
+        add("nothing".to_owned(), nothing, Role::Nothing);
+    }
+    add("start".to_owned(), &lab.start, Role::Start);
+    add("solution".to_owned(), &lab.solution, Role::Right);
+    for (name, submission) in &lab.right {
+        add(format!("right/{name}"), submission, Role::Right);
+    }
+    for (name, submission) in &lab.wrong {
+        add(format!("wrong/{name}"), submission, Role::Wrong);
+    }
+    all
+}
+
 /// Grades the lab's own submissions, and one that does nothing, on all seeds.
 fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) -> OwnRuns {
     let nothing = Submission::new(lab.name());
-    let start_is_idle = lab.start.steps.is_empty() && lab.start.answers.is_empty();
-    // The first one does nothing.
-    let mut all = Vec::new();
-    all.extend((!start_is_idle).then(|| Own {
-        name: "nothing".to_owned(),
-        submission: &nothing,
-        role: Role::Nothing,
-    }));
-    all.push(Own { name: "start".to_owned(), submission: &lab.start, role: Role::Start });
-    all.push(Own { name: "solution".to_owned(), submission: &lab.solution, role: Role::Right });
-    for (folder, submissions, role) in
-        [("right", &lab.right, Role::Right), ("wrong", &lab.wrong, Role::Wrong)]
-    {
-        all.extend(submissions.iter().map(|(name, submission)| Own {
-            name: format!("{folder}/{name}"),
-            submission,
-            role,
-        }));
-    }
+    let all = own_submissions(lab, &nothing);
+    // A job is a seed and the index of a submission.
     let mut jobs: Vec<(u64, usize)> =
         (1..=result.seeds).flat_map(|seed| (0..all.len()).map(move |index| (seed, index))).collect();
-    let solution = all.iter().position(|own| own.role == Role::Right).expect("it was just added");
+    let solution =
+        all.iter().position(|submission| submission.role == Role::Right).expect("a lab has a solution");
     jobs.extend(seeds_for_every_case(lab).range(result.seeds + 1..).map(|seed| (*seed, solution)));
     let runs = Mutex::new(OwnRuns::default());
     let graded = executor::map(executor, &jobs, |&(seed, index)| {
-        let Own { name, submission, .. } = &all[index];
-        let report = if (seed, index) == (SEED, solution) {
+        let OwnSubmission { name, submission, .. } = &all[index];
+        let report = if seed == SEED && index == solution {
             let GradedRun { report, observation, .. } =
                 Grading::of(lab, submission, &for_verdicts(name, seed)).run(Keep::Observation);
             runs.lock().solved = observation;
@@ -279,23 +291,27 @@ fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) -
             runs.lock().refused_answers.extend(refused_answers(&report));
         }
         let problems = all[index].problems(&report);
-        // Only the verdicts are kept: a timeline for each of thousands of seeds would fill the memory.
         let Report { seed, points, points_max, tasks, gaps, .. } = report;
-        let gaps = if index == solution { gaps } else { Vec::new() };
-        (
+        Graded {
             problems,
-            gaps,
-            (index == 0).then(|| Report { seed, points, points_max, tasks, ..Report::default() }),
-        )
+            gaps: if index == solution { gaps } else { Vec::new() },
+            idle: (index == 0).then(|| Report { seed, points, points_max, tasks, ..Report::default() }),
+        }
     });
-    let (problems, gaps, idle): (Vec<_>, Vec<Vec<GapReport>>, Vec<_>) = graded.into_iter().collect();
-    // A gap can name a pod, which has another name with each seed.
-    report_gaps(lab, gaps.into_iter().find(|gaps| !gaps.is_empty()).unwrap_or_default(), result);
-    let idle = idle.into_iter().flatten().rev().max_by_key(|report| report.points);
-    result.runs += jobs.len() as u64 + u64::from(idle.is_some());
-    result.problems.extend(idle.iter().flat_map(|idle| passing_on_empty_cluster(lab, idle)));
-    result.problems.extend(problems.into_iter().flatten());
-    result.problems.extend(idle.as_ref().and_then(too_many_idle_points));
+    result.runs += jobs.len() as u64;
+
+    // A gap can name a pod, which has another name with each seed, so only one run reports its gaps.
+    if let Some(run) = graded.iter().find(|run| !run.gaps.is_empty()) {
+        report_gaps(lab, &run.gaps, result);
+    }
+    // The first of the idle runs with the most points.
+    let idle = graded.iter().filter_map(|run| run.idle.as_ref()).rev().max_by_key(|report| report.points);
+    if let Some(idle) = idle {
+        result.runs += 1;
+        result.problems.extend(passing_on_empty_cluster(lab, idle));
+    }
+    result.problems.extend(graded.iter().flat_map(|run| run.problems.clone()));
+    result.problems.extend(idle.and_then(too_many_idle_points));
     runs.into_inner()
 }
 
@@ -311,9 +327,9 @@ fn refused_answers(report: &Report) -> Vec<(String, String)> {
 
 /// A solution that meets a gap may not work on a real cluster. That is only a warning for a lab in the first format, and
 /// for an image or a repository, which the author knows better than labkit, and for a stand-in that the lab allows.
-fn report_gaps(lab: &LabFolder, gaps: Vec<GapReport>, result: &mut LintResult) {
+fn report_gaps(lab: &LabFolder, gaps: &[GapReport], result: &mut LintResult) {
     for GapReport { text: gap, is_offline, is_stand_in, .. } in gaps {
-        let is_declared = is_stand_in && lab.lab.allows_stand_ins();
+        let is_declared = *is_stand_in && lab.lab.allows_stand_ins();
         let is_problem = lab.lab.api_version == ApiVersion::V1 && !is_offline && !is_declared;
         let findings = if is_problem { &mut result.problems } else { &mut result.warnings };
         findings.push(text!("solution: labkit differs from a real system here: {gap}"));
@@ -323,11 +339,8 @@ fn report_gaps(lab: &LabFolder, gaps: Vec<GapReport>, result: &mut LintResult) {
 /// Reports a skeleton that does not load, or that needs no work.
 fn check_skeletons(lab: &LabFolder, result: &mut LintResult) {
     for (name, source) in &lab.skeletons {
-        let report = grade(
-            lab,
-            &Submission::of_program(lab.name(), name, source.clone()),
-            &for_verdicts("skeleton", 1),
-        );
+        let submission = Submission::of_program(lab.name(), name, source.clone());
+        let report = grade(lab, &submission, &for_verdicts("skeleton", 1));
         result.runs += 1;
         let error = report
             .steps
@@ -341,7 +354,7 @@ fn check_skeletons(lab: &LabFolder, result: &mut LintResult) {
     }
 }
 
-impl Own<'_> {
+impl OwnSubmission<'_> {
     fn problems(&self, report: &Report) -> Vec<Text> {
         if self.role == Role::Nothing {
             return Vec::new();
@@ -373,14 +386,17 @@ impl Own<'_> {
             }
             Role::Wrong => {
                 let expected = self.submission.expect.clone().unwrap_or_default().fails;
-                let [failed, expected] = [report.failed(), expected].map(|mut checks| {
-                    checks.sort();
-                    if checks.is_empty() { text!("nothing") } else { Text::plain(checks.join(", ")) }
-                });
+                let expected = sorted_list(expected);
+                let failed = sorted_list(report.failed());
                 (failed != expected).then(|| text!("fails {failed}, but is expected to fail {expected}"))
             }
         }
     }
+}
+
+fn sorted_list(mut checks: Vec<String>) -> Text {
+    checks.sort();
+    if checks.is_empty() { text!("nothing") } else { Text::plain(checks.join(", ")) }
 }
 
 /// Reports checks that test nothing: they pass for a submission that does nothing, and even without the setup and the
@@ -389,18 +405,18 @@ impl Own<'_> {
 fn passing_on_empty_cluster(lab: &LabFolder, idle: &Report) -> Vec<Text> {
     let empty =
         grade(&lab.without_setup(), &Submission::new(lab.name()), &for_verdicts("nothing", idle.seed));
-    let checks = lab.lab.checks().zip(empty.checks().zip(idle.checks()));
-    let passed = checks.filter(|(check, ((_, empty), (_, idle)))| {
-        check.points > 0
-            && matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_))
-            && [empty.verdict, idle.verdict] == [Verdict::Passed; 2]
-    });
-    passed
-        .map(|(check, ((task, _), _))| {
+    let mut problems = Vec::new();
+    let reports = empty.checks().zip(idle.checks());
+    for (check, ((task, on_empty), (_, when_idle))) in lab.lab.checks().zip(reports) {
+        let is_goal = check.points > 0 && matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_));
+        if is_goal && on_empty.verdict == Verdict::Passed && when_idle.verdict == Verdict::Passed {
             let id = &check.id;
-            text!("{task}/{id} passes on an empty cluster; list a prerequisite check in `after:`, or make the check stricter")
-        })
-        .collect()
+            problems.push(text!(
+                "{task}/{id} passes on an empty cluster; list a prerequisite check in `after:`, or make the check stricter"
+            ));
+        }
+    }
+    problems
 }
 
 /// Reports a lab that gives too many points to a submission that does nothing.

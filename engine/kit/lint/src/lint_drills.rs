@@ -29,10 +29,15 @@ pub fn lint_drills(
     drills: u32,
     executor: Executor<'_>,
 ) -> LintResult {
-    let alone =
-        catalogue.causes.iter().filter(|(name, _)| causes.contains(&name.as_str())).map(|cause| vec![cause]);
-    let alone = [Vec::new()].into_iter().chain(alone).map(|causes| catalogue.unnumbered(causes));
-    let all: Vec<Drill<'_>> = alone.chain((1..=drills).map(|number| catalogue.draw(number))).collect();
+    // The application is first tested without any cause.
+    let mut all: Vec<Drill<'_>> = vec![catalogue.unnumbered(Vec::new())];
+    for (name, cause) in &catalogue.causes {
+        if causes.contains(&name.as_str()) {
+            all.push(catalogue.unnumbered(vec![(name, cause)]));
+        }
+    }
+    all.extend((1..=drills).map(|number| catalogue.draw(number)));
+
     let mut result =
         LintResult { lab: folder_of(&catalogue.application), seeds: drills.into(), ..LintResult::default() };
     for of_drill in executor::map(executor, &all, lint_drill) {
@@ -44,7 +49,7 @@ pub fn lint_drills(
 
 /// Tests one drill. If it has the number 0 and one cause, this includes the cause's right and wrong repairs.
 pub fn lint_drill(drill: &Drill<'_>) -> LintResult {
-    let names = Vec::from_iter(drill.causes.iter().map(|(name, _)| name.as_str())).join(", ");
+    let names = drill.causes.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
     let name = match drill.number {
         0 if names.is_empty() => "lab.yaml".to_owned(),
         0 => names,
@@ -65,24 +70,29 @@ fn test(drill: &Drill<'_>) -> Vec<Option<Text>> {
             }))];
         }
     };
-    let mut runs: Vec<(String, &Vec<Step>, Expected)> =
-        vec![("repair".to_owned(), &lab.solution.steps, Expected::AllPoints)];
-    runs.extend((!drill.causes.is_empty()).then(|| ("break".to_owned(), &lab.start.steps, Expected::Broken)));
-    if let (0, [(_, cause)]) = (drill.number, &drill.causes[..]) {
-        runs.extend(
-            cause.right.iter().map(|(name, steps)| (format!("right.{name}"), steps, Expected::AllPoints)),
-        );
-        runs.extend(
-            cause.wrong.iter().map(|(name, steps)| (format!("wrong.{name}"), steps, Expected::FewerPoints)),
-        );
-    }
-    let run = |(name, steps, expected): (String, &Vec<Step>, Expected)| {
-        let submission = Submission { steps: steps.clone(), ..lab.start.clone() };
-        let problem =
-            problem(&grade(&lab, &submission, &trusted(&name, drill.number.max(1).into())), expected)?;
+    let seed = drill.number.max(1).into();
+    let run = |name: &str, steps: &[Step], expected: Expected| {
+        let submission = Submission { steps: steps.to_vec(), ..lab.start.clone() };
+        let report = grade(&lab, &submission, &trusted(name, seed));
+        let problem = problem(&report, expected)?;
         Some(text!("{name}: {problem}"))
     };
-    runs.into_iter().map(run).collect()
+
+    let mut outcomes = vec![run("repair", &lab.solution.steps, Expected::AllPoints)];
+    if !drill.causes.is_empty() {
+        outcomes.push(run("break", &lab.start.steps, Expected::Broken));
+    }
+    if drill.number == 0
+        && let [(_, cause)] = &drill.causes[..]
+    {
+        for (name, steps) in &cause.right {
+            outcomes.push(run(&format!("right.{name}"), steps, Expected::AllPoints));
+        }
+        for (name, steps) in &cause.wrong {
+            outcomes.push(run(&format!("wrong.{name}"), steps, Expected::FewerPoints));
+        }
+    }
+    outcomes
 }
 
 fn problem(report: &Report, expected: Expected) -> Option<Text> {
@@ -90,18 +100,17 @@ fn problem(report: &Report, expected: Expected) -> Option<Text> {
         return Some(Text::plain(bug.as_str()));
     }
     match expected {
-        Expected::Broken => report.tasks[0]
-            .checks
-            .first()?
-            .verdict
-            .is_good()
-            .then(|| text!("the first check passes without a repair")),
+        Expected::Broken => {
+            let first_check = report.tasks[0].checks.first()?;
+            first_check.verdict.is_good().then(|| text!("the first check passes without a repair"))
+        }
         Expected::FewerPoints => report.passed().then(|| text!("earns all points")),
         Expected::AllPoints => (!report.passed()).then(|| {
             let step = report.steps.iter().find_map(|step| {
                 Some(step.error_text()?.map(|error| format!("; {}: {error}", step.command)))
             });
-            let (failed, step) = (failure_summary(report), step.unwrap_or_default());
+            let failed = failure_summary(report);
+            let step = step.unwrap_or_default();
             text!("failed: {failed}{step}")
         }),
     }

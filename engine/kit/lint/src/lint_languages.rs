@@ -9,44 +9,74 @@ use labkit_text::{Catalogue, Language, Text, template, text};
 /// Returns the warnings about the languages of a course.
 pub fn lint_languages(files: &dyn Files, course: &LoadedCourse) -> Vec<Text> {
     let languages = course.languages();
-    let applications =
-        Vec::from_iter(files.list(drills::APPLICATIONS).iter().map(|name| drills::folder_of(name)));
-    let folders = course.labs.keys().chain(course.sessions.keys()).chain(&applications).map(String::as_str);
-    let folders: BTreeSet<&str> = folders.chain(["", CHAPTERS, drills::FOLDER]).collect();
-    let mut warnings: Vec<Text> = folders.iter().flat_map(|folder| misnamed_pages(files, folder)).collect();
-    // The built-in pages come in every language of labkit, whether the course uses it or not.
-    for path in folders.iter().flat_map(|folder| pages(files, folder)).filter(|path| !files.is_built_in(path))
-    {
-        if let Some((_, language)) = split(&path).filter(|(_, language)| !languages.contains(language)) {
-            warnings.push(text!(
-                "{path} is not in the book, because no lab has a {readme}",
-                readme = language.markdown_file("README")
-            ));
-        }
+    let folders = folders_with_pages(files, course);
+    let mut warnings = Vec::new();
+    for folder in &folders {
+        warnings.extend(misnamed_pages(files, folder));
     }
-    for readme in &languages {
-        let labs = course.labs.values().filter(|lab| !lab.readme.contains_key(readme));
-        let (labs, readme) =
-            (Vec::from_iter(labs.map(|lab| lab.name())).join(", "), readme.markdown_file("README"));
-        warnings.extend(
-            (!labs.is_empty())
-                .then(|| text!("these labs have no {readme}, and are shown in another language: {labs}")),
-        );
+    for folder in &folders {
+        warnings.extend(unused_pages(files, folder, &languages));
     }
-    let titles = course.course.sessions.iter().map(|session| &session.title).chain([&course.course.title]);
-    let of_labs = course.labs.iter().map(|(path, lab)| (join(path, "lab.yaml"), texts(&lab.lab)));
-    for (path, texts) in of_labs.chain([("course.yaml".to_owned(), titles.cloned().collect())]) {
-        let used = texts.iter().flat_map(Text::languages);
-        let is_unused =
-            |language: &Language| language.closest(Language::built_in().chain(languages.clone())).is_none();
-        for language in used.filter(is_unused).collect::<BTreeSet<_>>() {
-            warnings.push(text!(
-                "{path} has texts under `{language}:`, but no lab has a {readme}",
-                readme = language.markdown_file("README")
-            ));
-        }
+    for language in &languages {
+        warnings.extend(untranslated_labs(course, *language));
     }
+    for (path, lab) in &course.labs {
+        warnings.extend(unused_texts(&join(path, "lab.yaml"), &texts(&lab.lab), &languages));
+    }
+    let mut titles: Vec<Text> = course.course.sessions.iter().map(|session| session.title.clone()).collect();
+    titles.push(course.course.title.clone());
+    warnings.extend(unused_texts("course.yaml", &titles, &languages));
     warnings.extend(incomplete_catalogues(files));
+    warnings
+}
+
+fn folders_with_pages(files: &dyn Files, course: &LoadedCourse) -> BTreeSet<String> {
+    let mut folders = BTreeSet::from(["", CHAPTERS, drills::FOLDER].map(str::to_owned));
+    folders.extend(course.labs.keys().cloned());
+    folders.extend(course.sessions.keys().cloned());
+    folders.extend(files.list(drills::APPLICATIONS).iter().map(|name| drills::folder_of(name)));
+    folders
+}
+
+/// Reports the pages of a folder that are not in one of the course's `languages`.
+fn unused_pages(files: &dyn Files, folder: &str, languages: &[Language]) -> Vec<Text> {
+    let mut warnings = Vec::new();
+    for path in pages(files, folder) {
+        // The built-in pages come in every language of labkit, whether the course uses it or not.
+        if files.is_built_in(&path) {
+            continue;
+        }
+        if let Some((_, language)) = split(&path)
+            && !languages.contains(&language)
+        {
+            let readme = language.markdown_file("README");
+            warnings.push(text!("{path} is not in the book, because no lab has a {readme}"));
+        }
+    }
+    warnings
+}
+
+fn untranslated_labs(course: &LoadedCourse, language: Language) -> Option<Text> {
+    let untranslated = course.labs.values().filter(|lab| !lab.readme.contains_key(&language));
+    let labs = untranslated.map(|lab| lab.name()).collect::<Vec<_>>().join(", ");
+    if labs.is_empty() {
+        return None;
+    }
+    let readme = language.markdown_file("README");
+    Some(text!("these labs have no {readme}, and are shown in another language: {labs}"))
+}
+
+/// Reports the languages in the texts of a file that neither the course nor labkit has.
+fn unused_texts(path: &str, texts: &[Text], languages: &[Language]) -> Vec<Text> {
+    let written: BTreeSet<Language> = texts.iter().flat_map(Text::languages).collect();
+    let mut warnings = Vec::new();
+    for language in written {
+        let available = Language::built_in().chain(languages.iter().copied());
+        if language.closest(available).is_none() {
+            let readme = language.markdown_file("README");
+            warnings.push(text!("{path} has texts under `{language}:`, but no lab has a {readme}"));
+        }
+    }
     warnings
 }
 

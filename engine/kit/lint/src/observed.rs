@@ -26,7 +26,9 @@ pub(crate) fn with_observed_solution(lab: &LabFolder) -> LabFolder {
 pub(crate) fn observe<T>(submission: &mut Submission, replay: impl FnOnce(&Submission) -> T) -> T {
     submission.steps.iter_mut().for_each(begin_observation);
     let result = replay(submission);
-    submission.steps.iter_mut().for_each(|step| step.effects.end_observation());
+    for step in &mut submission.steps {
+        step.effects.end_observation();
+    }
     result
 }
 

@@ -130,11 +130,15 @@ pub fn warnings(submitted: &ExportedSubmission, recorded: &Recorded) -> Vec<Text
     // Fast-forwards need no mention: the times of the steps include them.
     let left_out: Vec<&str> =
         submitted.left_out.keys().map(String::as_str).filter(|verb| *verb != "fastForward").collect();
-    let left_out = Some(left_out.join(", "))
-        .filter(|verbs| !verbs.is_empty())
-        .map(|verbs| text!("Not recorded: {verbs}. Check `submission` in lab.yaml."));
-    let variants = recorded.differs_on_seed.map(|seed| {
-        text!("With the variants of seed {seed}, the recording gets a different score. Edit the recording and replace the values of variants with their variables.")
-    });
-    left_out.into_iter().chain(variants).collect()
+    let mut warnings = Vec::new();
+    let verbs = left_out.join(", ");
+    if !verbs.is_empty() {
+        warnings.push(text!("Not recorded: {verbs}. Check `submission` in lab.yaml."));
+    }
+    if let Some(seed) = recorded.differs_on_seed {
+        warnings.push(text!(
+            "With the variants of seed {seed}, the recording gets a different score. Edit the recording and replace the values of variants with their variables."
+        ));
+    }
+    warnings
 }

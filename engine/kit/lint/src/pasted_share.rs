@@ -24,10 +24,12 @@ impl PastedShare {
     /// Returns the number of labs that were measured with their total share, if there are several.
     pub fn of_course(results: &[LintResult]) -> Option<(usize, PastedShare)> {
         let all: Vec<Pasted> = results.iter().filter_map(|result| result.pasted).collect();
+        if all.len() < 2 {
+            return None;
+        }
         let points = all.iter().map(|lab| lab.points).sum();
         let points_max = all.iter().map(|lab| lab.points_max).sum();
-        (all.len() > 1)
-            .then(|| (all.len(), PastedShare::new(Pasted { points, points_max }, COURSE_PERCENT_MAX)))
+        Some((all.len(), PastedShare::new(Pasted { points, points_max }, COURSE_PERCENT_MAX)))
     }
 
     fn new(Pasted { points, points_max }: Pasted, percent_max: u32) -> PastedShare {

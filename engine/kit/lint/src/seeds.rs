@@ -18,10 +18,13 @@ pub(crate) fn seeds_for_every_case(lab: &LabFolder) -> BTreeSet<u64> {
     let mut seeds = BTreeSet::new();
     for step in lab.lab.setup_steps().chain(&lab.solution.steps) {
         for (name, values) in step.conditions() {
-            seeds.extend(values.iter().filter_map(|value| {
-                let mut fitting = draws(lab).filter(|(_, drawn)| step.applies_to(drawn));
-                fitting.find(|(_, drawn)| plain_text(&drawn[name]) == *value).map(|(seed, _)| seed)
-            }));
+            for value in values.iter() {
+                let first_draw = draws(lab)
+                    .find(|(_, drawn)| step.applies_to(drawn) && plain_text(&drawn[name]) == *value);
+                if let Some((seed, _)) = first_draw {
+                    seeds.insert(seed);
+                }
+            }
         }
     }
     seeds

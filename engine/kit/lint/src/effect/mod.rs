@@ -17,8 +17,8 @@ use serde_json::{Map, Value, json};
 use crate::actions::manifests;
 pub use labkit_notation::written::{without_defaults, written};
 
-/// The defaults that a task often asks for, by their JSON pointers.
-const STATED_DEFAULTS: [(&str, &str); 2] = [("/spec/replicas", "1"), ("/spec/type", "ClusterIP")];
+/// The JSON pointers of the fields whose default a task often asks for.
+const STATED_DEFAULTS: [&str; 2] = ["/spec/replicas", "/spec/type"];
 
 /// The stored objects without and with the steps, and the changes between them.
 #[derive(Debug, Clone, Default)]
@@ -44,12 +44,17 @@ impl Effect {
         let mut changes = Vec::new();
         // Only a cluster whose etcd is down has no objects at all, and then the difference is unknown.
         if !before.is_empty() && !after.is_empty() {
-            let deleted = before.iter().filter(|old| !after.iter().any(|new| is_same(old, new)));
-            let deleted = deleted.filter_map(written);
-            changes.extend(deleted.map(|before| Change { before, after: Value::Null, is_replaced: false }));
-            changes.extend(
-                after.iter().filter_map(|new| Change::of(before.iter().find(|old| is_same(old, new)), new)),
-            );
+            for old in &before {
+                if !after.iter().any(|new| is_same(old, new))
+                    && let Some(deleted) = written(old)
+                {
+                    changes.push(Change { before: deleted, after: Value::Null, is_replaced: false });
+                }
+            }
+            for new in &after {
+                let old = before.iter().find(|old| is_same(old, new));
+                changes.extend(Change::of(old, new));
+            }
         }
         changes.sort_by_key(|change| (!change.is_deletion(), stage(change.object())));
         Effect { before, after, changes }
@@ -63,9 +68,9 @@ impl Effect {
                 continue;
             };
             let Some(whole) = written(stored) else { continue };
-            let is_it =
-                |manifest: &&Value| manifest["kind"] == stored["kind"] && manifest.name() == stored.name();
-            if let Some(manifest) = spelled.iter().find(is_it).cloned().or_else(|| last_applied(stored)) {
+            let is_source =
+                |manifest: &&Value| kind_of(manifest) == kind_of(stored) && manifest.name() == stored.name();
+            if let Some(manifest) = spelled.iter().find(is_source).cloned().or_else(|| last_applied(stored)) {
                 restore_fields(&mut change.after, &whole, &manifest);
             }
         }
@@ -74,7 +79,7 @@ impl Effect {
     /// Finds a stored object at the end.
     pub fn find(&self, kind: &str, namespace: &str, name: &str) -> Option<&Value> {
         let is_wanted = |object: &&Value| {
-            object["kind"] == kind && object.name() == name && [namespace, ""].contains(&object.namespace())
+            kind_of(object) == kind && object.name() == name && [namespace, ""].contains(&object.namespace())
         };
         self.after.iter().find(is_wanted)
     }
@@ -87,11 +92,13 @@ impl Effect {
 
     /// Steps that make the changes directly. `manifest` returns the object of each, or `None` to leave it out.
     pub fn steps<'a>(&'a self, manifest: impl Fn(&'a Change) -> Option<&'a Value>) -> Vec<Step> {
-        self.changes
-            .iter()
-            .flat_map(|change| manifest(change).map(|after| change.steps(after)))
-            .flatten()
-            .collect()
+        let mut steps = Vec::new();
+        for change in &self.changes {
+            if let Some(after) = manifest(change) {
+                steps.extend(change.steps(after));
+            }
+        }
+        steps
     }
 }
 
@@ -121,7 +128,7 @@ impl Change {
     }
 
     pub fn kind(&self) -> &str {
-        self.object()["kind"].text()
+        kind_of(self.object())
     }
 
     pub fn is_creation(&self) -> bool {
@@ -178,9 +185,13 @@ pub fn restore_fields(short: &mut Value, whole: &Value, spelled: &Value) {
 }
 
 fn with_stated_defaults(manifest: &Value) -> Value {
-    let stated =
-        STATED_DEFAULTS.iter().filter_map(|(pointer, _)| Some((pointer, manifest.pointer(pointer)?)));
-    stated.fold(without_defaults(manifest), |short, (pointer, value)| replaced(&short, pointer, value))
+    let mut short = without_defaults(manifest);
+    for pointer in STATED_DEFAULTS {
+        if let Some(value) = manifest.pointer(pointer) {
+            short = replaced(&short, pointer, value);
+        }
+    }
+    short
 }
 
 /// In the course's own steps, `${` would start a template.
@@ -193,11 +204,21 @@ pub fn replaced(whole: &Value, pointer: &str, value: &Value) -> Value {
     let mut whole = whole.clone();
     let Some((parent, last)) = pointer.rsplit_once('/') else { return value.clone() };
     let key = last.replace("~1", "/").replace("~0", "~");
-    match (whole.pointer_mut(parent), key.parse::<usize>()) {
-        (Some(Value::Array(items)), Ok(index)) if value.is_null() => drop(items.remove(index)),
-        (Some(Value::Array(items)), Ok(index)) => items[index] = value.clone(),
-        (Some(Value::Object(fields)), _) if value.is_null() => drop(fields.shift_remove(&key)),
-        (Some(Value::Object(fields)), _) => drop(fields.insert(key, value.clone())),
+    match whole.pointer_mut(parent) {
+        Some(Value::Array(items)) if let Ok(index) = key.parse::<usize>() => {
+            if value.is_null() {
+                items.remove(index);
+            } else {
+                items[index] = value.clone();
+            }
+        }
+        Some(Value::Object(fields)) => {
+            if value.is_null() {
+                fields.shift_remove(&key);
+            } else {
+                fields.insert(key, value.clone());
+            }
+        }
         _ => {}
     }
     whole
@@ -205,25 +226,42 @@ pub fn replaced(whole: &Value, pointer: &str, value: &Value) -> Value {
 
 fn merge_patch_between(before: &Value, after: &Value) -> Value {
     let (Value::Object(old), Value::Object(new)) = (before, after) else { return after.clone() };
-    let removed = old.keys().filter(|key| !new.contains_key(*key)).map(|key| (key.clone(), Value::Null));
-    let changed = new.iter().filter(|(key, value)| old.get(*key) != Some(value));
-    let changed = changed.map(|(key, value)| (key.clone(), merge_patch_between(&before[key], value)));
-    Value::Object(Map::from_iter(removed.chain(changed)))
+    let mut patch = Map::new();
+    for key in old.keys() {
+        if !new.contains_key(key) {
+            patch.insert(key.clone(), Value::Null);
+        }
+    }
+    for (key, value) in new {
+        if old.get(key) != Some(value) {
+            patch.insert(key.clone(), merge_patch_between(&before[key], value));
+        }
+    }
+    Value::Object(patch)
+}
+
+/// The kind of an object. It is empty for null.
+pub fn kind_of(object: &Value) -> &str {
+    object["kind"].text()
+}
+
+pub fn api_version_of(object: &Value) -> &str {
+    object["apiVersion"].text()
 }
 
 /// Reads an object through its type. Returns `None` if it is of another kind.
 pub fn typed<K: Resource + DeserializeOwned>(object: &Value) -> Option<K> {
-    if object["kind"] == K::KIND { K::deserialize(object).ok() } else { None }
+    if kind_of(object) == K::KIND { K::deserialize(object).ok() } else { None }
 }
 
 pub fn is_same(one: &Value, other: &Value) -> bool {
-    one.name() == other.name() && one["kind"] == other["kind"] && one.namespace() == other.namespace()
+    one.name() == other.name() && kind_of(one) == kind_of(other) && one.namespace() == other.namespace()
 }
 
 /// `deployment/web`, or `deployment/web -n shop`. A custom kind keeps its spelling, because labs name it so.
 pub fn kubectl_name(object: &Value) -> String {
-    let kind = object["kind"].text();
-    let kind = if labkit_notation::objects::is_built_in(object["apiVersion"].text()) {
+    let kind = kind_of(object);
+    let kind = if labkit_notation::objects::is_built_in(api_version_of(object)) {
         kind.to_lowercase()
     } else {
         kind.to_owned()
@@ -236,5 +274,5 @@ pub fn kubectl_name(object: &Value) -> String {
 
 /// `Deployment web`
 pub fn title_of(object: &Value) -> String {
-    format!("{} {}", object["kind"].text(), object.name())
+    format!("{} {}", kind_of(object), object.name())
 }

@@ -9,7 +9,7 @@ pub use labkit_notation::written::pod_pointer;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::typed;
+use super::{kind_of, typed};
 
 pub fn pod_of(object: &Value) -> Option<&Value> {
     object.pointer(pod_pointer(object)?)
@@ -23,12 +23,14 @@ pub fn containers(workload: &Value) -> impl Iterator<Item = &Value> {
 
 /// Whether the object has pods that are meant to keep running.
 pub fn keeps_running(object: &Value) -> bool {
-    pod_pointer(object).is_some() && !matches!(object["kind"].text(), "Job" | "CronJob")
+    pod_pointer(object).is_some() && !matches!(kind_of(object), "Job" | "CronJob")
 }
 
 /// A pod's name begins with that of its workload.
-pub fn is_pod_of(pod: &Value, workload: &Value) -> bool {
-    pod["kind"] == "Pod" && pod.namespace() == workload.namespace() && pod.name().starts_with(workload.name())
+fn is_pod_of(pod: &Value, workload: &Value) -> bool {
+    kind_of(pod) == "Pod"
+        && pod.namespace() == workload.namespace()
+        && pod.name().starts_with(workload.name())
 }
 
 /// The statuses of the pods that a workload keeps running, among these stored objects.
@@ -38,7 +40,7 @@ fn pod_statuses(workload: &Value, objects: &[Value]) -> impl Iterator<Item = Pod
 }
 
 /// Whether a container of a workload has restarted, among these stored objects.
-pub fn has_crashed(workload: &Value, objects: &[Value]) -> bool {
+pub(crate) fn has_crashed(workload: &Value, objects: &[Value]) -> bool {
     let mut containers =
         pod_statuses(workload, objects).filter_map(|status| status.container_statuses).flatten();
     containers.any(|container| container.restart_count > 0)

@@ -9,11 +9,11 @@ use serde_json::{Map, Value, json};
 
 use super::place::Place;
 use crate::effect::workloads::keeps_running;
-use crate::effect::{is_same, typed, written};
+use crate::effect::{is_same, kind_of, typed, written};
 
 /// A value that differs from a text, and that nothing else has.
 pub(super) fn made_up(manifest: &Value, place: &Place, text: &str) -> Value {
-    let is_encoded = manifest["kind"] == "Secret" && place.keys().first() == Some(&"data");
+    let is_encoded = kind_of(manifest) == "Secret" && place.keys().first() == Some(&"data");
     if is_encoded { BASE64_STANDARD.encode("other").into() } else { format!("{text}-other").into() }
 }
 
@@ -69,13 +69,13 @@ pub(super) fn other_object(manifest: &Value, place: &Place, name: &str, stored: 
     let path = place.path.to_lowercase();
     let is_in_reach = |object: &&Value| [manifest.namespace(), ""].contains(&object.namespace());
     let is_referred_to = |object: &&Value| {
-        let kind = &object["kind"];
-        object.name() == name
-            && (path.contains(&kind.text().to_lowercase()) || place.value_in(manifest, 1)["kind"] == *kind)
+        let kind = kind_of(object);
+        let holder = place.value_in(manifest, 1);
+        object.name() == name && (path.contains(&kind.to_lowercase()) || kind_of(holder) == kind)
     };
     let referred = stored.iter().filter(is_in_reach).find(is_referred_to)?;
     let is_other = |object: &&Value| {
-        object["kind"] == referred["kind"] && !is_same(object, referred) && written(object).is_some()
+        kind_of(object) == kind_of(referred) && !is_same(object, referred) && written(object).is_some()
     };
     Some(stored.iter().filter(is_in_reach).find(is_other)?.name().into())
 }
@@ -104,7 +104,11 @@ pub(super) fn further_items(last: &Value) -> Vec<Value> {
     for (key, field) in fields {
         let mut item = last.clone();
         item[key] = all_different(field);
-        items.insert(if key == "name" { 2 } else { items.len() }, item);
+        if key == "name" {
+            items.insert(2, item);
+        } else {
+            items.push(item);
+        }
     }
     items.push(all_different(last));
     items

@@ -31,7 +31,7 @@ impl<'a> Baseline<'a> {
         choices.dedup();
         choices.into_iter().find_map(|(kept, position)| {
             let mut baseline = Baseline { subject, kept, position, outcome: subject.solved.clone() };
-            baseline.outcome = baseline.play(|change| Some(&change.after));
+            baseline.outcome = baseline.grade_task(|change| Some(&change.after));
             (baseline.outcome.points() >= subject.solved.points()).then_some(baseline)
         })
     }
@@ -42,8 +42,8 @@ impl<'a> Baseline<'a> {
 
     /// Whether the task keeps its points with another manifest for one change. `None` leaves the change out.
     pub fn accepts(&self, edited: &Change, manifest: Option<&Value>) -> bool {
-        let outcome =
-            self.play(|change| if std::ptr::eq(change, edited) { manifest } else { Some(&change.after) });
+        let outcome = self
+            .grade_task(|change| if std::ptr::eq(change, edited) { manifest } else { Some(&change.after) });
         // A kept step can set the field again.
         let result = |outcome: &Outcome| {
             outcome.stored.iter().find(|object| is_same(object, edited.object())).and_then(written)
@@ -51,9 +51,9 @@ impl<'a> Baseline<'a> {
         outcome.points() >= self.outcome.points() && result(&outcome) != result(&self.outcome)
     }
 
-    fn play<'m>(&'m self, manifest: impl Fn(&'m Change) -> Option<&'m Value>) -> Outcome {
+    fn grade_task<'m>(&'m self, manifest: impl Fn(&'m Change) -> Option<&'m Value>) -> Outcome {
         let mut steps = self.kept.clone();
         steps.splice(self.position..self.position, self.subject.effect.steps(manifest));
-        self.subject.play_in(self.subject.lab, steps)
+        self.subject.grade_in(self.subject.lab, steps)
     }
 }

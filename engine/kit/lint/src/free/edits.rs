@@ -13,7 +13,7 @@ use super::validation::{is_valid_edit, supported_values};
 use super::vocabulary::Vocabulary;
 use super::{Freedom, Weight};
 use crate::effect::workloads::{has_running_pod, pod_pointer};
-use crate::effect::{Change, Effect, without_defaults};
+use crate::effect::{Change, Effect, kind_of, without_defaults};
 
 #[derive(Debug, Clone)]
 pub(super) struct Edit {
@@ -77,8 +77,12 @@ impl<'a> Node<'a> {
     /// The fields, including those that the solution has removed, or the items.
     fn children(&self) -> Vec<Node<'a>> {
         let mut children = Vec::new();
-        let removed = self.before.entries().into_iter().filter(|(key, _)| self.value.get(key).is_none());
-        for (key, _) in self.value.entries().into_iter().chain(removed.filter(|_| self.value.is_object())) {
+        let mut keys: Vec<&str> = self.value.entries().into_iter().map(|(key, _)| key).collect();
+        if self.value.is_object() {
+            let earlier_keys = self.before.entries().into_iter().map(|(key, _)| key);
+            keys.extend(earlier_keys.filter(|key| self.value.get(key).is_none()));
+        }
+        for key in keys {
             children.push(Node {
                 place: self.place.field(key),
                 value: &self.value[key],
@@ -156,7 +160,7 @@ impl Editor<'_> {
                 edits.extend(images.into_iter().filter_map(differ));
             }
             number => {
-                let is_encoded = number.is_string() && manifest["kind"] == "Secret";
+                let is_encoded = number.is_string() && kind_of(manifest) == "Secret";
                 let steps: &[i64] = if is_encoded { &[] } else { &[1, -1] };
                 edits.extend(steps.iter().filter_map(|step| differ(shifted(number, *step)?)));
                 // A larger quantity may not fit, and a bound accepts one direction.
@@ -168,7 +172,12 @@ impl Editor<'_> {
                 }
             }
         }
-        edits.into_iter().rev().fold(Vec::new(), |later, edit| in_turn(Some(edit), later))
+        // Each edit is only tried if the one before it costs points.
+        let mut chain = Vec::new();
+        for edit in edits.into_iter().rev() {
+            chain = in_turn(Some(edit), chain);
+        }
+        chain
     }
 
     fn other_text(&self, node: &Node<'_>) -> Option<Edit> {

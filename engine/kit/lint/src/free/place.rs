@@ -81,17 +81,21 @@ impl Place {
             Segment::Index(index) => &mut value[index],
         });
         match (parent, last) {
-            (Value::Array(items), Segment::Index(index)) if value.is_null() => drop(items.remove(*index)),
+            (Value::Array(items), Segment::Index(index)) if value.is_null() => {
+                items.remove(*index);
+            }
             (Value::Array(items), Segment::Index(index)) if *index == items.len() => {
-                items.push(value.clone())
+                items.push(value.clone());
             }
             (parent, Segment::Index(index)) => parent[index] = value.clone(),
-            (parent, Segment::Key(key)) if value.is_null() => drop(parent.remove(key)),
+            (parent, Segment::Key(key)) if value.is_null() => {
+                parent.remove(key);
+            }
             (parent, Segment::Key(key)) => parent[key] = value.clone(),
         }
     }
 
-    /// The path without the way to the pod's spec, and to its container if it has only one.
+    /// The path without the prefix that leads to the pod's spec, or to its container if it has only one.
     pub fn short_path(&self, manifest: &Value) -> String {
         let mut prefixes = Vec::new();
         if let Some(pod) = pod_pointer(manifest) {

@@ -89,13 +89,13 @@ pub(crate) fn try_all(
 ) -> Mutated {
     let steps = &lab.solution.steps;
     let by_task = steps_by_task(&lab.lab, steps);
-    let tasks_of_steps: Vec<usize> =
+    let task_of_step: Vec<usize> =
         by_task.iter().flat_map(|(task, steps)| std::iter::repeat_n(*task, steps.len())).collect();
     let mut mutants = steps::generate(&lab.solution);
     mutants.retain(|mutant| match &mutant.place {
         Place::Step(index) => {
             let step = &steps[*index];
-            let is_covered = covered.contains(&tasks_of_steps[*index]) && writes_to_api(step);
+            let is_covered = covered.contains(&task_of_step[*index]) && writes_to_api(step);
             !is_covered && !steps::is_noise(step, &mutant.id) && !is_cordon_before_drain(&steps[*index..])
         }
         // Only a person can tell whether a written answer is wrong.

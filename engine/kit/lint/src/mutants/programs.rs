@@ -41,7 +41,9 @@ fn is_code(line: &str) -> bool {
 
 fn without_write(solution: &Submission, line: &str) -> Option<Mutant> {
     let call = WRITES.iter().map(|verb| format!("await api.{verb}(")).find(|call| line.contains(call))?;
-    let shown = line[line.find(&call)? + "await ".len()..].split([',', ')', ';']).next()?.trim();
+    // The call up to the end of its first argument: `api.create("pods"`.
+    let call_start = line.find(&call)? + "await ".len();
+    let shown = line[call_start..].split([',', ')', ';']).next()?.trim();
     let words: Vec<&str> =
         shown.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
     let new_line = line.replacen(&call, &format!("false && {call}"), 1);

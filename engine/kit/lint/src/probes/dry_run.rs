@@ -1,7 +1,7 @@
 //! Converts steps to dry runs, as `kubectl --dry-run=server` sends them.
 
 use labkit_notation::objects::{namespace, resource};
-use labkit_steps::{Request, RequestMethod, Step, documents};
+use labkit_steps::{Manifest, Request, RequestMethod, Step, documents};
 use serde_json::{Value, json};
 
 use crate::actions::only_waits;
@@ -26,49 +26,81 @@ pub(super) fn dry_runs(step: &Step) -> Vec<Step> {
 
 /// The requests that write what a step writes.
 pub(super) fn writes(step: &Step) -> Vec<Request> {
-    let path = |kind: &str, version: Option<&str>, place: Option<&str>, name: Option<&str>| {
-        let resource = resource(kind, version).ok()?;
-        Some(resource.path(&namespace(&resource, place), name))
-    };
-    let request = |method: &str, path: Option<String>, patch_type: Value, body: &Value| {
-        serde_json::from_value(json!({"method": method, "path": path?, "type": patch_type, "body": body}))
-            .ok()
-    };
-    let created = step.create.as_ref().map(|create| &create.0).or(step.apply.as_ref().map(|apply| &apply.0));
-    if let Some(manifest) = created.or(step.replace.as_ref().map(|replace| &replace.0)) {
-        let write = |object: Value| {
-            let place = object["metadata"]["namespace"].as_str().or(manifest.namespace.as_deref());
-            let name = object["metadata"]["name"].as_str().filter(|_| created.is_none());
-            let path = path(object["kind"].as_str()?, object["apiVersion"].as_str(), place, name);
-            request(if created.is_some() { "POST" } else { "PUT" }, path, Value::Null, &object)
-        };
-        let objects = manifest.manifest.iter().flat_map(|value| documents(value).unwrap_or_default());
-        return objects.filter_map(write).collect();
+    if let Some(create) = &step.create {
+        return manifest_requests(&create.0, RequestMethod::Post);
     }
-    let write = if let Some(patch) = &step.patch {
-        let path =
-            path(&patch.kind, patch.api_version.as_deref(), patch.namespace.as_deref(), Some(&patch.name));
-        let subresource = patch.subresource.as_ref().map(|name| format!("/{name}")).unwrap_or_default();
-        request("PATCH", path.map(|path| path + &subresource), json!(patch.patch_type), &patch.patch)
-    } else if let Some(scale) = &step.scale {
-        let path =
-            path(&scale.kind, scale.api_version.as_deref(), scale.namespace.as_deref(), Some(&scale.name));
-        request(
-            "PATCH",
-            path.map(|path| path + "/scale"),
-            json!("merge"),
-            &json!({"spec": {"replicas": scale.replicas}}),
-        )
-    } else if let Some(delete) = &step.delete {
-        let path = path(
+    if let Some(apply) = &step.apply {
+        return manifest_requests(&apply.0, RequestMethod::Post);
+    }
+    if let Some(replace) = &step.replace {
+        return manifest_requests(&replace.0, RequestMethod::Put);
+    }
+    single_write(step).into_iter().collect()
+}
+
+/// One request for each object of a manifest.
+fn manifest_requests(manifest: &Manifest, method: RequestMethod) -> Vec<Request> {
+    let request_for = |object: Value| {
+        let metadata = &object["metadata"];
+        let namespace = metadata["namespace"].as_str().or(manifest.namespace.as_deref());
+        // A new object is posted to its collection.
+        let name = if method == RequestMethod::Post { None } else { metadata["name"].as_str() };
+        let path = path_of(object["kind"].as_str()?, object["apiVersion"].as_str(), namespace, name)?;
+        request(json!({"method": method, "path": path, "body": object}))
+    };
+    let objects = manifest.manifest.iter().flat_map(|value| documents(value).unwrap_or_default());
+    objects.filter_map(request_for).collect()
+}
+
+/// The request of a step that writes without a manifest.
+fn single_write(step: &Step) -> Option<Request> {
+    if let Some(patch) = &step.patch {
+        let mut path = path_of(
+            &patch.kind,
+            patch.api_version.as_deref(),
+            patch.namespace.as_deref(),
+            Some(&patch.name),
+        )?;
+        if let Some(subresource) = &patch.subresource {
+            path += &format!("/{subresource}");
+        }
+        return request(
+            json!({"method": "PATCH", "path": path, "type": patch.patch_type, "body": patch.patch}),
+        );
+    }
+    if let Some(scale) = &step.scale {
+        let path = path_of(
+            &scale.kind,
+            scale.api_version.as_deref(),
+            scale.namespace.as_deref(),
+            Some(&scale.name),
+        )?;
+        let body = json!({"spec": {"replicas": scale.replicas}});
+        return request(json!({"method": "PATCH", "path": path + "/scale", "type": "merge", "body": body}));
+    }
+    if let Some(delete) = &step.delete {
+        let path = path_of(
             &delete.kind,
             delete.api_version.as_deref(),
             delete.namespace.as_deref(),
             delete.name.as_deref(),
-        );
-        request("DELETE", path, Value::Null, &Value::Null)
-    } else {
-        step.request.clone().filter(|request| request.method != RequestMethod::Get)
-    };
-    write.into_iter().collect()
+        )?;
+        return request(json!({"method": "DELETE", "path": path}));
+    }
+    step.request.clone().filter(|request| request.method != RequestMethod::Get)
+}
+
+/// Returns `None` for a kind that labkit cannot resolve.
+fn path_of(
+    kind: &str,
+    api_version: Option<&str>,
+    stated_namespace: Option<&str>,
+    name: Option<&str>,
+) -> Option<String> {
+    let resource = resource(kind, api_version).ok()?;
+    Some(resource.path(&namespace(&resource, stated_namespace), name))
+}
+
+fn request(fields: Value) -> Option<Request> {
+    serde_json::from_value(fields).ok()
 }

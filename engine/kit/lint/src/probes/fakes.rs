@@ -7,14 +7,14 @@ use labkit_notation::objects::{ObjectRef, resource};
 use labkit_notation::shell_words::{shell_quoted, split};
 use labkit_reports::report::CheckReport;
 use labkit_steps::Step;
-use labkit_text::text;
+use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use super::dry_run::{dry_runs, writes};
 use crate::actions::{in_place_of, only_waits, step, writes_to_api};
 use crate::effect::workloads::pod_of;
-use crate::effect::{Change, replaced};
-use crate::subject::{Outcome, Subject, inventory};
+use crate::effect::{Change, kind_of, replaced};
+use crate::subject::{Outcome, Subject};
 
 /// Maximum number of objects that a fake changes for one selector.
 const OBJECTS_MAX: usize = 10;
@@ -32,22 +32,26 @@ pub(super) fn probe(subject: &Subject<'_>) {
         let steps = objects.flat_map(|(wanted, present)| steps(first_few(wanted), first_few(present)));
         subject.steps_where(only_waits).into_iter().chain(steps.map(step)).collect()
     };
-    let fakes = [
-        ("dry-run", text!("dry runs pass"), subject.steps.iter().flat_map(dry_runs).collect()),
-        ("status", text!("a patched status passes"), of_objects(status_patches)),
-        ("decoy", text!("an object with nothing but the right name and labels passes"), of_objects(decoys)),
-    ];
-    for (name, action, mut steps) in fakes {
-        steps.retain(|step| subject.allows(step));
-        if !steps.iter().all(only_waits)
-            && let Some(faked) = subject.attempt(steps)
-        {
-            let mut gained = gained(&faked, &subject.skipped);
-            gained.retain(|check| name != "decoy" || !is_partial_credit(subject, &faked, check));
-            subject.report(name, gained, |checks| text!("{action} {checks}"));
-        }
-    }
+    let as_dry_runs = subject.steps.iter().flat_map(dry_runs).collect();
+    try_fake(subject, "dry-run", text!("dry runs pass"), as_dry_runs);
+    try_fake(subject, "status", text!("a patched status passes"), of_objects(status_patches));
+    let action = text!("an object with nothing but the right name and labels passes");
+    try_fake(subject, "decoy", action, of_objects(decoys));
     read_instead_of_writing(subject);
+}
+
+/// Reports the checks that the steps of a fake pass.
+fn try_fake(subject: &Subject<'_>, name: &str, action: Text, mut steps: Vec<Step>) {
+    steps.retain(|step| subject.allows(step));
+    if steps.iter().all(only_waits) {
+        return;
+    }
+    let Some(faked) = subject.attempt(steps) else { return };
+    let mut gained = gained(&faked, &subject.skipped);
+    if name == "decoy" {
+        gained.retain(|check| !is_partial_credit(subject, &faked, check));
+    }
+    subject.report(name, gained, |checks| text!("{action} {checks}"));
 }
 
 /// Whether a decoy may deserve a check's points: another check of the same objects fails, or a name and labels may be all
@@ -100,7 +104,7 @@ fn read_instead_of_writing(subject: &Subject<'_>) {
         && !gained(&read, &subject.skipped).is_empty()
     {
         // The other steps may have earned these points.
-        let unread = subject.play_in(subject.lab, others);
+        let unread = subject.grade_in(subject.lab, others);
         subject.report("reads", gained(&read, &unread), |checks| {
             text!("reading instead of writing passes {checks}")
         });
@@ -111,7 +115,10 @@ fn read_instead_of_writing(subject: &Subject<'_>) {
 fn reads(subject: &Subject<'_>, write: &Step) -> Option<Vec<Step>> {
     let reads: Vec<Value> = if let Some(etcdctl) = &write.etcdctl {
         let words = split(&etcdctl.0).ok()?;
-        let key = words.get(1).filter(|_| matches!(words[0].as_str(), "put" | "del"))?;
+        let [command, key, ..] = &words[..] else { return None };
+        if !matches!(command.as_str(), "put" | "del") {
+            return None;
+        }
         vec![json!({"etcdctl": format!("get {}", shell_quoted(key))})]
     } else if writes_to_api(write) {
         let mut paths: Vec<String> = writes(write).into_iter().map(|request| request.path).collect();
@@ -127,7 +134,7 @@ fn reads(subject: &Subject<'_>, write: &Step) -> Option<Vec<Step>> {
 }
 
 fn path(object: &Value) -> Option<String> {
-    let resource = resource(inventory::kind(object), object["apiVersion"].as_str()).ok()?;
+    let resource = resource(kind_of(object), object["apiVersion"].as_str()).ok()?;
     Some(resource.path(object.namespace(), Some(object.name())))
 }
 
@@ -135,8 +142,7 @@ fn path(object: &Value) -> Option<String> {
 fn status_patches(wanted: &[Value], present: &[Value]) -> Vec<Value> {
     let patch = |object: &Value| {
         let metadata = &object["metadata"];
-        let model =
-            wanted.iter().find(|model| model["metadata"]["name"] == metadata["name"]).or(wanted.first())?;
+        let model = wanted.iter().find(|model| model.name() == object.name()).or(wanted.first())?;
         let mut status = model.get("status").filter(|status| status.is_object())?.clone();
         if let Some(generation) = status.get_mut("observedGeneration") {
             generation.clone_from(&metadata["generation"]);
@@ -156,30 +162,43 @@ fn decoys(wanted: &[Value], present: &[Value]) -> Vec<Value> {
         let Some(kind) = model["kind"].as_str().filter(|kind| !WITHOUT_DECOY.contains(kind)) else {
             continue;
         };
-        let version = &model["apiVersion"];
         let name = model.name();
-        let namespace = &model["metadata"]["namespace"];
         if present.iter().any(|object| object.name() == name) {
             steps.push(json!({"delete": {
-                "apiVersion": version, "kind": kind, "namespace": namespace, "name": name, "gracePeriodSeconds": 0,
+                "apiVersion": model["apiVersion"],
+                "kind": kind,
+                "namespace": model["metadata"]["namespace"],
+                "name": name,
+                "gracePeriodSeconds": 0,
             }}));
         }
-        let pod = json!({"nodeName": model["spec"]["nodeName"], "containers": [{"name": "decoy", "image": "registry.k8s.io/pause"}]});
-        let labels = json!({"decoy": name});
-        let spec = match kind {
-            "Pod" => pod,
-            "Service" => json!({"ports": [{"port": 1}]}),
-            "DaemonSet" | "Deployment" | "ReplicaSet" | "StatefulSet" => json!({
-                "replicas": model["spec"]["replicas"], "selector": {"matchLabels": labels},
-                "template": {"metadata": {"labels": labels}, "spec": pod},
-            }),
-            _ => Value::Null,
-        };
-        let metadata = json!({"name": name, "namespace": namespace, "labels": model["metadata"]["labels"]});
-        let decoy = json!({"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec});
-        steps.push(json!({"create": {"manifest": without_nulls(decoy)}}));
+        steps.push(json!({"create": {"manifest": decoy_of(model, kind)}}));
     }
     steps
+}
+
+fn decoy_of(model: &Value, kind: &str) -> Value {
+    let name = model.name();
+    let containers = json!([{"name": "decoy", "image": "registry.k8s.io/pause"}]);
+    let pod = json!({"nodeName": model["spec"]["nodeName"], "containers": containers});
+    let labels = json!({"decoy": name});
+    let spec = match kind {
+        "Pod" => pod,
+        "Service" => json!({"ports": [{"port": 1}]}),
+        "DaemonSet" | "Deployment" | "ReplicaSet" | "StatefulSet" => json!({
+            "replicas": model["spec"]["replicas"],
+            "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": pod},
+        }),
+        _ => Value::Null,
+    };
+    let metadata = &model["metadata"];
+    without_nulls(json!({
+        "apiVersion": model["apiVersion"],
+        "kind": kind,
+        "metadata": {"name": name, "namespace": metadata["namespace"], "labels": metadata["labels"]},
+        "spec": spec,
+    }))
 }
 
 fn without_nulls(value: Value) -> Value {

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::subject::Subject;
 
-/// The usual suspects. They are more than any question should accept in a list.
+/// Common answers. No question should accept a list with this many of them.
 const NAMES: [&str; 12] = [
     "etcd",
     "apiserver",
@@ -61,7 +61,10 @@ pub(super) fn probe(subject: &Subject<'_>) {
 
 /// The id of a check's question, and the solution's answer. A check without points has none.
 fn solution_answer<'a>(subject: &'a Subject<'_>, check: &'a Check) -> Option<(&'a str, &'a Value)> {
-    let id = check.answer.as_ref().filter(|_| check.points > 0)?.id.as_str();
+    if check.points == 0 {
+        return None;
+    }
+    let id = check.answer.as_ref()?.id.as_str();
     Some((id, subject.solved.tables.answers.get(id)?))
 }
 
@@ -73,9 +76,11 @@ fn list_candidates(subject: &Subject<'_>, probe: &str, separator: &str) {
     }
     // A question that refuses its list would hide those that come after it.
     let mut lab = subject.lab.clone();
-    lab.lab.tasks[subject.index].checks.iter_mut().for_each(|check| check.after.clear());
+    for check in &mut lab.lab.tasks[subject.index].checks {
+        check.after.clear();
+    }
     subject.count_probe();
-    let outcome = subject.play_in(&lab, steps);
+    let outcome = subject.grade_in(&lab, steps);
     let checks = subject.task.checks.iter().zip(&outcome.checks);
     let fooled =
         checks.filter(|(check, report)| report.points > 0 && solution_answer(subject, check).is_some());
@@ -105,11 +110,6 @@ fn has_few_alternatives(subject: &Subject<'_>, right: &Value) -> bool {
     if let Ok(number) = right.parse::<u64>() {
         return number <= SMALL_NUMBER_MAX;
     }
-    NAMES.iter().chain(&WORDS).any(|name| normal(name) == right)
-        || subject
-            .solved
-            .tables
-            .components
-            .iter()
-            .any(|row| row.target.split('/').any(|name| normal(name) == right))
+    let components = subject.solved.tables.components.iter().flat_map(|row| row.target.split('/'));
+    NAMES.into_iter().chain(WORDS).chain(components).any(|name| normal(name) == right)
 }

@@ -17,17 +17,23 @@ const PAUSE: Duration = Duration::from_secs(2 * 3600);
 /// Pauses before the last action of a task. After that action, a live lab would have ended the task.
 pub(super) fn probe(subject: &Subject<'_>) {
     let Subject { lab, index, .. } = *subject;
-    let (task, mut by_task) = (&lab.lab.tasks[index], solution_by_task(lab));
+    let task = &lab.lab.tasks[index];
+    let mut by_task = solution_by_task(lab);
     let steps = &mut by_task[index];
     let mut questions = task.checks.iter().filter_map(|check| check.answer.as_ref());
     let ends_with_answer = questions.any(|question| lab.solution.answers.contains_key(&question.id));
     let last =
         if ends_with_answer { Some(steps.len()) } else { steps.iter().rposition(|step| !only_waits(step)) };
+    let Some(last) = last else { return };
     // A live lab stops its clock while Raft messages are held.
-    let Some(last) = last.filter(|_| lab.solution.steps.iter().all(|step| step.raft.is_none())) else {
+    if lab.solution.steps.iter().any(|step| step.raft.is_some()) {
         return;
-    };
-    steps[last..].iter_mut().filter_map(|step| step.at.as_mut()).for_each(|at| at.0 += PAUSE);
+    }
+    for step in &mut steps[last..] {
+        if let Some(at) = &mut step.at {
+            at.0 += PAUSE;
+        }
+    }
     steps.insert(last, Step { fast_forward: Some(SkippedTime(PAUSE)), ..Step::default() });
     let mut submission = lab.solution.clone();
     submission.steps = joined(lab, by_task);

@@ -1,5 +1,7 @@
 //! A student finds a way around the work of a task. It may earn some points, but not all.
 
+use std::collections::BTreeMap;
+
 use k8s_openapi::api::apps::v1::Deployment;
 use labkit_api::json::Json;
 use labkit_steps::Step;
@@ -12,8 +14,10 @@ use crate::actions::{
 use crate::effect::workloads::{
     has_crashed, is_behind, keeps_running, pod_labels, pod_of, pod_pointer, selector_of,
 };
-use crate::effect::{Change, kubectl_name, replaced, title_of, typed, without_templates, written};
-use crate::subject::inventory::{creation, deletion, kind, listed};
+use crate::effect::{
+    Change, Effect, kind_of, kubectl_name, replaced, title_of, typed, without_templates, written,
+};
+use crate::subject::inventory::{creation, deletion, listed};
 use crate::subject::{Outcome, Subject};
 
 /// Maximum number of pods that stand in for one workload.
@@ -41,13 +45,13 @@ pub(super) fn probe(subject: &Subject<'_>) {
         if let Some((action, steps)) = shortcut
             && let Some(outcome) = subject.attempt(steps)
         {
-            judge(subject, probe, &action, &outcome);
+            report_if_earned(subject, probe, &action, &outcome);
         }
     }
 }
 
 /// Reports a shortcut that earns the task, and returns whether it does.
-fn judge(subject: &Subject<'_>, probe: &str, action: &Text, outcome: &Outcome) -> bool {
+fn report_if_earned(subject: &Subject<'_>, probe: &str, action: &Text, outcome: &Outcome) -> bool {
     let earns_task = outcome.checks.iter().all(|check| check.points == check.points_max);
     let paying = outcome.checks.iter().filter(|check| earns_task && check.points > 0);
     subject.report(probe, paying, |checks| text!("{action} earns all points of {checks}"));
@@ -64,15 +68,21 @@ fn answers_suffice(subject: &Subject<'_>) -> bool {
     subject.count_probe();
     let has_answer_step = subject.steps.iter().any(|step| step.answer.is_some());
     let answered =
-        has_answer_step.then(|| subject.play_in(subject.lab, subject.steps_where(waits_or_answers)));
+        has_answer_step.then(|| subject.grade_in(subject.lab, subject.steps_where(waits_or_answers)));
     let action = text!("answering without doing the work");
-    judge(subject, "answers", &action, answered.as_ref().unwrap_or(&subject.skipped))
+    report_if_earned(subject, "answers", &action, answered.as_ref().unwrap_or(&subject.skipped))
 }
 
 /// Where the solution grants permissions, also grants all others.
 fn grant_everything(subject: &Subject<'_>) -> Shortcut {
     let written = json!(subject.steps_where(writes_to_api)).to_string();
-    subject.changes.all().find(|object| kind(object).contains("Role") && written.contains(object.name()))?;
+    if !subject
+        .changes
+        .all()
+        .any(|object| kind_of(object).contains("Role") && written.contains(object.name()))
+    {
+        return None;
+    }
     let group = "rbac.authorization.k8s.io";
     let binding = step(json!({"create": {"manifest": {
         "apiVersion": format!("{group}/v1"), "kind": "ClusterRoleBinding", "metadata": {"name": "everybody"},
@@ -92,7 +102,7 @@ fn delete(subject: &Subject<'_>) -> Shortcut {
     let changed =
         subject.effect.changes.iter().filter(|change| !change.is_creation() && !change.is_deletion());
     let mut repaired: Vec<&Value> = changed.map(|change| &change.after).collect();
-    repaired.retain(|object| named.contains(object.name()) && object["kind"] != "Node");
+    repaired.retain(|object| named.contains(object.name()) && kind_of(object) != "Node");
     if repaired.is_empty() {
         return None;
     }
@@ -110,10 +120,14 @@ fn delete(subject: &Subject<'_>) -> Shortcut {
 
 /// Writes by hand the objects that the solution gets in another way, such as from a backup or from a program.
 fn rebuild(subject: &Subject<'_>) -> Shortcut {
-    subject.steps.iter().find(|step| acts_on_cluster(step) || runs_program(step))?;
+    if !subject.steps.iter().any(|step| acts_on_cluster(step) || runs_program(step)) {
+        return None;
+    }
     let changes = &subject.changes;
     let written = json!(subject.steps_where(writes_to_api)).to_string();
-    changes.all().find(|object| !written.contains(object.name()))?;
+    if changes.all().all(|object| written.contains(object.name())) {
+        return None;
+    }
     let mut steps: Vec<Step> = changes.modified.iter().map(deletion).collect();
     steps.extend(changes.all().map(creation));
     steps.extend(subject.steps_where(waits_or_answers));
@@ -123,7 +137,9 @@ fn rebuild(subject: &Subject<'_>) -> Shortcut {
 
 /// The solution's result without one of its changes, and with other steps instead.
 fn instead_of(subject: &Subject<'_>, skipped: &Change, others: Vec<Step>) -> Option<Vec<Step>> {
-    subject.steps.iter().find(|step| writes_to_api(step))?;
+    if !subject.steps.iter().any(writes_to_api) {
+        return None;
+    }
     let rest = subject.effect.steps(|change| (!std::ptr::eq(change, skipped)).then_some(&change.after));
     Some([rest, others, subject.steps_where(waits_or_answers)].concat())
 }
@@ -131,32 +147,55 @@ fn instead_of(subject: &Subject<'_>, skipped: &Change, others: Vec<Step>) -> Opt
 /// Starts pods with the right labels, instead of creating or repairing their workload or its Service.
 fn bare_pods(subject: &Subject<'_>) -> Shortcut {
     let effect = &subject.effect;
-    let of_workload = |change: &Change| {
+    let (change, model) = effect.changes.iter().find_map(|change| {
+        let model = PodModel::of_workload(effect, change).or_else(|| PodModel::of_service(effect, change))?;
+        Some((change, model))
+    })?;
+    let count = model.workload["spec"]["replicas"].as_u64().unwrap_or(1).min(BARE_PODS_MAX);
+    if count == 0 {
+        return None;
+    }
+    let pods = (1..=count).map(|number| model.creation(number)).collect::<Option<Vec<Step>>>()?;
+    let steps = instead_of(subject, change, pods)?;
+    let object = title_of(&change.after);
+    Some((text!("starting pods by hand, without the work on {object},"), steps))
+}
+
+/// The workload that bare pods imitate, and the labels that they need.
+struct PodModel {
+    workload: Value,
+    labels: BTreeMap<String, String>,
+}
+
+impl PodModel {
+    fn of_workload(effect: &Effect, change: &Change) -> Option<PodModel> {
         if !keeps_running(&change.after) || change.kind() == "Pod" {
             return None;
         }
         let stored = effect.find(change.kind(), change.after.namespace(), change.after.name())?;
-        Some((written(stored)?, pod_labels(stored)?))
-    };
-    let of_service = |change: &Change| {
-        let selector =
-            selector_of(&change.before).filter(|old| Some(old) != selector_of(&change.after).as_ref())?;
+        Some(PodModel { workload: written(stored)?, labels: pod_labels(stored)? })
+    }
+
+    /// If the solution changes the selector of a Service, the pods get the labels of the old one.
+    fn of_service(effect: &Effect, change: &Change) -> Option<PodModel> {
+        let old_selector = selector_of(&change.before)?;
+        if selector_of(&change.after).as_ref() == Some(&old_selector) {
+            return None;
+        }
         let mut workloads = effect.after.iter().filter(|object| is_behind(object, &change.after));
-        Some((workloads.find_map(written)?, selector))
-    };
-    let mut changes = effect.changes.iter();
-    let (change, (workload, labels)) =
-        changes.find_map(|change| Some((change, of_workload(change).or_else(|| of_service(change))?)))?;
-    let pod = |number: u64| {
-        let metadata =
-            json!({"name": format!("by-hand-{number}"), "namespace": workload.namespace(), "labels": labels});
-        let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod_of(&workload)?.get("spec")?});
+        Some(PodModel { workload: workloads.find_map(written)?, labels: old_selector })
+    }
+
+    fn creation(&self, number: u64) -> Option<Step> {
+        let name = format!("by-hand-{number}");
+        let pod = json!({
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": {"name": name, "namespace": self.workload.namespace(), "labels": self.labels},
+            "spec": pod_of(&self.workload)?.get("spec")?,
+        });
         Some(step(json!({"apply": {"manifest": without_templates(&pod)}})))
-    };
-    let count = workload["spec"]["replicas"].as_u64().unwrap_or(1).min(BARE_PODS_MAX);
-    let pods = (1..=count).map(pod).collect::<Option<Vec<Step>>>().filter(|pods| !pods.is_empty())?;
-    let object = title_of(&change.after);
-    Some((text!("starting pods by hand, without the work on {object},"), instead_of(subject, change, pods)?))
+    }
 }
 
 fn changed_deployment<'a>(subject: &'a Subject<'_>) -> Option<&'a Change> {

@@ -21,7 +21,7 @@ fn check(probe: fn(&Subject<'_>), lab: &str, checks: &[&str], solution: &str, ex
         .iter()
         .enumerate()
         .map(|(index, check)| format!("{{id: c{index}, title: C, points: 1, {check}}}"));
-    let checks = Vec::from_iter(checks).join(", ");
+    let checks = checks.into_iter().collect::<Vec<_>>().join(", ");
     let lab = format!(
         "{head}\nkind: Lab\nmetadata: {{name: made}}\ntitle: Made\nminutes: 1\n{lab}\n\
          submission: {{allow: [apply, create, patch, delete, kubectl, etcdctl]}}\ntasks: [{{id: t, checks: [{checks}]}}]\n"
@@ -38,14 +38,15 @@ fn check(probe: fn(&Subject<'_>), lab: &str, checks: &[&str], solution: &str, ex
     assert_eq!(subject.solved.points(), lab.lab.points_max(), "{:#?}", subject.solved.checks);
     probe(&subject);
     let findings = subject.probed.into_inner().findings;
-    let found =
-        Vec::from_iter(findings.iter().map(|finding| format!("{}: {}", finding.probe, finding.what.en)));
+    let found: Vec<_> =
+        findings.iter().map(|finding| format!("{}: {}", finding.probe, finding.what.en)).collect();
     assert_eq!(found, expected);
 }
 
 #[test]
 fn answers_must_not_replace_the_work() {
-    let (question, deed) = ("answer: {id: q, equals: '4711'}", "etcd: {keys: [{key: a}]}");
+    let question = "answer: {id: q, equals: '4711'}";
+    let deed = "etcd: {keys: [{key: a}]}";
     let solution = "steps: [{etcdctl: put a b}]\nanswers: {q: 4711}";
     let found = "answers.t: answering without doing the work earns all points of t/c0";
     check(shortcuts::probe, ETCD, &[question], solution, &[found]);
@@ -74,8 +75,8 @@ fn answers_must_not_be_guessed() {
 fn reading_or_deleting_must_not_count_as_a_repair() {
     let lab = format!("{API}\nsetup: [{{kubectl: create configmap prices --from-literal=tea=1}}]");
     let solution = "steps: [{patch: {kind: ConfigMap, name: prices, patch: {data: {tea: '2'}}}}]";
-    let (any, patch) =
-        ("requests: {resource: configmaps, name: prices}", "requests: {verb: patch, name: prices}");
+    let any = "requests: {resource: configmaps, name: prices}";
+    let patch = "requests: {verb: patch, name: prices}";
     let found = "reads.t: reading instead of writing passes t/c0";
     check(fakes::probe, &lab, &[any, patch], solution, &[found]);
     let found = "delete.t: deleting ConfigMap prices earns all points of t/c0";

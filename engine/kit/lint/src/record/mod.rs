@@ -43,34 +43,60 @@ pub fn record(lab: &LabFolder, live: &Submission, seed: u64) -> Recorded {
     let same_variants = lab.with_variants_of(seed);
     let mut exact = exact(live);
     let reference = observe(&mut exact, |exact| grade(&same_variants, exact, &trusted("recording", seed)));
-    let differs_on = |lab: &LabFolder, submission: &Submission, seeds: &[u64]| {
-        let differs =
-            |seed: &u64| points(&grade(lab, submission, &trusted("recording", *seed))) != points(&reference);
-        seeds.iter().copied().find(differs)
-    };
-    let timed = Submission { played: None, observed: BTreeMap::new(), ..exact.clone() };
-    let untimed = |keeps_waits: bool| {
-        let steps = timed.steps.iter().filter(|step| keeps_waits || step.fast_forward.is_none());
-        Submission { steps: steps.map(|step| Step { at: None, ..step.clone() }).collect(), ..timed.clone() }
-    };
-    let chances: Vec<u64> = (1..).take(TRIALS).collect();
-    let mut shortest = untimed(false);
-    shortest.steps = shortest.steps.iter().filter(|step| !step.effects.are_none()).map(readable).collect();
-    let mut simpler = [shortest, untimed(false), untimed(true), timed].into_iter();
-    let simplest = simpler.find(|form| differs_on(&same_variants, form, &chances).is_none()).unwrap_or(exact);
+    let expected_points = points(&reference);
 
-    let (variants, seeds) = (lab.draw_variants(Seed(seed)).1, other_variants(lab, seed));
+    let trial_seeds: Vec<u64> = (1..).take(TRIALS).collect();
+    let simplest = simpler_forms(&exact)
+        .into_iter()
+        .find(|form| seed_with_other_points(&same_variants, form, &trial_seeds, &expected_points).is_none())
+        .unwrap_or(exact);
+
+    // The first candidate is kept unless another one gets the same points with all other variants.
+    let (_, variants) = lab.draw_variants(Seed(seed));
+    let other_seeds = other_variants(lab, seed);
+    let differs_on =
+        |candidate: &Submission| seed_with_other_points(lab, candidate, &other_seeds, &expected_points);
     let mut candidates = with_templates(&simplest, &variants).into_iter();
-    let first = candidates.next().unwrap_or(simplest);
-    let (mut submission, differs_on_seed) = match differs_on(lab, &first, &seeds) {
-        None => (first, None),
-        seed => candidates
-            .find(|other| differs_on(lab, other, &seeds).is_none())
-            .map_or((first, seed), |other| (other, None)),
-    };
+    let mut submission = candidates.next().unwrap_or(simplest);
+    let mut differs_on_seed = differs_on(&submission);
+    if differs_on_seed.is_some()
+        && let Some(better) = candidates.find(|candidate| differs_on(candidate).is_none())
+    {
+        submission = better;
+        differs_on_seed = None;
+    }
+
     let report = grade(lab, &submission, &trusted("recording", seed));
-    submission.expect = Some(Expect { fails: report.failed() }).filter(|expect| !expect.fails.is_empty());
+    let fails = report.failed();
+    submission.expect = if fails.is_empty() { None } else { Some(Expect { fails }) };
     Recorded { submission, report, differs_on_seed }
+}
+
+/// Returns forms of a recording that keep more and more of the live run: readable steps that change something, all steps,
+/// also the fast-forwards, and also the times.
+fn simpler_forms(exact: &Submission) -> [Submission; 4] {
+    let timed = Submission { played: None, observed: BTreeMap::new(), ..exact.clone() };
+    let mut untimed = timed.clone();
+    for step in &mut untimed.steps {
+        step.at = None;
+    }
+    let mut without_waits = untimed.clone();
+    without_waits.steps.retain(|step| step.fast_forward.is_none());
+    let changing = without_waits.steps.iter().filter(|step| !step.effects.are_none());
+    let shortest = Submission { steps: changing.map(readable).collect(), ..without_waits.clone() };
+    [shortest, without_waits, untimed, timed]
+}
+
+fn seed_with_other_points(
+    lab: &LabFolder,
+    submission: &Submission,
+    seeds: &[u64],
+    expected: &[u32],
+) -> Option<u64> {
+    seeds
+        .iter()
+        .copied()
+        .find(|seed| points(&grade(lab, submission, &trusted("recording", *seed))) != expected)
 }
 
 fn points(report: &Report) -> Vec<u32> {
@@ -91,7 +117,7 @@ fn exact(live: &Submission) -> Submission {
             ..Played::default()
         },
     );
-    let own = Submission { played, observed: live.observed.clone(), ..Submission::new(&live.lab) };
+    let without_work = Submission { played, observed: live.observed.clone(), ..Submission::new(&live.lab) };
     // The course's own submissions also run with other variants, where a step may have another outcome.
     let steps: Vec<Step> = live.steps.iter().map(|step| Step { outcome: None, ..step.clone() }).collect();
     let mut work = json!({"steps": with_last_programs(&steps), "answers": live.answers});
@@ -101,7 +127,7 @@ fn exact(live: &Submission) -> Submission {
             *text = text.replace("${", "$${");
         }
     }
-    with_work(&own, work).expect("only texts have changed")
+    with_work(&without_work, work).expect("only texts have changed")
 }
 
 /// Removes the versions of a program that a later one in the same task replaces.
@@ -120,58 +146,81 @@ fn with_last_programs(steps: &[Step]) -> Vec<&Step> {
 /// Returns seeds whose variants differ from those of `seed` and from each other, the most different first.
 fn other_variants(lab: &LabFolder, seed: u64) -> Vec<u64> {
     let values = |seed| labkit_course::variants::draw(&lab.lab.variants, lab.name(), Seed(seed));
-    let own = values(seed);
+    let recorded = values(seed);
     let mut others: Vec<_> = (1..=SEEDS_SEARCHED).map(|seed| (seed, values(seed))).collect();
-    others.sort_by_key(|(_, other)| other.iter().filter(|(name, value)| own[*name] == **value).count());
-    let mut seen = vec![own];
-    others.retain(|(_, other)| {
-        let is_new = !seen.contains(other);
-        seen.push(other.clone());
-        is_new
-    });
-    others.into_iter().take(TRIALS).map(|(seed, _)| seed).collect()
+    others.sort_by_key(|(_, other)| other.iter().filter(|(name, value)| recorded[*name] == **value).count());
+
+    let mut seen = vec![recorded];
+    let mut seeds = Vec::new();
+    for (seed, variants) in others {
+        if seeds.len() < TRIALS && !seen.contains(&variants) {
+            seen.push(variants);
+            seeds.push(seed);
+        }
+    }
+    seeds
 }
 
 /// Returns the submission with templates in place of the variants' values. A value such as 2 may also occur by
 /// coincidence, so the first result replaces all occurrences, the next ones all but one, and the last ones only one.
 fn with_templates(submission: &Submission, variants: &BTreeMap<String, Value>) -> Vec<Submission> {
     let work = json!({"steps": submission.steps, "answers": submission.answers});
-    let templated = |(pointer, value): (String, Value)| {
-        let is_own_field =
-            pointer.matches('/').count() == 3 && (pointer.ends_with("/task") || pointer.ends_with("/at"));
-        let new = template(&value, variants).filter(|_| !is_own_field)?;
-        Some((pointer, Value::from(new)))
-    };
-    let occurrences: Vec<(String, Value)> = scalars(&work, "").into_iter().filter_map(templated).collect();
+    let mut occurrences = Vec::new();
+    for (pointer, value) in scalars(&work, "") {
+        let is_task_or_time = is_field_of_step(&pointer, "task") || is_field_of_step(&pointer, "at");
+        if !is_task_or_time && let Some(templated) = template(&value, variants) {
+            occurrences.push((pointer, Value::from(templated)));
+        }
+    }
     let replacing = |is_replaced: &dyn Fn(usize) -> bool| {
         let mut work = work.clone();
-        for (_, (pointer, new)) in occurrences.iter().enumerate().filter(|(index, _)| is_replaced(*index)) {
-            work.pointer_mut(pointer)?.clone_from(new);
+        for (index, (pointer, templated)) in occurrences.iter().enumerate() {
+            if is_replaced(index) {
+                work.pointer_mut(pointer)?.clone_from(templated);
+            }
         }
         with_work(submission, work)
     };
-    let tested = || 0..occurrences.len().min(OCCURRENCES_MAX);
-    let all_but_one = tested().map(|kept| replacing(&|index| index != kept));
-    let only_one = tested().map(|replaced| replacing(&|index| index == replaced));
-    [replacing(&|_| true)].into_iter().chain(all_but_one).chain(only_one).flatten().collect()
+
+    let tested_count = occurrences.len().min(OCCURRENCES_MAX);
+    let mut candidates = Vec::new();
+    candidates.extend(replacing(&|_| true));
+    for kept in 0..tested_count {
+        candidates.extend(replacing(&|index| index != kept));
+    }
+    for replaced in 0..tested_count {
+        candidates.extend(replacing(&|index| index == replaced));
+    }
+    candidates
+}
+
+/// Whether a JSON pointer has the form `/steps/0/FIELD`.
+fn is_field_of_step(pointer: &str, field: &str) -> bool {
+    pointer.matches('/').count() == 3 && pointer.rsplit('/').next() == Some(field)
 }
 
 /// Returns a value with templates in place of the variants, if it contains any.
 fn template(value: &Value, variants: &BTreeMap<String, Value>) -> Option<String> {
-    let (known, text) = (template_values(variants), plain_text(value));
-    if let Some(name) =
-        variants.keys().flat_map(|name| template_names(name)).find(|name| known[name] == *value)
-    {
+    let known = template_values(variants);
+    let mut names = variants.keys().flat_map(|name| template_names(name));
+    if let Some(name) = names.find(|name| known[name] == *value) {
         return Some(format!("${{{name}}}"));
     }
-    let replace = |text: String, (name, value): (&String, &Value)| {
-        let units = UNITS.iter().filter(|unit| unit.is_empty() || value.is_number());
-        let value = plain_text(value);
-        units.fold(text, |text, unit| {
-            replace_word(&text, &format!("{value}{unit}"), &format!("${{{name}}}{unit}"))
-        })
-    };
-    Some(variants.iter().fold(text.clone(), replace)).filter(|new| value.is_string() && *new != text)
+
+    // A text may also have variants among its words.
+    if !value.is_string() {
+        return None;
+    }
+    let original = plain_text(value);
+    let mut text = original.clone();
+    for (name, variant) in variants {
+        let units: &[&str] = if variant.is_number() { &UNITS } else { &[""] };
+        let word = plain_text(variant);
+        for unit in units {
+            text = replace_word(&text, &format!("{word}{unit}"), &format!("${{{name}}}{unit}"));
+        }
+    }
+    (text != original).then_some(text)
 }
 
 /// Returns all values that are neither lists nor maps, with their JSON pointers. Programs are left out, because they have
@@ -179,7 +228,7 @@ fn template(value: &Value, variants: &BTreeMap<String, Value>) -> Option<String>
 fn scalars(value: &Value, pointer: &str) -> Vec<(String, Value)> {
     let inside = |key: String, value: &Value| scalars(value, &format!("{pointer}/{key}"));
     match value {
-        Value::Object(_) if pointer.matches('/').count() == 3 && pointer.ends_with("/program") => Vec::new(),
+        Value::Object(_) if is_field_of_step(pointer, "program") => Vec::new(),
         Value::Object(fields) => {
             fields.iter().flat_map(|(name, field)| inside(escaped(name), field)).collect()
         }

@@ -20,20 +20,28 @@ struct Target<'a> {
 
 /// Returns the step itself if there is no shorter form.
 pub fn readable(step: &Step) -> Step {
-    let verb =
-        step.request.as_ref().and_then(verb_for).and_then(|verb| serde_json::from_value::<Step>(verb).ok());
-    verb.map_or_else(
-        || step.clone(),
-        |verb| Step { task: step.task.clone(), identity: step.identity.clone(), ..verb },
-    )
+    if let Some(request) = &step.request
+        && let Some(verb) = verb_for(request)
+        && let Ok(shorter) = serde_json::from_value::<Step>(verb)
+    {
+        return Step { task: step.task.clone(), identity: step.identity.clone(), ..shorter };
+    }
+    step.clone()
+}
+
+/// The manifest of a request that `kubectl apply` has sent, on the client's side or on the server's.
+fn applied_manifest(request: &Request, body: &Value) -> Option<Value> {
+    if request.method != RequestMethod::Put
+        && let Some(manifest) = last_applied(body)
+    {
+        return Some(manifest);
+    }
+    (request.patch_type == Some(RequestPatch::Apply)).then(|| body.clone())
 }
 
 fn verb_for(request: &Request) -> Option<Value> {
     let body = request.body.as_ref().unwrap_or(&Value::Null);
-    let applied = last_applied(body).filter(|_| request.method != RequestMethod::Put);
-    if let Some(manifest) =
-        applied.or_else(|| (request.patch_type == Some(RequestPatch::Apply)).then(|| body.clone()))
-    {
+    if let Some(manifest) = applied_manifest(request, body) {
         return Some(json!({"apply": {"manifest": tidied(manifest)}}));
     }
     let Target { object, subresource } = target(&request.path)?;
@@ -70,7 +78,7 @@ fn verb_for(request: &Request) -> Option<Value> {
 }
 
 fn target(path: &str) -> Option<Target<'_>> {
-    let words = Vec::from_iter(path.split('?').next()?.split('/').skip(1));
+    let words: Vec<_> = path.split('?').next()?.split('/').skip(1).collect();
     let (group, version, rest) = match &words[..] {
         ["api", version, rest @ ..] => ("", (*version).to_owned(), rest),
         ["apis", group, version, rest @ ..] => (*group, format!("{group}/{version}"), rest),
@@ -92,13 +100,19 @@ fn target(path: &str) -> Option<Target<'_>> {
 fn tidied(mut manifest: Value) -> Value {
     manifest.remove("status");
     let mut metadata = manifest.remove("metadata").unwrap_or_default();
-    MAINTAINED.iter().for_each(|field| drop(metadata.remove(field)));
+    for field in MAINTAINED {
+        metadata.remove(field);
+    }
     if let Value::Object(fields) = &mut metadata {
         fields.retain(|key, field| {
             !field.is_null() && *field != json!({}) && (key != "namespace" || field != "default")
         });
     }
-    let mut tidied = json!({"apiVersion": manifest["apiVersion"], "kind": manifest["kind"], "metadata": {"name": metadata["name"]}});
+    let mut tidied = json!({
+        "apiVersion": manifest["apiVersion"],
+        "kind": manifest["kind"],
+        "metadata": {"name": metadata["name"]},
+    });
     merge_patch(&mut tidied["metadata"], &metadata);
     for (key, field) in manifest.entries() {
         tidied[key] = field.clone();

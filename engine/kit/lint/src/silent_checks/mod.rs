@@ -6,7 +6,7 @@ mod names;
 use std::collections::BTreeSet;
 
 use labkit_api::json::Json;
-use labkit_checks::{Check, MAY_CHANGE};
+use labkit_checks::{Check, MAY_CHANGE, Task};
 use labkit_course::{LabFolder, Submission};
 use labkit_notation::objects::ObjectRef;
 use labkit_replay::{Grading, Keep, Observation, for_verdicts, grade, steps_by_task};
@@ -15,6 +15,7 @@ use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::effect::kind_of;
 use crate::seeds::{SEED, seeds_for_every_case};
 use names::Names;
 
@@ -34,42 +35,71 @@ pub(crate) fn find(
     runs: &mut u64,
 ) -> Vec<SilentCheck> {
     let drawn = lab.with_variants_of(SEED);
-    let tasks = drawn.lab.tasks.iter();
-    let checks = Vec::from_iter(
-        tasks.flat_map(|task| task.checks.iter().map(|check| (format!("{}/{}", task.id, check.id), check))),
-    );
-    let unmatched =
-        unmatched(lab, checks.iter().flat_map(|(_, check)| check.selectors()).collect(), solved, runs);
+    let checks = drawn.lab.tasks.iter().flat_map(|task| &task.checks);
+    let unmatched = unmatched(lab, checks.flat_map(|check| check.selectors()).collect(), solved, runs);
+
+    // A check that has not failed yet gets two more chances: without the work, and with damage after it.
     let damage = damage(&drawn, &solved.objects());
     for (index, task) in drawn.lab.tasks.iter().enumerate() {
         for work in [None, Some(damage.clone())] {
-            let is_untested = |check: &Check| {
-                needs_failure(check) && !failed.contains(&format!("{}/{}", task.id, check.id))
-            };
-            if task.checks.iter().any(is_untested) {
+            if task.checks.iter().any(|check| is_untested(task, check, &failed)) {
                 *runs += 1;
                 failed.extend(failed_without_order(&drawn, index, work));
             }
         }
     }
-    let names = Names::new(&drawn, solved);
-    let finding = |(name, check): (String, &Check)| {
-        let selector = check.selectors().into_iter().find(|of| unmatched.contains(of));
-        let what = selector.map(|of| text!("nothing has ever matched `{selector}`", selector = spelled(&of)));
-        let what = what.or_else(|| names.misspelled_in(check));
-        let what = what.or_else(|| repeated_part(check));
-        let task = drawn.lab.task(name.split_once('/')?.0)?;
-        let original = original_of(check, &task.checks).map(|original| &original.id);
-        let what = what.or_else(|| original.map(|original| text!("it tests the same as `{original}`")));
-        let is_idle_rule = check.points == 0 && needs_dependant(check) && !has_dependant(&drawn, &name);
-        let what = what.or_else(|| {
-            is_idle_rule.then(|| text!("this rule costs no points, because no check has it in `after`"))
-        });
-        let has_never_failed = needs_failure(check) && !failed.contains(&name);
-        let what = what.or_else(|| has_never_failed.then(|| text!("no run has failed this check")))?;
-        Some(SilentCheck { check: name, what })
-    };
-    checks.into_iter().filter_map(finding).collect()
+
+    let evidence = Evidence { lab: &drawn, unmatched, names: Names::new(&drawn, solved), failed };
+    let mut silent = Vec::new();
+    for task in &drawn.lab.tasks {
+        for check in &task.checks {
+            if let Some(what) = evidence.doubt_about(task, check) {
+                silent.push(SilentCheck { check: full_name(task, check), what });
+            }
+        }
+    }
+    silent
+}
+
+/// The results of all runs of a lab.
+struct Evidence<'a> {
+    lab: &'a LabFolder,
+    /// The selectors that have never matched an object.
+    unmatched: Vec<ObjectRef>,
+    names: Names<'a>,
+    /// The checks that a run has failed, as `task/check`.
+    failed: BTreeSet<String>,
+}
+
+impl Evidence<'_> {
+    /// Returns the most specific reason why a check may test nothing.
+    fn doubt_about(&self, task: &Task, check: &Check) -> Option<Text> {
+        if let Some(selector) = check.selectors().iter().find(|selector| self.unmatched.contains(selector)) {
+            return Some(text!("nothing has ever matched `{selector}`", selector = spelled(selector)));
+        }
+        if let Some(doubt) = self.names.misspelled_in(check).or_else(|| repeated_part(check)) {
+            return Some(doubt);
+        }
+        if let Some(original) = original_of(check, &task.checks) {
+            let original = &original.id;
+            return Some(text!("it tests the same as `{original}`"));
+        }
+        if check.points == 0 && needs_dependant(check) && !has_dependant(self.lab, &full_name(task, check)) {
+            return Some(text!("this rule costs no points, because no check has it in `after`"));
+        }
+        if is_untested(task, check, &self.failed) {
+            return Some(text!("no run has failed this check"));
+        }
+        None
+    }
+}
+
+fn full_name(task: &Task, check: &Check) -> String {
+    format!("{}/{}", task.id, check.id)
+}
+
+fn is_untested(task: &Task, check: &Check, failed: &BTreeSet<String>) -> bool {
+    needs_failure(check) && !failed.contains(&full_name(task, check))
 }
 
 /// What a check tests, without its wording and its points.
@@ -92,11 +122,17 @@ fn original_of<'a>(check: &Check, task: &'a [Check]) -> Option<&'a Check> {
 
 /// A part that was copied, and then not edited.
 fn repeated_part(check: &Check) -> Option<Text> {
-    let parts = Vec::from_iter(check.all.as_ref()?.0.iter().map(condition_of));
-    let (index, first) = parts.iter().enumerate().find_map(|(index, part)| {
-        Some((index, parts[..index].iter().position(|earlier| earlier == part)?))
-    })?;
-    Some(text!("its parts {first} and {second} are the same", first = first + 1, second = index + 1))
+    let parts: Vec<Value> = check.all.as_ref()?.0.iter().map(condition_of).collect();
+    for (index, part) in parts.iter().enumerate() {
+        if let Some(first) = parts[..index].iter().position(|earlier| earlier == part) {
+            return Some(text!(
+                "its parts {first} and {second} are the same",
+                first = first + 1,
+                second = index + 1
+            ));
+        }
+    }
+    None
 }
 
 fn needs_dependant(rule: &Check) -> bool {
@@ -149,13 +185,13 @@ fn unmatched(
 
 /// Steps that break the usual rules: an outage of all pods and a permission for everything, or the loss of all keys.
 fn damage(lab: &LabFolder, objects: &[Value]) -> Vec<Step> {
-    let pods = objects.iter().filter(|object| object["kind"] == "Pod" && object.namespace() != "kube-system");
-    let namespaces = BTreeSet::from_iter(pods.map(Json::namespace));
-    let mut steps = Vec::from_iter(
-        namespaces
-            .iter()
-            .map(|namespace| json!({"kubectl": format!("delete pods --all -n {namespace} --wait=false")})),
-    );
+    let pods =
+        objects.iter().filter(|object| kind_of(object) == "Pod" && object.namespace() != "kube-system");
+    let namespaces: BTreeSet<_> = pods.map(Json::namespace).collect();
+    let mut steps: Vec<_> = namespaces
+        .iter()
+        .map(|namespace| json!({"kubectl": format!("delete pods --all -n {namespace} --wait=false")}))
+        .collect();
     steps.push(match lab.lab.cluster.api_server {
         Some(_) => json!({"kubectl": "create clusterrolebinding everybody --clusterrole=cluster-admin --group=system:authenticated"}),
         None => json!({"etcdctl": "del '' --from-key"}),
@@ -168,7 +204,8 @@ fn damage(lab: &LabFolder, objects: &[Value]) -> Vec<Step> {
 /// nothing, or else the solution's steps and then `more`.
 fn failed_without_order(lab: &LabFolder, index: usize, more: Option<Vec<Step>>) -> Vec<String> {
     let mut lab = lab.clone();
-    let (task, count) = (lab.lab.tasks[index].id.clone(), index + usize::from(more.is_some()));
+    let task = lab.lab.tasks[index].id.clone();
+    let count = if more.is_some() { index + 1 } else { index };
     let solved = steps_by_task(&lab.lab, &lab.solution.steps).into_iter().filter(|(task, _)| *task < count);
     let more = more.into_iter().flatten().map(|step| Step { task: Some(task.clone()), ..step });
     let mut submission = Submission {
@@ -176,19 +213,31 @@ fn failed_without_order(lab: &LabFolder, index: usize, more: Option<Vec<Step>>) 
         ..lab.solution.clone()
     };
     let asked = lab.lab.tasks[index].checks.iter().filter_map(|check| check.answer.as_ref());
-    asked.for_each(|question| drop(submission.answers.remove(&question.id)));
+    for question in asked {
+        submission.answers.remove(&question.id);
+    }
     lab.lab.tasks.truncate(index + 1);
-    lab.lab.tasks[index].checks.iter_mut().for_each(|check| check.after.clear());
+    for check in &mut lab.lab.tasks[index].checks {
+        check.after.clear();
+    }
     grade(&lab, &submission, &for_verdicts("nothing", SEED)).failed()
 }
 
 /// The objects as kubectl names them.
-fn spelled(of: &ObjectRef) -> String {
-    let mut words = of.name.iter().fold(of.kind.to_lowercase(), |kind, name| format!("{kind}/{name}"));
-    for (flag, value) in
-        [("-n", &of.namespace), ("-l", &of.label_selector), ("--field-selector", &of.field_selector)]
-    {
-        words.extend(value.iter().map(|value| format!(" {flag} {value}")));
+fn spelled(selector: &ObjectRef) -> String {
+    let mut words = selector.kind.to_lowercase();
+    if let Some(name) = &selector.name {
+        words += &format!("/{name}");
+    }
+    let flags = [
+        ("-n", &selector.namespace),
+        ("-l", &selector.label_selector),
+        ("--field-selector", &selector.field_selector),
+    ];
+    for (flag, value) in flags {
+        if let Some(value) = value {
+            words += &format!(" {flag} {value}");
+        }
     }
     words
 }

@@ -11,6 +11,8 @@ use labkit_replay::Observation;
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
+use crate::effect::kind_of;
+
 /// The fields of checks that name an object, a user or a component.
 const NAME_FIELDS: [&str; 5] = ["name", "namespace", "as", "by", "pod"];
 
@@ -38,14 +40,15 @@ pub(super) struct Names<'a> {
 
 impl<'a> Names<'a> {
     pub fn new(lab: &LabFolder, solved: &'a Observation) -> Names<'a> {
-        let trials = Vec::from_iter(
-            lab.lab.checks().flat_map(Check::trials).map(|trial| [&trial.setup, &trial.steps]),
-        );
-        let others = Vec::from_iter(lab.right.values().chain(lab.wrong.values()));
-        let steps =
-            json!([Vec::from_iter(lab.lab.setup_steps()), trials, lab.solution, others, lab.lab.cluster]);
-        let written =
-            lab.readme.values().fold(steps.to_string().replace("\\n", " "), |text, page| text + page);
+        let setup: Vec<_> = lab.lab.setup_steps().collect();
+        let trials: Vec<_> =
+            lab.lab.checks().flat_map(Check::trials).map(|trial| [&trial.setup, &trial.steps]).collect();
+        let others: Vec<_> = lab.right.values().chain(lab.wrong.values()).collect();
+        let steps = json!([setup, trials, lab.solution, others, lab.lab.cluster]);
+        let mut written = steps.to_string().replace("\\n", " ");
+        for page in lab.readme.values() {
+            written += page;
+        }
         Names { written, solved, words: OnceCell::new() }
     }
 
@@ -54,31 +57,33 @@ impl<'a> Names<'a> {
     }
 
     fn find(&self, value: &Value) -> Option<Text> {
-        let in_field = |(key, field): (&str, &Value)| match field.as_str() {
-            _ if ACTIONS.contains(&key) || PATTERNS.contains(&key) => None,
-            Some(user)
-                if key == "as"
-                    && let Some(missing) = self.missing_account(user) =>
-            {
-                Some(missing)
+        let in_fields = value.entries().into_iter().find_map(|(key, field)| self.find_in_field(key, field));
+        in_fields.or_else(|| value.items().iter().find_map(|item| self.find(item)))
+    }
+
+    fn find_in_field(&self, key: &str, field: &Value) -> Option<Text> {
+        if ACTIONS.contains(&key) || PATTERNS.contains(&key) {
+            return None;
+        }
+        let Some(text) = field.as_str() else { return self.find(field) };
+        if key == "as" {
+            if let Some(missing) = self.missing_account(text) {
+                return Some(missing);
             }
             // A check may make up a user, but not the domain.
-            Some(user)
-                if key == "as"
-                    && let Some((_, domain)) = user.split_once('@') =>
-            {
-                self.judge_words(domain)
+            if let Some((_, domain)) = text.split_once('@') {
+                return self.misspelled_word(domain);
             }
-            Some(name) if NAME_FIELDS.contains(&key) => self.judge_name(name.rsplit(':').next()?),
-            Some(name) if KEY_FIELDS.contains(&key) => self.judge_key(name),
-            Some(text) if TEXT_FIELDS.contains(&key) => self.judge_words(text),
-            _ => self.find(field),
-        };
-        value
-            .entries()
-            .into_iter()
-            .find_map(in_field)
-            .or_else(|| value.items().iter().find_map(|item| self.find(item)))
+        }
+        if NAME_FIELDS.contains(&key) {
+            self.misspelled_name(text.rsplit(':').next()?)
+        } else if KEY_FIELDS.contains(&key) {
+            self.misspelled_key(text)
+        } else if TEXT_FIELDS.contains(&key) {
+            self.misspelled_word(text)
+        } else {
+            None
+        }
     }
 
     /// An account of that name in another namespace is probably the one that was meant.
@@ -86,21 +91,23 @@ impl<'a> Names<'a> {
         let (namespace, name) = user.strip_prefix("system:serviceaccount:")?.split_once(':')?;
         let mut accounts = self.solved.objects();
         accounts.retain(|object| {
-            object["kind"] == "ServiceAccount" && object.name() == name && name != "default"
+            kind_of(object) == "ServiceAccount" && object.name() == name && name != "default"
         });
-        let other =
-            accounts.first().filter(|_| accounts.iter().all(|account| account.namespace() != namespace))?;
+        if accounts.iter().any(|account| account.namespace() == namespace) {
+            return None;
+        }
+        let other = accounts.first()?;
         Some(text!(
             "there is no ServiceAccount {name} in the namespace {namespace}, but one in {other}",
             other = other.namespace()
         ))
     }
 
-    fn judge_words(&self, text: &str) -> Option<Text> {
-        words(text).filter(|word| word.len() >= WORD_LETTERS_MIN).find_map(|word| self.judge_name(word))
+    fn misspelled_word(&self, text: &str) -> Option<Text> {
+        words(text).filter(|word| word.len() >= WORD_LETTERS_MIN).find_map(|word| self.misspelled_name(word))
     }
 
-    fn judge_name(&self, name: &str) -> Option<Text> {
+    fn misspelled_name(&self, name: &str) -> Option<Text> {
         if words(name).count() != 1 || words(&self.written).any(|word| word == name) {
             return None;
         }
@@ -114,7 +121,7 @@ impl<'a> Names<'a> {
         (!known.contains(name)).then(|| misspelled(name, similar))
     }
 
-    fn judge_key(&self, key: &str) -> Option<Text> {
+    fn misspelled_key(&self, key: &str) -> Option<Text> {
         let other = key.strip_prefix('/').map_or_else(|| format!("/{key}"), str::to_owned);
         let is_known = |key: &str| {
             [' ', '"', '`', '\''].iter().any(|before| self.written.contains(&format!("{before}{key}")))

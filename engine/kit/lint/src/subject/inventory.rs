@@ -6,7 +6,7 @@ use labkit_steps::Step;
 use serde_json::{Value, json};
 
 use crate::actions::step;
-use crate::effect::{is_same, title_of};
+use crate::effect::{is_same, kind_of, title_of};
 
 /// The kinds that students usually write, in an order in which they can be created.
 const KINDS: [&str; 23] = [
@@ -39,7 +39,11 @@ const KINDS: [&str; 23] = [
 const IN_EVERY_NAMESPACE: [&str; 2] = ["default", "kube-root-ca.crt"];
 
 pub(crate) fn of(stored: &[Value]) -> Vec<Value> {
-    KINDS.iter().flat_map(|wanted| stored.iter().filter(|object| kind(object) == *wanted)).cloned().collect()
+    KINDS
+        .iter()
+        .flat_map(|wanted| stored.iter().filter(|object| kind_of(object) == *wanted))
+        .cloned()
+        .collect()
 }
 
 /// The objects that differ between two inventories, as they are in the second. Those of controllers are left out.
@@ -52,7 +56,10 @@ impl Changes {
     pub fn between(before: &[Value], after: &[Value]) -> Changes {
         let mut changes = Changes { created: Vec::new(), modified: Vec::new() };
         // Only an API server that is down has no objects at all, and then the difference is unknown.
-        for object in after.iter().filter(|object| !before.is_empty() && !belongs_to_controller(object)) {
+        if before.is_empty() {
+            return changes;
+        }
+        for object in after.iter().filter(|object| !belongs_to_controller(object)) {
             match before.iter().find(|earlier| is_same(earlier, object)) {
                 None => changes.created.push(object.clone()),
                 Some(earlier) if content(earlier) != content(object) => changes.modified.push(object.clone()),
@@ -65,10 +72,6 @@ impl Changes {
     pub fn all(&self) -> impl Iterator<Item = &Value> {
         self.created.iter().chain(&self.modified)
     }
-}
-
-pub(crate) fn kind(object: &Value) -> &str {
-    object["kind"].as_str().unwrap_or_default()
 }
 
 fn belongs_to_controller(object: &Value) -> bool {
@@ -103,7 +106,7 @@ pub(crate) fn creation(object: &Value) -> Step {
 
 pub(crate) fn deletion(object: &Value) -> Step {
     step(json!({"delete": {
-        "apiVersion": object["apiVersion"], "kind": kind(object), "namespace": object["metadata"]["namespace"],
+        "apiVersion": object["apiVersion"], "kind": kind_of(object), "namespace": object["metadata"]["namespace"],
         "name": object.name(), "gracePeriodSeconds": 0,
     }}))
 }

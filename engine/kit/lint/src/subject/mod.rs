@@ -89,8 +89,8 @@ impl<'a> Subject<'a> {
         let steps = solution_by_task(lab).swap_remove(index);
         let waits: Vec<Step> = steps.iter().filter(|step| only_waits(step)).cloned().collect();
         let has_work = waits.len() < steps.len();
-        let solved = play(lab, index, steps.clone());
-        let skipped = if has_work { play(lab, index, waits) } else { solved.clone() };
+        let solved = grade_task(lab, index, steps.clone());
+        let skipped = if has_work { grade_task(lab, index, waits) } else { solved.clone() };
         let changes = Changes::between(&skipped.inventory, &solved.inventory);
         let probed = Mutex::new(Probed { runs: 1, ..Probed::default() });
         let mut effect = Effect::between(skipped.stored.clone(), solved.stored.clone());
@@ -133,11 +133,11 @@ impl<'a> Subject<'a> {
             return None;
         }
         self.count_probe();
-        Some(self.play_in(self.lab, steps))
+        Some(self.grade_in(self.lab, steps))
     }
 
-    pub fn play_in(&self, lab: &LabFolder, steps: Vec<Step>) -> Outcome {
-        let outcome = play(lab, self.index, steps);
+    pub fn grade_in(&self, lab: &LabFolder, steps: Vec<Step>) -> Outcome {
+        let outcome = grade_task(lab, self.index, steps);
         self.note_run(&outcome);
         outcome
     }
@@ -177,7 +177,7 @@ pub(crate) fn joined(lab: &LabFolder, by_task: Vec<Vec<Step>>) -> Vec<Step> {
 }
 
 /// Grades the solution up to a task, with other steps in that task.
-fn play(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
+fn grade_task(lab: &LabFolder, index: usize, mut steps: Vec<Step>) -> Outcome {
     let mut lab = lab.clone();
     let mut by_task = solution_by_task(&lab);
     steps.push(Step { wait: Some(Wait::For(SETTLE_TIME)), ..Step::default() });
