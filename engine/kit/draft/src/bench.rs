@@ -14,7 +14,7 @@ use labkit_steps::Step;
 use labkit_text::{Language, Text, text};
 use serde_json::{Value, json};
 
-use crate::cluster::Use;
+use crate::cluster::Usage;
 use crate::names::{slug, title_of_name};
 use crate::objects::{self, Naming, Object};
 use crate::work::Work;
@@ -34,6 +34,8 @@ const MINUTES_PER_TASK: usize = 10;
 
 /// Maximum number of words in the id of a task.
 const ID_WORDS_MAX: usize = 3;
+/// Words of a title that the id of its task leaves out.
+const STOP_WORDS: [&str; 9] = ["a", "an", "the", "and", "for", "in", "of", "to", "with"];
 
 #[derive(Debug, Clone)]
 pub(crate) struct Bench {
@@ -75,11 +77,7 @@ impl Bench {
     pub fn new(demonstration: Demonstration) -> Bench {
         let mut tasks: Vec<WrittenTask> = Vec::new();
         for (number, task) in (1..).zip(&demonstration.tasks) {
-            let words = slug(&task.title);
-            let words = words
-                .split('-')
-                .filter(|word| !["a", "an", "the", "and", "for", "in", "of", "to", "with"].contains(word));
-            let id = Vec::from_iter(words.take(ID_WORDS_MAX)).join("-");
+            let id = id_of_title(&task.title);
             let is_free = id.starts_with(char::is_alphabetic) && tasks.iter().all(|earlier| earlier.id != id);
             let id = if is_free { id } else { format!("task-{number}") };
             tasks.push(WrittenTask {
@@ -97,18 +95,22 @@ impl Bench {
     pub fn shrink_cluster(&mut self) -> Result<Option<Text>, DraftError> {
         let mut objects = Vec::new();
         for index in 0..self.tasks.len() {
-            objects.extend(self.solve(index)?.1);
+            let (_, task_objects) = self.solve(index)?;
+            objects.extend(task_objects);
         }
         let has_commands = self.demonstration.tasks.iter().any(|task| !task.solution.steps.is_empty());
-        let usage = if has_commands { Use::Lab } else { Use::Homework };
+        let usage = if has_commands { Usage::Lab } else { Usage::Homework };
         self.cluster = cluster::for_lab(self.demonstration.cluster.as_ref(), &objects, usage);
         self.add_ons = cluster::missing_storage_classes(&objects);
         let images: BTreeSet<String> =
             objects.iter().flat_map(|object| cluster::unknown_images(&object.manifest)).collect();
+        if images.is_empty() {
+            return Ok(None);
+        }
         let names = images.into_iter().collect::<Vec<_>>().join(", ");
-        Ok((!names.is_empty()).then(|| {
-            text!("labkit does not know the images {names}. A stand-in answers on their ports; if your tasks need more, declare them in lab.yaml.")
-        }))
+        Ok(Some(text!(
+            "labkit does not know the images {names}. A stand-in answers on their ports; if your tasks need more, declare them in lab.yaml."
+        )))
     }
 
     /// All files, with a page that only names the tasks.
@@ -117,9 +119,9 @@ impl Bench {
         let mut steps = Vec::new();
         for (task, written) in self.demonstration.tasks.iter().zip(&self.tasks) {
             for (folder, work) in [("setup", &task.setup), ("solution", &task.solution)] {
-                files.extend(
-                    work.files.iter().map(|(name, content)| (format!("{folder}/{name}"), content.clone())),
-                );
+                for (name, content) in &work.files {
+                    files.insert(format!("{folder}/{name}"), content.clone());
+                }
             }
             for (index, step) in task.solution.steps.iter().enumerate() {
                 let mut named =
@@ -212,7 +214,9 @@ impl Bench {
             if check.get("when").is_none() {
                 tried["eventually"] = json!("1s");
             }
-            check.as_object().into_iter().flatten().for_each(|(key, value)| tried[key] = value.clone());
+            for (key, value) in check.as_object().into_iter().flatten() {
+                tried[key] = value.clone();
+            }
             tried
         };
         let mut bench = self.clone();
@@ -228,9 +232,11 @@ impl Bench {
                 }
                 Err(problems) => problems,
             };
-            let refused = Vec::from_iter(problems.iter().filter_map(id_of_check_at));
+            let refused_ids: Vec<String> = problems.iter().filter_map(id_of_check_at).collect();
             let checks = &mut bench.tasks[index].checks;
-            if checks.extract_if(.., |tried| refused.iter().any(|id| tried.check["id"] == *id)).count() == 0 {
+            let count_before = checks.len();
+            checks.retain(|tried| !refused_ids.iter().any(|id| tried.id() == Some(id)));
+            if checks.len() == count_before {
                 return Err(DraftError::Files(problems));
             }
         }
@@ -270,19 +276,22 @@ impl Bench {
             return Err(DraftError::Other(text!("the setup does not work in a new cluster: {bug}")));
         }
         let lab = self.load()?;
-        let failed = Vec::from_iter(
-            run.report.steps.iter().filter_map(|step| Some((&step.command, step.error_text()?))),
-        );
+        let mut failed = Vec::new();
+        for step in &run.report.steps {
+            if let Some(error) = step.error_text() {
+                failed.push((&step.command, error));
+            }
+        }
+        // The loaded steps are those of all tasks, in the same order.
         let mut loaded = lab.solution.steps.iter();
         let mut notes = Vec::new();
         for task in &mut self.demonstration.tasks {
             task.solution.steps.retain(|_| {
                 let command = loaded.next().map(Step::command).unwrap_or_default();
-                let error = failed.iter().find(|(own, _)| **own == command).map(|(_, error)| error);
-                notes.extend(error.map(|error| {
-                    text!("`{command}` is left out, because it fails in a new cluster: {error}")
-                }));
-                error.is_none()
+                let failure = failed.iter().find(|(failed_command, _)| **failed_command == command);
+                let Some((_, error)) = failure else { return true };
+                notes.push(text!("`{command}` is left out, because it fails in a new cluster: {error}"));
+                false
             });
         }
         // A folder of manifests has no steps to leave out.
@@ -321,12 +330,12 @@ impl Trial {
     }
 
     /// Runs the solution of the earlier tasks, and then these steps.
-    pub fn run(&self, own: Vec<Step>) -> Run {
+    pub fn run(&self, steps: Vec<Step>) -> Run {
         let id = &self.lab.lab.tasks[self.index].id;
         let earlier = self.solution[..self.index].iter().flatten().cloned();
         let wait: Step = serde_json::from_value(json!({"wait": SETTLING_TIME})).expect("the step is valid");
-        let own = own.into_iter().chain([wait]).map(|step| Step { task: Some(id.clone()), ..step });
-        let submission = Submission { steps: earlier.chain(own).collect(), ..self.lab.solution.clone() };
+        let steps = steps.into_iter().chain([wait]).map(|step| Step { task: Some(id.clone()), ..step });
+        let submission = Submission { steps: earlier.chain(steps).collect(), ..self.lab.solution.clone() };
         let GradedRun { report, observation, .. } =
             Grading::of(&self.lab, &submission, &for_verdicts("draft", 1)).run(Keep::Observation);
         let has_passed = |number: usize| {
@@ -337,10 +346,25 @@ impl Trial {
     }
 }
 
+/// The first meaningful words of a title: `repair-shop`.
+fn id_of_title(title: &str) -> String {
+    let slug = slug(title);
+    let words: Vec<&str> =
+        slug.split('-').filter(|word| !STOP_WORDS.contains(word)).take(ID_WORDS_MAX).collect();
+    words.join("-")
+}
+
+/// The id of the tried check in which the loader has found a problem.
 fn id_of_check_at(problem: &Diagnostic) -> Option<String> {
-    let lines = Vec::from_iter(problem.source.lines().take(problem.line));
+    let lines: Vec<_> = problem.source.lines().take(problem.line).collect();
     let id = lines.iter().rev().find_map(|line| line.trim_start().strip_prefix("- id: "))?;
     id.starts_with("try-").then(|| id.to_owned())
+}
+
+/// The field `file` of a step's verb, as in `apply: {file: web.yaml}`.
+fn file_of_step(step: &mut Value) -> Option<&mut Value> {
+    let verb = step.as_object_mut()?.values_mut().next()?;
+    verb.get_mut("file")
 }
 
 fn setup_steps(setup: &Work) -> Vec<Value> {
@@ -348,9 +372,10 @@ fn setup_steps(setup: &Work) -> Vec<Value> {
         return Vec::new();
     }
     let mut steps = setup.steps.clone();
-    for file in steps.iter_mut().filter_map(|step| step.as_object_mut()?.values_mut().next()?.get_mut("file"))
-    {
-        *file = format!("setup/{}", file.as_str().unwrap_or_default()).into();
+    for step in &mut steps {
+        if let Some(file) = file_of_step(step) {
+            *file = format!("setup/{}", file.text()).into();
+        }
     }
     if steps.is_empty() {
         steps.push(json!({"apply": {"file": "setup"}}));

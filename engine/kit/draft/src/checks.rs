@@ -23,8 +23,9 @@ pub(crate) fn write(task: SolvedTask<'_>, goals: &[Goal], optional: &[Goal]) -> 
     }
     for of_object in optional.chunk_by(|one, other| one.subject == other.subject) {
         last.comment.push(String::new());
-        last.comment
-            .extend(of_object.iter().map(|goal| format!("- {}", to_flow_yaml(&check(task, goal, goals)))));
+        for goal in of_object {
+            last.comment.push(format!("- {}", to_flow_yaml(&check(task, goal, goals))));
+        }
     }
     checks.push(last);
     checks

@@ -20,15 +20,23 @@ const CONTROL_PLANE_ROLE: &str = "node-role.kubernetes.io/control-plane";
 /// The storage class of the preset `local`.
 const DEFAULT_CLASS: &str = "standard";
 
-/// The kinds that need a part of the cluster, and that part. A later preset includes the earlier one.
-fn parts() -> [(&'static [&'static str], Value); 4] {
+/// An optional part of a cluster.
+struct Part {
+    /// The kinds of objects that do not work without it.
+    needed_by: &'static [&'static str],
+    /// A merge patch for the `cluster` of a lab.
+    patch: Value,
+}
+
+/// A later preset includes the earlier one.
+fn parts() -> [Part; 4] {
     [
-        (
-            &["Service", "NetworkPolicy", "Gateway", "HTTPRoute", "HorizontalPodAutoscaler"],
-            json!({"preset": "standard"}),
-        ),
-        (
-            &[
+        Part {
+            needed_by: &["Service", "NetworkPolicy", "Gateway", "HTTPRoute", "HorizontalPodAutoscaler"],
+            patch: json!({"preset": "standard"}),
+        },
+        Part {
+            needed_by: &[
                 "Ingress",
                 "PersistentVolumeClaim",
                 "StatefulSet",
@@ -38,10 +46,10 @@ fn parts() -> [(&'static [&'static str], Value); 4] {
                 "ClusterRole",
                 "ClusterRoleBinding",
             ],
-            json!({"preset": "local"}),
-        ),
-        (&["Gateway", "HTTPRoute"], json!({"gatewayController": {}})),
-        (&["HorizontalPodAutoscaler"], json!({"metricsServer": {}})),
+            patch: json!({"preset": "local"}),
+        },
+        Part { needed_by: &["Gateway", "HTTPRoute"], patch: json!({"gatewayController": {}}) },
+        Part { needed_by: &["HorizontalPodAutoscaler"], patch: json!({"metricsServer": {}}) },
     ]
 }
 
@@ -53,7 +61,9 @@ fn load_balancers() -> Value {
 pub fn for_demonstration(chosen: Option<&Value>) -> Value {
     let mut cluster = chosen.map_or_else(load_balancers, as_mapping);
     if chosen.is_none() {
-        parts().iter().for_each(|(_, part)| merge_patch(&mut cluster, part));
+        for part in parts() {
+            merge_patch(&mut cluster, &part.patch);
+        }
     }
     merge_patch(&mut cluster, &json!({"unknownImages": "standIn"}));
     cluster
@@ -63,9 +73,14 @@ fn as_mapping(cluster: &Value) -> Value {
     if cluster.is_string() { json!({"preset": cluster}) } else { cluster.clone() }
 }
 
+/// The preset `local` includes load balancers and stand-ins for unknown images.
+fn has_local_preset(cluster: &Value) -> bool {
+    cluster.get("preset").is_some_and(|preset| preset == "local")
+}
+
 /// Who writes the objects of a lab.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Use {
+pub(crate) enum Usage {
     /// Students work in the lab's cluster.
     Lab,
     /// Students submit manifests.
@@ -73,14 +88,14 @@ pub(crate) enum Use {
 }
 
 /// The `cluster` of the lab. `chosen` is the author's own, and `objects` has those at the end of each task.
-pub(crate) fn for_lab(chosen: Option<&Value>, objects: &[Object], usage: Use) -> Value {
+pub(crate) fn for_lab(chosen: Option<&Value>, objects: &[Object], usage: Usage) -> Value {
     let mut cluster = chosen.map_or_else(|| smallest(objects, usage), as_mapping);
     let chooses_images =
         objects.iter().any(|object| object.origin == Origin::Created && object.pod.is_some());
     let present: BTreeSet<String> =
         objects.iter().flat_map(|object| unknown_images(&object.manifest)).collect();
     if (chooses_images || !present.is_empty())
-        && cluster["preset"] != "local"
+        && !has_local_preset(&cluster)
         && cluster.get("unknownImages").is_none()
     {
         cluster["unknownImages"] = json!("standIn");
@@ -98,19 +113,19 @@ pub(crate) fn for_lab(chosen: Option<&Value>, objects: &[Object], usage: Use) ->
     }
 }
 
-fn smallest(objects: &[Object], usage: Use) -> Value {
+fn smallest(objects: &[Object], usage: Usage) -> Value {
     let mut cluster = json!({"preset": "basic"});
-    for (kinds, part) in parts() {
-        if objects.iter().any(|object| kinds.contains(&object.kind.as_str())) {
-            merge_patch(&mut cluster, &part);
+    for part in parts() {
+        if objects.iter().any(|object| part.needed_by.contains(&object.kind.as_str())) {
+            merge_patch(&mut cluster, &part.patch);
         }
     }
-    if usage == Use::Homework {
+    if usage == Usage::Homework {
         cluster["preset"] = json!("local");
     }
     let services = objects.iter().filter(|object| object.kind == "Service");
     let mut types = services.filter_map(|service| service.typed::<Service>()?.spec?.type_);
-    if cluster["preset"] != "local" && types.any(|service_type| service_type == "LoadBalancer") {
+    if !has_local_preset(&cluster) && types.any(|service_type| service_type == "LoadBalancer") {
         merge_patch(&mut cluster, &load_balancers());
     }
     if objects.iter().any(needs_control_plane_node) {
@@ -143,20 +158,26 @@ pub(crate) fn missing_storage_classes(objects: &[Object]) -> Vec<Value> {
     for object in objects {
         match object.kind.as_str() {
             "PersistentVolumeClaim" => claims.extend(object.typed::<PersistentVolumeClaim>()),
-            "StatefulSet" => claims.extend(
-                object
-                    .typed::<StatefulSet>()
-                    .and_then(|set| set.spec.volume_claim_templates)
-                    .unwrap_or_default(),
-            ),
+            "StatefulSet" => {
+                let Some(stateful_set) = object.typed::<StatefulSet>() else { continue };
+                claims.extend(stateful_set.spec.volume_claim_templates.into_iter().flatten());
+            }
             _ => {}
         }
     }
     let mut names: BTreeSet<String> =
         claims.into_iter().filter_map(|claim| claim.spec?.storage_class_name).collect();
     names.retain(|name| !name.is_empty() && name != DEFAULT_CLASS);
-    let class = |name: String| json!({"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": {"name": name}, "provisioner": "kubernetes.io/host-path"});
-    names.into_iter().map(class).collect()
+    names.iter().map(|name| storage_class(name)).collect()
+}
+
+fn storage_class(name: &str) -> Value {
+    json!({
+        "apiVersion": "storage.k8s.io/v1",
+        "kind": "StorageClass",
+        "metadata": {"name": name},
+        "provisioner": "kubernetes.io/host-path",
+    })
 }
 
 /// The images in a manifest that are not in labkit's catalogue.
@@ -173,6 +194,10 @@ pub(crate) fn unknown_images(manifest: &Value) -> BTreeSet<String> {
 
 /// The image without its tag.
 pub(crate) fn repository(image: &str) -> &str {
-    let start = image.rfind('/').unwrap_or_default();
-    image[start..].find([':', '@']).map_or(image, |end| &image[..start + end])
+    // A colon before the last slash belongs to the port of the registry.
+    let start = image.rfind('/').unwrap_or(0);
+    match image[start..].find([':', '@']) {
+        Some(end) => &image[..start + end],
+        None => image,
+    }
 }

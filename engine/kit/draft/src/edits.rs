@@ -40,7 +40,9 @@ impl Update {
                 if let Some(merged) = merge_file(earlier.get(&target), present(&target), &content) {
                     break merged;
                 }
-                update.base.extend(earlier.get(&target).map(|old| (target.clone(), old.clone())));
+                if let Some(old) = earlier.get(&target) {
+                    update.base.insert(target.clone(), old.clone());
+                }
                 target += ".draft";
             };
             if target != *name {

@@ -8,13 +8,16 @@ pub fn title_of_name(name: &str) -> String {
 
 /// Turns words into an id: `repair-the-shop`.
 pub(crate) fn slug(words: &str) -> String {
+    // A capital letter also starts a word, as in `ConfigMap`.
     let mut spaced = String::new();
-    for (letter, previous) in words.chars().zip(" ".chars().chain(words.chars())) {
+    let mut previous = ' ';
+    for letter in words.chars() {
         if letter.is_ascii_uppercase() && previous.is_ascii_lowercase() {
             spaced.push(' ');
         }
         spaced.push(letter.to_ascii_lowercase());
+        previous = letter;
     }
     let words = spaced.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-    Vec::from_iter(words).join("-")
+    words.collect::<Vec<_>>().join("-")
 }

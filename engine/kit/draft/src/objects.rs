@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use k8s_openapi::api::core::v1::{Container, PodSpec, PodTemplateSpec};
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_api::json::Json;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::client::Decode;
 use labkit_lint::effect::workloads::{is_behind, pod_pointer};
-use labkit_lint::effect::{Effect, is_same, kubectl_name, restore_fields, without_defaults, written};
+use labkit_lint::effect::{
+    Effect, api_version_of, is_same, kind_of, kubectl_name, restore_fields, without_defaults, written,
+};
 use labkit_notation::objects::{ObjectRef, built_in_kind, is_built_in};
 use serde_json::{Value, json};
 
@@ -71,7 +72,7 @@ pub(crate) fn of_effect(
             None => Origin::Given,
             Some(change) if change.is_creation() => {
                 let is_source =
-                    |file: &&Value| file["kind"] == stored["kind"] && file.name() == stored.name();
+                    |file: &&Value| kind_of(file) == kind_of(stored) && file.name() == stored.name();
                 let source = typed.iter().rfind(is_source).unwrap_or(&Value::Null);
                 let whole = manifest;
                 manifest = without_defaults(&whole);
@@ -144,7 +145,7 @@ pub(crate) fn find<'a>(objects: &'a [Object], kind: &str, namespace: &str, name:
 }
 
 /// The values of the templates of all aliases, for the solution's own names.
-pub(crate) fn own_names(objects: &[Object]) -> BTreeMap<String, Value> {
+pub(crate) fn solution_names(objects: &[Object]) -> BTreeMap<String, Value> {
     let mut values = BTreeMap::new();
     for object in objects.iter().filter(|object| object.has_alias) {
         values.insert(object.id.clone(), object.by_name());
@@ -203,7 +204,7 @@ impl Object {
 
     /// A lab can name a kind that students define only with its version.
     fn custom_version(&self) -> Option<String> {
-        let version = self.stored["apiVersion"].text();
+        let version = api_version_of(&self.stored);
         (!is_built_in(version)).then(|| version.to_owned())
     }
 
@@ -223,7 +224,7 @@ impl Object {
     /// Whether the object has pods with labels that match.
     pub fn has_pods_for(&self, selector: &LabelSelector) -> bool {
         let Some(pod) = &self.pod else { return false };
-        let labels = pod.metadata.as_ref().and_then(|ObjectMeta { labels, .. }| labels.clone());
+        let labels = pod.metadata.as_ref().and_then(|metadata| metadata.labels.clone());
         selector.matches(&labels.unwrap_or_default())
     }
 

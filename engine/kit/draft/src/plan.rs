@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::cluster::for_demonstration;
 use crate::typed::Typed;
-use crate::work::Work;
+use crate::work::{Purpose, Work};
 use crate::{DemonstratedTask, Demonstration, LabFiles, Strictness};
 
 /// The stage of NAME is NAME-draft, so that the author can also run NAME.
@@ -127,17 +127,25 @@ impl Plan {
     ) -> Option<Demonstration> {
         self.forget_undone(steps);
         self.tasks.last_mut()?.ends = Some(Position::after(steps));
-        let [mut setup_files, mut solution_files] = [LabFiles::new(), LabFiles::new()];
+        let mut setup_files = LabFiles::new();
+        let mut solution_files = LabFiles::new();
 
-        let (mut tasks, mut done) = (Vec::new(), 0);
+        let mut tasks = Vec::new();
+        let mut done = 0;
         for (number, mark) in (1..).zip(&self.tasks) {
-            let (begins, ends) = (mark.begins.steps, mark.ends.map_or(steps.len(), |ends| ends.steps));
+            let begins = mark.begins.steps;
+            let ends = mark.ends.map_or(steps.len(), |ends| ends.steps);
             tasks.push(DemonstratedTask {
                 title: mark.title.clone(),
                 instructions: mark.instructions.clone(),
                 attachments: attachments(number),
-                setup: Work::of_recording(&steps[done..begins], typed, true, &mut setup_files),
-                solution: Work::of_recording(&steps[begins..ends], typed, false, &mut solution_files),
+                setup: Work::of_recording(&steps[done..begins], typed, Purpose::Setup, &mut setup_files),
+                solution: Work::of_recording(
+                    &steps[begins..ends],
+                    typed,
+                    Purpose::Solution,
+                    &mut solution_files,
+                ),
             });
             done = ends;
         }
@@ -152,6 +160,8 @@ impl Plan {
 
     fn forget_undone(&mut self, steps: &[(u64, Step)]) {
         self.tasks.retain(|task| task.begins.is_in(steps));
-        self.tasks.iter_mut().for_each(|task| task.ends = task.ends.filter(|ends| ends.is_in(steps)));
+        for task in &mut self.tasks {
+            task.ends = task.ends.filter(|ends| ends.is_in(steps));
+        }
     }
 }

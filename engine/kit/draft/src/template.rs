@@ -45,11 +45,15 @@ impl TemplateValues<'_> {
         for (mark, name) in self.names {
             text = text.replace(mark, name);
         }
-        let lines = text.lines().map(|line| {
-            let kind = line.strip_prefix("@@SCHEMA:").and_then(|line| line.strip_suffix("@@"));
-            kind.map_or_else(|| line.to_owned(), |kind| schema_line(kind, target, self.schemas))
-        });
-        lines.fold(String::new(), |text, line| text + &line + "\n")
+        let mut filled = String::new();
+        for line in text.lines() {
+            match line.strip_prefix("@@SCHEMA:").and_then(|rest| rest.strip_suffix("@@")) {
+                Some(kind) => filled += &schema_line(kind, target, self.schemas),
+                None => filled += line,
+            }
+            filled.push('\n');
+        }
+        filled
     }
 }
 

@@ -1,7 +1,7 @@
 //! The author's work as steps and files, the way a careful person would write them down.
 
 use labkit_api::json::Json;
-use labkit_lint::effect::without_templates;
+use labkit_lint::effect::{kind_of, without_templates};
 use labkit_lint::readable;
 use labkit_notation::document::to_compact_yaml;
 use labkit_steps::{RequestMethod, Step};
@@ -26,6 +26,13 @@ pub struct Work {
     pub(crate) files: LabFiles,
 }
 
+/// The part of a task that a recording becomes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Setup,
+    Solution,
+}
+
 impl Work {
     pub fn of_manifests(files: LabFiles) -> Work {
         Work { steps: Vec::new(), files }
@@ -33,48 +40,59 @@ impl Work {
 
     /// `recorded` are steps of a live lab, with their times in milliseconds. `taken` has the files of the lab's earlier
     /// work, and gets the new ones.
-    pub fn of_recording(
+    pub(crate) fn of_recording(
         recorded: &[(u64, Step)],
         typed: &[Typed],
-        is_setup: bool,
+        purpose: Purpose,
         taken: &mut LabFiles,
     ) -> Work {
         let mut work = Work::default();
-        let (mut rest, mut last_time) = (recorded, None);
+        let mut rest = recorded;
+        let mut last_time: Option<u64> = None;
         let mut is_rolling_out = false;
         let mut has_written = false;
         while let Some((time, first)) = rest.first() {
-            let mut add_file = |name: &str, content: &str| work.add_file(name, content, taken);
+            // One typed command can stand for several recorded steps.
             let command =
                 typed.iter().find(|typed| !typed.steps.is_empty() && rest.starts_with(&typed.steps));
             let count = command.map_or(1, |command| command.steps.len());
-            let changing = Vec::from_iter(
-                rest[..count].iter().map(|(_, step)| step).filter(|step| !step.effects.are_none()),
-            );
-            let as_typed =
-                command.filter(|_| !changing.is_empty()).and_then(|command| command.as_steps(&mut add_file));
-            let steps = as_typed
-                .unwrap_or_else(|| changing.iter().map(|step| from_request(step, &mut add_file)).collect());
-            let has_waited = last_time.is_some_and(|last: u64| time.saturating_sub(last) >= PAUSE_MIN_MS);
-            let is_edit = |step: &&Step| {
-                step.request.as_ref().is_some_and(|request| request.method != RequestMethod::Post)
-            };
-            let changes_template = changing.iter().any(|step| rolls_out(step) && is_edit(step));
-            // A setup may break what has worked, and a command in a container needs that container.
-            let needs_time = (is_setup && has_waited && is_edit(&first))
-                || (first.exec.is_some() && (has_waited || has_written))
-                || (is_rolling_out && changes_template);
-            is_rolling_out |= changing.iter().any(|step| rolls_out(step));
-            if needs_time && !steps.is_empty() {
-                work.steps.push(json!({"wait": PAUSE}));
-                has_written = false;
+            let changing: Vec<&Step> =
+                rest[..count].iter().map(|(_, step)| step).filter(|step| !step.effects.are_none()).collect();
+            let steps = work.steps_for(command, &changing, taken);
+
+            let has_waited = last_time.is_some_and(|last| time.saturating_sub(last) >= PAUSE_MIN_MS);
+            let may_break_earlier_work = purpose == Purpose::Setup && has_waited && is_edit(first);
+            let needs_container = first.exec.is_some() && (has_waited || has_written);
+            let interrupts_rollout =
+                is_rolling_out && changing.iter().any(|step| rolls_out(step) && is_edit(step));
+            if !steps.is_empty() {
+                if may_break_earlier_work || needs_container || interrupts_rollout {
+                    work.steps.push(json!({"wait": PAUSE}));
+                    has_written = false;
+                }
+                last_time = Some(*time);
             }
+            is_rolling_out |= changing.iter().any(|step| rolls_out(step));
             has_written |= changing.iter().any(|step| step.request.is_some());
-            last_time = if steps.is_empty() { last_time } else { Some(*time) };
-            work.steps.extend(steps.iter().map(without_pod_names).map(|step| without_templates(&step)));
+
+            for step in &steps {
+                work.steps.push(without_templates(&without_pod_names(step)));
+            }
             rest = &rest[count..];
         }
         work
+    }
+
+    /// Returns the steps that replay some recorded ones, and adds their files. The command as it was typed is preferred.
+    fn steps_for(&mut self, command: Option<&Typed>, changing: &[&Step], taken: &mut LabFiles) -> Vec<Value> {
+        if changing.is_empty() {
+            return Vec::new();
+        }
+        let mut add_file = |name: &str, content: &str| self.add_file(name, content, taken);
+        if let Some(steps) = command.and_then(|command| command.as_steps(&mut add_file)) {
+            return steps;
+        }
+        changing.iter().map(|step| from_request(step, &mut add_file)).collect()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -99,6 +117,10 @@ impl Work {
     }
 }
 
+fn is_edit(step: &Step) -> bool {
+    step.request.as_ref().is_some_and(|request| request.method != RequestMethod::Post)
+}
+
 /// A controller records a revision only if it has the time to see it.
 fn rolls_out(step: &Step) -> bool {
     let Some(request) = step.request.as_ref().filter(|request| request.path.starts_with("/apis/apps/"))
@@ -106,7 +128,8 @@ fn rolls_out(step: &Step) -> bool {
         return false;
     };
     let body = request.body.as_ref().unwrap_or(&Value::Null);
-    body["spec"].get("template").is_some() || body[0]["path"] == "/spec/template"
+    // The body is an object, or the operations of a JSON patch.
+    body.pointer("/spec/template").is_some() || body[0]["path"] == "/spec/template"
 }
 
 fn from_request(step: &Step, add_file: &mut impl FnMut(&str, &str) -> String) -> Value {
@@ -114,8 +137,10 @@ fn from_request(step: &Step, add_file: &mut impl FnMut(&str, &str) -> String) ->
     for verb in ["apply", "replace"] {
         if let Some(manifest) = step.get_mut(verb).and_then(|verb| verb.get_mut("manifest")) {
             // The owner has another uid in a new cluster, where the garbage collector would delete the object.
-            manifest.pointer_mut("/metadata").and_then(|metadata| metadata.remove("ownerReferences"));
-            let name = format!("{}-{}.yaml", manifest.name(), manifest["kind"].text().to_lowercase());
+            if let Some(metadata) = manifest.get_mut("metadata") {
+                metadata.remove("ownerReferences");
+            }
+            let name = format!("{}-{}.yaml", manifest.name(), kind_of(manifest).to_lowercase());
             step[verb] = json!({"file": add_file(&name, &to_compact_yaml(manifest))});
         }
     }
@@ -125,30 +150,46 @@ fn from_request(step: &Step, add_file: &mut impl FnMut(&str, &str) -> String) ->
 /// In another cluster, the pods of a Deployment have other names.
 fn without_pod_names(step: &Value) -> Value {
     let Some(command) = step["kubectl"].as_str() else { return step.clone() };
-    let generated = |word: &'_ str| {
-        let is_generated = |part: &str| part.chars().all(|letter| GENERATED_LETTERS.contains(letter));
-        let (replica_set, suffix) = word.trim_start_matches("pod/").rsplit_once('-')?;
-        let (deployment, hash) = replica_set.rsplit_once('-')?;
-        let fits = suffix.len() == 5 && hash.len() >= 8 && is_generated(suffix) && is_generated(hash);
-        fits.then(|| (word.to_owned(), deployment.to_owned(), hash.to_owned()))
+    let Some(GeneratedPod { word, deployment, hash }) = command.split(' ').find_map(GeneratedPod::parse)
+    else {
+        return step.clone();
     };
-    let Some((word, deployment, hash)) = command.split(' ').find_map(generated) else { return step.clone() };
     let replacement = match command.split(' ').find(|word| ["exec", "delete"].contains(word)) {
         Some("exec") => format!("deployment/{deployment}"),
         Some(_) if word.starts_with("pod/") => format!("pods -l pod-template-hash={hash}"),
         Some(_) => format!("-l pod-template-hash={hash}"),
-        None => word.clone(),
+        None => word.to_owned(),
     };
-    json!({"kubectl": command.replacen(&word, &replacement, 1)})
+    json!({"kubectl": command.replacen(word, &replacement, 1)})
+}
+
+/// A word of a command that names a pod of a Deployment: `pod/web-5d4f8c7b96-x2v7k`.
+struct GeneratedPod<'a> {
+    word: &'a str,
+    deployment: &'a str,
+    /// The hash of the pod template.
+    hash: &'a str,
+}
+
+impl GeneratedPod<'_> {
+    fn parse(word: &str) -> Option<GeneratedPod<'_>> {
+        let is_generated = |part: &str| part.chars().all(|letter| GENERATED_LETTERS.contains(letter));
+        let (replica_set, suffix) = word.trim_start_matches("pod/").rsplit_once('-')?;
+        let (deployment, hash) = replica_set.rsplit_once('-')?;
+        let fits = suffix.len() == 5 && hash.len() >= 8 && is_generated(suffix) && is_generated(hash);
+        fits.then_some(GeneratedPod { word, deployment, hash })
+    }
 }
 
 /// Names the work of a task that does not go through objects.
 pub(crate) fn unchecked(task: &DemonstratedTask) -> Option<Text> {
-    let is_inside = |step: &&Value| {
+    let is_inside = |step: &Value| {
         ["node", "exec", "etcdRequest"].iter().any(|verb| step.get(verb).is_some())
             || step["kubectl"].text().starts_with("exec ")
     };
-    task.solution.steps.iter().find(is_inside)?;
+    if !task.solution.steps.iter().any(is_inside) {
+        return None;
+    }
     let title = &task.title;
     Some(text!(
         "`{title}` works on a node, in a container or in etcd. labkit writes goals only for what that does to objects; add an `exec` or `etcd` check for the rest."

@@ -20,6 +20,10 @@ impl WrittenCheck {
         WrittenCheck::new(json!({"id": "placeholder", "points": 1, "has": "namespace/default"}))
     }
 
+    pub fn id(&self) -> Option<&str> {
+        self.check.get("id")?.as_str()
+    }
+
     /// The comment is indented like the item, so that a line of it can become the next one.
     pub fn to_yaml(&self) -> String {
         let mut yaml = list_item(&to_compact_yaml(&self.check));

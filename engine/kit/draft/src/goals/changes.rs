@@ -4,7 +4,7 @@ use labkit_lint::effect::without_templates;
 use labkit_notation::template::escaped;
 use serde_json::{Map, Value, json};
 
-use super::values::{Freedom, Path, Sorter};
+use super::values::{Freedom, Path, PatternBuilder};
 
 /// The JSON pointers of the smallest parts that differ. A list counts as a whole if its length has changed.
 pub(super) fn edited_parts(pointer: &str, before: &Value, after: &Value) -> Vec<String> {
@@ -36,18 +36,21 @@ pub(super) fn unchanged(before: &Value, after: &Value) -> Option<Value> {
     match (before, after) {
         _ if before == after => Some(after.clone()),
         (Value::Object(_), Value::Object(fields)) => {
-            let kept = fields
-                .iter()
-                .filter_map(|(name, field)| Some((name.clone(), unchanged(&before[name], field)?)));
-            let kept: Map<String, Value> = kept.collect();
+            let mut kept = Map::new();
+            for (name, field) in fields {
+                if let Some(common) = unchanged(&before[name], field) {
+                    kept.insert(name.clone(), common);
+                }
+            }
             (!kept.is_empty()).then(|| kept.into())
         }
         (Value::Array(old), Value::Array(new)) => {
-            let pairs = new
-                .iter()
-                .enumerate()
-                .filter_map(|(index, item)| Some((earlier_item(old, new, index)?, item)));
-            let kept: Vec<Value> = pairs.filter_map(|(old, new)| unchanged(old, new)).collect();
+            let mut kept = Vec::new();
+            for (index, item) in new.iter().enumerate() {
+                if let Some(earlier) = earlier_item(old, new, index) {
+                    kept.extend(unchanged(earlier, item));
+                }
+            }
             (!kept.is_empty()).then(|| kept.into())
         }
         _ => None,
@@ -64,7 +67,7 @@ fn earlier_item<'a>(old: &'a [Value], new: &[Value], index: usize) -> Option<&'a
     if same.is_none() && old.len() == new.len() && item.is_object() { old.get(index) } else { same }
 }
 
-impl Sorter<'_> {
+impl PatternBuilder<'_> {
     /// A pattern for what differs between two versions of a value.
     pub(super) fn pattern_of_edit<'a>(
         &mut self,
@@ -91,7 +94,9 @@ impl Sorter<'_> {
                         Some(earlier) if earlier == field => None,
                         _ => self.field_pattern(&path, after, Freedom::Edited),
                     };
-                    pattern.extend(edit.map(|edit| (name.clone(), edit)));
+                    if let Some(edit) = edit {
+                        pattern.insert(name.clone(), edit);
+                    }
                 }
                 for name in old.keys().filter(|name| !new.contains_key(*name)) {
                     if self.replaced.contains(&path.field(name).pointer) {

@@ -1,4 +1,4 @@
-//! Writes goals for the values of each object that no outcome makes up for: a required one, and an optional one for each topic.
+//! Writes goals for the values of each object that no outcome covers: a required one, and an optional one for each topic.
 
 use std::collections::BTreeMap;
 
@@ -9,10 +9,10 @@ use serde_json::{Map, Value, json};
 
 use super::changes::{edited_parts, unchanged};
 use super::services::dead_ends;
-use super::values::{Freedom, Path, Sorter, Topic};
+use super::values::{Freedom, Path, PatternBuilder, Topic};
 use super::{Goal, GoalKind, SolvedTask};
 use crate::DraftError;
-use crate::objects::{Object, Origin, own_names};
+use crate::objects::{Object, Origin, solution_names};
 
 /// Maximum number of edits of one object that are undone, one in each run. The others are checked.
 const UNDONE_MAX: usize = 12;
@@ -23,19 +23,19 @@ pub(super) fn of_objects(task: SolvedTask<'_>, outcomes: &[Goal]) -> Result<Vec<
     for object in task.objects {
         let places =
             outcomes.iter().flat_map(|goal| &goal.replaces).filter(|place| place.object == object.id);
-        let mut sorter = Sorter::new(object, task.objects);
-        sorter.replaced.extend(places.map(|place| place.pointer.clone()));
+        let mut builder = PatternBuilder::new(object, task.objects);
+        builder.replaced.extend(places.map(|place| place.pointer.clone()));
         match &object.origin {
             Origin::Given => continue,
-            Origin::Created => proposed.extend(of_new_object(&mut sorter, outcomes)),
+            Origin::Created => proposed.extend(of_new_object(&mut builder, outcomes)),
             Origin::Changed(before) => {
-                sorter.replaced.extend(needed_by_outcomes(task, object, before, &required)?);
-                let pattern = sorter.pattern_of_edit(&Path::default(), before, &object.manifest);
-                proposed.extend(pattern.map(|pattern| having(object, pattern, task.objects)));
-                proposed.extend(keeping(object, before, task.objects));
+                builder.replaced.extend(needed_by_outcomes(task, object, before, &required)?);
+                let pattern = builder.pattern_of_edit(&Path::default(), before, &object.manifest);
+                proposed.extend(pattern.map(|pattern| required_values_goal(object, pattern, task.objects)));
+                proposed.extend(kept_values_goal(object, before, task.objects));
             }
         }
-        proposed.extend(optional_goals(&sorter));
+        proposed.extend(optional_goals(&builder));
     }
     let mut goals = task.confirmed(proposed.clone())?;
     // The cluster may have changed a value of the solution. The author then has to adapt the check.
@@ -44,27 +44,27 @@ pub(super) fn of_objects(task: SolvedTask<'_>, outcomes: &[Goal]) -> Result<Vec<
     Ok(goals)
 }
 
-fn of_new_object(sorter: &mut Sorter<'_>, outcomes: &[Goal]) -> Option<Goal> {
-    let object = sorter.object;
-    sorter.replaced.extend(dead_ends(object, sorter.objects));
+fn of_new_object(builder: &mut PatternBuilder<'_>, outcomes: &[Goal]) -> Option<Goal> {
+    let object = builder.object;
+    builder.replaced.extend(dead_ends(object, builder.objects));
     let metadata = Path::default().field("metadata");
     if object.has_alias {
-        sorter.leave_free(&metadata.field("name"), &json!(object.name));
+        builder.leave_free(&metadata.field("name"), &json!(object.name));
     }
     if object.has_free_namespace && object.namespace != "default" {
-        sorter.leave_free(&metadata.field("namespace"), &json!(object.namespace));
+        builder.leave_free(&metadata.field("namespace"), &json!(object.namespace));
     }
     if outcomes.iter().any(|goal| goal.id == format!("{}-shares", object.id)) {
-        sorter.implied_containers = 2;
+        builder.implied_containers = 2;
     }
     let first_outcome = outcomes.iter().find(|goal| goal.subject == object.id);
-    if let Some(pattern) = sorter.pattern(&Path::default(), &object.manifest, Freedom::New) {
+    if let Some(pattern) = builder.pattern(&Path::default(), &object.manifest, Freedom::New) {
         let is_optional = first_outcome.is_some_and(|outcome| outcome.is_optional);
-        return Some(Goal { is_optional, ..having(object, pattern, sorter.objects) });
+        return Some(Goal { is_optional, ..required_values_goal(object, pattern, builder.objects) });
     }
     let has_content =
-        object.kind == "Namespace" && sorter.objects.iter().any(|other| other.namespace == object.name);
-    if has_content || !sorter.replaced.is_empty() || first_outcome.is_some() {
+        object.kind == "Namespace" && builder.objects.iter().any(|other| other.namespace == object.name);
+    if has_content || !builder.replaced.is_empty() || first_outcome.is_some() {
         return None;
     }
     let title = text!("{object} exists", object = object.title());
@@ -72,11 +72,11 @@ fn of_new_object(sorter: &mut Sorter<'_>, outcomes: &[Goal]) -> Option<Goal> {
 }
 
 /// The objects of a namespace share their goal for it.
-fn optional_goals(sorter: &Sorter<'_>) -> Vec<Goal> {
-    let object = sorter.object.title();
+fn optional_goals(builder: &PatternBuilder<'_>) -> Vec<Goal> {
+    let object = builder.object.title();
     let mut goals = Vec::new();
-    for (topic, parts) in &sorter.optional {
-        let Some(pattern) = pattern_of_parts(&sorter.object.stored, "", parts) else { continue };
+    for (topic, parts) in &builder.optional {
+        let Some(pattern) = pattern_of_parts(&builder.object.stored, "", parts) else { continue };
         let (aspect, title) = match topic {
             Topic::Keys(field) => {
                 (format!("has-{field}-keys"), text!("{object} has the required keys in {field}"))
@@ -86,14 +86,14 @@ fn optional_goals(sorter: &Sorter<'_>) -> Vec<Goal> {
                 (format!("has-exact-{field}"), text!("{object} has exactly the required {field}"))
             }
         };
-        let has = json!({"of": sorter.object.reference(), "fields": pattern});
+        let has = json!({"of": builder.object.reference(), "fields": pattern});
         let mut goal = Goal {
             is_optional: true,
             values: Some(pattern),
-            ..of_fields(sorter.object, &aspect, title, has)
+            ..of_fields(builder.object, &aspect, title, has)
         };
         if parts.contains_key("/metadata/namespace") {
-            let namespace = &sorter.object.namespace;
+            let namespace = &builder.object.namespace;
             goal.id = format!("in-namespace-{namespace}");
             goal.title = text!("The objects are in the namespace {namespace}");
         }
@@ -119,22 +119,21 @@ fn pattern_of_parts(value: &Value, pointer: &str, parts: &BTreeMap<String, Value
     (!fields.is_empty()).then(|| fields.into())
 }
 
-fn having(object: &Object, pattern: Value, objects: &[Object]) -> Goal {
+fn required_values_goal(object: &Object, pattern: Value, objects: &[Object]) -> Goal {
     let title = text!("{object} has the required values", object = object.title());
     let mut values = pattern.clone();
-    substitute(&mut values, &own_names(objects), Pass::Only);
+    substitute(&mut values, &solution_names(objects), Pass::Only);
     let has = json!({"of": object.reference(), "fields": pattern});
     Goal { values: Some(values), ..of_fields(object, "values", title, has) }
 }
 
 /// Removing a probe or a limit is an easy way out of many repairs.
-fn keeping(object: &Object, before: &Value, objects: &[Object]) -> Option<Goal> {
+fn kept_values_goal(object: &Object, before: &Value, objects: &[Object]) -> Option<Goal> {
     let kept = unchanged(&without_defaults(before), &without_defaults(&object.manifest))?;
-    let pattern = Sorter::new(object, objects).pattern(&Path::default(), &kept, Freedom::Kept)?;
+    let pattern = PatternBuilder::new(object, objects).pattern(&Path::default(), &kept, Freedom::Kept)?;
     let title = text!("{object} keeps its other values", object = object.title());
-    Some(
-        of_fields(object, "intact", title, json!({"of": object.reference(), "fields": pattern})).into_guard(),
-    )
+    let has = json!({"of": object.reference(), "fields": pattern});
+    Some(of_fields(object, "intact", title, has).into_guard())
 }
 
 fn of_fields(object: &Object, aspect: &str, title: Text, has: Value) -> Goal {
@@ -162,8 +161,8 @@ fn needed_by_outcomes(
     let mut parts = edited_parts("", before, &object.manifest);
     parts.truncate(UNDONE_MAX);
     parts.retain(|part| {
-        let without =
-            passed_with(&replaced(&object.manifest, part, before.pointer(part).unwrap_or_default()));
+        let old_value = before.pointer(part).unwrap_or(&Value::Null);
+        let without = passed_with(&replaced(&object.manifest, part, old_value));
         with_all.iter().zip(without).any(|(has_passed, passes)| *has_passed && !passes)
     });
     Ok(parts)

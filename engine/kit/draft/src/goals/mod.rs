@@ -24,7 +24,7 @@ use serde_json::{Value, json};
 use crate::DraftError;
 use crate::bench::{Bench, Trial};
 use crate::names::slug;
-use crate::objects::{Object, Origin, own_names};
+use crate::objects::{Object, Origin, solution_names};
 pub(crate) use services::routes_to;
 pub(crate) use sources::uses;
 
@@ -103,7 +103,7 @@ impl Goal {
         Goal { kind: GoalKind::Guard, ..self }
     }
 
-    /// Requires this goal and offers the `exact` one, or else requires only that.
+    /// A lenient draft requires this goal, and offers the `exact` one. A strict draft requires only the `exact` one.
     fn or_exactly(self, exact: Goal, is_lenient: bool) -> Vec<Goal> {
         if !is_lenient {
             return vec![Goal { id: self.id, replaces: self.replaces, ..exact }];
@@ -121,7 +121,11 @@ impl Goal {
     pub fn check(&self) -> Value {
         let mut check = if self.when.is_empty() { json!({}) } else { json!({"when": self.when}) };
         match &self.conditions[..] {
-            [Value::Object(fields)] => fields.iter().for_each(|(key, value)| check[key] = value.clone()),
+            [Value::Object(fields)] => {
+                for (key, value) in fields {
+                    check[key] = value.clone();
+                }
+            }
             conditions => check["all"] = json!(conditions),
         }
         check
@@ -187,7 +191,7 @@ impl SolvedTask<'_> {
 
     /// The lab with these goals, for the solution's own names.
     pub fn trial(self, goals: &[Goal]) -> Result<Trial, DraftError> {
-        let names = own_names(self.objects);
+        let names = solution_names(self.objects);
         let mut checks: Vec<Value> = goals.iter().map(Goal::check).collect();
         for check in &mut checks {
             substitute(check, &names, Pass::First);

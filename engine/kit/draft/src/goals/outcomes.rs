@@ -97,8 +97,10 @@ fn started_job(cron_job: &Object, effect: &Effect) -> Option<Goal> {
     let is_manual = |metadata: &ObjectMeta| {
         metadata.annotations.as_ref().is_some_and(|annotations| annotations.contains_key(INSTANTIATE))
     };
-    created::<Job>(effect, "Job")
-        .find(|job| is_manual(&job.metadata) && is_owned_by(&job.metadata, cron_job))?;
+    let mut jobs = created::<Job>(effect, "Job");
+    if !jobs.any(|job| is_manual(&job.metadata) && is_owned_by(&job.metadata, cron_job)) {
+        return None;
+    }
     let owners = json!([{"name": cron_job.name_in_checks()}]);
     let has = json!({
         "of": format!("jobs -n {}", cron_job.namespace_in_checks()),
@@ -114,10 +116,8 @@ fn rollback(deployment: &Object, effect: &Effect) -> Vec<Goal> {
     let mut goals = Vec::new();
     let revisions = created::<ReplicaSet>(effect, "ReplicaSet");
     for revision in revisions.filter(|revision| is_owned_by(&revision.metadata, deployment)) {
-        let pod_spec = revision.spec.template.and_then(|template| template.spec);
-        for image in
-            pod_spec.into_iter().flat_map(|spec| spec.containers).filter_map(|container| container.image)
-        {
+        let Some(pod_spec) = revision.spec.template.and_then(|template| template.spec) else { continue };
+        for image in pod_spec.containers.into_iter().filter_map(|container| container.image) {
             if deployment.containers().iter().any(|container| container.image.as_ref() == Some(&image)) {
                 continue;
             }

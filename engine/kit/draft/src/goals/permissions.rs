@@ -14,16 +14,23 @@ use crate::objects::{Object, Origin, find};
 /// A namespace that does not exist has no bindings, so only one for the whole cluster grants a permission there.
 const OTHER_NAMESPACE: &str = "anywhere";
 
-/// The usual built-in roles have too many rules to list. Each is told by a permission that it has, and by one that only
-/// the next stronger role has.
-const BUILT_IN_ROLES: [(&str, [(&str, &str); 2]); 3] = [
-    ("view", [("list", "pods"), ("get", "secrets")]),
-    ("edit", [("create", "deployments"), ("create", "rolebindings")]),
-    ("admin", [("create", "rolebindings"), ("create", "resourcequotas")]),
+/// The usual built-in roles have too many rules to list, so two permissions identify each.
+const BUILT_IN_ROLES: [BuiltInRole; 3] = [
+    BuiltInRole { name: "view", allows: ("list", "pods"), denies: ("get", "secrets") },
+    BuiltInRole { name: "edit", allows: ("create", "deployments"), denies: ("create", "rolebindings") },
+    BuiltInRole { name: "admin", allows: ("create", "rolebindings"), denies: ("create", "resourcequotas") },
 ];
 
 /// Each of these shows a user the content of an object, so a role with one of them may have all.
 const READING_VERBS: [&str; 3] = ["get", "list", "watch"];
+
+struct BuiltInRole {
+    name: &'static str,
+    /// A verb and a resource.
+    allows: (&'static str, &'static str),
+    /// A permission that only the next stronger role has.
+    denies: (&'static str, &'static str),
+}
 
 /// The fields that a RoleBinding and a ClusterRoleBinding have in common.
 #[derive(Deserialize)]
@@ -105,9 +112,11 @@ fn grants(objects: &[Object]) -> Vec<Grant<'_>> {
         for subject in &subjects {
             let namespace = subject.namespace.as_deref().unwrap_or(&binding.namespace);
             let account = find(objects, &subject.kind, namespace, &subject.name);
-            // A binding beside its account is wherever the student has put that.
-            let place = account.filter(|account| account.namespace == binding.namespace);
-            let place = place.map_or_else(|| binding.namespace.clone(), Object::namespace_in_checks);
+            // A binding in the namespace of its account moves with it, if students may choose that namespace.
+            let place = match account {
+                Some(account) if account.namespace == binding.namespace => account.namespace_in_checks(),
+                _ => binding.namespace.clone(),
+            };
             grants.push(Grant {
                 user: user(subject, namespace, account),
                 binding,
@@ -172,27 +181,33 @@ impl Grant<'_> {
     }
 
     fn allowed(&self) -> Vec<Permission> {
-        let Some(role) = self.role else { return self.of_built_in_role().into_iter().take(1).collect() };
+        let Some(role) = self.role else {
+            return self.built_in_role().map(|role| self.permission(role.allows)).into_iter().collect();
+        };
         let rules = Role::deserialize(&role.stored).map(|role| role.rules).unwrap_or_default();
         rules.iter().flat_map(|rule| self.of_rule(rule)).collect()
     }
 
     fn denied(&self) -> Option<Goal> {
-        let mut request = self.request(self.of_built_in_role().into_iter().nth(1)?);
+        let mut request = self.request(self.permission(self.built_in_role()?.denies));
         request["is"] = json!(false);
         Some(self.limit(json!({"can": request})))
     }
 
-    /// A permission that a built-in role has, and one that it lacks.
-    fn of_built_in_role(&self) -> Vec<Permission> {
-        let known = BUILT_IN_ROLES.iter().filter(|(name, _)| self.role.is_none() && *name == self.role_name);
-        let permission = |(verb, resource): &(&str, &str)| Permission {
-            verb: (*verb).to_owned(),
-            resource: (*resource).to_owned(),
+    fn built_in_role(&self) -> Option<&'static BuiltInRole> {
+        if self.role.is_some() {
+            return None;
+        }
+        BUILT_IN_ROLES.iter().find(|role| role.name == self.role_name)
+    }
+
+    fn permission(&self, (verb, resource): (&str, &str)) -> Permission {
+        Permission {
+            verb: verb.to_owned(),
+            resource: resource.to_owned(),
             namespace: self.namespace.clone(),
             ..Permission::default()
-        };
-        known.flat_map(|(_, pair)| pair).map(permission).collect()
+        }
     }
 
     /// One permission for each resource, and for each name if the rule has some.

@@ -53,9 +53,10 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Result<Vec<Goal>, DraftError> {
         let port = if is_open { SPARE_PORT } else { connection.port };
         goals.push(blocked(Connection { port, ..connection }.reach()));
     }
-    for workload in
-        workloads.iter().filter(|workload| policies.iter().any(|policy| applies_to(policy, workload)))
-    {
+    for workload in workloads {
+        if !policies.iter().any(|policy| applies_to(policy, workload)) {
+            continue;
+        }
         goals.push(open(json!({"from": workload.reference(), "to": DNS_SERVER})));
         let isolation = isolation(workload, first, &policies);
         goals.extend(isolation.into_iter().map(|goal| replacing_all(goal, &policies)));

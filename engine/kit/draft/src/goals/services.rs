@@ -111,7 +111,9 @@ fn arrives(ingress: &Object, route: &Route, routes: &[Route], objects: &[Object]
     let exact = Goal::new(ingress, &format!("{aspect}-at"), title, json!({"reach": exact}));
     let title = text!("Requests through {object} arrive at {workload}", object = ingress.title());
     let goal = Goal::new(ingress, &aspect, title, json!({"reach": reach}));
-    let goal = goal.replacing(ingress, "/spec/ingressClassName");
-    let goal = route.pointers.iter().fold(goal, |goal, pointer| goal.replacing(ingress, pointer));
+    let mut goal = goal.replacing(ingress, "/spec/ingressClassName");
+    for pointer in &route.pointers {
+        goal = goal.replacing(ingress, pointer);
+    }
     goal.or_exactly(exact, ingress.has_free_values)
 }

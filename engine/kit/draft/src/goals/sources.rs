@@ -45,20 +45,21 @@ pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
 pub(super) fn mounts(workload: &Object, object: &Object) -> bool {
     let volumes = workload.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter().flatten());
     workload.namespace == object.namespace
-        && volumes.flat_map(Reference::of_volume).any(|source| is(source, object))
+        && volumes.flat_map(Reference::of_volume).any(|source| refers_to(source, object))
 }
 
 /// Whether a workload has a volume or a variable from an object.
 pub(crate) fn uses(workload: &Object, object: &Object) -> bool {
-    let Some(spec) = workload.pod_spec().filter(|_| workload.namespace == object.namespace) else {
+    if workload.namespace != object.namespace {
         return false;
-    };
+    }
+    let Some(spec) = workload.pod_spec() else { return false };
     let containers = spec.containers.iter().chain(spec.init_containers.iter().flatten());
     mounts(workload, object)
-        || containers.flat_map(Reference::of_environment).any(|source| is(source, object))
+        || containers.flat_map(Reference::of_environment).any(|source| refers_to(source, object))
 }
 
-fn is(reference: Reference<'_>, object: &Object) -> bool {
+fn refers_to(reference: Reference<'_>, object: &Object) -> bool {
     reference.kind == object.kind && reference.name == object.name
 }
 
@@ -67,41 +68,47 @@ impl Consumer<'_> {
         let volumes = self.spec.volumes.as_deref().unwrap_or_default();
         let mut goals = Vec::new();
         for (index, mount) in self.container.volume_mounts.iter().flatten().enumerate() {
-            let Some(place) = volumes.iter().position(|volume| volume.name == mount.name) else { continue };
+            let Some(volume_index) = volumes.iter().position(|volume| volume.name == mount.name) else {
+                continue;
+            };
             // Admission gives every container of a pod the volume with its token.
-            if self.workload.manifest.pointer(&format!("{}/volumes/{place}", self.spec_pointer)).is_none() {
+            if self
+                .workload
+                .manifest
+                .pointer(&format!("{}/volumes/{volume_index}", self.spec_pointer))
+                .is_none()
+            {
                 continue;
             }
-            let mut of_mount =
-                match Reference::of_volume(&volumes[place]).first().and_then(|source| self.find(*source)) {
-                    Some(source) => self.mounting(source, &mount.mount_path, place),
-                    None => self.sharing(mount),
-                };
+            let source =
+                Reference::of_volume(&volumes[volume_index]).first().and_then(|source| self.find(*source));
+            let mut of_mount = match source {
+                Some(source) => self.mount_goals(source, &mount.mount_path, volume_index),
+                None => self.shared_volume_goals(mount),
+            };
             // A field such as `readOnly` needs the path, which tells the mounts apart.
             let is_plain = mount.read_only.is_none() && mount.sub_path.is_none();
             if is_plain && let Some(goal) = of_mount.first_mut() {
-                *goal = goal
-                    .clone()
-                    .replacing(self.workload, format!("{}/volumeMounts/{index}/mountPath", self.pointer));
+                let pointer = format!("{}/volumeMounts/{index}/mountPath", self.pointer);
+                *goal = goal.clone().replacing(self.workload, pointer);
             }
             goals.extend(of_mount);
         }
         goals
     }
 
-    /// `place` is the index of the volume.
-    fn mounting(&self, source: &Object, path: &str, place: usize) -> Vec<Goal> {
+    fn mount_goals(&self, source: &Object, path: &str, volume_index: usize) -> Vec<Goal> {
         let object = self.workload.title();
         let aspect = format!("mounts-{}", source.id);
         let at = |path: &str| self.pods("mounts", json!({path: source.reference()}));
         let title = text!("{object} mounts {source} at {path}", source = source.title());
         let exact = Goal::new(self.workload, &format!("{aspect}-at"), title, at(path));
         Goal::new(self.workload, &aspect, text!("{object} mounts {source}", source = source.title()), at(ANY))
-            .replacing(self.workload, format!("{}/volumes/{place}", self.spec_pointer))
+            .replacing(self.workload, format!("{}/volumes/{volume_index}", self.spec_pointer))
             .or_exactly(exact, self.is_lenient_about(source))
     }
 
-    fn sharing(&self, mount: &VolumeMount) -> Vec<Goal> {
+    fn shared_volume_goals(&self, mount: &VolumeMount) -> Vec<Goal> {
         if !shared_paths(self.container, self.spec).any(|path| path == mount.mount_path.trim_end_matches('/'))
         {
             return Vec::new();
@@ -120,7 +127,11 @@ impl Consumer<'_> {
         for (index, variable) in self.container.env.iter().flatten().enumerate() {
             let source = Reference::of_variable(variable).and_then(|source| self.find(source));
             let Some((source, key)) = source.zip(key_of(variable)) else { continue };
-            goals.extend(self.reading(&variable.name, source, format!("{}/env/{index}", self.pointer)));
+            goals.extend(self.variable_goals(
+                &variable.name,
+                source,
+                format!("{}/env/{index}", self.pointer),
+            ));
             goals.extend(self.new_value(&variable.name, source, key));
         }
         for (index, entry) in self.container.env_from.iter().flatten().enumerate() {
@@ -129,7 +140,7 @@ impl Consumer<'_> {
             };
             for key in values_of(source, &source.manifest).keys() {
                 let name = format!("{}{key}", entry.prefix.as_deref().unwrap_or_default());
-                goals.extend(self.reading(&name, source, format!("{}/envFrom/{index}", self.pointer)));
+                goals.extend(self.variable_goals(&name, source, format!("{}/envFrom/{index}", self.pointer)));
                 goals.extend(self.new_value(&name, source, key));
             }
         }
@@ -137,7 +148,7 @@ impl Consumer<'_> {
     }
 
     /// `pointer` leads to the entry that defines the variable.
-    fn reading(&self, variable: &str, source: &Object, pointer: String) -> Vec<Goal> {
+    fn variable_goals(&self, variable: &str, source: &Object, pointer: String) -> Vec<Goal> {
         let object = self.workload.title();
         let aspect = format!("reads-{}", source.id);
         let named = |name: &str| self.pods("envFrom", json!({name: source.reference()}));

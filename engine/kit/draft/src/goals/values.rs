@@ -31,7 +31,7 @@ pub(super) enum Freedom {
 
 /// Why a value may differ from the solution's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Latitude {
+enum Leeway {
     /// A name, a label or a number that only other values refer to.
     Arbitrary,
     /// The image, and what it runs.
@@ -58,10 +58,10 @@ pub(super) enum Topic {
     Wording(String),
 }
 
-pub(super) struct Sorter<'a> {
+pub(super) struct PatternBuilder<'a> {
     pub object: &'a Object,
     pub objects: &'a [Object],
-    /// The JSON pointers of the values that other goals make up for.
+    /// The JSON pointers of the values that other goals already cover.
     pub replaced: Vec<String>,
     /// The number of containers that other goals require.
     pub implied_containers: usize,
@@ -100,9 +100,15 @@ impl<'a> Path<'a> {
     }
 }
 
-impl<'o> Sorter<'o> {
-    pub fn new(object: &'o Object, objects: &'o [Object]) -> Sorter<'o> {
-        Sorter { object, objects, replaced: Vec::new(), implied_containers: 1, optional: BTreeMap::new() }
+impl<'o> PatternBuilder<'o> {
+    pub fn new(object: &'o Object, objects: &'o [Object]) -> PatternBuilder<'o> {
+        PatternBuilder {
+            object,
+            objects,
+            replaced: Vec::new(),
+            implied_containers: 1,
+            optional: BTreeMap::new(),
+        }
     }
 
     /// Returns `None` if nothing in the value is checked.
@@ -149,26 +155,26 @@ impl<'o> Sorter<'o> {
         if freedom == Freedom::New && path.fields == ["spec", "type"] && *value == "NodePort" {
             return Some(json!({"$oneOf": ["NodePort", "LoadBalancer"]}));
         }
-        let latitude = self.latitude(&path.fields, value);
-        let is_own_name = latitude.is_some() && path.fields.last() == Some(&"name");
+        let leeway = self.leeway(&path.fields, value);
+        let is_own_name = leeway.is_some() && path.fields.last() == Some(&"name");
         if !is_own_name && let Some(other) = referred(self.object, &path.fields, parent, self.objects) {
             return Some(other.name_in_checks().into());
         }
         let is_feature = self.object.has_free_values && is_feature(&path.fields, value);
-        match (latitude, freedom) {
-            (None, _) | (Some(Latitude::Program), Freedom::Kept) | (_, Freedom::Edited) => {
+        match (leeway, freedom) {
+            (None, _) | (Some(Leeway::Program), Freedom::Kept) | (_, Freedom::Edited) => {
                 self.pattern(path, value, freedom).or_else(|| is_feature.then(any_value))
             }
-            (Some(Latitude::Content), _) if self.object.has_free_values && !is_feature => {
+            (Some(Leeway::Content), _) if self.object.has_free_values && !is_feature => {
                 self.offer(Topic::Keys(path.topic()), path, any_value());
                 self.leave_free(path, value);
                 None
             }
-            (Some(Latitude::Content), _) => {
+            (Some(Leeway::Content), _) => {
                 self.leave_free(path, value);
                 Some(any_value())
             }
-            (Some(Latitude::Arbitrary | Latitude::Program), _) => {
+            (Some(Leeway::Arbitrary | Leeway::Program), _) => {
                 self.leave_free(path, value);
                 None
             }
@@ -216,30 +222,28 @@ impl<'o> Sorter<'o> {
         }
     }
 
-    fn latitude(&self, fields: &[&str], value: &Value) -> Option<Latitude> {
+    fn leeway(&self, fields: &[&str], value: &Value) -> Option<Leeway> {
         match (self.object.kind.as_str(), fields) {
             // Here, the same words are the names of the fields that the author defines.
             ("CustomResourceDefinition", _) => None,
-            ("Secret", ["data", _]) => Some(Latitude::Content),
+            ("Secret", ["data", _]) => Some(Leeway::Content),
             ("ConfigMap", ["data", _]) => {
                 let is_mounted = self.objects.iter().any(|workload| mounts(workload, self.object));
-                (is_mounted || self.object.has_free_values).then_some(Latitude::Content)
+                (is_mounted || self.object.has_free_values).then_some(Leeway::Content)
             }
-            ("Service", ["spec", "ports", "name" | "nodePort"]) => Some(Latitude::Arbitrary),
-            ("Service", ["spec", "ports", "port"]) => self.has_free_port().then_some(Latitude::Arbitrary),
-            (_, ["spec", "replicas"]) => (*value == 1 || self.is_autoscaled()).then_some(Latitude::Arbitrary),
+            ("Service", ["spec", "ports", "name" | "nodePort"]) => Some(Leeway::Arbitrary),
+            ("Service", ["spec", "ports", "port"]) => self.has_free_port().then_some(Leeway::Arbitrary),
+            (_, ["spec", "replicas"]) => (*value == 1 || self.is_autoscaled()).then_some(Leeway::Arbitrary),
             (_, [.., "metadata", "name" | "labels"] | [.., "volumes" | "volumeMounts", "name"]) => {
-                Some(Latitude::Arbitrary)
+                Some(Leeway::Arbitrary)
             }
-            (_, [.., "spec", "storageClassName"]) => Some(Latitude::Arbitrary),
+            (_, [.., "spec", "storageClassName"]) => Some(Leeway::Arbitrary),
             (_, [.., "selector" | "labelSelector" | "podSelector"]) => {
-                self.selects_pods(value).then_some(Latitude::Arbitrary)
+                self.selects_pods(value).then_some(Leeway::Arbitrary)
             }
-            (_, [.., "hostPath"]) => Some(Latitude::Content),
-            (_, [.., "containers" | "initContainers", field]) => latitude_in_container(field),
-            (_, [.., "containers" | "initContainers", "resources" | "lifecycle", _]) => {
-                Some(Latitude::Content)
-            }
+            (_, [.., "hostPath"]) => Some(Leeway::Content),
+            (_, [.., "containers" | "initContainers", field]) => leeway_in_container(field),
+            (_, [.., "containers" | "initContainers", "resources" | "lifecycle", _]) => Some(Leeway::Content),
             _ => None,
         }
     }
@@ -288,13 +292,13 @@ fn is_feature(fields: &[&str], value: &Value) -> bool {
         )
 }
 
-fn latitude_in_container(field: &str) -> Option<Latitude> {
+fn leeway_in_container(field: &str) -> Option<Leeway> {
     match field {
-        "name" | "ports" => Some(Latitude::Arbitrary),
+        "name" | "ports" => Some(Leeway::Arbitrary),
         "image" | "imagePullPolicy" | "command" | "args" | "workingDir" | "stdin" | "tty" => {
-            Some(Latitude::Program)
+            Some(Leeway::Program)
         }
-        "livenessProbe" | "readinessProbe" | "startupProbe" => Some(Latitude::Content),
+        "livenessProbe" | "readinessProbe" | "startupProbe" => Some(Leeway::Content),
         _ => None,
     }
 }

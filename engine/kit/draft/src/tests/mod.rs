@@ -357,7 +357,7 @@ fn a_recording_keeps_the_typed_commands() {
     let recorded = [step(1, post("typed")), step(3, post("sent")), step(4, delete)];
     let arguments = ["create", "configmap", "typed"].map(str::to_owned).to_vec();
     let typed = Typed { arguments, files: Default::default(), steps: recorded[..1].to_vec() };
-    let work = Work::of_recording(&recorded, &[typed], false, &mut LabFiles::new());
+    let work = Work::of_recording(&recorded, &[typed], crate::work::Purpose::Solution, &mut LabFiles::new());
     let expected = json!([
         {"kubectl": "create configmap typed -n shop"},
         {"apply": {"file": "sent-configmap.yaml"}},
