@@ -44,7 +44,8 @@ impl Scenario {
     fn definition(&self, name: &str, adjustments: &Adjustments) -> Value {
         let mut setup = vec![json!({"apply": {"manifest": storage_class()}})];
         if adjustments.removes_taint {
-            setup.push(json!({"kubectl": format!("taint node {CONTROL_PLANE} node-role.kubernetes.io/control-plane-")}));
+            let command = format!("taint node {CONTROL_PLANE} node-role.kubernetes.io/control-plane-");
+            setup.push(json!({"kubectl": command}));
         }
         let failing = &adjustments.failing;
         for assets in &self.assets {
@@ -117,7 +118,12 @@ fn task_definition(task: &Task, failing: &BTreeSet<String>) -> Value {
     if !setup.is_empty() {
         definition["setup"] = setup.into();
     }
-    definition["checks"] = json!([{"id": "verify", "title": {"en": CHECK_TITLE}, "points": 1, "script": {"file": without_templates(&task.verify)}}]);
+    definition["checks"] = json!([{
+        "id": "verify",
+        "title": {"en": CHECK_TITLE},
+        "points": 1,
+        "script": {"file": without_templates(&task.verify)},
+    }]);
     definition
 }
 

@@ -82,7 +82,11 @@ impl Rehearsal {
             let gaps = Gaps::silent();
             let ended = gaps.collect(script.execute(run)).await;
             self.note(&script.file, &gaps);
-            if let Some(error) = ended.map_or_else(Some, |output| error_of(&output)) {
+            let error = match ended {
+                Ok(output) => error_of(&output),
+                Err(error) => Some(error),
+            };
+            if let Some(error) = error {
                 self.failed_setups.insert(script.file.clone(), error);
             }
         }
