@@ -24,10 +24,12 @@ pub fn has_theme(root: &Path) -> bool {
 
 /// Copies the theme of the book at `root` into the site.
 pub(crate) fn write(root: &Path, site: &Path, languages: &[Language]) -> Result<(), BookError> {
-    let (theme, assets) = (root.join("theme"), site.join("assets"));
+    let theme = root.join("theme");
+    let assets = site.join("assets");
     let mut modules = BTreeMap::new();
     for path in list_files(&theme)?.iter().filter(|path| !is_for_mdbook(path)) {
-        let (name, bytes) = (path.display().to_string(), read_file(&theme.join(path))?);
+        let name = path.display().to_string();
+        let bytes = read_file(&theme.join(path))?;
         write_file(&assets.join(path), &bytes)?;
         let is_library = name.ends_with(".min.js") || name.contains("vendor/");
         if name.ends_with(".js") && !is_library {

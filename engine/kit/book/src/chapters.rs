@@ -95,7 +95,8 @@ fn glossary(book: &Book) -> Glossary {
 
 /// Returns the chapter and the labs of every session, and then the pages for lecturers.
 fn session_chapters(scope: Scope<'_>, errors: &mut Vec<Text>) -> Vec<BookItem> {
-    let (sessions, mut items) = (&scope.contents.course.sessions, Vec::new());
+    let sessions = &scope.contents.course.sessions;
+    let mut items = Vec::new();
     for session in sessions {
         items.push(BookItem::PartTitle(session.title.clone()));
         items.extend(session.chapter.iter().map(|page| author_chapter(page, scope, errors)));
@@ -197,17 +198,19 @@ fn language_switch(page: &Path, contents: &Contents) -> String {
     // The links are part of the page, so that they work without JavaScript.
     let up = "../".repeat(page.components().count());
     let others = contents.languages.iter().filter(|other| **other != contents.language);
-    let links = others.map(|other| {
-        let (tag, name) = (other.code(), html_escape(&other.name()));
-        format!(
-            r#"<a class="button quiet" href="{up}{tag}/{}" lang="{tag}" hreflang="{tag}">{name}</a>"#,
-            page.display()
-        )
-    });
-    match links.collect::<Vec<_>>().join(" ") {
-        links if links.is_empty() => links,
-        links => format!("<div class=\"language-switch\">{links}</div>\n\n"),
+    let mut links = Vec::new();
+    for other in others {
+        let tag = other.code();
+        let name = html_escape(&other.name());
+        let href = format!("{up}{tag}/{}", page.display());
+        links.push(format!(
+            r#"<a class="button quiet" href="{href}" lang="{tag}" hreflang="{tag}">{name}</a>"#
+        ));
     }
+    if links.is_empty() {
+        return String::new();
+    }
+    format!("<div class=\"language-switch\">{}</div>\n\n", links.join(" "))
 }
 
 #[cfg(test)]

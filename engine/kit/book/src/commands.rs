@@ -47,28 +47,29 @@ fn with_subcommands(command: &Command, parents: &[&Command]) -> Vec<CommandPage>
     let arguments =
         command.get_arguments().filter(|argument| !argument.is_hide_set() && !is_inherited(argument));
     let usage = command.clone().render_usage().to_string();
+    // The examples are indented below their heading.
+    let after_help = text(command.get_after_help());
+    let examples = after_help.lines().filter_map(|line| line.strip_prefix("  "));
     let page = CommandPage {
         name: words.join(" "),
         anchor: words.join("-"),
         depth: parents.len(),
         summary: text(command.get_about()),
         description: plain::to_markdown(&text(command.get_long_about().or(command.get_about()))),
-        usage: Vec::from_iter(usage.trim_start_matches("Usage:").lines().map(str::trim)).join("\n"),
+        usage: usage.trim_start_matches("Usage:").lines().map(str::trim).collect::<Vec<_>>().join("\n"),
         arguments: arguments.map(argument).collect(),
-        // The examples are indented below their heading.
-        examples: text(command.get_after_help())
-            .lines()
-            .filter_map(|line| Some(line.strip_prefix("  ")?.to_owned()))
-            .collect(),
+        examples: examples.map(str::to_owned).collect(),
     };
-    let mut subcommands = Vec::from_iter(
-        command.get_subcommands().filter(|below| !below.is_hide_set() && below.get_name() != "help"),
-    );
-    subcommands.sort_by_key(|below| below.get_name());
-    [page]
-        .into_iter()
-        .chain(subcommands.into_iter().flat_map(|below| with_subcommands(below, &path)))
-        .collect()
+    let mut subcommands: Vec<_> = command
+        .get_subcommands()
+        .filter(|subcommand| !subcommand.is_hide_set() && subcommand.get_name() != "help")
+        .collect();
+    subcommands.sort_by_key(|subcommand| subcommand.get_name());
+    let mut pages = vec![page];
+    for subcommand in subcommands {
+        pages.extend(with_subcommands(subcommand, &path));
+    }
+    pages
 }
 
 fn argument(argument: &Arg) -> Argument {
@@ -78,15 +79,13 @@ fn argument(argument: &Arg) -> Argument {
         .into_iter()
         .filter(|value| !value.is_hide_set() && !argument.is_hide_possible_values_set());
     // A switch has the default `false`.
-    let defaults = argument
-        .get_default_values()
-        .iter()
-        .filter(|_| argument.get_action().takes_values() && !argument.is_hide_default_value_set());
+    let shows_defaults = argument.get_action().takes_values() && !argument.is_hide_default_value_set();
+    let defaults = if shows_defaults { argument.get_default_values() } else { &[] };
     Argument {
         name: format!("{}{argument}", short.unwrap_or_default()),
         description: text(argument.get_help()),
         values: values.map(|value| value.get_name().to_owned()).collect(),
-        defaults: defaults.map(|value| value.to_string_lossy().into_owned()).collect(),
+        defaults: defaults.iter().map(|value| value.to_string_lossy().into_owned()).collect(),
     }
 }
 

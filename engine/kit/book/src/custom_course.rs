@@ -59,7 +59,9 @@ pub fn keep_student_chapters(items: Vec<BookItem>, course: &CoursePage) -> Vec<B
         if let (BookItem::Chapter(chapter), Some(first)) = (&mut item, course.first_lab()) {
             chapter.content = chapter.content.replace(EXAMPLE_LAB, &first.id);
         }
-        kept.extend((!is_empty_part).then_some(item));
+        if !is_empty_part {
+            kept.push(item);
+        }
     }
     kept
 }
@@ -72,11 +74,9 @@ pub fn unlink_omitted_pages(book: &mut Book) {
         for link in Page::parse(&chapter.content).links.into_iter().rev() {
             let target = link.file().and_then(|file| within(&folder.to_string_lossy(), &file));
             if target.is_some_and(|target| target.ends_with(".md") && !pages.contains(Path::new(&target))) {
-                link.markup
-                    .into_iter()
-                    .flatten()
-                    .rev()
-                    .for_each(|markup| chapter.content.replace_range(markup, ""));
+                for markup in link.markup.into_iter().flatten().rev() {
+                    chapter.content.replace_range(markup, "");
+                }
             }
         }
     });

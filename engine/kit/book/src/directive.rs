@@ -55,7 +55,10 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>, errors: &mut Vec<Text
             Some(Directive::Fold | Directive::Solution | Directive::Afterwards | Directive::Runbook) => {
                 open.push(block.scope.end);
             }
-            _ => (body, rest) = rest.split_at(rest.partition_point(|next| next.start < block.scope.end)),
+            _ => {
+                let body_length = rest.partition_point(|next| next.start < block.scope.end);
+                (body, rest) = rest.split_at(body_length);
+            }
         }
         let text = match quizzes.iter().find(|placed| placed.scope.start == block.scope.start) {
             Some(placed) if block.directive() == Some(Directive::Quiz) => Ok(render_quiz(placed, scope)),
@@ -101,7 +104,8 @@ fn render_quiz(placed: &PlacedQuiz<'_>, scope: Scope<'_>) -> String {
 }
 
 fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, Text> {
-    let (templates, course) = (scope.templates, &scope.contents.course);
+    let templates = scope.templates;
+    let course = &scope.contents.course;
     let details = |name: &str, summary: Text| details_start(name, &summary, templates.language);
     let of_course = |name| {
         templates.render(
@@ -129,10 +133,13 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
         Directive::Hints(id) => templates.render("hints", task(id, lab("hints", scope)?)?),
         Directive::Fold => details("fold", text!("Show the commands")),
         Directive::Solution => {
-            lab("solution", scope).map(|_| details("solution", text!("Show the solution")))?
+            lab("solution", scope)?;
+            details("solution", text!("Show the solution"))
         }
-        Directive::Afterwards => lab("afterwards", scope)
-            .map(|_| details("afterwards", text!("Open this after the tasks: it contains answers")))?,
+        Directive::Afterwards => {
+            lab("afterwards", scope)?;
+            details("afterwards", text!("Open this after the tasks: it contains answers"))
+        }
         Directive::Runbook => runbook_start(templates.language),
         // `expand` has rendered the quizzes that are valid.
         Directive::Quiz => Quiz::new(body).map(|_| String::new())?,
@@ -153,7 +160,11 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
             timeline(&run.excerpt, templates.language)
         }),
         Directive::Figure { name, lab: id, options } => {
-            match &id.map_or_else(|| lab(name, scope), |id| lab_of_course(id, scope))?.run {
+            let shown = match id {
+                Some(id) => lab_of_course(id, scope)?,
+                None => lab(name, scope)?,
+            };
+            match &shown.run {
                 Some(run) => figure::render(name, options, run, templates)?,
                 None => not_run(scope),
             }
@@ -209,7 +220,7 @@ fn task<'a>(id: &str, lab: &'a LabPage) -> Result<&'a TaskPage, Text> {
 fn schema(file: &str, scope: Scope<'_>) -> Result<String, Text> {
     let schemas = &scope.contents.schemas;
     let Some(schema) = schemas.get(file) else {
-        let known = Vec::from_iter(schemas.keys().map(String::as_str)).join(", ");
+        let known = schemas.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
         return Err(text!("unknown schema {file}; available: {known}"));
     };
     Ok(scope.templates.render("schema", &Schema::of(schema, scope.templates.language)))
@@ -239,7 +250,8 @@ mod tests {
     use crate::sample;
 
     fn expanded(language: Language, content: &str) -> Result<String, Vec<String>> {
-        let (templates, contents) = (&Templates::new(language), &sample::contents(language));
+        let templates = &Templates::new(language);
+        let contents = &sample::contents(language);
         let scope = Scope { templates, contents, depth: 0, lab: contents.course.first_lab(), lesson: None };
         let mut errors = Vec::new();
         let text = expand("labs/x/README.md", content, scope, &mut errors);

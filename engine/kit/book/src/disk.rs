@@ -12,12 +12,14 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, BookError> {
     let mut found = Vec::new();
     for entry in fs::read_dir(folder).map_err(cannot_read(folder))? {
         let name = entry.map_err(cannot_read(folder))?.file_name();
-        match folder.join(&name) {
-            _ if name.to_string_lossy().starts_with('.') || name == "node_modules" => {}
-            path if path.is_dir() => {
-                found.extend(list_files(&path)?.iter().map(|file| Path::new(&name).join(file)))
-            }
-            _ => found.push(PathBuf::from(name)),
+        if name.to_string_lossy().starts_with('.') || name == "node_modules" {
+            continue;
+        }
+        let path = folder.join(&name);
+        if path.is_dir() {
+            found.extend(list_files(&path)?.iter().map(|file| Path::new(&name).join(file)));
+        } else {
+            found.push(PathBuf::from(name));
         }
     }
     found.sort();
@@ -41,14 +43,16 @@ pub(crate) fn remove(folder: &Path) -> Result<(), BookError> {
 
 fn cannot_read(path: &Path) -> impl FnOnce(io::Error) -> BookError {
     move |error| {
-        let (path, reason) = (path.display(), Text::of_io_error(&error));
+        let path = path.display();
+        let reason = Text::of_io_error(&error);
         BookError::Files(text!("cannot read {path}: {reason}"))
     }
 }
 
 pub(crate) fn cannot_write(path: &Path) -> impl FnOnce(io::Error) -> BookError {
     move |error| {
-        let (path, reason) = (path.display(), Text::of_io_error(&error));
+        let path = path.display();
+        let reason = Text::of_io_error(&error);
         BookError::Files(text!("cannot write {path}: {reason}"))
     }
 }

@@ -26,27 +26,34 @@ struct Ticket {
 
 impl DrillsPage {
     pub(crate) fn new(drills: &Drills, language: Language) -> DrillsPage {
-        let catalogues = || drills.catalogues.iter();
+        let applications: Value =
+            drills.catalogues.iter().map(|catalogue| application(catalogue, language)).collect();
         DrillsPage {
-            applications: Value::from_iter(catalogues().map(|catalogue| application(catalogue, language)))
-                .to_string(),
-            tickets: catalogues().map(|catalogue| ticket(catalogue, language)).collect(),
+            applications: applications.to_string(),
+            tickets: drills.catalogues.iter().map(|catalogue| ticket(catalogue, language)).collect(),
             has_exam: drills.exam.is_some(),
         }
     }
 }
 
 fn application(catalogue: &Catalogue, language: Language) -> Value {
-    let index = |name: &String| catalogue.causes.keys().take_while(|own| *own != name).count();
-    let row = |drill: Drill<'_>| {
-        Vec::from_iter([drill.level].into_iter().chain(drill.causes.iter().map(|(name, _)| index(name))))
-    };
+    let topics: Vec<_> = catalogue.causes.values().map(|cause| &cause.topic).collect();
+    let drills: Vec<_> = catalogue.pool().map(|drill| row(catalogue, &drill)).collect();
     json!({
         "name": catalogue.application,
         "title": catalogue.title.in_language(language),
-        "topics": Vec::from_iter(catalogue.causes.values().map(|cause| &cause.topic)),
-        "drills": Vec::from_iter(catalogue.pool().map(row)),
+        "topics": topics,
+        "drills": drills,
     })
+}
+
+/// The level of a drill, followed by the indexes of its causes in the catalogue.
+fn row(catalogue: &Catalogue, drill: &Drill<'_>) -> Vec<usize> {
+    let mut row = vec![drill.level];
+    for (name, _) in &drill.causes {
+        row.push(catalogue.causes.keys().take_while(|earlier| earlier != name).count());
+    }
+    row
 }
 
 fn ticket(catalogue: &Catalogue, language: Language) -> Ticket {

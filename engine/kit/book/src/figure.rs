@@ -14,7 +14,8 @@ const DIAGRAM_MAX: usize = 36;
 const PICTURE_MAX: usize = 90;
 
 pub fn render(directive: &str, options: &str, run: &RunPage, templates: &Templates) -> Result<String, Text> {
-    let (excerpt, language) = (&run.excerpt, templates.language);
+    let excerpt = &run.excerpt;
+    let language = templates.language;
     let diagram = match Figure::parse(directive, options)? {
         Figure::Messages(selection) if directive == "picture" => {
             return player(excerpt, &selection, templates);

@@ -12,9 +12,10 @@ use crate::chapters::Contents;
 use crate::diagram::component;
 use crate::drills::DrillsPage;
 use crate::exam::ExamPage;
-use crate::links::{LinkedFiles, Places, Source, follow_links};
+use crate::links::{Places, Source, follow_links};
 use crate::page::{
-    AuthorPage, CheckPage, CoursePage, HintPage, LabPage, ResultRow, RunPage, SessionPage, TaskPage,
+    AuthorPage, CheckPage, CoursePage, HintPage, LabPage, LinkedPage, ResultRow, RunPage, SessionPage,
+    TaskPage,
 };
 use crate::templates::Templates;
 use crate::{Audience, Language, ReferenceRun, custom_course, plain};
@@ -40,76 +41,113 @@ pub(crate) fn contents(
     chapters_in: Language,
     languages: &[Language],
 ) -> Contents {
-    let BookInput { course, runs, audience, .. } = input;
-    let (places, numbers, withheld) = (places(input), course.numbers(), &course.withheld[..]);
-    let mut files = BTreeMap::new();
-    let mut followed = |file: &str, place: &str, text: &str| {
-        let (text, linked) =
-            follow_links(input.files, &places, Source { file, place, text, audience, withheld });
-        let LinkedFiles { files: taken, linked_pages } = linked;
-        files.extend(taken);
-        (text, linked_pages)
-    };
-    let mut sessions = Vec::new();
-    for session in &course.course.sessions {
-        let labs = session.labs.iter().filter_map(|entry| course.labs.get_key_value(&entry.lab));
-        let labs = labs.map(|(path, lab)| {
-            let mut page = lab_page(path, &numbers[path], lab, runs.get(lab.name()), language);
-            page.course_key.clone_from(course.course.id.as_ref().unwrap_or(&course.course.title.en));
-            (page.prose, page.linked_pages) =
-                followed(&format!("{path}/README.md"), &page.chapter(), &page.prose);
-            page
-        });
-        let labs: Vec<LabPage> = labs.collect();
-        let title = session.title.in_language(language);
-        let pages = course.sessions.get(&session.id);
-        let mut page = |page: Option<&Page>| {
-            let mut page = author_page(page?, &title, language)?;
-            (page.text, page.linked_pages) = followed(&page.file, &page.place, &page.text);
-            Some(page)
-        };
-        let chapter = page(pages.and_then(|pages| pages.chapter.as_ref()));
-        let lecturer = pages.and_then(|pages| pages.lecturer.as_ref());
-        let lecturer = page(lecturer.filter(|_| audience == Audience::Everyone));
-        let title = numbered(title, &labs);
-        sessions.push(SessionPage { id: session.id.clone(), title, labs, chapter, lecturer });
-    }
+    let course = input.course;
+    let mut builder = PageBuilder { input, language, places: places(input), files: BTreeMap::new() };
+    let sessions = builder.sessions();
     let drills = labkit_course::load_drills(input.files).ok().flatten();
     let exam = drills.as_ref().and_then(|drills| drills.exam.as_ref());
-    let exam = exam.map(|exam| ExamPage::new(exam, course, input.files, language));
-    let drills = drills.map(|drills| DrillsPage::new(&drills, language));
-    let syllabus = Syllabus::of(input.files, &course.course, |folder| Some(&course.labs.get(folder)?.lab));
-    let course = CoursePage { title: course.course.title.in_language(language), sessions, drills, exam };
-    let pages = input.pages.map(|pages| {
-        let written = pages.iter().filter_map(|page| {
-            let mut page = author_page(page, &course.title, language)?;
-            (page.text, page.linked_pages) = followed(&page.file, &page.place, &page.text);
-            if languages.len() == 1 {
-                // A book in a single language needs no note about missing translations.
-                page.written_in = language;
-            }
-            Some(page)
-        });
-        let welcome = (!pages.iter().any(Page::is_first))
-            .then(|| custom_course::welcome_page(&course, &Templates::new(language)));
-        welcome.into_iter().chain(written).collect()
-    });
-    let schemas = labkit_course::schema::schemas()
-        .into_iter()
-        .map(|(file, schema)| (file.to_owned(), schema))
-        .collect();
-    let commands = crate::commands::pages((input.program)(language));
+    let course_page = CoursePage {
+        title: course.course.title.in_language(language),
+        sessions,
+        exam: exam.map(|exam| ExamPage::new(exam, course, input.files, language)),
+        drills: drills.map(|drills| DrillsPage::new(&drills, language)),
+    };
+    let pages = input.pages.map(|pages| builder.front_pages(pages, &course_page, languages));
+    let schemas = labkit_course::schema::schemas().into_iter();
     Contents {
         language,
         chapters_in,
         languages: languages.to_vec(),
-        course,
+        course: course_page,
         pages,
-        audience,
-        schemas,
-        commands,
-        syllabus,
-        files,
+        audience: input.audience,
+        schemas: schemas.map(|(file, schema)| (file.to_owned(), schema)).collect(),
+        commands: crate::commands::pages((input.program)(language)),
+        syllabus: Syllabus::of(input.files, &course.course, |folder| Some(&course.labs.get(folder)?.lab)),
+        files: builder.files,
+    }
+}
+
+/// Converts the pages of a course in one language, and collects the files that they link to.
+struct PageBuilder<'a> {
+    input: BookInput<'a>,
+    language: Language,
+    places: Places,
+    /// By their path in the book.
+    files: BTreeMap<String, Vec<u8>>,
+}
+
+impl PageBuilder<'_> {
+    fn sessions(&mut self) -> Vec<SessionPage> {
+        let course = self.input.course;
+        let numbers = course.numbers();
+        let mut sessions = Vec::new();
+        for session in &course.course.sessions {
+            let mut labs = Vec::new();
+            for entry in &session.labs {
+                if let Some(lab) = course.labs.get(&entry.lab) {
+                    labs.push(self.lab(&entry.lab, &numbers[&entry.lab], lab));
+                }
+            }
+            let title = session.title.in_language(self.language);
+            let mut chapter = None;
+            let mut lecturer = None;
+            if let Some(pages) = course.sessions.get(&session.id) {
+                chapter = pages.chapter.as_ref().and_then(|page| self.page(page, &title));
+                if self.input.audience == Audience::Everyone {
+                    lecturer = pages.lecturer.as_ref().and_then(|page| self.page(page, &title));
+                }
+            }
+            let title = numbered(title, &labs);
+            sessions.push(SessionPage { id: session.id.clone(), title, labs, chapter, lecturer });
+        }
+        sessions
+    }
+
+    /// The pages that precede the sessions. A course without a first page gets a welcome page.
+    fn front_pages(
+        &mut self,
+        pages: &[Page],
+        course: &CoursePage,
+        languages: &[Language],
+    ) -> Vec<AuthorPage> {
+        let mut converted = Vec::new();
+        if !pages.iter().any(Page::is_first) {
+            converted.push(custom_course::welcome_page(course, &Templates::new(self.language)));
+        }
+        for page in pages {
+            let Some(mut page) = self.page(page, &course.title) else { continue };
+            if languages.len() == 1 {
+                // A book in a single language needs no note about missing translations.
+                page.written_in = self.language;
+            }
+            converted.push(page);
+        }
+        converted
+    }
+
+    fn lab(&mut self, path: &str, number: &str, lab: &LabFolder) -> LabPage {
+        let course = &self.input.course.course;
+        let mut page = lab_page(path, number, lab, self.input.runs.get(lab.name()), self.language);
+        page.course_key.clone_from(course.id.as_ref().unwrap_or(&course.title.en));
+        (page.prose, page.linked_pages) =
+            self.follow_links(&format!("{path}/README.md"), &page.chapter(), &page.prose);
+        page
+    }
+
+    fn page(&mut self, page: &Page, default_title: &str) -> Option<AuthorPage> {
+        let mut page = author_page(page, default_title, self.language)?;
+        (page.text, page.linked_pages) = self.follow_links(&page.file, &page.place, &page.text);
+        Some(page)
+    }
+
+    /// Returns the text with the links that it needs in the book, and the Markdown files that it links to.
+    fn follow_links(&mut self, file: &str, place: &str, text: &str) -> (String, Vec<LinkedPage>) {
+        let BookInput { course, files, audience, .. } = self.input;
+        let source = Source { file, place, text, audience, withheld: &course.withheld };
+        let (text, linked) = follow_links(files, &self.places, source);
+        self.files.extend(linked.files);
+        (text, linked.linked_pages)
     }
 }
 
@@ -165,11 +203,13 @@ fn lab_page(
     language: Language,
 ) -> LabPage {
     let folder = folder.with_mentions().with_placeholders();
-    let (lab, readme) = (&folder.lab, choose(&folder.readme, language));
+    let lab = &folder.lab;
+    let readme = choose(&folder.readme, language);
     let mut name = lab.title.in_language(language);
     // A translator may have written only the README. Its heading is then the only title in that language.
-    if let Some((_, text)) =
-        readme.filter(|(written_in, _)| *written_in == language && language != Language::En)
+    if let Some((written_in, text)) = readme
+        && written_in == language
+        && language != Language::En
         && name == lab.title.en
         && let Some(heading) = labkit_course::page::Page::parse(text).title()
     {
@@ -228,7 +268,9 @@ fn task_page(number: usize, task: &Task, language: Language) -> TaskPage {
         })
         .collect();
     // An exam has no checks, but its students must know the rule.
-    if let Some(rule) = task.rule.as_ref().filter(|_| checks.is_empty()) {
+    if checks.is_empty()
+        && let Some(rule) = &task.rule
+    {
         checks.push(CheckPage { id: String::new(), title: rule.in_language(language), points: 0 });
     }
     let hints = (1..).zip(&task.hints).map(|(number, hint)| HintPage {

@@ -46,18 +46,24 @@ impl Glossary {
         // `controller manager` is tried before `controller`.
         let patterns: Vec<String> =
             entries.keys().rev().map(|term| regex::escape(term).replace(' ', r"\s+")).collect();
-        let terms = Regex::new(&format!("({})s?", patterns.join("|"))).ok().filter(|_| !entries.is_empty());
+        let terms =
+            if entries.is_empty() { None } else { Regex::new(&format!("({})s?", patterns.join("|"))).ok() };
         Glossary { entries, terms }
     }
 
     /// Links the terms in a page to the glossary. `up` is the relative path from the page's folder to the book's root.
     pub fn link(&self, page: &str, up: &str) -> String {
         let Some(terms) = &self.terms else { return page.to_owned() };
-        let (prose, lower_case) = (prose(page), page.to_ascii_lowercase());
-        let (mut linked, mut copied, mut anchors) = (String::new(), 0, BTreeSet::new());
+        let prose = prose(page);
+        let lower_case = page.to_ascii_lowercase();
+        let mut linked = String::new();
+        // The length of the page that is already in `linked`.
+        let mut copied = 0;
+        let mut anchors = BTreeSet::new();
         for found in terms.captures_iter(&lower_case) {
             let Range { start, end } = found.get_match().range();
-            let (before, after) = (&page[..start], &page[end..]);
+            let before = &page[..start];
+            let after = &page[end..];
             let term = found[1].split_whitespace().collect::<Vec<_>>().join(" ");
             let Some(entry) = self.entries.get(&term) else { continue };
             if !covers(&prose, start) || !covers(&prose, end - 1) || !is_whole_word(before, after) {
@@ -67,6 +73,7 @@ impl Glossary {
             // Markdown does not close an emphasis between a link and a letter, such as a Korean particle.
             let ends_emphasis =
                 after.starts_with('*') && after.trim_start_matches('*').starts_with(char::is_alphanumeric);
+            // The link includes the asterisks of an emphasis where it can.
             let text = if is_bold && start - 2 >= copied {
                 start - 2..end + 2
             } else if is_bold || entry.is_everyday_word || anchors.contains(&entry.anchor) {
@@ -89,7 +96,8 @@ impl Glossary {
 
 /// Returns the parts of a page that can contain links, in order: text outside of code, headings, links and HTML.
 pub(crate) fn prose(page: &str) -> Vec<Range<usize>> {
-    let (mut texts, mut depth) = (Vec::new(), 0_usize);
+    let mut texts = Vec::new();
+    let mut depth = 0_usize;
     for (event, range) in Parser::new_ext(page, Options::ENABLE_TABLES).into_offset_iter() {
         match event {
             Event::Start(

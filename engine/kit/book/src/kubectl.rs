@@ -44,27 +44,39 @@ pub fn commands(name: &str, language: Language) -> Result<Value, Text> {
         return Err(text!("unknown table {name}; available: {known}"));
     };
     let table: Table = serde_yaml::from_str(source).expect("the tables are checked by a test");
-    let rows = table.rows.iter().map(|Line { run, files, code, out, err }| {
-        let files = files.iter().map(|(name, text)| json!({"name": name, "text": text.trim_end()}));
-        let printed = aligned(format!("{out}{err}").trim_end());
-        json!({"run": run, "files": Vec::from_iter(files), "printed": printed, "code": code})
-    });
-    Ok(json!({"title": table.title.for_language(language), "rows": Vec::from_iter(rows)}))
+    let rows: Vec<Value> = table.rows.iter().map(row).collect();
+    Ok(json!({"title": table.title.for_language(language), "rows": rows}))
+}
+
+fn row(line: &Line) -> Value {
+    let files: Vec<Value> =
+        line.files.iter().map(|(name, text)| json!({"name": name, "text": text.trim_end()})).collect();
+    let printed = aligned(format!("{}{}", line.out, line.err).trim_end());
+    json!({"run": line.run, "files": files, "printed": printed, "code": line.code})
+}
+
+/// A line of a command's output.
+struct OutputLine<'a> {
+    indent: &'a str,
+    cells: Vec<&'a str>,
+}
+
+impl OutputLine<'_> {
+    fn parse(line: &str) -> OutputLine<'_> {
+        let (indent, rest) = line.split_at(line.len() - line.trim_start().len());
+        OutputLine { indent, cells: rest.split("  ").collect() }
+    }
 }
 
 /// Aligns columns, which are separated by two spaces in the table files. Consecutive lines belong together if they have
 /// the same indentation and number of columns.
 fn aligned(text: &str) -> String {
-    let rows: Vec<(&str, Vec<&str>)> = text
-        .lines()
-        .map(|line| line.split_at(line.len() - line.trim_start().len()))
-        .map(|(indent, rest)| (indent, rest.split("  ").collect()))
-        .collect();
+    let rows: Vec<OutputLine<'_>> = text.lines().map(OutputLine::parse).collect();
     let mut lines = Vec::new();
-    for block in rows.chunk_by(|one, next| one.0 == next.0 && one.1.len() == next.1.len()) {
-        let width = |column: usize| block.iter().map(|(_, cells)| cells[column].chars().count()).max();
-        let widths: Vec<usize> = (0..block[0].1.len()).map(|column| width(column).unwrap_or(0)).collect();
-        for (indent, cells) in block {
+    for block in rows.chunk_by(|one, next| one.indent == next.indent && one.cells.len() == next.cells.len()) {
+        let width = |column: usize| block.iter().map(|row| row.cells[column].chars().count()).max();
+        let widths: Vec<usize> = (0..block[0].cells.len()).map(|column| width(column).unwrap_or(0)).collect();
+        for OutputLine { indent, cells } in block {
             let padded = cells.iter().zip(&widths).map(|(cell, width)| format!("{cell:width$}"));
             let line = format!("{indent}{}", padded.collect::<Vec<_>>().join("   "));
             lines.push(line.trim_end().to_owned());

@@ -142,7 +142,8 @@ pub fn diagram_of_run(report: &Report, language: Language) -> String {
 
 /// Formats a run as a single HTML page with its diagram and a timeline that can be filtered.
 pub fn page_of_run(report: &Report, language: Language) -> String {
-    let (excerpt, templates) = (Excerpt::of_report(report), templates::Templates::new(language));
+    let excerpt = Excerpt::of_report(report);
+    let templates = templates::Templates::new(language);
     let styles = [
         include_str!("../../../../book/theme/picture/standalone.css"),
         include_str!("../../../../book/theme/picture/diagram.css"),

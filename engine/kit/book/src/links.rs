@@ -44,7 +44,8 @@ pub fn follow_links(files: &dyn Files, places: &Places, page: Source<'_>) -> (St
 }
 
 fn follow_page(files: &dyn Files, places: &Places, page: Source<'_>, linked: &mut LinkedFiles) -> String {
-    let (folder, place) = (folder_of(page.file), folder_of(page.place));
+    let folder = folder_of(page.file);
+    let place = folder_of(page.place);
     let is_for_students = page.audience == Audience::Students;
     let shows_withheld = |block: &Block<'_>| match block.directive() {
         Some(Directive::Figure { lab: Some(lab), .. }) => {
@@ -86,9 +87,12 @@ fn add_file(
         return;
     }
     let Ok(bytes) = files.read(source) else { return };
-    let Some(text) = str::from_utf8(&bytes).ok().filter(|_| source.ends_with(".md")) else {
-        linked.files.insert(place, bytes);
-        return;
+    let text = match str::from_utf8(&bytes) {
+        Ok(text) if source.ends_with(".md") => text,
+        _ => {
+            linked.files.insert(place, bytes);
+            return;
+        }
     };
     // The page is listed before its links are followed, because they can lead back to it.
     let index = linked.linked_pages.len();

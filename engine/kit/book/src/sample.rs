@@ -173,7 +173,7 @@ fn messages() -> Report {
         "id": "crash", "verb": "kill", "target": "etcd/etcd1", "atMs": 3_000, "after": 12, "healedMs": 9_000,
         "healedAfter": 16,
     });
-    let (timeline, fault) =
-        (serde_json::from_value(json!(messages)).unwrap(), serde_json::from_value(fault).unwrap());
+    let timeline = serde_json::from_value(json!(messages)).unwrap();
+    let fault = serde_json::from_value(fault).unwrap();
     Report { timeline, faults: vec![fault], ..Report::default() }
 }

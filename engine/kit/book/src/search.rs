@@ -47,32 +47,41 @@ pub(crate) fn write(book: &Book, language: Language, site: &Path) -> Result<(), 
 
 fn sections(chapter: &Chapter) -> Vec<Section> {
     let Some(path) = &chapter.path else { return Vec::new() };
-    let (url, page) = (path.display().to_string(), &chapter.name);
+    let url = path.display().to_string();
+    let page = &chapter.name;
     let mut sections = Vec::new();
     let mut section =
         Section { url: url.clone(), page: page.clone(), title: page.clone(), text: String::new() };
-    // The id that the author gave to the current heading, and the length of the text before that heading.
-    let mut heading = (None, 0);
-    let (mut ids, mut concealed) = (BTreeSet::new(), 0_usize);
+    // The id that the author gave to the current heading.
+    let mut heading_id = None;
+    // The length of the section's text before that heading.
+    let mut heading_start = 0;
+    let mut ids = BTreeSet::new();
+    let mut concealed_depth = 0_usize;
     let options = Options::ENABLE_TABLES | Options::ENABLE_HEADING_ATTRIBUTES | Options::ENABLE_FOOTNOTES;
     for (event, range) in Parser::new_ext(&chapter.content, options).into_offset_iter() {
         match event {
             Event::Start(Tag::HtmlBlock) => {
                 let html = &chapter.content[range];
-                if concealed == 0 && !CONCEALING.is_match(html) && !CONTROLS.is_match(html) {
+                if concealed_depth == 0 && !CONCEALING.is_match(html) && !CONTROLS.is_match(html) {
                     section.text.push_str(&text_of(html));
                 }
                 for tag in CONCEALING.captures_iter(html) {
-                    concealed = concealed.saturating_add_signed(if tag[1].is_empty() { 1 } else { -1 });
+                    let is_opening = tag[1].is_empty();
+                    concealed_depth =
+                        if is_opening { concealed_depth + 1 } else { concealed_depth.saturating_sub(1) };
                 }
             }
-            _ if concealed > 0 => {}
-            Event::Start(Tag::Heading { id, .. }) => heading = (id, section.text.len()),
+            _ if concealed_depth > 0 => {}
+            Event::Start(Tag::Heading { id, .. }) => {
+                heading_id = id;
+                heading_start = section.text.len();
+            }
             Event::End(TagEnd::Heading(level)) => {
-                let title = section.text[heading.1..].trim().to_owned();
-                let id = heading.0.take().map_or_else(|| new_id(&title, &mut ids), String::from);
+                let title = section.text[heading_start..].trim().to_owned();
+                let id = heading_id.take().map_or_else(|| new_id(&title, &mut ids), String::from);
                 if level <= HeadingLevel::H3 {
-                    section.text.truncate(heading.1);
+                    section.text.truncate(heading_start);
                     let next = Section {
                         url: format!("{url}#{id}"),
                         page: page.clone(),
@@ -101,7 +110,8 @@ fn sections(chapter: &Chapter) -> Vec<Section> {
 fn new_id(title: &str, used: &mut BTreeSet<String>) -> String {
     let id = title.to_lowercase().replace(char::is_whitespace, "-");
     let id = id.replace(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter), "");
-    let (mut unused, mut count) = (id.clone(), 0);
+    let mut unused = id.clone();
+    let mut count = 0;
     while !used.insert(unused.clone()) {
         count += 1;
         unused = format!("{id}-{count}");

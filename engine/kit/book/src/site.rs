@@ -34,7 +34,8 @@ pub(crate) fn build(
     check_output_folder(&out)?;
     let folder = out.parent().unwrap_or(&out).to_owned();
     let name = out.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let (fresh, old) = (folder.join(format!(".{name}.new")), folder.join(format!(".{name}.old")));
+    let fresh = folder.join(format!(".{name}.new"));
+    let old = folder.join(format!(".{name}.old"));
     remove(&fresh)?;
     remove(&old)?;
     fs::create_dir_all(fresh.join("assets")).map_err(cannot_write(&fresh))?;
@@ -54,9 +55,9 @@ pub(crate) fn build(
 fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookError> {
     let languages: Vec<Language> = contents.iter().map(|contents| contents.language).collect();
     let sources: Vec<Language> = contents.iter().map(|contents| contents.chapters_in).collect();
-    let own = contents.first().filter(|contents| contents.pages.is_some());
-    let (is_own, title) = (own.is_some(), own.map(|contents| contents.course.title.clone()));
-    let title = title.unwrap_or_else(|| "labkit".to_owned());
+    let custom_course = contents.first().filter(|contents| contents.pages.is_some());
+    let is_custom_course = custom_course.is_some();
+    let title = custom_course.map_or("labkit", |contents| &contents.course.title).to_owned();
     let mut files: Vec<(PathBuf, Vec<u8>)> = Vec::new();
     // It is the same in all languages.
     if let Some(Contents { syllabus, .. }) = contents.first() {
@@ -68,11 +69,14 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
         files.extend(taken.map(|(place, bytes)| (folder.join(place), bytes)));
         build_language(root, fresh, contents)?;
     }
-    for (language, other) in languages.iter().flat_map(|one| sources.iter().map(move |other| (one, other))) {
-        let (source, built) = (root.join("src").join(other.code()), fresh.join(language.code()));
-        share_files(&source, &built)?;
-        if is_own {
-            remove_omitted_chapters(&source, &built)?;
+    for language in &languages {
+        let built = fresh.join(language.code());
+        for source_language in &sources {
+            let source = root.join("src").join(source_language.code());
+            share_files(&source, &built)?;
+            if is_custom_course {
+                remove_omitted_chapters(&source, &built)?;
+            }
         }
     }
     // Written last, because the course's files replace files of labkit's chapters with the same name.
@@ -100,8 +104,8 @@ fn share_files(from: &Path, to: &Path) -> Result<(), BookError> {
 /// Removes files that belong to omitted chapters. mdBook copies all files from the source folder.
 fn remove_omitted_chapters(source: &Path, built: &Path) -> Result<(), BookError> {
     for path in list_files(source)? {
-        let folders =
-            Vec::from_iter(path.ancestors().skip(1).filter(|folder| !folder.as_os_str().is_empty()));
+        let folders: Vec<_> =
+            path.ancestors().skip(1).filter(|folder| !folder.as_os_str().is_empty()).collect();
         if folders.last().is_none_or(|top| custom_course::has_student_chapters(top)) {
             continue;
         }

@@ -62,7 +62,8 @@ pub fn duration(ms: u64, language: Language) -> String {
         10_000..120_000 => (0, format!("{}.{}", ms / 1_000, ms % 1_000 / 100)),
         _ => (ms / 60_000, format!("{:02}", ms % 60_000 / 1_000)),
     };
-    if minutes == 0 { text!("{seconds} s") } else { text!("{minutes} min {seconds} s") }.in_language(language)
+    let duration = if minutes == 0 { text!("{seconds} s") } else { text!("{minutes} min {seconds} s") };
+    duration.in_language(language)
 }
 
 #[cfg(test)]

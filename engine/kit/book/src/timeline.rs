@@ -41,31 +41,31 @@ pub struct Row {
 /// Creates the timeline of a run.
 pub fn timeline(excerpt: &Excerpt, language: Language) -> Timeline {
     let summary = excerpt.summary(ROWS_MAX);
-    let row_of: BTreeMap<u64, u64> =
-        summary.groups.iter().flat_map(|group| group.ids.iter().map(|id| (*id, group.first.id))).collect();
-    let rows: Vec<Row> = summary
-        .groups
-        .iter()
-        .map(|group| Row {
-            id: group.first.id,
-            time: duration(group.first.at_ms, language),
-            from: group.first.from.clone(),
-            to: if group.kind == FrameKind::Event { String::new() } else { group.first.to.clone() },
+    // For each message, the id of the row that shows it.
+    let mut row_of = BTreeMap::new();
+    for group in &summary.groups {
+        for id in &group.ids {
+            row_of.insert(*id, group.first.id);
+        }
+    }
+
+    let mut rows = Vec::new();
+    let mut components = BTreeSet::new();
+    for group in &summary.groups {
+        let first = &group.first;
+        let cause = first.cause.and_then(|cause| row_of.get(&cause).copied());
+        rows.push(Row {
+            id: first.id,
+            time: duration(first.at_ms, language),
+            from: first.from.clone(),
+            to: if group.kind == FrameKind::Event { String::new() } else { first.to.clone() },
             text: group.text.clone(),
             count: group.count(),
             failure: group.kind == FrameKind::Failure,
-            cause: group
-                .first
-                .cause
-                .and_then(|cause| row_of.get(&cause).copied())
-                .filter(|row| *row != group.first.id),
-        })
-        .collect();
-    let components: BTreeSet<&str> = summary
-        .groups
-        .iter()
-        .flat_map(|group| [group.first.from.as_str(), group.first.to.as_str()])
-        .collect();
-    let components = components.into_iter().map(str::to_owned).collect();
+            cause: cause.filter(|row| *row != first.id),
+        });
+        components.extend([first.from.clone(), first.to.clone()]);
+    }
+    let components = components.into_iter().collect();
     Timeline { rows, components, shown: summary.shown, messages: summary.messages }
 }

@@ -23,7 +23,8 @@ static NODE: LazyLock<Regex> = LazyLock::new(|| {
 });
 
 static EDGE: LazyLock<Regex> = LazyLock::new(|| {
-    let (label, arrow) = (r#"("[^"]*"|[^"|]+?)"#, r"(-->|--- |-\.->)");
+    let label = r#"("[^"]*"|[^"|]+?)"#;
+    let arrow = r"(-->|--- |-\.->)";
     Regex::new(&format!(r"^\s*(?:{arrow}(?:\|{label}\|)?|-[-.] {label} (-->|--- |\.->))"))
         .expect("the pattern is valid")
 });
@@ -55,78 +56,100 @@ struct Edge {
 struct Chart {
     nodes: Vec<Node>,
     edges: Vec<Edge>,
-    /// The id and the title of each subgraph.
-    groups: Vec<(String, Vec<String>)>,
+    groups: Vec<Subgraph>,
+}
+
+#[derive(Debug)]
+struct Subgraph {
+    id: String,
+    title: String,
+}
+
+/// The direction in which the edges of a chart point.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Direction {
+    Right,
+    Down,
+}
+
+impl Direction {
+    /// Converts between the layout and the drawing. The layers of a layout always run from left to right, so a vertical
+    /// chart is mirrored at the diagonal.
+    fn turn(self, (x, y): Point) -> Point {
+        match self {
+            Direction::Right => (x, y),
+            Direction::Down => (y, x),
+        }
+    }
+
+    fn turn_all(self, places: &[Place]) -> Vec<Place> {
+        places
+            .iter()
+            .map(|place| Place { centre: self.turn(place.centre), size: self.turn(place.size) })
+            .collect()
+    }
 }
 
 /// Returns `None` if the chart has other syntax, or if the frame of a subgraph would cover anything outside it.
-pub(super) fn draw<'a>(lines: impl Iterator<Item = &'a str>, is_horizontal: bool) -> Option<Svg> {
+pub(super) fn draw<'a>(lines: impl Iterator<Item = &'a str>, direction: Direction) -> Option<Svg> {
     let chart = Chart::parse(lines)?;
-    // The layers run from left to right. A vertical chart is mirrored at the diagonal.
-    let turn = move |(x, y): Point| if is_horizontal { (x, y) } else { (y, x) };
-    let nodes: Vec<_> = chart.nodes.iter().map(|node| (turn(node.size()), node.group)).collect();
-    let edges: Vec<_> = chart.edges.iter().map(|edge| (edge.ends, turn(edge.size()))).collect();
+    let nodes: Vec<_> = chart.nodes.iter().map(|node| (direction.turn(node.size()), node.group)).collect();
+    let edges: Vec<_> = chart.edges.iter().map(|edge| (edge.ends, direction.turn(edge.size()))).collect();
     let (mut places, routes) = layers::lay_out(&nodes, &edges);
-    let frames = |places: &[Place]| -> Vec<Place> {
-        let turned = places.iter().map(|place| Place { centre: turn(place.centre), size: turn(place.size) });
-        let turned: Vec<Place> = turned.collect();
-        (0..chart.groups.len()).map(|group| chart.frame(group, &turned)).chain(turned.clone()).collect()
-    };
-    let all = Place::around(frames(&places).iter());
-    let shift = turn((MARGIN + all.size.0 / 2.0 - all.centre.0, MARGIN + all.size.1 / 2.0 - all.centre.1));
-    places.iter_mut().for_each(|place| place.centre = (place.centre.0 + shift.0, place.centre.1 + shift.1));
-    let mut svg = Svg::new((all.size.0 + 2.0 * MARGIN, all.size.1 + 2.0 * MARGIN));
-    let frames = frames(&places);
-    let (groups, boxes) = frames.split_at(chart.groups.len());
-    for (index, (frame, (_, title))) in groups.iter().zip(&chart.groups).enumerate() {
-        if chart
-            .nodes
-            .iter()
-            .zip(boxes)
-            .any(|(node, place)| node.group != Some(index) && frame.overlaps(place))
-        {
-            return None;
-        }
-        if groups[..index].iter().any(|other| frame.overlaps(other)) {
-            return None;
-        }
-        svg.rect("group", frame.centre, frame.size, 10.0);
-        let corner = (frame.centre.0 - frame.size.0 / 2.0, frame.centre.1 - frame.size.1 / 2.0);
-        svg.text("title", (corner.0 + GROUP_PADDING, corner.1 + 16.0), &[title.join(" ")]);
+
+    // Move the top left corner of the chart to the margin.
+    let boxes = direction.turn_all(&places);
+    let Place { centre: (x, y), size: (width, height) } =
+        Place::around(chart.frames(&boxes).iter().chain(&boxes));
+    let (shift_x, shift_y) = direction.turn((MARGIN + width / 2.0 - x, MARGIN + height / 2.0 - y));
+    for place in &mut places {
+        place.centre.0 += shift_x;
+        place.centre.1 += shift_y;
     }
-    chart
-        .edges
-        .iter()
-        .zip(&routes)
-        .for_each(|(edge, route)| chart.draw_edge(&mut svg, edge, route, &places, turn));
+    let boxes = direction.turn_all(&places);
+    let frames = chart.frames(&boxes);
+    if chart.has_overlap(&frames, &boxes) {
+        return None;
+    }
+
+    let mut svg = Svg::new((width + 2.0 * MARGIN, height + 2.0 * MARGIN));
+    for (subgraph, frame) in chart.groups.iter().zip(&frames) {
+        subgraph.draw(&mut svg, frame);
+    }
+    for (edge, route) in chart.edges.iter().zip(&routes) {
+        chart.draw_edge(&mut svg, edge, route, &places, |point| direction.turn(point));
+    }
     for (edge, route) in chart.edges.iter().zip(&routes).filter(|(edge, _)| !edge.lines.is_empty()) {
         let label = &boxes[route[layers::label_index(route.len())]];
         svg.rect("label", label.centre, label.size, 4.0);
         svg.text("label", label.centre, &edge.lines);
     }
-    chart.nodes.iter().zip(boxes).for_each(|(node, place)| node.draw(&mut svg, place));
+    for (node, place) in chart.nodes.iter().zip(&boxes) {
+        node.draw(&mut svg, place);
+    }
     Some(svg)
 }
 
 impl Chart {
     fn parse<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Chart> {
-        let (mut chart, mut group) = (Chart::default(), None);
+        let mut chart = Chart::default();
+        let mut group = None;
         for line in lines {
-            if let Some(heading) = line.strip_prefix("subgraph ").filter(|_| group.is_none()) {
-                let titled = NODE.captures(heading).filter(|node| node[0] == *heading);
-                let title =
-                    titled.as_ref().and_then(|node| node.get(2)).map_or(heading, |title| title.as_str());
-                let id = titled.as_ref().map_or(heading, |node| &node[1]).to_owned();
+            if group.is_none()
+                && let Some(heading) = line.strip_prefix("subgraph ")
+            {
                 group = Some(chart.groups.len());
-                chart.groups.push((id, label_lines(title).filter(|_| !title.contains('['))?));
+                chart.groups.push(Subgraph::parse(heading)?);
             } else if line == "end" {
                 let closed = group.take()?;
-                chart.nodes.iter().find(|node| node.group == Some(closed))?;
+                if !chart.nodes.iter().any(|node| node.group == Some(closed)) {
+                    return None;
+                }
             } else {
                 chart.parse_chain(line.trim_end_matches(';'), group)?;
             }
         }
-        let is_group = |node: &Node| chart.groups.iter().any(|(id, _)| *id == node.id);
+        let is_group = |node: &Node| chart.groups.iter().any(|subgraph| subgraph.id == node.id);
         let is_plain =
             !chart.nodes.iter().any(is_group) && chart.edges.iter().all(|edge| edge.ends.0 != edge.ends.1);
         (is_plain && group.is_none() && !chart.nodes.is_empty()).then_some(chart)
@@ -162,7 +185,8 @@ impl Chart {
             node.group = node.group.or(group);
             for (label, shape) in found.iter().skip(2).zip([Shape::Box, Shape::Cylinder, Shape::Decision]) {
                 if let Some(label) = label {
-                    (node.lines, node.shape) = (label_lines(label.as_str())?, shape);
+                    node.lines = label_lines(label.as_str())?;
+                    node.shape = shape;
                 }
             }
             indexes.push(index);
@@ -174,11 +198,25 @@ impl Chart {
     fn frame(&self, group: usize, places: &[Place]) -> Place {
         let members = self.nodes.iter().zip(places).filter(|(node, _)| node.group == Some(group));
         let Place { centre: (x, y), size: (width, height) } = Place::around(members.map(|(_, place)| place));
-        let width = width.max(text_size(&[self.groups[group].1.join(" ")]).0) + 2.0 * GROUP_PADDING;
+        let (title_width, _) = text_size(&[&self.groups[group].title]);
         Place {
             centre: (x, y - GROUP_TITLE / 2.0),
-            size: (width, height + 2.0 * GROUP_PADDING + GROUP_TITLE),
+            size: (width.max(title_width) + 2.0 * GROUP_PADDING, height + 2.0 * GROUP_PADDING + GROUP_TITLE),
         }
+    }
+
+    /// Returns the frame of each subgraph.
+    fn frames(&self, places: &[Place]) -> Vec<Place> {
+        (0..self.groups.len()).map(|group| self.frame(group, places)).collect()
+    }
+
+    /// Whether a frame covers another frame, or a node outside its subgraph.
+    fn has_overlap(&self, frames: &[Place], places: &[Place]) -> bool {
+        frames.iter().enumerate().any(|(index, frame)| {
+            let mut nodes = self.nodes.iter().zip(places);
+            nodes.any(|(node, place)| node.group != Some(index) && frame.overlaps(place))
+                || frames[..index].iter().any(|other| frame.overlaps(other))
+        })
     }
 
     /// Draws curves from the side of one node, straight through the places on the way, to the side of the other node.
@@ -217,6 +255,27 @@ impl Chart {
     }
 }
 
+impl Subgraph {
+    /// Parses `id[Title]`, or a title alone.
+    fn parse(heading: &str) -> Option<Subgraph> {
+        let titled = NODE.captures(heading).filter(|node| node[0] == *heading);
+        let id = titled.as_ref().map_or(heading, |node| &node[1]);
+        let title = titled.as_ref().and_then(|node| node.get(2)).map_or(heading, |title| title.as_str());
+        if title.contains('[') {
+            return None;
+        }
+        Some(Subgraph { id: id.to_owned(), title: label_lines(title)?.join(" ") })
+    }
+
+    fn draw(&self, svg: &mut Svg, frame: &Place) {
+        let Place { centre: (x, y), size: (width, height) } = *frame;
+        let left = x - width / 2.0;
+        let top = y - height / 2.0;
+        svg.rect("group", frame.centre, frame.size, 10.0);
+        svg.text("title", (left + GROUP_PADDING, top + 16.0), &[&self.title]);
+    }
+}
+
 impl Node {
     fn size(&self) -> Point {
         let (width, height) = text_size(&self.lines);
@@ -229,12 +288,15 @@ impl Node {
 
     fn draw(&self, svg: &mut Svg, place: &Place) {
         let Place { centre: (x, y), size: (width, height) } = *place;
-        let (left, top, half) = (x - width / 2.0, y - height / 2.0, height / 2.0);
+        let left = x - width / 2.0;
+        let top = y - height / 2.0;
+        let half = height / 2.0;
         match self.shape {
             Shape::Box => svg.rect("box", place.centre, place.size, 8.0),
             Shape::Cylinder => {
                 let arc = |sweep: u8, dx: f64| format!("a{:.1} 7 0 0 {sweep} {dx:.1} 0", width / 2.0);
-                let (side, rim) = (height - 14.0, [arc(0, width), arc(0, -width)].concat());
+                let side = height - 14.0;
+                let rim = [arc(0, width), arc(0, -width)].concat();
                 let body = format!("v{side:.0}{}v-{side:.0}", arc(0, width));
                 svg.path("box etcd", &format!("M{left:.1} {0:.0}{body}M{left:.1} {0:.0}{rim}", top + 7.0));
             }

@@ -17,7 +17,8 @@ pub(super) struct Place {
 
 impl Place {
     pub fn around<'a>(places: impl Iterator<Item = &'a Place>) -> Place {
-        let (mut least, mut most) = ((f64::MAX, f64::MAX), (f64::MIN, f64::MIN));
+        let mut least = (f64::MAX, f64::MAX);
+        let mut most = (f64::MIN, f64::MIN);
         for Place { centre: (x, y), size: (width, height) } in places {
             least = (least.0.min(x - width / 2.0), least.1.min(y - height / 2.0));
             most = (most.0.max(x + width / 2.0), most.1.max(y + height / 2.0));
@@ -59,9 +60,10 @@ pub(super) fn lay_out(
         nodes.iter().zip(&ranks).map(|((size, group), rank)| item(*size, 2 * rank, *group)).collect();
     let mut routes = Vec::new();
     for &((from, to), label) in edges {
-        let (first, last) = (items[from].layer, items[to].layer);
-        let (mut route, group) =
-            (vec![from], items[from].group.filter(|group| Some(*group) == items[to].group));
+        let first = items[from].layer;
+        let last = items[to].layer;
+        let group = if items[from].group == items[to].group { items[from].group } else { None };
+        let mut route = vec![from];
         for step in 1..first.abs_diff(last) {
             let size = if step == label_index(first.abs_diff(last) + 1) { label } else { (0.0, 0.0) };
             route.push(items.len());
@@ -75,13 +77,19 @@ pub(super) fn lay_out(
         routes.push(route);
     }
     let mut layers = vec![Vec::new(); items.iter().map(|item| item.layer + 1).max().unwrap_or(0)];
-    items.iter().enumerate().for_each(|(index, item)| layers[item.layer].push(index));
+    for (index, item) in items.iter().enumerate() {
+        layers[item.layer].push(index);
+    }
     for round in 0..ROUNDS {
         // The first rounds look at one side only, which untangles the edges. The others straighten them.
-        let side = [Some(true), Some(false), Some(true)].get(round).copied().flatten();
+        let pull = match round {
+            0 | 2 => Pull::Earlier,
+            1 => Pull::Later,
+            _ => Pull::Both,
+        };
         let count = layers.len();
         for layer in (0..count).map(|layer| if round % 2 == 0 { layer } else { count - 1 - layer }) {
-            align(&mut items, &mut layers[layer], side);
+            align(&mut items, &mut layers[layer], pull);
         }
     }
     spread(&mut items, &layers, nodes.iter().any(|(_, group)| group.is_some()));
@@ -100,9 +108,13 @@ fn ranks(count: usize, edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize
     for (from, to) in edges {
         let (from, to) = if reaches[to][from] { (to, from) } else { (from, to) };
         let beyond = reaches[to].clone();
-        for (_, row) in reaches.iter_mut().enumerate().filter(|(node, row)| *node == from || row[from]) {
-            row.iter_mut().zip(&beyond).for_each(|(reached, further)| *reached |= further);
-            row[to] = true;
+        for (node, row) in reaches.iter_mut().enumerate() {
+            if node == from || row[from] {
+                for (reached, further) in row.iter_mut().zip(&beyond) {
+                    *reached |= further;
+                }
+                row[to] = true;
+            }
         }
         forward.push((from, to));
     }
@@ -118,42 +130,79 @@ fn ranks(count: usize, edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize
     ranks
 }
 
-/// Moves the items of a layer as close to the mean of their neighbours as their sizes allow. With `Some(true)`, only the
-/// earlier neighbours count, and the items are also reordered.
-fn align(items: &mut [Item], layer: &mut [usize], side: Option<bool>) {
-    let wish = |items: &[Item], index: usize| {
-        let neighbours = items[index].neighbours.iter().map(|neighbour| &items[*neighbour]);
-        let counted = neighbours
-            .filter(|other| side.is_none_or(|earlier| earlier == (other.layer < items[index].layer)));
-        // Edges within a subgraph, and the inner parts of long edges, pull harder.
-        let (sum, count) = counted.fold((0.0, 0.0), |(sum, count), other| {
-            let own = &items[index];
-            let is_inner = own.place.size.1 + other.place.size.1 == 0.0;
-            let weight =
-                if is_inner || (own.group.is_some() && own.group == other.group) { 8.0 } else { 1.0 };
-            (sum + weight * other.place.centre.1, count + weight)
-        });
-        if count > 0.0 { sum / count } else { items[index].place.centre.1 }
-    };
-    if side.is_some() {
-        layer.sort_by(|a, b| wish(items, *a).total_cmp(&wish(items, *b)));
+/// The neighbours that attract an item: those in the earlier layer, in the later one, or in both.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Pull {
+    Earlier,
+    Later,
+    Both,
+}
+
+/// Adjacent items of a layer that touch, and so move together.
+struct Block {
+    /// The sum of the positions that the items prefer for the start of the layer.
+    sum: f64,
+    count: usize,
+}
+
+impl Block {
+    fn mean(&self) -> f64 {
+        self.sum / self.count as f64
     }
-    // Isotonic regression: neighbours that want the same space form a block at the mean of their wishes.
-    let (mut offsets, mut blocks): (Vec<f64>, Vec<(f64, usize)>) = (Vec::new(), Vec::new());
-    for (position, index) in layer.iter().enumerate() {
-        let offset = position.checked_sub(1).map_or(0.0, |before| {
-            let (above, own) = (&items[layer[before]], &items[*index]);
-            let border = if above.group == own.group { 0.0 } else { GROUP_GAP };
-            offsets[before] + above.place.size.1.midpoint(own.place.size.1) + GAP + border
+}
+
+/// Returns the weighted mean of the positions of an item's neighbours.
+fn preferred_y(items: &[Item], index: usize, pull: Pull) -> f64 {
+    let item = &items[index];
+    let mut sum = 0.0;
+    let mut total_weight = 0.0;
+    for neighbour in &item.neighbours {
+        let neighbour = &items[*neighbour];
+        let side = if neighbour.layer < item.layer { Pull::Earlier } else { Pull::Later };
+        if pull != Pull::Both && pull != side {
+            continue;
+        }
+        // Edges within a subgraph, and the inner parts of long edges, pull harder.
+        let is_inner = item.place.size.1 + neighbour.place.size.1 == 0.0;
+        let is_in_group = item.group.is_some() && item.group == neighbour.group;
+        let weight = if is_inner || is_in_group { 8.0 } else { 1.0 };
+        sum += weight * neighbour.place.centre.1;
+        total_weight += weight;
+    }
+    if total_weight > 0.0 { sum / total_weight } else { item.place.centre.1 }
+}
+
+/// Moves the items of a layer as close to their preferred positions as their sizes allow. If only one side pulls, the
+/// items are also reordered.
+fn align(items: &mut [Item], layer: &mut [usize], pull: Pull) {
+    if pull != Pull::Both {
+        layer.sort_by(|one, other| {
+            preferred_y(items, *one, pull).total_cmp(&preferred_y(items, *other, pull))
         });
-        offsets.push(offset);
-        let mut block = (wish(items, *index) - offset, 1);
-        while let Some(last) = blocks.pop_if(|last| last.0 / last.1 as f64 > block.0 / block.1 as f64) {
-            block = (block.0 + last.0, block.1 + last.1);
+    }
+
+    // The distance of each item from the first one, if all were packed tightly.
+    let mut offsets: Vec<f64> = vec![0.0; layer.len()];
+    for position in 1..layer.len() {
+        let above = &items[layer[position - 1]];
+        let below = &items[layer[position]];
+        let border = if above.group == below.group { 0.0 } else { GROUP_GAP };
+        offsets[position] =
+            offsets[position - 1] + above.place.size.1.midpoint(below.place.size.1) + GAP + border;
+    }
+
+    // Isotonic regression: items that prefer the same space form a block at the mean of their preferences.
+    let mut blocks: Vec<Block> = Vec::new();
+    for (index, offset) in layer.iter().zip(&offsets) {
+        let mut block = Block { sum: preferred_y(items, *index, pull) - offset, count: 1 };
+        while let Some(last) = blocks.pop_if(|last| last.mean() > block.mean()) {
+            block.sum += last.sum;
+            block.count += last.count;
         }
         blocks.push(block);
     }
-    let starts = blocks.iter().flat_map(|(sum, count)| std::iter::repeat_n(sum / *count as f64, *count));
+
+    let starts = blocks.iter().flat_map(|block| std::iter::repeat_n(block.mean(), block.count));
     for ((index, offset), start) in layer.iter().zip(offsets).zip(starts) {
         items[*index].place.centre.1 = start + offset;
     }

@@ -49,8 +49,10 @@ pub(super) fn draw(sequence: &Sequence) -> Svg {
 /// Returns the position of each lifeline, and the width of the diagram.
 fn columns(sequence: &Sequence, left: f64) -> (Vec<f64>, f64) {
     let halves: Vec<f64> = sequence.participants.iter().map(|(_, lines)| box_width(lines) / 2.0).collect();
-    let least: Vec<f64> = halves.windows(2).map(|pair| pair[0] + pair[1] + PADDING).collect();
-    let mut gaps = least.clone();
+    let gaps_min: Vec<f64> = halves.windows(2).map(|pair| pair[0] + pair[1] + PADDING).collect();
+
+    // Widen the gaps below each label that does not fit, beginning with the shortest arrows.
+    let mut gaps = gaps_min.clone();
     let arrows = sequence.rows.iter().filter(|row| row.arrow().is_some());
     let mut arrows: Vec<&Row> = arrows.collect();
     arrows.sort_by_key(|row| row.ends.0.abs_diff(row.ends.1));
@@ -58,26 +60,30 @@ fn columns(sequence: &Sequence, left: f64) -> (Vec<f64>, f64) {
         let spanned = &mut gaps[row.ends.0.min(row.ends.1)..row.ends.0.max(row.ends.1)];
         let missing = (text_size(&row.lines).0 + 3.0 * PADDING - spanned.iter().sum::<f64>()).max(0.0);
         let share = missing / spanned.len() as f64;
-        spanned.iter_mut().for_each(|gap| *gap += share);
+        for gap in spanned {
+            *gap += share;
+        }
     }
-    let narrowest = left + halves[0] + least.iter().sum::<f64>() + halves[halves.len() - 1] + MARGIN;
-    let wanted = gaps.iter().sum::<f64>() - least.iter().sum::<f64>();
+    // All gaps get the same share of the extra space that they need.
+    let narrowest = left + halves[0] + gaps_min.iter().sum::<f64>() + halves[halves.len() - 1] + MARGIN;
+    let wanted = gaps.iter().sum::<f64>() - gaps_min.iter().sum::<f64>();
     let granted = (WIDTH - narrowest).clamp(0.0, wanted.max(0.0));
     let labels = sequence.rows.iter().map(|row| left + text_size(&row.lines).0 + 2.0 * PADDING + MARGIN);
     let width = labels.fold(narrowest + granted, f64::max);
     let mut columns = vec![left + halves[0] + (width - narrowest - granted) / 2.0];
-    for (gap, least) in gaps.iter().zip(&least) {
-        columns.push(columns[columns.len() - 1] + least + (gap - least) * granted / wanted.max(1.0));
+    for (gap, gap_min) in gaps.iter().zip(&gaps_min) {
+        columns.push(columns[columns.len() - 1] + gap_min + (gap - gap_min) * granted / wanted.max(1.0));
     }
     (columns, width)
 }
 
 fn draw_row(svg: &mut Svg, row: &Row, (from, to): (f64, f64), left: f64, top: f64) {
     let (text_width, text_height) = text_size(&row.lines);
-    let (half, right) = (text_width / 2.0 + PADDING, svg.size.0 - MARGIN);
+    let half = text_width / 2.0 + PADDING;
+    let right = svg.size.0 - MARGIN;
     // A label that is longer than its arrow begins at the arrow's left end.
-    let least = if row.arrow().is_some() { from.min(to) + half } else { 0.0 };
-    let x = from.midpoint(to).max(least).min(right - half).max(left + half);
+    let x_min = if row.arrow().is_some() { from.min(to) + half } else { 0.0 };
+    let x = from.midpoint(to).max(x_min).min(right - half).max(left + half);
     let mut y = top + height(row) / 2.0;
     let class = format!("{:?}", row.kind).to_lowercase();
     if row.arrow().is_some() {

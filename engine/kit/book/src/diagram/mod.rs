@@ -18,6 +18,7 @@ use labkit_text::text;
 use serde::Serialize;
 
 use crate::Language;
+use flowchart::Direction;
 use sequence::Sequence;
 
 /// The data for the template `diagram`.
@@ -53,7 +54,8 @@ impl Diagram {
                     .finish(text!("Sequence diagram. Its text follows.").for_language(language))
             }),
             ["flowchart" | "graph", direction @ ("LR" | "TB" | "TD")] => {
-                flowchart::draw(lines, direction == "LR")
+                let direction = if direction == "LR" { Direction::Right } else { Direction::Down };
+                flowchart::draw(lines, direction)
                     .map(|svg| svg.finish(text!("Flowchart. Its text follows.").for_language(language)))
             }
             _ => None,

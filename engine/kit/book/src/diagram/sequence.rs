@@ -64,8 +64,10 @@ impl Row {
 impl Sequence {
     pub fn of_picture(picture: &Picture, language: Language) -> Sequence {
         let mut sequence = Sequence { participants: participants(picture, language), rows: Vec::new() };
-        let all = (0, sequence.participants.len() - 1);
-        let (mut faults, mut count, mut last_ms) = (0_usize, 0, None);
+        let all_columns = (0, sequence.participants.len() - 1);
+        let mut active_faults = 0_usize;
+        let mut count = 0;
+        let mut last_ms = None;
         let mut scene = picture.scene.clone();
         for frame in &picture.frames {
             apply(&mut scene, frame.set.clone());
@@ -76,24 +78,28 @@ impl Sequence {
             if wait_ms >= WAIT_MS {
                 let lines =
                     vec![text!("{time} later", time = duration(wait_ms, language)).in_language(language)];
-                sequence.rows.push(Row { ends: all, lines, is_shaded: faults > 0, ..Row::default() });
+                sequence.rows.push(Row {
+                    ends: all_columns,
+                    lines,
+                    is_shaded: active_faults > 0,
+                    ..Row::default()
+                });
             }
             match frame.kind {
-                FrameKind::Fault => faults += 1,
-                FrameKind::Healed => faults = faults.saturating_sub(1),
+                FrameKind::Fault => active_faults += 1,
+                FrameKind::Healed => active_faults = active_faults.saturating_sub(1),
                 kind => count += usize::from(kind.is_message()),
             }
             let ends = match (sequence.index(&column(&frame.from)), sequence.index(&column(&frame.to))) {
                 (from, Some(to)) => (from.unwrap_or(to), to),
-                _ => all,
+                _ => all_columns,
             };
             let time = duration(frame.at_ms, language);
-            let (mut kind, mut lines) = (frame.kind, label(frame, language));
+            let mut kind = frame.kind;
+            let mut lines = label(frame, language);
             if scene.values().any(|part| part.status == "partition" && separates(&part.on, frame)) {
-                (kind, lines) = (
-                    FrameKind::Failure,
-                    vec![format!("{} ({})", lines[0], text!("lost").for_language(language))],
-                );
+                kind = FrameKind::Failure;
+                lines = vec![format!("{} ({})", lines[0], text!("lost").for_language(language))];
             }
             sequence.rows.push(Row {
                 kind,
@@ -101,7 +107,7 @@ impl Sequence {
                 lines,
                 number: frame.kind.is_message().then_some(count),
                 time: last_ms.is_none_or(|last_ms| duration(last_ms, language) != time).then_some(time),
-                is_shaded: faults > 0,
+                is_shaded: active_faults > 0,
             });
             last_ms = Some(frame.at_ms);
         }
@@ -139,9 +145,14 @@ impl Sequence {
             participants.map(|(index, (name, _))| format!("participant p{index} as {}", escape(name))),
         );
         for rows in self.rows.chunk_by(|a, b| a.is_shaded == b.is_shaded) {
-            lines.extend(rows[0].is_shaded.then(|| "rect rgba(216, 67, 21, 0.09)".to_owned()));
+            let is_shaded = rows[0].is_shaded;
+            if is_shaded {
+                lines.push("rect rgba(216, 67, 21, 0.09)".to_owned());
+            }
             lines.extend(rows.iter().map(statement));
-            lines.extend(rows[0].is_shaded.then(|| "end".to_owned()));
+            if is_shaded {
+                lines.push("end".to_owned());
+            }
         }
         lines.join("\n  ") + "\n"
     }
@@ -183,8 +194,11 @@ fn label(frame: &Frame, language: Language) -> Vec<String> {
         _ => text.clone(),
     };
     let count = if frame.repeats > 0 { format!(" ×{}", frame.repeats + 1) } else { String::new() };
-    let error = Some(&frame.error).filter(|error| !error.is_empty()).map(|error| shortened(error));
-    [shortened(&first) + &count].into_iter().chain(error).collect()
+    let mut lines = vec![shortened(&first) + &count];
+    if !frame.error.is_empty() {
+        lines.push(shortened(&frame.error));
+    }
+    lines
 }
 
 /// Whether the ends of a message are on different sides of a link such as `etcd1 | etcd2, etcd3`.

@@ -26,7 +26,8 @@ impl Svg {
     }
 
     pub fn rect(&mut self, class: &str, (x, y): Point, (width, height): Point, radius: f64) {
-        let (x, y) = (x - width / 2.0, y - height / 2.0);
+        let x = x - width / 2.0;
+        let y = y - height / 2.0;
         self.body += &format!(
             r#"<rect class="{class}" x="{x:.0}" y="{y:.0}" width="{width:.0}" height="{height:.0}" rx="{radius}"></rect>"#
         );

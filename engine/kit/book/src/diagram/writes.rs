@@ -20,12 +20,15 @@ pub fn of_component(writes: &[(&Writer, &BTreeSet<String>)], language: Language)
         format!("{id}[{}]", label(&[title.as_deref().unwrap_or(name)]))
     };
     let mut source = "flowchart LR\n".to_owned();
-    let (mut receivers, mut stored) = (BTreeSet::new(), BTreeSet::new());
+    let mut receivers = BTreeSet::new();
+    let mut stored = BTreeSet::new();
     for (index, (Writer { from, controller, to }, resources)) in writes.iter().enumerate() {
         if let Some(controller) = controller {
-            let more = (resources.len() > RESOURCES_MAX).then_some("…");
-            let names = Vec::from_iter(resources.iter().map(String::as_str).take(RESOURCES_MAX).chain(more));
-            let lines = Vec::from_iter(names.chunks(3).map(|line| line.join(", ")));
+            let mut names: Vec<&str> = resources.iter().map(String::as_str).take(RESOURCES_MAX).collect();
+            if resources.len() > RESOURCES_MAX {
+                names.push("…");
+            }
+            let lines: Vec<_> = names.chunks(3).map(|line| line.join(", ")).collect();
             source += &format!("  {} --> resources{index}[{}]\n", node(controller), label(&lines));
         } else {
             source += &format!("  {} --> {}\n", node(from), node(to));
@@ -34,11 +37,9 @@ pub fn of_component(writes: &[(&Writer, &BTreeSet<String>)], language: Language)
         }
     }
     if !stored.is_empty() {
-        source += &format!(
-            "  {} --> store[({})]\n",
-            Vec::from_iter(receivers).join(" & "),
-            label(&Vec::from_iter(stored))
-        );
+        let receivers: Vec<String> = receivers.into_iter().collect();
+        let stored: Vec<&String> = stored.into_iter().collect();
+        source += &format!("  {} --> store[({})]\n", receivers.join(" & "), label(&stored));
     }
     Diagram::of_mermaid(&source, language)
 }
@@ -47,7 +48,8 @@ pub fn of_component(writes: &[(&Writer, &BTreeSet<String>)], language: Language)
 pub fn of_request((request, stages): (String, RequestStages), language: Language) -> Diagram {
     let mut source = format!("flowchart TB\n  request[{}] --> stage0\n", label(&[request]));
     for (index, (name, results)) in stages.iter().enumerate() {
-        let lines = Vec::from_iter([name].into_iter().chain(results).map(|text| text.for_language(language)));
+        let lines: Vec<_> =
+            [name].into_iter().chain(results).map(|text| text.for_language(language)).collect();
         source += &if index + 1 < stages.len() {
             format!("  stage{index}[{}] -->|{}| stage{}\n", label(&lines[..1]), label(&lines[1..]), index + 1)
         } else {
@@ -60,7 +62,8 @@ pub fn of_request((request, stages): (String, RequestStages), language: Language
 /// Quotes lines, and replaces the characters that Mermaid would read as markup.
 fn label(lines: &[impl AsRef<str>]) -> String {
     let plain = |line: &str| line.replace(['"', '`'], "'").replace(['<', ';', '\\', '\n'], " ");
-    format!("\"{}\"", Vec::from_iter(lines.iter().map(|line| plain(line.as_ref()))).join("<br>"))
+    let lines: Vec<String> = lines.iter().map(|line| plain(line.as_ref())).collect();
+    format!("\"{}\"", lines.join("<br>"))
 }
 
 #[cfg(test)]
