@@ -53,14 +53,14 @@ pub struct Bench<'a> {
 }
 
 /// The cluster and the program of a trial.
-pub(crate) struct Stage {
+pub(crate) struct Setup {
     pub cluster: ClusterSpec,
     pub subject: Subject,
 }
 
 /// One case in a booted cluster.
-pub(crate) trait Play: AsyncFn(Cluster, &Case) -> Attempt + Sync {}
-impl<T: AsyncFn(Cluster, &Case) -> Attempt + Sync> Play for T {}
+pub(crate) trait RunCase: AsyncFn(Cluster, &Case) -> Attempt + Sync {}
+impl<T: AsyncFn(Cluster, &Case) -> Attempt + Sync> RunCase for T {}
 
 /// A run that has ended, and how the machine has affected it.
 struct Ended {
@@ -91,7 +91,7 @@ pub(crate) fn in_parallel<I: Send, T: Send>(
             let spawned = thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, || work(item));
             spawned.expect("the system allows a thread for each run")
         };
-        let threads = Vec::from_iter(items.into_iter().map(spawn));
+        let threads: Vec<_> = items.into_iter().map(spawn).collect();
         threads
             .into_iter()
             .map(|thread| thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
@@ -105,21 +105,26 @@ impl<'a> Bench<'a> {
         Bench { options, slots, runs: AtomicUsize::new(0), needs_fixed_port: AtomicBool::new(false) }
     }
 
-    /// The sentences that belong into each report.
+    /// The warnings for each report.
     pub(crate) fn warnings(&self) -> Vec<Text> {
         let runs = self.runs.load(Ordering::Relaxed);
         let real_time = text!("these trials use real time, so their timing differs each time; runs: {runs}");
         let port = text!(
             "the command listens on a fixed port, so the runs took turns; without that port, they are much faster"
         );
-        [real_time].into_iter().chain(self.needs_fixed_port.load(Ordering::Relaxed).then_some(port)).collect()
+        if self.needs_fixed_port.load(Ordering::Relaxed) { vec![real_time, port] } else { vec![real_time] }
     }
 
     /// Runs the cases side by side, until one fails. Returns that one, or else one that is undecided.
-    pub(crate) fn first_failure(&self, stage: &Stage, cases: &[Case], play: &impl Play) -> Option<Finding> {
+    pub(crate) fn first_failure(
+        &self,
+        setup: &Setup,
+        cases: &[Case],
+        play: &impl RunCase,
+    ) -> Option<Finding> {
         let has_failed = AtomicBool::new(false);
         let findings = in_parallel(cases, |case| {
-            let finding = self.try_unless(stage, case, play, &has_failed);
+            let finding = self.try_unless(setup, case, play, &has_failed);
             let is_failure = matches!(&finding, Finding::Decided(attempt) if !attempt.has_passed());
             has_failed.fetch_or(is_failure, Ordering::Relaxed);
             finding
@@ -128,12 +133,12 @@ impl<'a> Bench<'a> {
         open.min_by_key(|finding| !matches!(finding, Finding::Decided(_)))
     }
 
-    pub(crate) fn try_case(&self, stage: &Stage, case: &Case, play: &impl Play) -> Finding {
-        self.try_unless(stage, case, play, &AtomicBool::new(false))
+    pub(crate) fn try_case(&self, setup: &Setup, case: &Case, play: &impl RunCase) -> Finding {
+        self.try_unless(setup, case, play, &AtomicBool::new(false))
     }
 
-    /// Repeats a failed run with less company if it was short of time, and alone if its port was taken.
-    fn try_unless(&self, stage: &Stage, case: &Case, play: &impl Play, cancelled: &AtomicBool) -> Finding {
+    /// Repeats a failed run beside fewer others if it was short of time, and alone if its port was taken.
+    fn try_unless(&self, setup: &Setup, case: &Case, play: &impl RunCase, cancelled: &AtomicBool) -> Finding {
         let is_cancelled =
             || cancelled.load(Ordering::Relaxed) || self.options.interrupted.load(Ordering::Relaxed);
         let mut fewer_jobs = JOBS_ON_SLOW_MACHINE.into_iter();
@@ -142,7 +147,7 @@ impl<'a> Bench<'a> {
             let ended = if is_cancelled() {
                 Err(interrupted())
             } else {
-                self.run(stage, case, play, &mut slot, &is_cancelled)
+                self.run(setup, case, play, &mut slot, &is_cancelled)
             };
             let Ended { attempt, delay, has_found_port_taken } = match ended {
                 Ok(ended) => ended,
@@ -169,17 +174,18 @@ impl<'a> Bench<'a> {
 
     fn run(
         &self,
-        stage: &Stage,
+        setup: &Setup,
         case: &Case,
-        play: &impl Play,
+        play: &impl RunCase,
         slot: &mut Slot<'_>,
         is_cancelled: &impl Fn() -> bool,
     ) -> Result<Ended, Text> {
         // Other users of this computer can reach the port, so the keys must not follow from the seed. Generated names must
         // differ between runs, so that a comparison recognizes them.
-        let [seed, secret] = [0, 1].map(|salt| RandomState::new().hash_one(salt));
+        let seed = RandomState::new().hash_one(0);
+        let secret = RandomState::new().hash_one(1);
         labkit_sim::run_with_secret(Pace::Wall, seed, secret, async |world| {
-            let cluster = self.boot(&world, stage).await?;
+            let cluster = self.boot(&world, setup).await?;
             let watch = async {
                 let _ = tokio::time::timeout(START_MAX, cluster.command_connected()).await;
                 slot.note_started();
@@ -195,14 +201,14 @@ impl<'a> Bench<'a> {
                 () = watch => unreachable!("it never ends"),
                 () = cancellation => return Err(interrupted()),
             };
-            let log = cluster.programs().log(&stage.subject.name);
+            let log = cluster.programs().log(&setup.subject.name);
             let has_found_port_taken =
                 log.iter().any(|line| line.text.en.to_lowercase().contains(PORT_IS_TAKEN));
             Ok(Ended { attempt, delay: cluster.command_delay(), has_found_port_taken })
         })
     }
 
-    async fn boot(&self, world: &World, Stage { cluster, subject }: &Stage) -> Result<Cluster, Text> {
+    async fn boot(&self, world: &World, Setup { cluster, subject }: &Setup) -> Result<Cluster, Text> {
         world.set_outside(Arc::new(NoWebhooks));
         let booted = world.clock().run_accelerated(Cluster::boot(world, cluster)).await;
         let cluster = booted.map_err(|error| text!("undecided: the cluster did not start: {error}"))?;

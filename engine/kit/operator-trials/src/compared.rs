@@ -7,7 +7,7 @@ use labkit_run::program_cases::{Case, ProgramFault};
 use labkit_text::{Text, text};
 use serde_json::json;
 
-use crate::bench::{Bench, Stage, in_parallel};
+use crate::bench::{Bench, Setup, in_parallel};
 use crate::findings::Findings;
 use crate::real_time::compared::Scenario;
 use crate::real_time::{Finding, Subject};
@@ -16,29 +16,30 @@ const PROGRAM: &str = "operator";
 const UNDISTURBED: &str = "undisturbed";
 
 pub fn compare(bench: &Bench<'_>, scenario: &Scenario) -> Findings {
-    let stage = stage(bench);
+    let setup = setup(bench);
     let mut task = task();
     let undisturbed =
-        async |cluster: Cluster, case: &Case| scenario.attempt(&stage.subject, cluster, case, None).await;
-    let first = in_parallel(0..2, |_| bench.try_case(&stage, &Case::default(), &undisturbed));
+        async |cluster: Cluster, case: &Case| scenario.attempt(&setup.subject, cluster, case, None).await;
+    let first = in_parallel(0..2, |_| bench.try_case(&setup, &Case::default(), &undisturbed));
     let disturbed = match &first[..] {
         [Finding::Decided(one), Finding::Decided(other)] if one.has_passed() && other.has_passed() => {
             let expected = scenario.expected(one, other);
             let play = async |cluster: Cluster, case: &Case| {
-                scenario.attempt(&stage.subject, cluster, case, Some(&expected)).await
+                scenario.attempt(&setup.subject, cluster, case, Some(&expected)).await
             };
             in_parallel(task.checks[1..].iter().flat_map(|check| &check.trial), |trial| {
                 let cases = one.cases(trial, 0);
                 if cases.is_empty() {
                     return Finding::NothingToTest;
                 }
-                bench.first_failure(&stage, &cases, &play).unwrap_or_else(|| Finding::Decided(one.clone()))
+                bench.first_failure(&setup, &cases, &play).unwrap_or_else(|| Finding::Decided(one.clone()))
             })
         }
         _ => task.checks[1..].iter().map(|_| Finding::NotTried).collect(),
     };
-    let findings: Vec<Finding> =
-        first.into_iter().min_by_key(Finding::has_passed).into_iter().chain(disturbed).collect();
+    // The first check gets the worse of the two undisturbed runs.
+    let mut findings: Vec<Finding> = first.into_iter().min_by_key(Finding::has_passed).into_iter().collect();
+    findings.extend(disturbed);
     for (check, finding) in task.checks.iter_mut().zip(&findings) {
         if matches!(finding, Finding::NothingToTest) {
             check.points = 0;
@@ -55,7 +56,7 @@ pub fn compare(bench: &Bench<'_>, scenario: &Scenario) -> Findings {
 }
 
 /// The cluster has nodes and storage, because many operators wait for their pods.
-fn stage(bench: &Bench<'_>) -> Stage {
+fn setup(bench: &Bench<'_>) -> Setup {
     let cluster = json!({
         "etcd": {"members": 1},
         "apiServer": {},
@@ -64,7 +65,7 @@ fn stage(bench: &Bench<'_>) -> Stage {
         "nodes": {"count": 3},
     });
     let spec = serde_json::from_value(json!({"role": "controller"})).expect("the declaration is valid");
-    Stage {
+    Setup {
         cluster: serde_json::from_value(cluster).expect("the cluster is valid"),
         subject: Subject { name: PROGRAM.to_owned(), spec, patience: bench.options.patience },
     }
@@ -77,7 +78,7 @@ fn task() -> Task {
             faults: faults.to_vec(),
             ..TrialCheck::default()
         };
-        let after = Vec::from_iter((id != UNDISTURBED).then(|| UNDISTURBED.to_owned()));
+        let after = if id == UNDISTURBED { Vec::new() } else { vec![UNDISTURBED.to_owned()] };
         Check { id: id.to_owned(), title, points: 1, after, trial: Some(trial), ..Check::default() }
     };
     let checks = vec![

@@ -23,8 +23,11 @@ impl Findings {
     /// `report` names the lab. `findings` has one entry for each check of the tasks.
     pub(crate) fn new(mut report: Report, tasks: &[Task], findings: Vec<Finding>) -> Findings {
         let mut rest = findings.iter();
-        let of_task = |task: &Task| report_task(task, &Vec::from_iter(rest.by_ref().take(task.checks.len())));
-        report.tasks = tasks.iter().map(of_task).collect();
+        report.tasks.clear();
+        for task in tasks {
+            let of_task: Vec<&Finding> = rest.by_ref().take(task.checks.len()).collect();
+            report.tasks.push(report_task(task, &of_task));
+        }
         report.points = report.checks().map(|(_, check)| check.points).sum();
         let checks = tasks.iter().flat_map(|task| task.checks.clone());
         Findings {

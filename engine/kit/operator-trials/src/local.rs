@@ -27,20 +27,21 @@ impl LocalCommand {
         let is_executable = |path: &Path| {
             fs::metadata(path).is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0)
         };
-        let folders = match program.as_encoded_bytes().contains(&b'/') {
-            true => vec![PathBuf::new()],
-            false => env::split_paths(&env::var_os("PATH").unwrap_or_default()).collect(),
+        let folders = if program.as_encoded_bytes().contains(&b'/') {
+            vec![PathBuf::new()]
+        } else {
+            env::split_paths(&env::var_os("PATH").unwrap_or_default()).collect()
         };
         if folders.iter().any(|folder| is_executable(&folder.join(&program))) {
             return Ok(LocalCommand { program, arguments });
         }
         let name = program.display();
-        Err(match Path::new(&program).is_file() {
-            true => text!(
+        if Path::new(&program).is_file() {
+            return Err(text!(
                 "{name} is not a command; name its interpreter first, or make it executable and write its path with ./"
-            ),
-            false => text!("there is no command {name}"),
-        })
+            ));
+        }
+        Err(text!("there is no command {name}"))
     }
 
     fn start(&self, access: &Access) -> io::Result<Launched> {
@@ -50,11 +51,13 @@ impl LocalCommand {
         fs::create_dir(home.join(".kube"))?;
         fs::write(home.join(KUBECONFIG), &access.kubeconfig)?;
         // Some programs read ~/.kube/config whatever KUBECONFIG says. Interpreters and compilers need the rest of the home.
-        for entry in
-            env::var_os("HOME").and_then(|own| fs::read_dir(own).ok()).into_iter().flatten().flatten()
+        if let Some(user_home) = env::var_os("HOME")
+            && let Ok(entries) = fs::read_dir(user_home)
         {
-            if entry.file_name() != ".kube" {
-                symlink(entry.path(), home.join(entry.file_name()))?;
+            for entry in entries.flatten() {
+                if entry.file_name() != ".kube" {
+                    symlink(entry.path(), home.join(entry.file_name()))?;
+                }
             }
         }
         let mut command = Command::new(&self.program);

@@ -9,7 +9,7 @@ use labkit_reports::report::Report;
 use labkit_run::program_cases::Case;
 use labkit_text::{Text, text};
 
-use crate::bench::{Bench, Stage, in_parallel};
+use crate::bench::{Bench, Setup, in_parallel};
 use crate::findings::Findings;
 use crate::real_time::{Finding, Subject};
 
@@ -30,22 +30,20 @@ pub struct Selection<'a> {
 pub fn try_lab(bench: &Bench<'_>, lab: &Lab, selection: Selection<'_>) -> Result<Findings, Text> {
     let subject = subject(bench, lab, selection)?;
     let tasks = selected_tasks(lab, &subject.name, selection.trial)?;
-    let stage = Stage { cluster: lab.cluster.clone(), subject };
-    let checks =
-        Vec::from_iter(tasks.iter().flat_map(|task| task.checks.iter().map(move |check| (task, check))));
-    let have_passed = Vec::from_iter(checks.iter().map(|_| OnceLock::new()));
-    let findings = in_parallel(checks.iter().zip(&have_passed), |((task, check), has_passed)| {
-        let _fallback = FailsUnlessSet(has_passed);
-        let mut awaited = checks.iter().zip(&have_passed).filter(|((other_task, other), _)| {
-            let is_named = |name: &String| {
-                *name == other.id && other_task.id == task.id
-                    || *name == format!("{}/{}", other_task.id, other.id)
-            };
-            check.after.iter().any(is_named)
-        });
-        let may_run = awaited.all(|(_, has_passed)| *has_passed.wait());
-        let finding = if may_run { try_check(bench, &stage, check, selection) } else { Finding::NotTried };
-        has_passed.get_or_init(|| finding.has_passed());
+    let setup = Setup { cluster: lab.cluster.clone(), subject };
+    let mut trials = Vec::new();
+    for task in &tasks {
+        for check in &task.checks {
+            trials.push(Trial { task, check, has_passed: OnceLock::new() });
+        }
+    }
+    let findings = in_parallel(&trials, |trial| {
+        let _fallback = FailsUnlessSet(&trial.has_passed);
+        let mut awaited = trials.iter().filter(|other| trial.comes_after(other));
+        let may_run = awaited.all(|other| *other.has_passed.wait());
+        let finding =
+            if may_run { try_check(bench, &setup, trial.check, selection) } else { Finding::NotTried };
+        trial.has_passed.get_or_init(|| finding.has_passed());
         finding
     });
     let report = Report {
@@ -56,6 +54,22 @@ pub fn try_lab(bench: &Bench<'_>, lab: &Lab, selection: Selection<'_>) -> Result
         ..Report::default()
     };
     Ok(Findings::new(report, &tasks, findings))
+}
+
+struct Trial<'a> {
+    task: &'a Task,
+    check: &'a Check,
+    /// Set when the trial has ended.
+    has_passed: OnceLock<bool>,
+}
+
+impl Trial<'_> {
+    /// Whether `after` names the other trial, as `check` in the same task or as `task/check`.
+    fn comes_after(&self, other: &Trial<'_>) -> bool {
+        let after = &self.check.after;
+        (self.task.id == other.task.id && after.contains(&other.check.id))
+            || after.contains(&format!("{}/{}", other.task.id, other.check.id))
+    }
 }
 
 /// After a panic in one trial, the trials that wait for it must not wait for ever.
@@ -90,25 +104,25 @@ fn selected_tasks(lab: &Lab, program: &str, id: Option<&str>) -> Result<Vec<Task
     let mut tasks = lab.tasks.clone();
     for Task { checks, .. } in &mut tasks {
         checks.retain(|check| program_of(check) == Some(program) && id.is_none_or(|id| id == check.id));
-        let ids = Vec::from_iter(checks.iter().map(|check| check.id.clone()));
+        let ids: Vec<_> = checks.iter().map(|check| check.id.clone()).collect();
         for check in checks {
             check.after.retain(|name| name.contains('/') || ids.contains(name));
         }
     }
     tasks.retain(|task| !task.checks.is_empty());
     if tasks.is_empty() {
-        let ids =
-            lab.checks().filter(|check| program_of(check) == Some(program)).map(|check| check.id.as_str());
-        let (id, ids) = (id.unwrap_or_default(), Vec::from_iter(ids).join(", "));
+        let trials = lab.checks().filter(|check| program_of(check) == Some(program));
+        let ids = trials.map(|check| check.id.as_str()).collect::<Vec<_>>().join(", ");
+        let id = id.unwrap_or_default();
         return Err(text!("there is no trial `{id}`; there are {ids}"));
     }
     Ok(tasks)
 }
 
-fn try_check(bench: &Bench<'_>, stage: &Stage, check: &Check, selection: Selection<'_>) -> Finding {
+fn try_check(bench: &Bench<'_>, setup: &Setup, check: &Check, selection: Selection<'_>) -> Finding {
     let trial = check.trial.as_ref().expect("only trials are selected");
-    let play = async |cluster: Cluster, case: &Case| stage.subject.attempt(cluster, check, case).await;
-    let undisturbed = match bench.try_case(stage, &Case::default(), &play) {
+    let play = async |cluster: Cluster, case: &Case| setup.subject.attempt(cluster, check, case).await;
+    let undisturbed = match bench.try_case(setup, &Case::default(), &play) {
         Finding::Decided(attempt) if attempt.has_passed() => attempt,
         other => return other,
     };
@@ -118,6 +132,6 @@ fn try_check(bench: &Bench<'_>, stage: &Stage, check: &Check, selection: Selecti
     };
     // A run with one fault is easier to understand, so the seeds come after those.
     let (seeded, single): (Vec<Case>, Vec<Case>) = cases.into_iter().partition(|case| case.seed > 0);
-    let failure = [single, seeded].iter().find_map(|cases| bench.first_failure(stage, cases, &play));
+    let failure = [single, seeded].iter().find_map(|cases| bench.first_failure(setup, cases, &play));
     failure.unwrap_or(Finding::Decided(undisturbed))
 }

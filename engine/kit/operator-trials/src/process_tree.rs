@@ -15,14 +15,14 @@ pub struct Usage {
 }
 
 impl Usage {
-    /// Measures a process and its descendants. Stops counting after `most` processes.
-    pub fn of_tree(pid: u32, most: usize) -> Usage {
-        let tree = tree(pid, most);
+    /// Measures a process and its descendants. Stops counting after `processes_max` processes.
+    pub fn of_tree(pid: u32, processes_max: usize) -> Usage {
+        let tree = tree(pid, processes_max);
         Usage { processes: tree.len(), kib: tree.into_iter().map(memory).sum() }
     }
 }
 
-/// How the threads of a process and its descendants get on.
+/// The scheduling state of the threads of a process and its descendants.
 #[derive(Debug, Default, Clone, Copy)]
 pub(crate) struct Activity {
     /// Whether one of them runs, is ready to run, or waits for a disk.
@@ -32,9 +32,9 @@ pub(crate) struct Activity {
 }
 
 impl Activity {
-    pub fn of_tree(pid: u32, most: usize) -> Activity {
+    pub fn of_tree(pid: u32, processes_max: usize) -> Activity {
         let mut activity = Activity::default();
-        for thread in tree(pid, most).into_iter().flat_map(threads) {
+        for thread in tree(pid, processes_max).into_iter().flat_map(threads) {
             let read = |name| fs::read_to_string(thread.join(name)).unwrap_or_default();
             activity.is_busy |=
                 read("stat").rsplit_once(") ").is_some_and(|(_, state)| state.starts_with(['R', 'D']));
@@ -49,17 +49,20 @@ impl Activity {
 pub(crate) fn with_variable(variable: &[u8]) -> Vec<u32> {
     let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
     let pids = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
-    let has_it = |pid: &u32| {
+    let has_variable = |pid: &u32| {
         fs::read(format!("/proc/{pid}/environ"))
-            .is_ok_and(|all| all.split(|byte| *byte == 0).any(|own| own == variable))
+            .is_ok_and(|environment| environment.split(|byte| *byte == 0).any(|entry| entry == variable))
     };
-    pids.filter(has_it).collect()
+    pids.filter(has_variable).collect()
 }
 
-/// Returns a process and its descendants, up to one more than `most`.
-fn tree(pid: u32, most: usize) -> Vec<u32> {
-    let (mut open, mut found) = (vec![pid], Vec::new());
-    while let Some(pid) = open.pop().filter(|_| found.len() <= most) {
+/// Returns a process and its descendants, up to one more than `processes_max`.
+fn tree(pid: u32, processes_max: usize) -> Vec<u32> {
+    let mut open = vec![pid];
+    let mut found = Vec::new();
+    while found.len() <= processes_max
+        && let Some(pid) = open.pop()
+    {
         found.push(pid);
         open.extend(children(pid));
     }
@@ -101,7 +104,8 @@ mod tests {
             Command::new("sh").args(["-c", script]).stdout(Stdio::piped()).spawn().expect("a shell");
         let mut line = String::new();
         BufReader::new(child.stdout.take().unwrap()).read_line(&mut line).unwrap();
-        let (all, few) = (Usage::of_tree(child.id(), 100), Usage::of_tree(child.id(), 2));
+        let all = Usage::of_tree(child.id(), 100);
+        let few = Usage::of_tree(child.id(), 2);
         let started: Vec<u32> =
             children(child.id()).into_iter().flat_map(|pid| [children(pid), vec![pid]].concat()).collect();
         for pid in started {

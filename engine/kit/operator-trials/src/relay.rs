@@ -38,7 +38,8 @@ pub fn serve(socket: &Path, server: SocketAddr) -> io::Result<()> {
 
 /// Inside the sandbox: runs a command, and meanwhile passes the connections to `server` on to `socket`. Returns its exit code.
 pub fn run(server: SocketAddr, socket: &Path, program: &OsString, arguments: &[OsString]) -> io::Result<i32> {
-    let (listener, socket) = (std::net::TcpListener::bind(server)?, socket.to_owned());
+    let listener = std::net::TcpListener::bind(server)?;
+    let socket = socket.to_owned();
     listener.set_nonblocking(true)?;
     let relay = async move |_| {
         let listener = TcpListener::from_std(listener)?;

@@ -65,7 +65,8 @@ pub fn start(command: &Command, surroundings: Surroundings) -> io::Result<Launch
 }
 
 fn read_lines(pipe: PipeReader, lines: &Sender<String>) {
-    let (mut pipe, mut line) = (BufReader::new(pipe), Vec::new());
+    let mut pipe = BufReader::new(pipe);
+    let mut line = Vec::new();
     while let Ok(1..) = pipe.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut line) {
         if lines.blocking_send(String::from_utf8_lossy(&line).trim_end().to_owned()).is_err() {
             return;
@@ -92,10 +93,9 @@ impl Process for Running {
             return ProcessState::OverLimit(text!("the command used more than {mib} MiB of memory"));
         }
         let Activity { is_busy, waited } = Activity::of_tree(self.child.id(), PROCESSES_MAX);
-        ProcessState::Running {
-            is_busy,
-            waited: waited.saturating_sub(std::mem::replace(&mut self.waited, waited)),
-        }
+        let newly_waited = waited.saturating_sub(self.waited);
+        self.waited = waited;
+        ProcessState::Running { is_busy, waited: newly_waited }
     }
 }
 

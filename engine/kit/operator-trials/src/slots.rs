@@ -45,8 +45,10 @@ impl Slots {
 
     /// Returns whether that is fewer than before.
     pub fn allow_at_most(&self, runs: usize) -> bool {
-        let running_max = &mut self.state.lock().running_max;
-        std::mem::replace(running_max, runs.min(*running_max)) > runs
+        let mut state = self.state.lock();
+        let is_fewer = runs < state.running_max;
+        state.running_max = runs.min(state.running_max);
+        is_fewer
     }
 }
 

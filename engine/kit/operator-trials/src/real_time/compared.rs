@@ -45,7 +45,8 @@ pub struct Expected(Vec<Reference>);
 
 impl Samples {
     fn step(&self) -> Step {
-        let (file, manifest) = (Some(self.path.clone()), Some(self.objects.clone().into()));
+        let file = Some(self.path.clone());
+        let manifest = Some(self.objects.clone().into());
         Step { apply: Some(Apply(Manifest { file, manifest, ..Manifest::default() })), ..Step::default() }
     }
 }
@@ -57,7 +58,7 @@ impl Scenario {
         settling_time: Duration,
         ignored: Vec<String>,
     ) -> Scenario {
-        let mut groups = Vec::from_iter(samples.iter().map(|samples| vec![samples.step()]));
+        let mut groups: Vec<_> = samples.iter().map(|samples| vec![samples.step()]).collect();
         groups.push(deletions(definitions, samples));
         Scenario { setup: definitions.iter().map(Samples::step).collect(), groups, settling_time, ignored }
     }
@@ -76,11 +77,17 @@ impl Scenario {
         case: &Case,
         expected: Option<&Expected>,
     ) -> Attempt {
-        let (run, program, mut states) = (Run::of_trial(cluster), subject.program(), Vec::new());
+        let run = Run::of_trial(cluster);
+        let program = subject.program();
+        let mut states = Vec::new();
         let tested = Tested { run: &run, name: &subject.name, program: &program, case };
         let played = self.play(&tested, subject.patience, expected, &mut states).await;
         let end = run.simulation().programs().end(&subject.name);
-        let checks = end.map_or(played, Err).map(|()| Vec::new());
+        // A command that has ended is the better explanation for any failure.
+        let checks = match end {
+            Some(reason) => Err(reason),
+            None => played.map(|()| Vec::new()),
+        };
         let does = [self.describe(states.len())].into_iter().chain(tested.happened()).collect::<Vec<_>>();
         let outcome =
             Outcome { run: Some(run.clone()), checks, does: Text::joined(&does, " "), lasting_error: None };
@@ -127,7 +134,7 @@ impl Scenario {
     fn describe(&self, finished: usize) -> Text {
         let begun = self.groups.iter().take(finished + 1).flatten();
         let files =
-            Vec::from_iter(begun.filter_map(|step| step.apply.as_ref()?.0.file.as_deref())).join(", ");
+            begun.filter_map(|step| step.apply.as_ref()?.0.file.as_deref()).collect::<Vec<_>>().join(", ");
         if finished + 1 >= self.groups.len() {
             text!("We applied {files}, and deleted the samples again.")
         } else {
@@ -176,12 +183,17 @@ fn require_writes(run: &Arc<Run>, tested: &Tested<'_>) -> Result<(), Text> {
 /// Deletes the samples of the defined kinds, so that the operator still has the other ones. If there are none, deletes all
 /// but the namespaces.
 fn deletions(definitions: &[Samples], samples: &[Samples]) -> Vec<Step> {
-    let objects = |all: &'_ [Samples]| Vec::from_iter(all.iter().flat_map(|samples| samples.objects.clone()));
-    let (definitions, mut samples) = (objects(definitions), objects(samples));
-    let is_defined =
-        |object: &Value| definitions.iter().any(|own| own["spec"]["names"]["kind"] == object["kind"]);
-    let has_defined = samples.iter().any(is_defined);
-    samples.retain(|object| if has_defined { is_defined(object) } else { object["kind"] != "Namespace" });
+    let definitions = definitions.iter().flat_map(|file| &file.objects);
+    let defined_kinds: Vec<&Value> =
+        definitions.map(|definition| &definition["spec"]["names"]["kind"]).collect();
+    let is_defined = |object: &Value| defined_kinds.contains(&&object["kind"]);
+    let mut samples: Vec<&Value> = samples.iter().flat_map(|file| &file.objects).collect();
+    if samples.iter().any(|object| is_defined(object)) {
+        samples.retain(|object| is_defined(object));
+    } else {
+        samples.retain(|object| object["kind"] != "Namespace");
+    }
+
     let mut steps = Vec::new();
     for object in samples {
         let text = |value: &Value| value.as_str().map(str::to_owned);

@@ -45,8 +45,12 @@ const VALUE_LENGTH_MAX: usize = 80;
 /// The values of an object, by paths such as `spec.containers[web].image`.
 type Fields = BTreeMap<String, Value>;
 
-/// A kind and a namespace.
-type Group = (String, String);
+/// The objects of one kind in one namespace.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Group {
+    kind: String,
+    namespace: String,
+}
 
 /// The objects that have been written since the boot, by their names.
 #[derive(Debug, Clone, Default)]
@@ -80,7 +84,8 @@ impl EndState {
                 "metadata.deletionTimestamp".to_owned(),
                 object["metadata"]["deletionTimestamp"].is_string().into(),
             );
-            let group = (object["kind"].text().to_owned(), object.namespace().to_owned());
+            let group =
+                Group { kind: object["kind"].text().to_owned(), namespace: object.namespace().to_owned() };
             state.0.entry(group).or_default().insert(object.name().to_owned(), fields);
         }
         state
@@ -90,8 +95,9 @@ impl EndState {
     fn with_generic_names(&self, named: &EndState) -> EndState {
         let mut generated = BTreeMap::new();
         for (group, objects) in &self.0 {
-            let is_named = |name: &&String| named.0.get(group).is_some_and(|own| own.contains_key(*name));
-            generated.extend(objects.keys().filter(|name| !is_named(name)).map(|name| (name, &group.0)));
+            let is_named =
+                |name: &&String| named.0.get(group).is_some_and(|common| common.contains_key(*name));
+            generated.extend(objects.keys().filter(|name| !is_named(name)).map(|name| (name, &group.kind)));
         }
         let mut state = self.clone();
         for value in state.0.values_mut().flat_map(BTreeMap::values_mut).flat_map(BTreeMap::values_mut) {
@@ -124,10 +130,11 @@ impl EndState {
 
 /// The pods of a Deployment and the like follow from their owner.
 fn is_compared(object: &Value) -> bool {
-    let mut owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
-    let is_derived = ["Pod", "ReplicaSet", "Job"].contains(&object["kind"].text())
+    let kind = object["kind"].text();
+    let mut owners = object["metadata"]["ownerReferences"].items().iter();
+    let is_derived = ["Pod", "ReplicaSet", "Job"].contains(&kind)
         && owners.any(|owner| ["apps/v1", "batch/v1"].contains(&owner["apiVersion"].text()));
-    !object["kind"].text().is_empty() && !ROUTINE_KINDS.contains(&object["kind"].text()) && !is_derived
+    !kind.is_empty() && !ROUTINE_KINDS.contains(&kind) && !is_derived
 }
 
 fn flatten(value: &Value, path: String, fields: &mut Fields) {
@@ -141,13 +148,17 @@ fn flatten(value: &Value, path: String, fields: &mut Fields) {
             fields.insert(format!("{path}.length"), items.len().into());
             for (index, item) in items.iter().enumerate() {
                 // The order of conditions depends on timing.
-                let key = item["type"].as_str().filter(|_| path.ends_with("conditions"));
-                let key = key.map_or_else(|| index.to_string(), str::to_owned);
+                let key = match item["type"].as_str() {
+                    Some(condition_type) if path.ends_with("conditions") => condition_type.to_owned(),
+                    _ => index.to_string(),
+                };
                 flatten(item, format!("{path}[{key}]"), fields);
             }
         }
         Value::String(text) if text.parse::<jiff::Timestamp>().is_ok() => {}
-        value => drop(fields.insert(path, value.clone())),
+        value => {
+            fields.insert(path, value.clone());
+        }
     }
 }
 
@@ -159,35 +170,40 @@ impl Reference {
         named.retain_common(&other.with_generic_names(&common), |path, value, others| {
             others.get(path) == Some(value) && !ignored.iter().any(|field| path.starts_with(field.as_str()))
         });
-        let count = |group: &Group| {
-            let counts = [one, other].map(|state| state.names(group).len());
-            (group.clone(), Some(counts[0]).filter(|_| counts[0] == counts[1]))
-        };
-        Reference { named, counts: one.0.keys().chain(other.0.keys()).map(count).collect() }
+        let mut counts = BTreeMap::new();
+        for group in one.0.keys().chain(other.0.keys()) {
+            let count = one.names(group).len();
+            let is_stable = count == other.names(group).len();
+            counts.insert(group.clone(), is_stable.then_some(count));
+        }
+        Reference { named, counts }
     }
 
     /// Describes the first differences. `is_cleanup` is set after the samples were deleted.
     pub fn differences(&self, state: &EndState, is_cleanup: bool) -> Option<Text> {
         let state = state.with_generic_names(&self.named);
-        let groups = BTreeSet::from_iter(self.counts.keys().chain(state.0.keys()));
-        let mut found =
-            Vec::from_iter(groups.iter().filter_map(|group| self.other_objects(group, &state, is_cleanup)));
+        let groups: BTreeSet<_> = self.counts.keys().chain(state.0.keys()).collect();
+        let mut found: Vec<_> =
+            groups.iter().filter_map(|group| self.other_objects(group, &state, is_cleanup)).collect();
         found.extend(groups.iter().flat_map(|group| self.other_fields(group, &state)));
         found.truncate(DIFFERENCES_MAX);
         (!found.is_empty()).then(|| Text::joined(&found, "\n"))
     }
 
     fn other_objects(&self, group: &Group, state: &EndState, is_cleanup: bool) -> Option<Text> {
-        let (kind, names, named) = (&group.0, state.names(group), self.named.names(group));
-        let list = |names: &mut dyn Iterator<Item = &&String>| {
-            Vec::from_iter(names.map(|name| qualified(group, name))).join(", ")
-        };
-        let missing = list(&mut named.iter().filter(|name| !names.contains(name)));
+        let kind = &group.kind;
+        let names = state.names(group);
+        let named = self.named.names(group);
+        let missing = list_difference(group, &named, &names);
         if !missing.is_empty() {
             return Some(text!("Missing: {kind} {missing}."));
         }
-        let (count, expected) = (names.len(), self.counts.get(group).copied().unwrap_or(Some(0))?);
-        let others = list(&mut names.iter().filter(|name| !named.contains(name)));
+        let count = names.len();
+        let expected = match self.counts.get(group) {
+            Some(count) => (*count)?,
+            None => 0,
+        };
+        let others = list_difference(group, &names, &named);
         if count < expected {
             Some(text!("Missing: {kind}. There are {count} instead of {expected}."))
         } else if count == expected {
@@ -204,7 +220,8 @@ impl Reference {
         let of_object = |(name, expected): (&String, &Fields)| {
             let fields = state.0.get(group)?.get(name)?;
             let (path, expected) = expected.iter().find(|(path, value)| fields.get(*path) != Some(value))?;
-            let (object, expected) = (format!("{} {}", group.0, qualified(group, name)), shown(expected));
+            let object = format!("{} {}", group.kind, qualified(group, name));
+            let expected = shown(expected);
             Some(match fields.get(path).map(shown) {
                 _ if path == "metadata.deletionTimestamp" => {
                     text!("Different: only one of the runs is deleting {object}.")
@@ -217,12 +234,17 @@ impl Reference {
     }
 }
 
-fn qualified((_, namespace): &Group, name: &str) -> String {
-    if ["", "default"].contains(&namespace.as_str()) {
-        name.to_owned()
-    } else {
-        format!("{namespace}/{name}")
+fn qualified(group: &Group, name: &str) -> String {
+    match group.namespace.as_str() {
+        "" | "default" => name.to_owned(),
+        namespace => format!("{namespace}/{name}"),
     }
+}
+
+/// Lists the `names` that are not among the `excluded` ones.
+fn list_difference(group: &Group, names: &[&String], excluded: &[&String]) -> String {
+    let difference = names.iter().filter(|name| !excluded.contains(name));
+    difference.map(|name| qualified(group, name)).collect::<Vec<_>>().join(", ")
 }
 
 fn shown(value: &Value) -> String {

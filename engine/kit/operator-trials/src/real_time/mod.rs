@@ -61,7 +61,8 @@ impl Subject {
     /// Runs one case of a check's trial.
     pub async fn attempt(&self, cluster: Cluster, check: &Check, case: &Case) -> Attempt {
         let trial = check.trial.as_ref().expect("the check has a trial").prepared(case);
-        let (run, program) = (Run::of_trial(cluster), self.program());
+        let run = Run::of_trial(cluster);
+        let program = self.program();
         let tested = Tested { run: &run, name: &self.name, program: &program, case };
         let skipping = run.component().spawn(skip_idle_time(run.simulation().clone(), self.patience));
         let outcome = play_in(&run, &trial, Some(tested)).await;
