@@ -77,7 +77,7 @@ pub struct RealCluster {
     kubectl: OutsideKubectl,
 }
 
-/// The way of one client's requests. Those of checks have no actor, and need no guard.
+/// Carries one client's requests. Those of checks have no actor, and need no guard.
 #[derive(Clone)]
 struct Route {
     component: Component,
@@ -186,9 +186,10 @@ impl RealCluster {
 
     /// Fails if the cluster can be the cause of a failed check. `nodes` are those that the lab has in the simulation.
     pub fn require_health(&self, nodes: &NodesSpec) -> Result<(), ClusterError> {
-        let problem =
-            problem_of_nodes(&self.guard.mirror).or_else(|| self.workloads().problem_of_cluster(nodes));
-        problem.map_or(Ok(()), |problem| Err(ClusterError::Unhealthy(problem)))
+        match problem_of_nodes(&self.guard.mirror).or_else(|| self.workloads().problem_of_cluster(nodes)) {
+            Some(problem) => Err(ClusterError::Unhealthy(problem)),
+            None => Ok(()),
+        }
     }
 
     /// Waits until the run has more than [`PODS_MAX`] pods.
@@ -238,7 +239,8 @@ async fn reserve(
         if matches!(purpose, Purpose::Practice) || began.elapsed() > QUEUE_TIME_MAX {
             return Err(ClusterError::InUse { holder });
         }
-        if !std::mem::replace(&mut has_notified, true) {
+        if !has_notified {
+            has_notified = true;
             notify(Notice::Waiting { holder });
         }
     }

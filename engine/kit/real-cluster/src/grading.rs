@@ -42,17 +42,13 @@ pub fn require_portable_steps(submission: &Submission) -> Result<(), Text> {
     if submission.played.is_some() || submission.script.is_some() {
         return Err(text!("a real cluster grades manifests, and this submission is a recording or a script"));
     }
-    match submission
-        .steps
-        .iter()
-        .enumerate()
-        .find_map(|(index, step)| Some((index + 1, step.simulated_part()?)))
-    {
-        Some((number, verb)) => {
-            Err(text!("step {number} of the submission is `{verb}`, which needs the simulation"))
+    for (index, step) in submission.steps.iter().enumerate() {
+        if let Some(verb) = step.simulated_part() {
+            let number = index + 1;
+            return Err(text!("step {number} of the submission is `{verb}`, which needs the simulation"));
         }
-        None => Ok(()),
     }
+    Ok(())
 }
 
 impl RealGrading<'_> {
@@ -106,7 +102,10 @@ impl RealGrading<'_> {
         if report.passed() {
             return Ok(report);
         }
-        cluster.take_failure().map_or(Ok(()), Err)?;
+        // A failed check counts only if the cluster has worked.
+        if let Some(error) = cluster.take_failure() {
+            return Err(error);
+        }
         cluster.require_health(&nodes)?;
         Ok(report)
     }

@@ -217,7 +217,7 @@ impl Mirror {
                 while let Some(event) = events.next().await {
                     match event {
                         WatchEvent::Added(object) | WatchEvent::Modified(object) => {
-                            drop(self.put(&kind, object))
+                            self.put(&kind, object);
                         }
                         WatchEvent::Deleted(object) => self.remove_version(&kind, &object),
                         WatchEvent::Bookmark(_) => {}
@@ -237,12 +237,11 @@ impl Mirror {
     /// Returns the version of the list, or `None` if the kind is no longer served.
     async fn list(&self, kind: &Arc<Kind>) -> Result<Option<String>, ClusterError> {
         let began = self.revision();
-        let list = match self.api.get::<List>(&kind.collection()).await {
-            Ok(list) => Some(list),
-            Err(error) if error.has_code(StatusCode::NOT_FOUND) => None,
+        let (version, items) = match self.api.get::<List>(&kind.collection()).await {
+            Ok(list) => (list.metadata.resource_version, list.items),
+            Err(error) if error.has_code(StatusCode::NOT_FOUND) => (None, None),
             Err(error) => return Err(error),
         };
-        let (version, items) = list.map_or((None, None), |list| (list.metadata.resource_version, list.items));
         let listed: BTreeSet<String> =
             items.into_iter().flatten().filter_map(|item| self.put(kind, item)).collect();
         for object in self.with_prefix(&kind.folder) {
@@ -304,14 +303,20 @@ impl Mirror {
         if !is_routine_key(key.as_bytes()) {
             state.last_activity = revision;
         }
-        let [old, new] = [&before, &after].map(|object| object.as_ref().map(|object| &object.metadata));
+        let old = before.as_ref().map(|object| &object.metadata);
+        let new = after.as_ref().map(|object| &object.metadata);
         let is_person = state.written_by_steps.remove(key) || state.components.is_by_person(old, new);
         drop(state);
         let through = if is_person { Through::Api } else { Through::Component };
         let author = || Author { is_person, ..Author::without_request(through) };
-        let [before, after] = [before, after].map(|object| object.map(|object| object.stored.clone()));
-        let write = KeyWrite { before, after, cause: None };
-        self.observers.lock().values_mut().for_each(|observer| observer(&write, &author));
+        let write = KeyWrite {
+            before: before.map(|object| object.stored.clone()),
+            after: after.map(|object| object.stored.clone()),
+            cause: None,
+        };
+        for observer in self.observers.lock().values_mut() {
+            observer(&write, &author);
+        }
         self.revision.send_replace(revision);
     }
 }

@@ -96,7 +96,7 @@ struct Turn<'a> {
 impl ClusterOptions {
     /// The command that builds the submissions for a lab.
     pub fn build_for(&self, lab: &LabFolder) -> Option<&BuildCommand> {
-        image_of(lab).and(self.build.as_ref())
+        if image_of(lab).is_some() { self.build.as_ref() } else { None }
     }
 
     /// Warns if the lab's students build an image, and there is no command for that.

@@ -43,8 +43,9 @@ impl Containers {
         let first = self.ask(from, &format!("{host}:{port}"), message).await?;
         let is_resolved = !matches!(first, Err(Unreachable::UnknownHost));
         let destination = self.destination(&from.pod.namespace, &host, port);
-        let (Some(Destination { address, endpoints }), true) = (destination, is_resolved) else {
-            return Ok(Replies { replies: vec![first], exchanges: Vec::new() });
+        let Destination { address, endpoints } = match destination {
+            Some(destination) if is_resolved => destination,
+            _ => return Ok(Replies { replies: vec![first], exchanges: Vec::new() }),
         };
         let mut results = Vec::new();
         if endpoints.len() > 1 {

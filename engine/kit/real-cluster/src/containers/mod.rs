@@ -124,13 +124,13 @@ impl Containers {
             if self.mirror.wait_for(STATUS_DELAY, has_ended).await.is_some() {
                 return Err(PreviewError::NotRunning);
             }
-            if std::mem::replace(&mut is_second_attempt, true) {
+            if is_second_attempt {
                 let name = &pod.name;
-                self.outage.report(ClusterError::Unhealthy(text!(
-                    "labkit cannot run a command in the pod {name}: {why}"
-                )));
+                let problem = text!("labkit cannot run a command in the pod {name}: {why}");
+                self.outage.report(ClusterError::Unhealthy(problem));
                 return Err(PreviewError::NotRunning);
             }
+            is_second_attempt = true;
         }
     }
 

@@ -31,11 +31,8 @@ impl Containers {
         let name = probe.name.clone();
         if !statuses(&pod).any(|status| status.name == name) {
             let patch = json!({"spec": {"ephemeralContainers": [probe]}});
-            match self
-                .api
-                .patch(&format!("{}/ephemeralcontainers", path_of(key)), STRATEGIC_PATCH, &patch)
-                .await
-            {
+            let path = format!("{}/ephemeralcontainers", path_of(key));
+            match self.api.patch(&path, STRATEGIC_PATCH, &patch).await {
                 Ok(_) => {}
                 Err(error) if error.has_code(http::StatusCode::NOT_FOUND) => {
                     return Err(PreviewError::NotRunning);

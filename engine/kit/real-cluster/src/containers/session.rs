@@ -57,9 +57,11 @@ async fn read_to_end(mut pipe: Pipe) -> Result<CommandOutput, SessionError> {
             [STDOUT, bytes @ ..] => append(&mut stdout, bytes),
             [STDERR, bytes @ ..] => append(&mut stderr, bytes),
             [STATUS, status @ ..] if !status.is_empty() => {
-                let [stdout, stderr] =
-                    [stdout, stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-                return Ok(CommandOutput { code: exit_code(status)?, stdout, stderr });
+                return Ok(CommandOutput {
+                    code: exit_code(status)?,
+                    stdout: String::from_utf8_lossy(&stdout).into_owned(),
+                    stderr: String::from_utf8_lossy(&stderr).into_owned(),
+                });
             }
             _ => {}
         }

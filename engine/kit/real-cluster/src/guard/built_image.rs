@@ -21,7 +21,9 @@ impl BuiltImage {
                 for (name, field) in fields {
                     match field {
                         Value::Array(containers) if CONTAINER_LISTS.contains(&name.as_str()) => {
-                            containers.iter_mut().for_each(|container| self.replace_in_container(container));
+                            for container in containers {
+                                self.replace_in_container(container);
+                            }
                         }
                         _ => self.replace_in(field),
                     }

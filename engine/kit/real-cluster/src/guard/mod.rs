@@ -169,7 +169,7 @@ impl Guard {
         let send = async {
             let response = self.send_as(sender, request).await?;
             if response.status().is_success() {
-                self.follow_up(target, (response.status(), body_of(&response)), is_deletion).await?;
+                self.follow_up(target, response.status(), body_of(&response), is_deletion).await?;
             }
             Ok(response)
         };
@@ -218,7 +218,8 @@ impl Guard {
     async fn follow_up(
         &self,
         target: &Target,
-        (status, body): (StatusCode, Bytes),
+        status: StatusCode,
+        body: Bytes,
         is_deletion: bool,
     ) -> Result<(), ClusterError> {
         let written = serde_json::from_slice::<Written>(&body).ok().map(|written| written.metadata);
@@ -236,7 +237,10 @@ impl Guard {
         };
         self.mirror.wait_for(MIRROR_WAIT, || has_arrived().then_some(())).await;
         let is_new = status == StatusCode::CREATED && target.subresource.is_none();
-        let Some(name) = target.name.as_deref().filter(|_| is_new) else { return Ok(()) };
+        if !is_new {
+            return Ok(());
+        }
+        let Some(name) = target.name.as_deref() else { return Ok(()) };
         self.note_creation(&target, key).await?;
         if target.is("", "namespaces") {
             self.open_namespace(name).await?;
