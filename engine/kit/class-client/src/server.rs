@@ -237,7 +237,8 @@ impl Server {
         let request = request.header("authorization", format!("Bearer {}", self.token));
         let request =
             request.header("accept-language", &self.language).header("content-type", "application/json");
-        let (request, authority_pem) = (request.body(body), self.authority_pem.clone().into_bytes());
+        let request = request.body(body);
+        let authority_pem = self.authority_pem.clone().into_bytes();
         let (sender, replies) = mpsc::channel();
         let exchange = move || {
             let request = request.map_err(|error| ConnectionError::Other(error.to_string()));

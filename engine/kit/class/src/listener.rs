@@ -93,7 +93,8 @@ impl Listener {
                     continue;
                 };
                 let _ = stream.set_nodelay(true);
-                let (routes, tls) = (routes.clone(), self.tls.clone());
+                let routes = routes.clone();
+                let tls = self.tls.clone();
                 tokio::spawn(async move {
                     match tls {
                         None => serve(stream, peer, routes).await,

@@ -30,7 +30,8 @@ pub(crate) fn describe_change(before: &Member, after: &Member) -> Option<Text> {
             text!("took the student back")
         });
     }
-    let (old, new) = (&before.student, &after.student);
+    let old = &before.student;
+    let new = &after.student;
     let fields = [
         (text!("ID"), &old.id, &new.id),
         (text!("name"), &old.name, &new.name),

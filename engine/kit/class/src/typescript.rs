@@ -25,7 +25,8 @@ fn the_types_of_the_page_are_up_to_date() {
     let object = |fields: Map<String, Value>| json!({"type": "object", "required": Vec::from_iter(fields.keys()), "properties": fields});
     let mut by_path = Map::new();
     for call in calls() {
-        let (request, reply) = ((call.request_schema)(&mut requests), (call.reply_schema)(&mut replies));
+        let request = (call.request_schema)(&mut requests);
+        let reply = (call.reply_schema)(&mut replies);
         let fields = [("request".to_owned(), request.to_value()), ("reply".to_owned(), reply.to_value())];
         by_path.insert(call.path.to_owned(), object(Map::from_iter(fields)));
     }

@@ -59,9 +59,11 @@ pub(crate) fn grade_in_process(
     // The process ends when its input is closed.
     let mut input = child.stdin.take().expect("it is piped");
     writeln!(input, "{}", serde_json::to_string(&job)?)?;
-    let (pid, mut age) = (child.id(), Duration::ZERO);
+    let pid = child.id();
+    let mut age = Duration::ZERO;
     thread::scope(|scope| {
-        let (output, mut exceeded) = (scope.spawn(|| child.wait_with_output()), None);
+        let output = scope.spawn(|| child.wait_with_output());
+        let mut exceeded = None;
         while !output.is_finished() && !interrupted.load(Ordering::Relaxed) && exceeded.is_none() {
             thread::sleep(POLL_INTERVAL);
             age += POLL_INTERVAL;

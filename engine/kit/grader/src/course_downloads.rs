@@ -63,7 +63,9 @@ impl CourseDownloads {
         let has_only_students = course.by_lab.is_empty()
             && count(|content| matches!(content, Content::Class(_))) == 0
             && count(|content| matches!(content, Content::OneStudent)) * 2 > others.len();
-        let (mut students, mut extras, mut misplaced) = (Vec::new(), Vec::new(), Vec::new());
+        let mut students = Vec::new();
+        let mut extras = Vec::new();
+        let mut misplaced = Vec::new();
         for (content, entry) in others {
             match content {
                 Content::OneStudent => students.push(entry),
@@ -338,7 +340,8 @@ mod tests {
 
     #[test]
     fn the_times_in_a_second_download_replace_those_in_the_first() {
-        let (dir, mut roster) = (tempfile::tempdir().unwrap(), Roster::default());
+        let dir = tempfile::tempdir().unwrap();
+        let mut roster = Roster::default();
         let header = "github_username,student_repository_name,submission_timestamp";
         for (name, time) in [("grades.csv", "2026-10-05"), ("grades (1).csv", "2026-10-07")] {
             fs::write(dir.path().join(name), format!("{header}\nkim,web-kim,{time}\n")).unwrap();

@@ -109,7 +109,8 @@ impl Download {
 
     /// Opens the submission in Gradescope's autograder. `metadata` is the content of `submission_metadata.json`.
     pub fn of_autograder(path: &Path, metadata: &[u8]) -> Result<Download, ClassError> {
-        let (metadata, path) = (Metadata::of_autograder(metadata)?, Folder::open(path)?.path);
+        let metadata = Metadata::of_autograder(metadata)?;
+        let path = Folder::open(path)?.path;
         // All members of a group see the same results.
         let uploads: Vec<Upload> =
             gradescope_uploads(&metadata, "submission", &path).into_iter().take(1).collect();
@@ -204,7 +205,9 @@ impl Folder {
 
     /// Skips outer folders that unpacking an archive has created.
     fn skip_outer_folders(self, lab: &str) -> io::Result<Folder> {
-        let (mut path, mut at, mut entries) = (self.path.clone(), self.at.clone(), self.entries.clone());
+        let mut path = self.path.clone();
+        let mut at = self.at.clone();
+        let mut entries = self.entries.clone();
         while let [Entry { name, kind: EntryKind::Folder }] = entries.as_slice() {
             path.push(name);
             at.push(name);
@@ -263,12 +266,14 @@ impl Folder {
         let gradescope = self.gradescope_metadata()?;
         let platform = |entry: &Entry| PlatformName::of_folder(&readable(&entry.name))?.source.platform;
         let is_of_brightspace = self.entries.first().and_then(platform) == Some(Platform::Brightspace);
-        let (mut uploads, mut ignored) = (Vec::new(), Vec::new());
+        let mut uploads = Vec::new();
+        let mut ignored = Vec::new();
         // A platform may save several files of one student beside each other. They are one submission.
         let mut by_student: BTreeMap<_, Upload> = BTreeMap::new();
         let has_several_authors = has_several_authors(&self.tree, &self.at, &self.entries);
         for entry in self.entries.iter().filter(|entry| entry.name != METADATA) {
-            let (name, path) = (readable(&entry.name), self.path.join(&entry.name));
+            let name = readable(&entry.name);
+            let path = self.path.join(&entry.name);
             let is_folder = matches!(entry.kind, EntryKind::Folder | EntryKind::Link);
             let of_gradescope =
                 gradescope.get(&name).map(|metadata| gradescope_uploads(metadata, &name, &path));

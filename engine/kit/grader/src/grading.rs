@@ -90,7 +90,9 @@ impl<'a> Grading<'a> {
         notify: &(dyn Fn(Event<'_>) + Sync),
     ) -> Result<Option<io::Error>, StartError> {
         let (indexes, pending): (Vec<usize>, Vec<&StudentSubmission>) = self.pending().unzip();
-        let (lab, results, warning) = (self.lab, self.results, Once::new());
+        let lab = self.lab;
+        let results = self.results;
+        let warning = Once::new();
         let mut write_error = None;
         let collected = Mutex::new((&mut self.grades, &mut write_error));
         let forward = |notice: Notice<'_>| match notice {
@@ -144,7 +146,8 @@ fn store(
     kept: Option<&Kept>,
 ) -> (GradedSubmission, Option<io::Error>) {
     let Assessment { result, source, choice, failed_replay, divergence, warnings, .. } = assessment;
-    let (mut picture, mut claim) = (None, None);
+    let mut picture = None;
+    let mut claim = None;
     let (report, outcome, problems, points_as_played, work) = match result {
         GradeResult::Report(replay) => {
             (picture, claim) = (replay.picture, replay.claim);

@@ -46,7 +46,8 @@ mod tests {
         assert_eq!(file_name("../x"), "%2E.%2Fx");
         assert_eq!(file_name("a%2Fb"), "a%252Fb");
         assert_eq!(file_name("a\\x1b"), "a%5Cx1b");
-        let (one, other) = (file_name(&"가".repeat(200)), file_name(&"가".repeat(201)));
+        let one = file_name(&"가".repeat(200));
+        let other = file_name(&"가".repeat(201));
         assert!(one != other && one.len() < 160, "{one} {other}");
     }
 }

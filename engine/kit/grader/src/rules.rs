@@ -279,7 +279,8 @@ impl<'a> Validator<'a> {
             reason: own.reason.clone(),
         };
         let lab = self.lab(&["overrides", index, "lab"], &own.lab)?;
-        let (name, most) = (&lab.name, lab.points_max);
+        let name = &lab.name;
+        let most = lab.points_max;
         let has_times = own.due.is_some() || own.submitted.is_some();
         if own.points.is_some_and(|points| points > f64::from(most)) {
             let message = text!("{name} has only {most} points");

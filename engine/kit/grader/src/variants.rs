@@ -41,7 +41,8 @@ impl Claim {
     /// Returns `None` if the lab has no variants, or the submission does not describe a live run.
     pub fn of(lab: &LabFolder, submission: &Submission) -> Option<Claim> {
         let played = submission.played.as_ref().filter(|_| !lab.lab.variants.is_empty())?;
-        let (seed, is_exam) = (played.seed(lab.name()), played.exam.is_some());
+        let seed = played.seed(lab.name());
+        let is_exam = played.exam.is_some();
         Some(Claim { student: played.student.clone(), seed, is_exam })
     }
 }
@@ -90,7 +91,8 @@ impl Assignment {
                 text!("graded with the variants of `{spelling}`, which is another spelling of `{id}`");
             return (claim.seed, Some(warning));
         }
-        let (id, foreign) = (&self.aliases[0], entered.filter(|entered| self.own_id(entered).is_none()));
+        let id = &self.aliases[0];
+        let foreign = entered.filter(|entered| self.own_id(entered).is_none());
         let classmate = self.class_ids.iter().find(|other| {
             selects_claimed(other) || foreign.is_some_and(|entered| is_same_alias(other, entered))
         });

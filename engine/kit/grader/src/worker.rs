@@ -149,7 +149,8 @@ fn read(
     request: &GradeRequest,
     language: Language,
 ) -> Result<(Submission, Vec<Text>), Answer> {
-    let (folder, beside) = (PathBuf::from(OsString::from_vec(request.folder.clone())), &request.beside);
+    let folder = PathBuf::from(OsString::from_vec(request.folder.clone()));
+    let beside = &request.beside;
     // A closed pipe is reported when the next answer is sent.
     let keep = |kept: Kept| drop(send(&Answer::Kept(kept)));
     let of_class = match &request.origin {
@@ -311,8 +312,8 @@ fn points_as_played(
         return None;
     }
     let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
-    let (points, most) =
-        (grade(lab, submission, &GradeOptions { seed, ..GradeOptions::default() }).points, report.points_max);
+    let points = grade(lab, submission, &GradeOptions { seed, ..GradeOptions::default() }).points;
+    let most = report.points_max;
     if points <= report.points {
         return None;
     }

@@ -8,7 +8,8 @@ use crate::error::HandoutError;
 
 /// Returns the reasons why a lab may not work as an exam.
 pub(crate) fn warnings(lab: &LabFolder, built_in_course: &dyn Files) -> Vec<Text> {
-    let (name, mut warnings) = (lab.name(), Vec::new());
+    let name = lab.name();
+    let mut warnings = Vec::new();
     let built_in = load_lab_by_name(built_in_course, name).ok().flatten();
     if built_in.is_some() {
         warnings.push(text!(

@@ -136,9 +136,11 @@ fn course_of(loaded: &LoadedCourse, chosen: &[&LabFolder]) -> Vec<u8> {
         session.labs.retain(|entry| chosen.iter().any(|lab| lab.dir == Path::new(&entry.lab)));
     }
     course.sessions.retain(|session| !session.labs.is_empty());
-    let (numbers, positions) = (loaded.numbers(), course.positions());
+    let numbers = loaded.numbers();
+    let positions = course.positions();
     for (entry, position) in course.sessions.iter_mut().flat_map(|session| &mut session.labs).zip(positions) {
-        let (stated, number) = (&loaded.labs[&entry.lab].lab.metadata.number, &numbers[&entry.lab]);
+        let stated = &loaded.labs[&entry.lab].lab.metadata.number;
+        let number = &numbers[&entry.lab];
         let number = (stated.as_ref().unwrap_or(&position) != number).then(|| number.clone());
         *entry = LabEntry { number, ..LabEntry::new(&entry.lab) };
     }

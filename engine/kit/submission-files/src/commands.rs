@@ -40,7 +40,8 @@ pub fn find_command(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option
     }
     let main = *candidates.iter().max_by_key(|found| match_name(&command.file, found.file.name()))?;
     if candidates.iter().any(|other| other.file.folder() != main.file.folder() && read(other) != read(main)) {
-        let (names, file) = (list_paths(candidates.iter().map(|found| &found.file)), &command.file);
+        let names = list_paths(candidates.iter().map(|found| &found.file));
+        let file = &command.file;
         return Some(Err(text!(
             "several files could be the controller: {names}; submit only one, as {file}"
         )));
@@ -86,7 +87,8 @@ fn files_beside(all: &[Located], main: &Located) -> (BTreeMap<String, String>, V
     let others = all.iter().filter(|found| found.file != main.file);
     let mut others =
         others.filter_map(|found| Some((found.file.path.strip_prefix(folder).filter(is_wanted)?, found)));
-    let (mut files, mut notes) = (BTreeMap::new(), Vec::new());
+    let mut files = BTreeMap::new();
+    let mut notes = Vec::new();
     for (path, found) in others.by_ref().take(OTHER_FILES_MAX) {
         match read(found) {
             Ok(text) => drop(files.insert(path.to_owned(), text)),

@@ -305,7 +305,8 @@ fn walk(tree: &FileTree, root: &Path) -> io::Result<Vec<FoundFile>> {
     let mut folders = VecDeque::from([(String::new(), root.to_owned(), 0)]);
     while let Some((path, at, depth)) = folders.pop_front() {
         for entry in tree.entries(&at)? {
-            let (path, at) = (join(&path, &to_nfc(&entry.name)), at.join(&entry.name));
+            let path = join(&path, &to_nfc(&entry.name));
+            let at = at.join(&entry.name);
             match entry.kind {
                 EntryKind::Folder if depth < DEPTH_MAX => folders.push_back((path, at, depth + 1)),
                 EntryKind::Folder => {}
@@ -419,7 +420,8 @@ fn choose_submission(
     let Some(chosen) = beside.pop() else { return Ok(None) };
     let others = beside.into_iter().chain(exports).filter(|other| content(other) != content(chosen));
     let notes = others.map(|other| {
-        let (chosen, other) = (display_path(chosen.name()), display_path(other.name()));
+        let chosen = display_path(chosen.name());
+        let other = display_path(other.name());
         text!("{chosen} was graded; {other} in the same folder has different content")
     });
     Ok(Some((chosen.clone(), notes.collect())))

@@ -109,7 +109,8 @@ fn assemble(
     sources: &[Source],
     takes_any_name: bool,
 ) -> Result<(Submission, Vec<Text>), Text> {
-    let (mut submission, mut notes) = (Submission::new(lab.name()), Vec::new());
+    let mut submission = Submission::new(lab.name());
+    let mut notes = Vec::new();
     for name in programs {
         let Some(chosen) = choose(name, lab.skeletons.get(name), sources, takes_any_name, &mut notes)? else {
             let names = list_paths(sources.iter().map(|source| &source.file));
@@ -144,7 +145,8 @@ fn choose<'a>(
             let names = list_paths(candidates.iter().map(|source| &source.file));
             return Err(text!("several files could be the program: {names}; submit only one, as {name}.js"));
         }
-        let (chosen, other) = (display_path(chosen.file.name()), display_path(other.file.name()));
+        let chosen = display_path(chosen.file.name());
+        let other = display_path(other.file.name());
         notes.push(text!("{chosen} was graded; {other} in the same folder has different content"));
     }
     Ok(Some(chosen))

@@ -42,7 +42,8 @@ struct Export {
 
 /// Returns the submissions at a path. Files that cannot be read are skipped.
 pub fn survey(path: &Path, beside: &[OsString]) -> Vec<Outline> {
-    let (mut outlines, mut archives_left) = (Vec::new(), ARCHIVES_READ_MAX);
+    let mut outlines = Vec::new();
+    let mut archives_left = ARCHIVES_READ_MAX;
     if let Ok((tree, files, _)) = list_files(path, beside) {
         collect(&tree, &files, ARCHIVE_DEPTH_MAX, &mut archives_left, &mut outlines);
     }

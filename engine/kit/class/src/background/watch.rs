@@ -40,7 +40,9 @@ impl Watch {
 
 pub(super) fn files(room: &Room) -> ! {
     let folder = &room.folder;
-    let (mut roster, mut policy, mut decisions) = (Watch::default(), Watch::default(), Watch::default());
+    let mut roster = Watch::default();
+    let mut policy = Watch::default();
+    let mut decisions = Watch::default();
     let mut last_time = Timestamp::now();
     loop {
         sleep(FILES_INTERVAL);
@@ -63,7 +65,8 @@ pub(super) fn files(room: &Room) -> ! {
 }
 
 fn has_deadline_between(room: &Room, earlier: Timestamp, now: Timestamp) -> bool {
-    let (policy, settings) = (room.policy.lock().clone(), room.settings());
+    let policy = room.policy.lock().clone();
+    let settings = room.settings();
     let mut deadlines = Vec::from_iter(policy.rules.deadlines());
     if !settings.exams.is_empty() {
         for session in room.known_sessions() {

@@ -31,7 +31,8 @@ impl Folder {
             fs::create_dir(member.folder(&self.0))?;
             File::open(self.0.join(WORK))?.sync_all()?;
         }
-        let (folder, json) = (member.folder(&self.0), serde_json::to_vec_pretty(member)?);
+        let folder = member.folder(&self.0);
+        let json = serde_json::to_vec_pretty(member)?;
         // The copy comes first, so that it never has a link that was revoked.
         fs::write(folder.join(STUDENT_COPY), &json)?;
         write_synced(&folder.join(STUDENT), &json)

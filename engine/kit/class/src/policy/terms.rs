@@ -141,7 +141,8 @@ mod tests {
 
     fn parse(source: &str) -> Policy {
         let mut roster = Roster::default();
-        let (class, key) = (tempfile::tempdir().unwrap(), "0123456789abcdef");
+        let class = tempfile::tempdir().unwrap();
+        let key = "0123456789abcdef";
         let folder = class.path().join("work").join(key);
         std::fs::create_dir_all(&folder).unwrap();
         std::fs::write(

@@ -92,7 +92,8 @@ fn with_fields(mapping: &Value, fields: &Value) -> Value {
 
 /// A lab's number such as 2.10 and an ID such as 0104 keep their spelling.
 fn content(document: &Document) -> Value {
-    let (mut value, spellings) = (document.value(), document.spellings());
+    let mut value = document.value();
+    let spellings = document.spellings();
     for (index, item) in
         value.get_mut("overrides").and_then(Value::as_array_mut).into_iter().flatten().enumerate()
     {
@@ -140,7 +141,8 @@ impl Lines<'_> {
             self.document.source[..self.document.locate(pointer, Part::Key).start].matches('\n').count();
         let indent_of = |line: &str| line.len() - line.trim_start().len();
         let is_item = |line: &str| line.trim_start().starts_with("- ");
-        let (first, mut end) = (self.lines[start], start + 1);
+        let first = self.lines[start];
+        let mut end = start + 1;
         for (index, line) in self.lines.iter().enumerate().skip(end) {
             if line.trim().is_empty() || line.trim_start().starts_with('#') {
                 continue;

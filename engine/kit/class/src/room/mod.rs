@@ -169,7 +169,8 @@ impl Room {
 
     pub(crate) fn notice_of_move(&self) -> Option<Text> {
         let settings = self.settings();
-        let (former, url) = (settings.former_url.as_ref()?, &settings.url);
+        let former = settings.former_url.as_ref()?;
+        let url = &settings.url;
         let advice = if settings.workshop_token.is_some() {
             text!(
                 "Show the new link. A participant who joins again under the same name can be merged on the wall, under Students."

@@ -23,7 +23,8 @@ pub(super) async fn guard(room: Arc<Room>, path: Peek, headers: HeaderMap) -> Re
     let cookies = headers.get_all(COOKIE).into_iter().filter_map(|value| value.to_str().ok());
     let mut cookies = cookies.flat_map(|value| value.split(';'));
     let cookie = cookies.find_map(|cookie| cookie.trim().strip_prefix(COOKIE_NAME)?.strip_prefix('='));
-    let (lab, credential) = (lab.to_owned(), token(&headers).or(cookie).unwrap_or_default().to_owned());
+    let lab = lab.to_owned();
+    let credential = token(&headers).or(cookie).unwrap_or_default().to_owned();
     if let Err(refusal) = on_thread(move || room.admit_to_exam(&lab, &credential)).await {
         let language = language(&headers);
         let is_page = header(&headers, ACCEPT).is_some_and(|kinds| kinds.starts_with("text/html"));

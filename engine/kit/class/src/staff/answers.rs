@@ -35,7 +35,8 @@ pub(super) fn of_question(
     if !staff.may_mark(&request.lab) {
         return Err(Refusal::not_allowed());
     }
-    let (sheet, names) = (AnswerSheet::of_class(staff.room.folder.path())?, Names::read(staff.room)?);
+    let sheet = AnswerSheet::of_class(staff.room.folder.path())?;
+    let names = Names::read(staff.room)?;
     let overview = staff.room.grader.overview();
     let answers = overview
         .answers

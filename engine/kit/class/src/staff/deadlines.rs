@@ -15,7 +15,9 @@ use crate::refusal::Refusal;
 
 pub(super) fn view(staff: &Staff<'_>, _: Empty) -> Result<PolicyView, Refusal> {
     let room = staff.room;
-    let (policy, course, names) = (room.policy.lock().clone(), room.course(), Names::read(room)?);
+    let policy = room.policy.lock().clone();
+    let course = room.course();
+    let names = Names::read(room)?;
     let labs = course.labs.iter().map(|lab| PolicyLab {
         name: lab.name().to_owned(),
         points_max: lab.known.points_max,
@@ -51,7 +53,8 @@ pub(super) fn set_deadline(staff: &Staff<'_>, request: DeadlineRequest) -> Resul
         Refusal::unless_unchanged(&policy.lab_terms(&lab.known), &seen, &terms)?;
         Ok(policy.set_lab_terms(&lab.known, &terms, &time_zone))
     })?;
-    let (due, weight) = (terms.due.map_or_else(|| "–".to_owned(), in_utc), terms.weight.unwrap_or(1.0));
+    let due = terms.due.map_or_else(|| "–".to_owned(), in_utc);
+    let weight = terms.weight.unwrap_or(1.0);
     staff.room.record(
         staff.change(text!("set the deadline to {due}, and the weight to {weight}")).in_lab(lab.name()),
     );
@@ -60,7 +63,8 @@ pub(super) fn set_deadline(staff: &Staff<'_>, request: DeadlineRequest) -> Resul
 
 pub(super) fn set_override(staff: &Staff<'_>, request: OverrideRequest) -> Result<Empty, Refusal> {
     let OverrideRequest { key, lab, seen, exception, time_zone } = request;
-    let (member, lab) = (staff.member(&key)?, staff.room.lab(&lab)?);
+    let member = staff.member(&key)?;
+    let lab = staff.room.lab(&lab)?;
     staff.room.edit_policy(|policy| {
         let current =
             policy.override_of(&member, &lab.known).map(|index| policy.exception(&policy.overrides()[index]));

@@ -19,7 +19,9 @@ const CHANGES_MAX: usize = 1000;
 
 pub(super) fn table(staff: &Staff<'_>, _: Empty) -> Result<Grades, Refusal> {
     let room = staff.room;
-    let (overview, settings, names) = (room.grader.overview(), room.settings(), Names::read(room)?);
+    let overview = room.grader.overview();
+    let settings = room.settings();
+    let names = Names::read(room)?;
     let labs = overview.labs.iter().map(|lab| GradesColumn {
         name: lab.name.clone(),
         title: lab.title.clone(),

@@ -151,16 +151,19 @@ pub(super) fn set_dropped(staff: &Staff<'_>, request: DropRequest) -> Result<Emp
 
 /// Both links lead to the student who stays. The other one's files are kept as they are.
 pub(super) fn merge(staff: &Staff<'_>, request: MergeRequest) -> Result<Empty, Refusal> {
-    let (room, folder) = (staff.room, &staff.room.folder);
+    let room = staff.room;
+    let folder = &staff.room.folder;
     let _lock = folder.lock_members()?;
-    let (mut other, mut kept) = (staff.member(&request.key)?, staff.member(&request.into)?);
+    let mut other = staff.member(&request.key)?;
+    let mut kept = staff.member(&request.into)?;
     if other.key() == kept.key() {
         return Err(Refusal::invalid(text!("Choose two different students.")));
     }
     if other.student.enrollment == Enrollment::Listed && kept.student.enrollment != Enrollment::Listed {
         std::mem::swap(&mut other, &mut kept);
     }
-    let (policy, course) = (room.policy.lock().clone(), room.course());
+    let policy = room.policy.lock().clone();
+    let course = room.course();
     let has_two = |lab: &&Arc<ClassLab>| {
         [&kept, &other].iter().all(|own| policy.override_of(own, &lab.known).is_some())
     };
@@ -170,7 +173,8 @@ pub(super) fn merge(staff: &Staff<'_>, request: MergeRequest) -> Result<Empty, R
             "Both have an override for {lab}. Remove one of them first, under Deadlines."
         )));
     }
-    let (session, other_folder) = (room.session_of(kept.clone()), other.folder(folder.path()));
+    let session = room.session_of(kept.clone());
+    let other_folder = other.folder(folder.path());
     for lab in class_work::labs(&other_folder)? {
         let unknown = |_| {
             Refusal::conflict(text!(

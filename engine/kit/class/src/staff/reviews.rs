@@ -9,7 +9,8 @@ use crate::protocol::{AcceptRequest, Empty, SettleRequest, ToReview};
 use crate::refusal::Refusal;
 
 pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<Vec<ToReview>, Refusal> {
-    let (settings, names) = (staff.room.settings(), Names::read(staff.room)?);
+    let settings = staff.room.settings();
+    let names = Names::read(staff.room)?;
     let entry = |concern: &Concern| ToReview {
         id: concern.id(),
         lab: concern.lab.clone(),
@@ -23,7 +24,8 @@ pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<Vec<ToReview>, Refusal
 }
 
 pub(super) fn settle(staff: &Staff<'_>, request: SettleRequest) -> Result<Empty, Refusal> {
-    let (overview, names) = (staff.room.grader.overview(), Names::read(staff.room)?);
+    let overview = staff.room.grader.overview();
+    let names = Names::read(staff.room)?;
     let concerns =
         Vec::from_iter(overview.concerns.iter().filter(|concern| request.ids.contains(&concern.id())));
     if concerns.is_empty() {
@@ -50,7 +52,8 @@ pub(super) fn settle(staff: &Staff<'_>, request: SettleRequest) -> Result<Empty,
 
 /// Only a version that the last run has listed can be accepted.
 pub(super) fn accept(staff: &Staff<'_>, request: AcceptRequest) -> Result<Empty, Refusal> {
-    let (member, lab) = (staff.member(&request.key)?, staff.room.lab(&request.lab)?);
+    let member = staff.member(&request.key)?;
+    let lab = staff.room.lab(&request.lab)?;
     let student = member.student.id.clone();
     let remedy = request.version.clone().map_or(Remedy::Withdraw, |version| Remedy::Accept { version });
     let is_listed = |concern: &Concern| {

@@ -40,7 +40,8 @@ impl Staff<'_> {
             let member = &session.lock().member;
             member.merged_into.is_none() && !member.has_left()
         });
-        let (course, now) = (room.course(), Timestamp::now());
+        let course = room.course();
+        let now = Timestamp::now();
         let mut active: BTreeMap<String, usize> = BTreeMap::new();
         for session in sessions.iter().map(|session| session.lock()) {
             let is_active = session.seen.is_some_and(|seen| seconds(seen, now) < ACTIVE_SECONDS);
@@ -103,7 +104,8 @@ impl Staff<'_> {
 
     fn grading(&self) -> Grading {
         let (revision, is_current) = self.room.grader.progress();
-        let (overview, settings) = (self.room.grader.overview(), self.room.settings());
+        let overview = self.room.grader.overview();
+        let settings = self.room.settings();
         let open = overview
             .concerns
             .iter()

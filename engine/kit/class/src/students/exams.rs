@@ -77,7 +77,8 @@ impl Room {
                 text!("You are no longer in this class. If that is a mistake, tell your instructor."),
             ));
         }
-        let (lab, now) = (lab.ok_or_else(Refusal::not_open)?, Timestamp::now());
+        let lab = lab.ok_or_else(Refusal::not_open)?;
+        let now = Timestamp::now();
         let window = self.exam_window(&lab, &session.member, now).ok_or_else(Refusal::not_open)?;
         may_read(window, self.summary(&mut session, &lab).map(|summary| summary.began), now)
     }

@@ -17,7 +17,9 @@ impl Room {
     }
 
     pub(crate) fn own_grades(&self, member: &Member) -> OwnGrades {
-        let (overview, policy, now) = (self.grader.overview(), self.policy.lock().clone(), Timestamp::now());
+        let overview = self.grader.overview();
+        let policy = self.policy.lock().clone();
+        let now = Timestamp::now();
         let row = row_of(&overview, member);
         let mut labs = Vec::new();
         for lab in &self.course().labs {
@@ -26,7 +28,8 @@ impl Room {
             let grade = if self.is_released_to(member, lab, now) { grade } else { None };
             let due = if lab.is_withheld { None } else { policy.rules.due(lab.name(), &member.student.id) };
             if grade.is_some() || due.is_some() {
-                let (title, points_max) = (lab.lab.title.clone(), lab.known.points_max);
+                let title = lab.lab.title.clone();
+                let points_max = lab.known.points_max;
                 labs.push(OwnGrade { lab: lab.name().to_owned(), title, due, points_max, grade });
             }
         }

@@ -85,7 +85,8 @@ impl Room {
         if let Some(vote) = pulse.vote {
             session.vote(vote, now);
         }
-        let (course, settings) = (self.course(), self.settings());
+        let course = self.course();
+        let settings = self.settings();
         let mut records = BTreeMap::new();
         let mut work = BTreeMap::new();
         for lab in &course.labs {

@@ -256,7 +256,8 @@ fn without_conflicts(mut group: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
             competes && matches!(other.owner, Owner::Known(_, other) if other >= evidence)
         };
         let (_, other) = group.iter().enumerate().find(|(at, other)| *at != index && is_rival(other))?;
-        let (id, other) = (&roster.students()[student].id, other.upload.file_name());
+        let id = &roster.students()[student].id;
+        let other = other.upload.file_name();
         Some(text!("matches {id}, but so does {other}"))
     };
     let conflicts: Vec<Option<Text>> = group.iter().enumerate().map(rival).collect();

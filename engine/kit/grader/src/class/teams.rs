@@ -18,7 +18,8 @@ type Member = (usize, Option<String>);
 
 /// Returns a copy of an upload for each member, if the upload has the name of a team.
 pub(super) fn of_named_team(upload: &Upload, roster: &Roster) -> Option<Vec<(Upload, Owner)>> {
-    let (name, platform) = (&upload.source.name, upload.source.platform);
+    let name = &upload.source.name;
+    let platform = upload.source.platform;
     let in_worksheet = worksheet(upload, roster).and_then(|worksheet| worksheet.members(name));
     let members: Vec<Member> = match in_worksheet {
         Some(numbers) => {
@@ -38,7 +39,8 @@ pub(super) fn of_named_team(upload: &Upload, roster: &Roster) -> Option<Vec<(Upl
 pub(super) fn of_member(upload: &Upload, roster: &Roster) -> Option<(Upload, Owner)> {
     let source = Some(&upload.source).filter(|source| source.platform == Some(Platform::Moodle))?;
     source.name.match_indices('-').find_map(|(at, _)| {
-        let (team, name) = (&source.name[..at], &source.name[at + 1..]);
+        let team = &source.name[..at];
+        let name = &source.name[at + 1..];
         let in_worksheet = roster.worksheets.iter().rev().find_map(|worksheet| {
             let numbers = worksheet.members(team)?;
             let own = roster.receipt_of(source)?.student?;
@@ -46,7 +48,8 @@ pub(super) fn of_member(upload: &Upload, roster: &Roster) -> Option<(Upload, Own
             numbers.contains(source.number.as_ref()?).then(|| (own, members.collect()))
         });
         let (own, members): (usize, Vec<Member>) = in_worksheet.or_else(|| {
-            let (members, own) = (roster.team(team, true)?, roster.find_label(name).index()?);
+            let members = roster.team(team, true)?;
+            let own = roster.find_label(name).index()?;
             members.contains(&own).then(|| (own, members.iter().map(|index| (*index, None)).collect()))
         })?;
         let mut upload = for_member(upload, &(own, source.number.clone()), &members, roster);
@@ -111,9 +114,9 @@ pub(super) fn share(candidates: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
             latest.upload.beside.push(upload.path.into_os_string());
             latest.upload.beside.extend(upload.beside);
         }
-        let (new, digests) = (latest.upload.file_name(), |own: &Candidate| {
-            Vec::from_iter(own.upload.survey().iter().map(|outline| outline.digest))
-        });
+        let new = latest.upload.file_name();
+        let digests =
+            |own: &Candidate| Vec::from_iter(own.upload.survey().iter().map(|outline| outline.digest));
         let replaced: Vec<String> = uploads
             .iter()
             .filter(|old| digests(old) != digests(&latest))
@@ -129,7 +132,8 @@ pub(super) fn share(candidates: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
             if latest.owner.index() == Some(member.0) {
                 upload.source.number.clone_from(&latest.upload.source.number);
             }
-            let (owner, notes) = (Owner::Known(member.0, Evidence::Name), latest.notes.clone());
+            let owner = Owner::Known(member.0, Evidence::Name);
+            let notes = latest.notes.clone();
             shared.push(Candidate { upload, download: latest.download, owner, notes });
         }
     }
@@ -138,11 +142,13 @@ pub(super) fn share(candidates: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
 
 /// Canvas gives a group's upload the id of one member. Without the group on a roster, the others would get nothing.
 pub(super) fn unknown_group(lab: &str, candidate: &Candidate, roster: &Roster) -> Option<Text> {
-    let (source, student) = (&candidate.upload.source, &roster.students()[candidate.owner.index()?]);
+    let source = &candidate.upload.source;
+    let student = &roster.students()[candidate.owner.index()?];
     let has_own_name =
         student.name.split([' ', ',']).any(|word| !word.is_empty() && contains_name(&source.name, word));
     let is_by_number = matches!(candidate.owner, Owner::Known(_, Evidence::Id)) && !student.name.is_empty();
-    let (label, id) = (owner::label(&candidate.upload), &student.id);
+    let label = owner::label(&candidate.upload);
+    let id = &student.id;
     (source.platform == Some(Platform::Canvas) && is_by_number && !has_own_name).then(|| {
         text!("{lab}: {label} may be a group's submission, but counts only for {id}; pass Canvas's export of the groups as another --roster")
     })

@@ -68,7 +68,8 @@ impl Member {
 
     /// Creates a member without a token, whom no roster lists. The ID is numbered if it is taken.
     pub fn unlisted<'a>(student: Student, others: impl Iterator<Item = &'a Member>) -> Member {
-        let (mut ids, mut work_ids) = (BTreeSet::new(), BTreeSet::new());
+        let mut ids = BTreeSet::new();
+        let mut work_ids = BTreeSet::new();
         for other in others {
             ids.insert(other.student.key());
             work_ids.insert(id_key(other.work_id()));
@@ -83,7 +84,8 @@ impl Member {
         if student.enrollment != Enrollment::Unlisted {
             self.row.get_or_insert_with(|| description(&student));
         }
-        let (value, is_named_by_id) = (value.to_owned(), student.id == student.name);
+        let value = value.to_owned();
+        let is_named_by_id = student.id == student.name;
         match field {
             Field::Id => (student.id, student.number) = (value.clone(), value),
             Field::Name if is_named_by_id => (student.id, student.name) = (value.clone(), value),
@@ -188,7 +190,8 @@ fn match_rows(members: &[Member], rows: &[Student]) -> Vec<Option<usize>> {
         }
     }
     pairs.sort();
-    let (mut matches, mut taken) = (vec![None; rows.len()], BTreeSet::new());
+    let mut matches = vec![None; rows.len()];
+    let mut taken = BTreeSet::new();
     for (_, _, number, index) in pairs {
         if matches[number].is_none() && taken.insert(index) {
             matches[number] = Some(index);

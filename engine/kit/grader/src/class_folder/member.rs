@@ -106,7 +106,8 @@ impl Members {
             match read_json::<Member>(&class.join(WORK).join(&key).join(STUDENT)) {
                 Ok(member) => members.all.extend(member.filter(|member| member.key() == key)),
                 Err(error) => {
-                    let (error, recovered) = (error.to_string(), Member::recover(class, &key));
+                    let error = error.to_string();
+                    let recovered = Member::recover(class, &key);
                     members.damage.push(match &recovered {
                         Some(member) => text!(
                             "a file is damaged, so {id} is restored from a copy; check the student's extra time: {error}",

@@ -17,7 +17,8 @@ use crate::rules::{Exception, Rules};
 impl Gradebook {
     /// Applies a policy to the results of the labs.
     pub fn build(mut labs: Vec<GradedLab>, roster: &Roster, rules: &Rules, context: &Context) -> Gradebook {
-        let (mut rows, mut warnings) = (rows(&labs, roster), Vec::new());
+        let mut rows = rows(&labs, roster);
+        let mut warnings = Vec::new();
         let mut marked = Vec::new();
         for (index, lab) in labs.iter_mut().enumerate() {
             let own = rules.of(&lab.class.lab);
@@ -130,18 +131,21 @@ fn mark(
     rules: &Rules,
     context: &Context,
 ) -> Marked {
-    let (name, none) = (&lab.class.lab, Exception::default());
-    let (column, mut deadlines) =
-        (PlatformColumn::of(lab, roster, rules), Deadlines::new(name, &lab.class.submissions, rules));
+    let name = &lab.class.lab;
+    let none = Exception::default();
+    let column = PlatformColumn::of(lab, roster, rules);
+    let mut deadlines = Deadlines::new(name, &lab.class.submissions, rules);
     let earlier = context.previous.iter().flat_map(|previous| previous.grades_of(name));
     let mut earlier: BTreeMap<&str, (&Grade, u32)> = earlier.collect();
     for (id, grade) in earlier.clone() {
         earlier.entry(roster.current_id(id)).or_insert(grade);
     }
     let submitted = rows.iter().filter(|row| row.grades[index].submission.is_some()).count();
-    let (mut is_export_old, mut has_changed) = (false, false);
+    let mut is_export_old = false;
+    let mut has_changed = false;
     for Row { student, grades, .. } in rows.iter_mut() {
-        let (grade, earlier) = (&mut grades[index], earlier.get(student.id.as_str()).copied());
+        let grade = &mut grades[index];
+        let earlier = earlier.get(student.id.as_str()).copied();
         let exception = rules.exceptions.get(&(name.clone(), id_key(&student.id))).unwrap_or(&none);
         if let Some(graded) = lab.submission(grade) {
             grade.written = context.sheet.marks(name, graded, earlier.map(|(earlier, _)| earlier));
@@ -236,7 +240,8 @@ impl Status {
 }
 
 fn total_percent(labs: &[GradedLab], grades: &[Grade]) -> Option<f64> {
-    let (mut earned, mut weights) = (0.0, 0.0);
+    let mut earned = 0.0;
+    let mut weights = 0.0;
     for (lab, grade) in
         labs.iter().zip(grades).filter(|(lab, _)| lab.is_due && lab.weight > 0.0 && lab.points_max() > 0)
     {

@@ -188,7 +188,9 @@ impl<'a> Deadlines<'a> {
     }
 
     fn read(&mut self, written: &str, graded: &GradedSubmission) -> Option<Timestamp> {
-        let (time, lab, student) = (self.parse(written), self.lab, &graded.student);
+        let time = self.parse(written);
+        let lab = self.lab;
+        let student = &graded.student;
         if time.is_none() {
             self.warnings.push(text!("{lab}: cannot read the submission time of {student}: {written:?}"));
         }

@@ -73,7 +73,8 @@ impl Gradebook {
                 if as_text { texts.render("text", feedback) } else { pages.render("page", feedback) };
             rendered.expect("the templates are checked by a test").into_bytes()
         };
-        let (mut files, mut zips) = (Vec::new(), Vec::new());
+        let mut files = Vec::new();
+        let mut zips = Vec::new();
         for (index, lab) in self.labs.iter().enumerate() {
             let mut uploads: BTreeMap<(&str, String), Vec<&Row>> = BTreeMap::new();
             for row in self.rows.iter().filter(|row| row.grades[index].score.is_some()) {
@@ -126,7 +127,8 @@ impl Feedback {
         let grade = &rows[0].grades[index];
         let nothing = GradedSubmission::absent("", lab.class.points_max, Vec::new());
         let graded = lab.submission(grade).unwrap_or(&nothing);
-        let (mut score, mut parts) = (grade.score.unwrap_or(0.0), lab.parts(grade));
+        let mut score = grade.score.unwrap_or(0.0);
+        let mut parts = lab.parts(grade);
         let mut most = lab.points_max();
         if rows.iter().any(|row| lab.parts(&row.grades[index]) != parts) {
             (score, most) = (f64::from(graded.points), graded.points_max);
@@ -192,7 +194,8 @@ impl GradedLab {
     /// Explains a score, in sentences.
     fn parts(&self, grade: &Grade) -> Vec<Text> {
         let checks = self.submission(grade).map(|graded| {
-            let (points, most) = (graded.points, graded.points_max);
+            let points = graded.points;
+            let most = graded.points_max;
             text!("The checks earned {points} of {most} points.")
         });
         let written = self.class.instructor_points.filter(|_| checks.is_some()).map(|most| {
@@ -203,7 +206,9 @@ impl GradedLab {
                 grade.written.iter().filter_map(|mark| mark.points).fold(0.0, |sum, points| sum + points);
             text!("The written answers earned {points} of {most} points.")
         });
-        let (count, percent, score) = (grade.days_late, grade.penalty_percent, grade.score.unwrap_or(0.0));
+        let count = grade.days_late;
+        let percent = grade.penalty_percent;
+        let score = grade.score.unwrap_or(0.0);
         let late = (percent > 0.0).then(|| {
             if grade.is_penalty_estimated {
                 return text!("Canvas marks the submission as late. Without its time, it counts as one day late, which costs {percent}%. If that is wrong, tell your instructor.");

@@ -150,7 +150,8 @@ impl Gradebook {
         let file = |export: Export| (out.join("import").join(export.name), export.text.into_bytes());
         let zips = zips.into_iter().map(|(name, content)| (out.join(name), content));
         let mut files: Vec<_> = exports.into_iter().map(file).chain(zips).collect();
-        let (imports, gradebook) = (files.len(), out.join("gradebook.csv"));
+        let imports = files.len();
+        let gradebook = out.join("gradebook.csv");
         files.extend(alternatives.into_iter().map(file));
         let sheet =
             self.answer_sheet(language).map(|sheet| (out.join(AnswerSheet::FILE), sheet.into_bytes()));
@@ -210,7 +211,8 @@ impl Gradebook {
             clusters: lab.class.clusters(),
             copies: lab.class.copies(),
         });
-        let (has_policy, students) = (rules.is_from_file, self.rows.clone());
+        let has_policy = rules.is_from_file;
+        let students = self.rows.clone();
         let stored = StoredGradebook {
             made_with: Release::current(),
             has_policy,
@@ -264,7 +266,8 @@ impl Gradebook {
                 LoweredGrade::of(lab, grade).map(|lowered| lowered.describe(language).in_language(language)),
             );
             if let Some(graded) = graded.filter(|graded| graded.is_outdated) {
-                let (points, most) = (graded.points, graded.points_max);
+                let points = graded.points;
+                let most = graded.points_max;
                 remarks
                     .push(text!("{points}/{most} with an earlier version of the lab").in_language(language));
             } else if let Some(graded) = graded.filter(|graded| graded.is_from_other_release()) {
@@ -294,7 +297,8 @@ impl Grade {
     }
 
     fn remarks(&self, as_played: Option<u32>, language: Language) -> Vec<String> {
-        let (count, percent) = (self.days_late, self.penalty_percent);
+        let count = self.days_late;
+        let percent = self.penalty_percent;
 
         let late = if percent > 0.0 {
             text!("{count} day late (-{percent}%)" | "{count} days late (-{percent}%)")

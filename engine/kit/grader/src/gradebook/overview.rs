@@ -139,7 +139,8 @@ impl Overview {
         struct StoredReport {
             graded: GradedSubmission,
         }
-        let (lab, grade) = (&self.labs[index], &row.grades[index]);
+        let lab = &self.labs[index];
+        let grade = &row.grades[index];
         let report: Option<StoredReport> = read_json(&report_in_course(out, &lab.name, &row.student.id))?;
         let has_counted_work = !matches!(grade.status, Status::Absent | Status::NotDue);
         let graded = report.map(|report| report.graded).filter(|_| has_counted_work);

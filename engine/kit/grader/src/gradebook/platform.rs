@@ -45,7 +45,8 @@ impl<'a> PlatformColumn<'a> {
                 Some((listed.or(owners.get(number).copied())?.as_str(), (receipt, worksheet.points_max)))
             })
         });
-        let (title, named) = (&lab.class.title, rules.of(&lab.class.lab).assignment.as_deref());
+        let title = &lab.class.title;
+        let named = rules.of(&lab.class.lab).assignment.as_deref();
         let titles = title.languages().chain([Language::En]).map(|language| title.for_language(language));
         let names: Vec<&str> =
             titles.filter(|_| named.is_none()).chain(named).chain([lab.class.lab.as_str()]).collect();

@@ -134,7 +134,8 @@ fn of_submission(
 
 fn unmarked(grade: &Grade) -> Option<Text> {
     let mark = grade.written.iter().find(|mark| mark.valid_points().is_none())?;
-    let (file, most) = (AnswerSheet::FILE, mark.points_max);
+    let file = AnswerSheet::FILE;
+    let most = mark.points_max;
     Some(match mark.points {
         Some(points) => text!("{file} gives {points} points for an answer that has only {most}"),
         None => text!("a written answer needs points in {file}"),
@@ -148,7 +149,8 @@ fn urgent(
     graded: &GradedSubmission,
     has_roster: bool,
 ) -> impl Iterator<Item = Text> {
-    let (points, most) = (graded.points, graded.points_max);
+    let points = graded.points;
+    let most = graded.points_max;
     let now = grade.score.map(|score| lab.percent(score));
     let best =
         grade.earlier_percents.iter().copied().reduce(f64::max).zip(now).filter(|(best, now)| best > now);

@@ -98,10 +98,12 @@ impl AnswerSheet {
                     .with_help(text!("to get a new sheet with the points of the last run, delete this file")),
             ]);
         };
-        let (mut sheet, mut problems) = (AnswerSheet::default(), Vec::new());
+        let mut sheet = AnswerSheet::default();
+        let mut problems = Vec::new();
         let mut report = |row: &Record, message| problems.push(table.problem(row, message));
         for row in &records[1..] {
-            let (cell, comment) = (row.cell(points), row.cell(comment));
+            let cell = row.cell(points);
+            let comment = row.cell(comment);
             let points = parse_number(cell).filter(|points| *points >= 0.0);
             if points.is_none() && !cell.is_empty() {
                 report(

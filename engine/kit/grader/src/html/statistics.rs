@@ -16,7 +16,8 @@ const EXACT_BARS_MAX: u32 = 15;
 impl Page<'_> {
     /// The figures at the top of the page.
     pub(super) fn overview(&self) -> Value {
-        let (labs, rows) = (&self.gradebook.labs, &self.gradebook.rows);
+        let labs = &self.gradebook.labs;
+        let rows = &self.gradebook.rows;
         let (scores, max) = match &labs[..] {
             [only] => (self.scores(0), only.points_max()),
             _ => (rows.iter().filter_map(|row| row.total_percent).collect(), 100),
@@ -35,8 +36,8 @@ impl Page<'_> {
 
     /// The section of one lab.
     pub(super) fn lab(&self, index: usize) -> Value {
-        let (class, points_max) =
-            (&self.gradebook.labs[index].class, self.gradebook.labs[index].points_max());
+        let class = &self.gradebook.labs[index].class;
+        let points_max = self.gradebook.labs[index].points_max();
         let works: Vec<&Work> = class.submissions.iter().filter_map(|graded| graded.work.as_ref()).collect();
         let scores = self.scores(index);
         json!({

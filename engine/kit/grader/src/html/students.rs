@@ -40,7 +40,8 @@ pub(super) fn label(number: usize, row: &Row) -> Value {
 impl Page<'_> {
     /// Returns the rows one by one, so that only their HTML stays in memory.
     pub(super) fn students(&self) -> impl Iterator<Item = Value> {
-        let (labs, rows) = (&self.gradebook.labs, &self.gradebook.rows);
+        let labs = &self.gradebook.labs;
+        let rows = &self.gradebook.rows;
         let share = DETAILS_MAX / (labs.len() * rows.len()).max(1);
         let flagged: Vec<BTreeSet<&str>> = (0..labs.len()).map(|lab| self.flagged(lab)).collect();
         rows.iter().enumerate().map(move |(number, row)| {
@@ -116,8 +117,8 @@ let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(s
 
     fn check(&self, check: &CheckReport, budget: &mut Budget) -> Value {
         let why = (check.verdict == Verdict::Failed).then(|| {
-            let (expected, actual) =
-                (shortened(check.expected_in(self.language)), shortened(check.actual_in(self.language)));
+            let expected = shortened(check.expected_in(self.language));
+            let actual = shortened(check.actual_in(self.language));
             let both = text!("expected {expected}; found {actual}");
             if expected.is_empty() { actual } else { self.localize(&both).to_owned() }
         });
@@ -131,10 +132,12 @@ let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(s
 
     /// Returns everything that explains a score besides the checks.
     fn notes(&self, grade: &Grade, submitted: Option<&GradedSubmission>) -> Vec<String> {
-        let (days, penalty) = (grade.days_late, decimal(grade.penalty_percent));
+        let days = grade.days_late;
+        let penalty = decimal(grade.penalty_percent);
         let late = (days > 0).then(|| text!("days late: {days}; penalty: {penalty}%"));
         let exam = submitted.and_then(|submitted| submitted.work.as_ref()?.exam).map(|exam| {
-            let (started, minutes) = (exam.started.strftime("%F %R UTC"), exam.minutes);
+            let started = exam.started.strftime("%F %R UTC");
+            let minutes = exam.minutes;
             text!("exam of {minutes} minutes, started at {started}")
         });
         let mut notes: Vec<String> =

@@ -161,7 +161,8 @@ impl Pool {
         interrupted: &AtomicBool,
         notify: Notify<'_>,
     ) -> Result<Response, Stop> {
-        let (mut played, mut problems) = (None, Vec::new());
+        let mut played = None;
+        let mut problems = Vec::new();
         loop {
             let mut own = match worker.take().filter(|worker| worker.graded < self.renewed_after) {
                 Some(own) => own,

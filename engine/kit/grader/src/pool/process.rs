@@ -91,7 +91,8 @@ impl Worker {
             }
         });
         let stderr_tail = Some(thread::spawn(move || {
-            let (mut tail, mut buffer) = (Vec::new(), [0; 1024]);
+            let mut tail = Vec::new();
+            let mut buffer = [0; 1024];
             while let Ok(read @ 1..) = stderr.read(&mut buffer) {
                 tail.extend_from_slice(&buffer[..read]);
                 tail.drain(..tail.len().saturating_sub(STDERR_MAX));

@@ -16,7 +16,8 @@ pub fn lines(screen: &Screen, gradebook: &Gradebook, labs: &[&str]) -> Vec<Strin
     for class in
         gradebook.labs.iter().map(|lab| &lab.class).filter(|class| labs.contains(&class.lab.as_str()))
     {
-        let (lab, findings) = (&class.lab, class.copies());
+        let lab = &class.lab;
+        let findings = class.copies();
         if findings.is_empty() {
             continue;
         }

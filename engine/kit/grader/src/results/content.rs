@@ -74,7 +74,8 @@ fn path_on_disk(submission: &Path) -> io::Result<&Path> {
 
 /// Returns a digest of all file names and contents. `None` if the files cannot be read or are too many.
 fn digest(submission: &Path, large_files: LargeFiles) -> Option<String> {
-    let (mut text, mut left) = (Vec::new(), READ_MAX);
+    let mut text = Vec::new();
+    let mut left = READ_MAX;
     let read = |path: &Path, metadata: &fs::Metadata| {
         let name = path.strip_prefix(submission).unwrap_or(path).as_os_str().as_bytes();
         let held = match metadata.file_type() {
@@ -97,7 +98,9 @@ fn digest(submission: &Path, large_files: LargeFiles) -> Option<String> {
 
 /// Reads in chunks, because an archive may be larger than the memory.
 fn file_digest(path: &Path) -> io::Result<u64> {
-    let (mut file, mut piece, mut all) = (File::open(path)?, Vec::new(), Vec::new());
+    let mut file = File::open(path)?;
+    let mut piece = Vec::new();
+    let mut all = Vec::new();
     while file.by_ref().take(FILE_MAX).read_to_end(&mut piece)? > 0 {
         all.extend(fnv1a(&piece).to_be_bytes());
         piece.clear();
@@ -107,7 +110,8 @@ fn file_digest(path: &Path) -> io::Result<u64> {
 
 /// Visits a path and everything below it, sorted by name. Does not follow links.
 fn visit_all(folder: &Path, mut visit: impl FnMut(&Path, &fs::Metadata) -> io::Result<()>) -> io::Result<()> {
-    let (mut open, mut seen) = (vec![folder.to_owned()], 0);
+    let mut open = vec![folder.to_owned()];
+    let mut seen = 0;
     while let Some(path) = open.pop() {
         seen += 1;
         if seen > ENTRIES_MAX {
@@ -189,7 +193,8 @@ mod tests {
     #[test]
     fn submissions_in_a_damaged_archive_share_its_digest() {
         let home = tempfile::tempdir().unwrap();
-        let (archive, gone) = (home.path().join("class.zip"), home.path().join("gone/lee"));
+        let archive = home.path().join("class.zip");
+        let gone = home.path().join("gone/lee");
         let kim = archive.join("kim");
         let paths = [kim.as_path(), archive.as_path(), gone.as_path()].map(|path| (path, &[][..]));
         fs::write(&archive, vec![0; 3 << 20]).unwrap();
@@ -204,7 +209,8 @@ mod tests {
     #[test]
     fn a_digest_covers_the_files_beside_a_submission() {
         let home = tempfile::tempdir().unwrap();
-        let (first, beside) = (home.path().join("a.yaml"), ["b.yaml".into()]);
+        let first = home.path().join("a.yaml");
+        let beside = ["b.yaml".into()];
         fs::write(&first, "").unwrap();
         let [before, after] = ["1", "2"].map(|text| {
             fs::write(home.path().join("b.yaml"), text).unwrap();

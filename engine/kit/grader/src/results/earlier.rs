@@ -49,7 +49,8 @@ impl Results {
     /// Removes the reports of each ID that another member of the class has got since the last run. The work itself is in
     /// the class, and is graded again under its student's new ID.
     pub fn forget_reassigned_ids(&self, roster: &Roster) -> io::Result<()> {
-        let (path, keys) = (self.folder().join(MEMBER_KEYS), &roster.member_keys);
+        let path = self.folder().join(MEMBER_KEYS);
+        let keys = &roster.member_keys;
         let before: BTreeMap<String, String> = read_if_valid(&path).unwrap_or_default();
         if keys.is_empty() || before == *keys {
             return Ok(());
@@ -150,7 +151,8 @@ impl Results {
         let current = submissions.iter().filter(|submitted| graded.contains(submitted.student.as_str()));
         let by_origin: BTreeMap<_, _> =
             current.map(|own| (origin(&own.student, own.source.as_ref()), own)).collect();
-        let (mut merge, mut kept) = (Merge::default(), BTreeMap::new());
+        let mut merge = Merge::default();
+        let mut kept = BTreeMap::new();
         for stored in self.stored_reports(graded.iter().map(String::as_str))? {
             let student = stored.graded.student.clone();
             let member_id = current_member_id(&stored, roster);

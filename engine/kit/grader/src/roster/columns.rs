@@ -215,7 +215,8 @@ impl Columns {
             (None, None) => (self.name, None),
             (first, last) => (first.or(self.name), last.or(self.name)),
         };
-        let (first, last) = (row.cell(first), row.cell(last));
+        let first = row.cell(first);
+        let last = row.cell(last);
         let is_korean = last.nfc().all(|c| matches!(c, '가'..='힣'));
         if is_korean { format!("{last}{first}") } else { format!("{first} {last}").trim().to_owned() }
     }

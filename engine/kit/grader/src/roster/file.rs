@@ -40,7 +40,8 @@ impl<'a> RosterFile<'a> {
     pub fn read(file: &'a str, bytes: &[u8]) -> Result<RosterFile<'a>, Vec<Diagnostic>> {
         let table = Table::decode(file, bytes).map_err(|problem| vec![problem])?;
         let (records, worksheet) = from_header(file, &table).map_err(|problem| vec![problem])?;
-        let (header, rows) = (&records[0], &records[1..]);
+        let header = &records[0];
+        let rows = &records[1..];
         let searched = worksheet.as_ref().map_or(0..header.cells.len(), |worksheet| 1..worksheet.grade - 1);
         let mut columns = Columns::of(header, rows, searched);
         if let Some(worksheet) = &worksheet {
@@ -150,7 +151,8 @@ fn problems(
 }
 
 fn row_problem(header: &Record, columns: &Columns, entry: &RosterEntry) -> Option<Text> {
-    let (student, number) = (&entry.student, &entry.student.number);
+    let student = &entry.student;
+    let number = &entry.student.number;
     let is_rounded = number.split_once("E+").is_some_and(|(digits, _)| parse_number(digits).is_some());
     let has_id = student.identifiers().next().is_some() || !student.canvas_id.is_empty();
     // `readable` has escaped the line break.

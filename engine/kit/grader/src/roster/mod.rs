@@ -152,7 +152,9 @@ impl Roster {
     /// Returns a warning if the id of a student of an earlier run now belongs to someone else.
     pub fn reassignment(&self, earlier: &Student) -> Option<Text> {
         let current = &self.students[self.by_id(&earlier.id)?];
-        let (id, before, now) = (&earlier.id, &earlier.name, &current.name);
+        let id = &earlier.id;
+        let before = &earlier.name;
+        let now = &current.name;
         are_different_people(earlier, current).then(|| {
             text!("the id {id} belonged to {before} and now belongs to {now}, so their grades share one row; if they are different students, give them unique ids and grade both groups into a new folder")
         })
@@ -173,11 +175,13 @@ impl Roster {
     }
 
     fn merge(&mut self, file: RosterFile<'_>, enrolls: bool) -> Result<(), Vec<Diagnostic>> {
-        let (known_before, mut problems) = (self.students.len(), Vec::new());
+        let known_before = self.students.len();
+        let mut problems = Vec::new();
         for RosterEntry { record, student, submission, receipt } in file.entries {
             let index = match self.find(&student) {
                 Match::Id(index) if are_different_people(&self.students[index], &student) => {
-                    let (id, name) = (&student.id, &self.students[index].name);
+                    let id = &student.id;
+                    let name = &self.students[index].name;
                     let message = text!("another roster gives the id {id} to {name}");
                     problems.extend(
                         (problems.len() < PROBLEMS_MAX).then(|| file.table.problem(&record, message)),

@@ -54,7 +54,8 @@ impl Worksheet {
             |column: usize, fits: &dyn Fn(&str) -> bool| rows.iter().all(|row| fits(row.cell(Some(column))));
         let mut times =
             (4..header.cells.len()).rev().filter(|column| all(*column, &|cell| cell == "-" || is_time(cell)));
-        let (graded, submitted) = (times.next()?, times.next()?);
+        let graded = times.next()?;
+        let submitted = times.next()?;
         let constant = |column: usize| {
             Some(rows[0].cell(Some(column)))
                 .filter(|first| !first.is_empty() && all(column, &|cell| cell == *first))

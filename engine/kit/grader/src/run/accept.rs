@@ -35,7 +35,8 @@ pub(super) fn store(host: &dyn Host, options: &RunOptions, inputs: &Inputs) -> R
         decision.store(&file).map_err(|error| RunError::Write(file.clone(), error))?;
         if inputs.context.class.is_some() {
             let key = file.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
-            let (class, work) = (&options.submissions, Some((&*key, decision.lab.as_str())));
+            let class = &options.submissions;
+            let work = Some((&*key, decision.lab.as_str()));
             host.record_change(class, work, decision.describe())
                 .map_err(|error| RunError::Write(class.to_owned(), error))?;
         }

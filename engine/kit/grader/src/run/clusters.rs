@@ -39,7 +39,8 @@ pub(super) fn add_to(
 /// Returns the contexts of a shard, which are at least one, and the others.
 fn divide(contexts: &[String], shard: u64, shards: u64) -> (Vec<String>, Vec<String>) {
     let groups = shards.min(contexts.len() as u64);
-    let (mut own, mut others) = (Vec::new(), Vec::new());
+    let mut own = Vec::new();
+    let mut others = Vec::new();
     for (context, index) in contexts.iter().zip(0..) {
         let list = if index % groups == shard % groups { &mut own } else { &mut others };
         list.push(context.clone());

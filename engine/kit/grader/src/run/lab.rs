@@ -106,7 +106,8 @@ impl Run<'_> {
         let Run { host, options, .. } = *self;
         let mut submissions = submissions.to_vec();
         if let Some(shards) = options.shards {
-            let (own, mut number) = (options.own_shard(shards)?, 0..);
+            let own = options.own_shard(shards)?;
+            let mut number = 0..;
             submissions.retain(|_| number.next().is_some_and(|number: u64| number % shards == own));
         }
         let is_update = self.inputs.classes.iter().all(|(own, _)| own.name() != lab.name());
@@ -216,7 +217,8 @@ impl Run<'_> {
         let merge = results.merge(class, submissions, &self.inputs.roster)?;
         self.add_absent(class);
         marks.rename(class, &merge.renamed);
-        let (lab, kept) = (&class.lab, merge.kept);
+        let lab = &class.lab;
+        let kept = merge.kept;
         if kept > 0 && !submissions.is_empty() {
             self.host.note(text!("{lab}: grades kept from earlier runs: {kept}"));
         }
@@ -274,7 +276,9 @@ impl Run<'_> {
             ));
         }
         if let Some(other) = results.other_lab() {
-            let (out, own, lab) = (out.display(), results.folder().display(), lab.name());
+            let out = out.display();
+            let own = results.folder().display();
+            let lab = lab.name();
             host.note(text!("{out} contains the reports for {other}; the reports for {lab} are in {own}"));
         }
         Ok(Some(results))

@@ -25,7 +25,8 @@ pub fn lock_gradebook(options: &RunOptions) -> Result<Option<File>, RunError> {
 /// Returns the policy to grade with. Warns unless that is the one that the wall shows.
 pub(super) fn policy(options: &RunOptions, warnings: &mut Vec<Text>) -> Option<PathBuf> {
     let class = &options.submissions;
-    let (own, good) = (class.join(POLICY), Some(class.join(GOOD_POLICY)).filter(|good| good.is_file()));
+    let own = class.join(POLICY);
+    let good = Some(class.join(GOOD_POLICY)).filter(|good| good.is_file());
     let shown = shown_path(&own);
     if let Some(given) = &options.policy {
         if fs::read(&own).is_ok_and(|own| fs::read(given).is_ok_and(|given| given != own)) {

@@ -216,7 +216,8 @@ impl Sandbox {
         let stdout = child.stdout.take().expect("it is piped").take(SUBMISSION_MAX + 1);
         let stderr = child.stderr.take().expect("it is piped").take(4096);
         let (ended, out, err) = thread::scope(|scope| {
-            let (out, err) = (scope.spawn(|| read_pipe(stdout)), scope.spawn(|| read_pipe(stderr)));
+            let out = scope.spawn(|| read_pipe(stdout));
+            let err = scope.spawn(|| read_pipe(stderr));
             let ended = self.wait(&mut child, interrupted);
             (ended, out.join().unwrap_or_default(), err.join().unwrap_or_default())
         });
@@ -279,7 +280,8 @@ impl Sandbox {
 
     /// Returns a message if the script exceeds a limit.
     fn limit_exceeded(&self, waited: Duration, used: Usage) -> Option<Text> {
-        let (seconds, mib) = (self.time_limit().as_secs(), self.limits.memory_mib + LAB_MEMORY_MIB);
+        let seconds = self.time_limit().as_secs();
+        let mib = self.limits.memory_mib + LAB_MEMORY_MIB;
         if waited >= self.time_limit() {
             return Some(text!("the script did not finish within {seconds} s"));
         }
@@ -337,7 +339,8 @@ impl Sandbox {
         ] {
             command.args(["--setenv", name, value]);
         }
-        let (seconds, kib) = (self.limits.cpu_seconds, self.limits.memory_mib << 10);
+        let seconds = self.limits.cpu_seconds;
+        let kib = self.limits.memory_mib << 10;
         let limits = format!("ulimit -c 0; ulimit -d {kib}; CPU_SECONDS={seconds}; {RUN_SCRIPT}");
         command.args(["--", "sh", "-c", &limits]);
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
