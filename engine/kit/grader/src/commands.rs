@@ -1,7 +1,6 @@
 //! Grades a controller in another language. Its trials run in real time and in a process of their own, one submission after
 //! another, so that they do not slow each other down.
 
-use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::process::{Command, Stdio};
 use std::sync::Arc;
@@ -11,7 +10,7 @@ use std::time::Duration;
 
 use labkit_course::{LabFolder, MemoryFiles};
 use labkit_operator_trials::process_tree::Usage;
-use labkit_operator_trials::{Bench, BenchOptions, Findings, JOBS, PATIENCE_SECONDS, Selection, try_lab};
+use labkit_operator_trials::{Bench, BenchOptions, JOBS, PATIENCE_SECONDS, Selection, try_lab};
 use labkit_replay::report::empty;
 use labkit_reports::report::{Outcome, Work};
 use labkit_run::program_cases::GRADING_SEEDS;
@@ -53,7 +52,7 @@ pub(crate) fn grade_in_process(
     static TURN: Mutex<()> = Mutex::new(());
     let _turn = TURN.lock();
     let files = work.files.iter().map(|(path, text)| (path.clone(), text.clone().into_bytes()));
-    let folder = write_copy(&MemoryFiles(BTreeMap::from_iter(files)))?;
+    let folder = write_copy(&MemoryFiles(files.collect()))?;
     let job = job(folder.path());
     let mut child = process.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
     // The process ends when its input is closed.
@@ -91,10 +90,12 @@ fn exceeded_limit(pid: u32, age: Duration, mib: u64) -> Option<Text> {
         .then(|| text!("the trials used more than {mib} MiB of memory"))
 }
 
-/// The work of that process: reads the job from stdin, and writes the answer to stdout.
+/// Runs in the process that [`grade_in_process`] starts. Reads the job from stdin, and writes the answer to stdout.
 pub fn serve_command(lab: &LabFolder, language: Language) -> io::Result<()> {
     static INTERRUPTED: AtomicBool = AtomicBool::new(false);
-    let job: Job = serde_json::from_str(&io::stdin().lines().next().unwrap_or(Ok(String::new()))?)?;
+    let line = io::stdin().lines().next().transpose()?.unwrap_or_default();
+    let job: Job = serde_json::from_str(&line)?;
+    // The grader interrupts the trials by closing stdin.
     thread::Builder::new().spawn(|| {
         io::stdin().lines().count();
         INTERRUPTED.store(true, Ordering::Relaxed);
@@ -121,19 +122,20 @@ fn grade(lab: &LabFolder, job: Job, interrupted: &AtomicBool) -> Result<Answer, 
     if let Some(why) = findings.undecided() {
         return Err((Outcome::OverLimit, why.clone()));
     }
-    let Findings { report: tried, .. } = findings;
+    let tried = findings.report;
     let mut report = empty(&drawn, seed, &student);
     let not_tried = text!("a submission with only the command's files cannot pass this check");
     for task in &mut report.tasks {
         for check in &mut task.checks {
-            let own = tried.checks().find(|(id, own)| *id == task.id && own.id == check.id);
-            *check = own.map_or_else(
-                || check.clone().with_values(&Text::default(), &not_tried, None),
-                |(_, own)| own.clone(),
-            );
+            let found = tried.checks().find(|(task_id, other)| *task_id == task.id && other.id == check.id);
+            *check = match found {
+                Some((_, result)) => result.clone(),
+                None => check.clone().with_values(&Text::default(), &not_tried, None),
+            };
         }
     }
-    (report.points, report.warnings) = (tried.points, tried.warnings);
+    report.points = tried.points;
+    report.warnings = tried.warnings;
     let work = Work { is_only_source: true, ..Work::default() };
     Ok(Answer::Report(Box::new(Replay {
         report,

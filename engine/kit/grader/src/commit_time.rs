@@ -13,22 +13,26 @@ const HISTORY: [&str; 4] = ["objects", "refs", "packed-refs", "shallow"];
 /// Returns the time of the last commit that changed one of the files. Returns `None` if the folder is not a repository,
 /// or Git is not installed.
 pub fn commit_time(folder: &Path, files: &[String]) -> Option<Timestamp> {
-    let own = folder.join(".git");
-    if !own.join("HEAD").is_file() {
+    let git_folder = folder.join(".git");
+    if !git_folder.join("HEAD").is_file() {
         return None;
     }
-    let view = tempfile::tempdir().ok()?;
-    std::fs::copy(own.join("HEAD"), view.path().join("HEAD")).ok()?;
-    for part in HISTORY.into_iter().filter(|part| own.join(part).exists()) {
-        symlink(own.join(part), view.path().join(part)).ok()?;
+    let safe_copy = tempfile::tempdir().ok()?;
+    std::fs::copy(git_folder.join("HEAD"), safe_copy.path().join("HEAD")).ok()?;
+    for part in HISTORY.into_iter().filter(|part| git_folder.join(part).exists()) {
+        symlink(git_folder.join(part), safe_copy.path().join(part)).ok()?;
     }
     // Sources are named by a pattern, and other files by their path.
     let files = files
         .iter()
         .map(|file| if file.starts_with('*') { file.clone() } else { format!(":(literal){file}") });
     let mut git = Command::new("git");
-    git.env_clear().envs(std::env::var_os("PATH").map(|path| ("PATH", path))).env("GIT_DIR", view.path());
-    git.args(["rev-list", "-1", "--timestamp", "HEAD", "--"]).args(files).current_dir(view.path());
+    git.env_clear()
+        .envs(std::env::var_os("PATH").map(|path| ("PATH", path)))
+        .env("GIT_DIR", safe_copy.path());
+    git.args(["rev-list", "-1", "--timestamp", "HEAD", "--"]).args(files).current_dir(safe_copy.path());
     let printed = git.stdin(Stdio::null()).output().ok()?.stdout;
-    Timestamp::from_second(std::str::from_utf8(&printed).ok()?.split(' ').next()?.parse().ok()?).ok()
+    // Git prints `SECONDS COMMIT`.
+    let seconds = std::str::from_utf8(&printed).ok()?.split(' ').next()?;
+    Timestamp::from_second(seconds.parse().ok()?).ok()
 }

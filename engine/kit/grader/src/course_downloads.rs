@@ -17,6 +17,7 @@ use labkit_submission_files::manifests::labs_with_manifests;
 use labkit_submission_files::names::student_of_file;
 use labkit_submission_files::printable::readable;
 use labkit_submission_files::sources::files_at;
+use labkit_submission_files::survey::Outline;
 use labkit_text::{Text, text};
 
 use crate::download::{Download, Upload};
@@ -46,23 +47,31 @@ enum Content {
     Either(Download),
 }
 
+/// Whether an upload is for the labs of a handout that it contains.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Handouts {
+    Count,
+    Ignore,
+}
+
 impl CourseDownloads {
     pub fn open(path: &Path, labs: &[KnownLab], roster: &Roster) -> io::Result<CourseDownloads> {
         let Download { uploads, ignored } = Download::of_entries(path)?;
         let mut course = CourseDownloads { ignored, ..CourseDownloads::default() };
         let mut others = Vec::new();
         for entry in oldest_first(uploads) {
-            let lab = labs.iter().find(|lab| lab.is_called(&entry.source.name));
-            match lab.map(|lab| (lab, Download::of_any_lab(&entry.path))) {
-                Some((lab, Ok(download))) => course.add_lab_folder(&lab.name, download, roster),
-                _ => others.push((content(&entry, labs, roster), entry)),
+            if let Some(lab) = labs.iter().find(|lab| lab.is_called(&entry.source.name))
+                && let Ok(download) = Download::of_any_lab(&entry.path)
+            {
+                course.add_lab_folder(&lab.name, download, roster);
+            } else {
+                others.push((content(&entry, labs, roster), entry));
             }
         }
-        let count =
-            |wanted: fn(&Content) -> bool| others.iter().filter(|(content, _)| wanted(content)).count();
-        let has_only_students = course.by_lab.is_empty()
-            && count(|content| matches!(content, Content::Class(_))) == 0
-            && count(|content| matches!(content, Content::OneStudent)) * 2 > others.len();
+        let has_class = others.iter().any(|(content, _)| matches!(content, Content::Class(_)));
+        let student_count =
+            others.iter().filter(|(content, _)| matches!(content, Content::OneStudent)).count();
+        let has_only_students = course.by_lab.is_empty() && !has_class && student_count * 2 > others.len();
         let mut students = Vec::new();
         let mut extras = Vec::new();
         let mut misplaced = Vec::new();
@@ -77,7 +86,9 @@ impl CourseDownloads {
         }
         // Students also upload their earlier labs. Those must not replace what they submitted for these labs.
         extras.retain(|(lab, _)| !course.by_lab.contains_key(lab));
-        extras.into_iter().for_each(|(lab, download)| course.add(&lab, download));
+        for (lab, download) in extras {
+            course.add(&lab, download);
+        }
         course.add_students(students, labs);
         course.report_misplaced(&misplaced);
         Ok(course)
@@ -122,10 +133,13 @@ impl CourseDownloads {
     fn add_lab_folder(&mut self, lab: &str, folder: Download, roster: &Roster) {
         let mut uploads = Vec::new();
         for entry in oldest_first(folder.uploads) {
-            let inner = (!is_students(&entry, roster)).then(|| Download::of_any_lab(&entry.path));
-            match inner.and_then(Result::ok).filter(is_from_platform) {
-                Some(download) => self.add(lab, download),
-                None => uploads.push(entry),
+            if !belongs_to_student(&entry, roster)
+                && let Ok(download) = Download::of_any_lab(&entry.path)
+                && is_from_platform(&download)
+            {
+                self.add(lab, download);
+            } else {
+                uploads.push(entry);
             }
         }
         self.add(lab, Download { uploads, ignored: folder.ignored });
@@ -141,15 +155,15 @@ impl CourseDownloads {
         misplaced: &mut Vec<(String, PathBuf)>,
     ) -> BTreeMap<String, Download> {
         let contents: Vec<BTreeSet<&str>> =
-            download.uploads.iter().map(|upload| labs_in(upload, labs, false)).collect();
-        let votes = labs
-            .iter()
-            .map(|lab| (&lab.name, contents.iter().filter(|own| own.contains(&*lab.name)).count()));
+            download.uploads.iter().map(|upload| labs_in(upload, labs, Handouts::Ignore)).collect();
+        let votes =
+            |lab: &KnownLab| contents.iter().filter(|contained| contained.contains(&*lab.name)).count();
+        let most_common = labs.iter().max_by_key(|lab| votes(lab)).filter(|lab| votes(lab) > 0);
         let mut extras: BTreeMap<String, Download> = BTreeMap::new();
-        let Some((main, _)) = votes.max_by_key(|(_, count)| *count).filter(|(_, count)| *count > 0) else {
+        let Some(KnownLab { name: main, .. }) = most_common else {
             // The students may have edited the files of a handout.
             let handed_out: BTreeSet<&str> =
-                download.uploads.iter().flat_map(|upload| labs_in(upload, labs, true)).collect();
+                download.uploads.iter().flat_map(|upload| labs_in(upload, labs, Handouts::Count)).collect();
             for lab in &handed_out {
                 self.add(lab, Download { uploads: download.uploads.clone(), ignored: Vec::new() });
             }
@@ -158,12 +172,12 @@ impl CourseDownloads {
             }
             return extras;
         };
-        for (upload, own) in download.uploads.iter().zip(&contents) {
-            if !own.contains(main.as_str()) {
-                misplaced.extend(own.iter().map(|lab| ((*lab).to_owned(), upload.path.clone())));
+        for (upload, contained) in download.uploads.iter().zip(&contents) {
+            if !contained.contains(main.as_str()) {
+                misplaced.extend(contained.iter().map(|lab| ((*lab).to_owned(), upload.path.clone())));
             }
-            let is_deliberate = own.len() > 1 || upload.source.platform.is_none();
-            for lab in own.iter().filter(|lab| is_deliberate && **lab != main.as_str()) {
+            let is_deliberate = contained.len() > 1 || upload.source.platform.is_none();
+            for lab in contained.iter().filter(|lab| is_deliberate && **lab != main.as_str()) {
                 extras.entry((*lab).to_owned()).or_default().uploads.push(upload.clone());
             }
         }
@@ -175,13 +189,17 @@ impl CourseDownloads {
     fn add_students(&mut self, students: Vec<Upload>, labs: &[KnownLab]) {
         let mut by_lab: BTreeMap<&str, Download> = BTreeMap::new();
         for upload in students {
-            let own = labs_in(&upload, labs, true);
-            own.iter().for_each(|lab| by_lab.entry(*lab).or_default().uploads.push(upload.clone()));
-            if own.is_empty() {
+            let contained = labs_in(&upload, labs, Handouts::Count);
+            for lab in &contained {
+                by_lab.entry(*lab).or_default().uploads.push(upload.clone());
+            }
+            if contained.is_empty() {
                 self.skip(&upload);
             }
         }
-        by_lab.into_iter().for_each(|(lab, download)| self.add(lab, download));
+        for (lab, download) in by_lab {
+            self.add(lab, download);
+        }
     }
 
     /// Warns about the uploads that are not graded for the lab that they contain.
@@ -211,10 +229,10 @@ fn oldest_first(mut entries: Vec<Upload>) -> Vec<Upload> {
     entries
 }
 
-fn is_students(entry: &Upload, roster: &Roster) -> bool {
+fn belongs_to_student(entry: &Upload, roster: &Roster) -> bool {
     entry.source.platform.is_some()
         || roster.by_id(&entry.source.name).is_some()
-        || roster.team(&entry.source.name, false).is_some()
+        || roster.team(&entry.source.name).is_some()
         || (entry.path.join(".git").exists() && roster.find_label(&entry.source.name).index().is_some())
 }
 
@@ -223,8 +241,10 @@ fn is_from_platform(download: &Download) -> bool {
 }
 
 fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
-    let download = (!is_students(entry, roster)).then(|| Download::of_any_lab(&entry.path));
-    let Some(Ok(download)) = download else { return Content::OneStudent };
+    if belongs_to_student(entry, roster) {
+        return Content::OneStudent;
+    }
+    let Ok(download) = Download::of_any_lab(&entry.path) else { return Content::OneStudent };
     // `labkit submit` writes `submission.yaml`, by default in a folder named after the lab.
     let is_own_work = |upload: &Upload| {
         let name = &upload.source.name;
@@ -237,7 +257,7 @@ fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
     let with_submissions = download
         .uploads
         .iter()
-        .filter(|upload| !upload.survey().is_empty() || !labs_in(upload, labs, false).is_empty());
+        .filter(|upload| !upload.survey().is_empty() || !labs_in(upload, labs, Handouts::Ignore).is_empty());
     if is_from_platform(&download) {
         Content::Class(download)
     } else if download.uploads.iter().any(is_own_work)
@@ -253,10 +273,10 @@ fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
 
 /// Returns the labs that a student's submissions name. For a damaged file, the name of its folder decides. A source
 /// file is for the labs that have a program of its name, and a manifest for the lab that its folder is named after.
-/// With `with_handout`, the labs of a handout count, too.
-fn labs_in<'a>(upload: &Upload, labs: &'a [KnownLab], with_handout: bool) -> BTreeSet<&'a str> {
+fn labs_in<'a>(upload: &Upload, labs: &'a [KnownLab], handouts: Handouts) -> BTreeSet<&'a str> {
     let find = |name: &str| labs.iter().find(|lab| lab.name == name).map(|lab| lab.name.as_str());
-    let outlines = upload.survey().into_iter().filter(|outline| with_handout || !outline.is_handed_out);
+    let counts = |outline: &Outline| handouts == Handouts::Count || !outline.is_handed_out;
+    let outlines = upload.survey().into_iter().filter(counts);
     let named = outlines
         .filter_map(|outline| outline.lab.as_deref().and_then(find).or_else(|| find(&outline.folder)));
     let programs = files_at(&upload.path, &upload.beside, labs.iter().flat_map(|lab| &lab.programs));

@@ -62,8 +62,8 @@ struct Folder {
     /// Path within `tree`.
     at: PathBuf,
     entries: Vec<Entry>,
-    /// Those that count beside [`SUBMISSION_ENDINGS`].
-    endings: Vec<String>,
+    /// The endings of a controller's files, such as `.py`. They count beside [`SUBMISSION_ENDINGS`].
+    command_endings: Vec<String>,
 }
 
 /// Why a folder cannot be graded.
@@ -89,9 +89,9 @@ impl Download {
 
     /// Like [`Download::open`]. If the lab takes a controller in another language, a file such as `kim.py` counts, too.
     pub fn of_lab(path: &Path, lab: &LabFolder, student: Option<&str>) -> Result<Download, ClassError> {
-        let endings =
-            lab.command_files.keys().filter_map(|file| Some(file[file.rfind('.')?..].to_lowercase()));
-        Download::of_folder(Folder { endings: endings.collect(), ..Folder::open(path)? }, lab.name(), student)
+        let ending = |file: &String| Some(file[file.rfind('.')?..].to_lowercase());
+        let command_endings = lab.command_files.keys().filter_map(ending).collect();
+        Download::of_folder(Folder { command_endings, ..Folder::open(path)? }, lab.name(), student)
     }
 
     fn of_folder(folder: Folder, lab: &str, student: Option<&str>) -> Result<Download, ClassError> {
@@ -180,7 +180,7 @@ impl Folder {
             at = PathBuf::new();
         }
         let entries = tree.entries(&at)?;
-        Ok(Folder { path, tree, at, entries, endings: Vec::new() })
+        Ok(Folder { path, tree, at, entries, command_endings: Vec::new() })
     }
 
     /// Whether the folder is a single submission. If the student is named, every folder without submissions counts as
@@ -214,11 +214,13 @@ impl Folder {
             entries = self.tree.entries(&at)?;
             // Without a lab, a student's folder is recognized by any lab in it.
             let mut folders = entries.iter().filter(|entry| entry.kind == EntryKind::Folder);
-            let second = folders.nth(1).filter(|_| lab.is_empty());
-            let lab = second.and_then(|entry| entry.name.to_str()).unwrap_or(lab);
-            let is_students =
+            let lab = match folders.nth(1) {
+                Some(second) if lab.is_empty() => second.name.to_str().unwrap_or(lab),
+                _ => lab,
+            };
+            let is_named_by_platform =
                 PlatformName::of_folder(&readable(at.file_name().unwrap_or_default())).is_some();
-            if is_students
+            if is_named_by_platform
                 || (is_submission(&self.tree, &at, lab)? && !has_several_authors(&self.tree, &at, &entries))
             {
                 break;
@@ -234,18 +236,19 @@ impl Folder {
     fn is_class(&self, at: &Path, entries: &[Entry]) -> io::Result<bool> {
         let has_owner =
             |entry: &Entry| entry.name == METADATA || PlatformName::of_file(&readable(&entry.name)).is_some();
-        let is_own = |entry: &&Entry| {
+        let is_work = |entry: &&Entry| {
             let name = entry.name.to_string_lossy().to_lowercase();
             entry.kind == EntryKind::File
                 && (name.ends_with(".zip")
                     || is_source(&name)
-                    || self.has_own_ending(&name)
+                    || self.has_command_ending(&name)
                     || is_submission_file(&self.tree, &at.join(&entry.name)))
         };
+        let is_program = |name: &str| is_source(name) || self.has_command_ending(name);
         Ok(entries.iter().any(has_owner)
             || has_submissions(&self.tree, at)?
-            || is_in_several_folders(&self.tree, at, |name| is_source(name) || self.has_own_ending(name))?
-            || entries.iter().filter(is_own).take(2).count() > 1
+            || is_in_several_folders(&self.tree, at, is_program)?
+            || entries.iter().filter(is_work).take(2).count() > 1
             || self.repeats_objects(at, entries))
     }
 
@@ -254,7 +257,7 @@ impl Folder {
         let folder = self.path.join(at.strip_prefix(&self.at).unwrap_or(at));
         let names =
             entries.iter().take(ENTRIES_COMPARED_MAX).map(|entry| object_names(&folder.join(&entry.name)));
-        let names = Vec::from_iter(names.filter(|names| !names.is_empty()));
+        let names: Vec<_> = names.filter(|names| !names.is_empty()).collect();
         let is_repeated =
             |one: &&BTreeSet<String>| names.iter().filter(|other| !one.is_disjoint(other)).count() > 1;
         names.iter().filter(is_repeated).count() * 2 > names.len()
@@ -280,21 +283,23 @@ impl Folder {
             if let Some(group) = of_gradescope.filter(|group| !group.is_empty()) {
                 uploads.extend(group);
             } else if is_folder {
-                let (source, sequence) = PlatformName::of_folder(&name)
-                    .map_or_else(|| (named(&name), 0), |parts| (parts.source, parts.upload));
-                uploads.push(Upload { sequence, ..Upload::new(source, path) });
+                uploads.push(match PlatformName::of_folder(&name) {
+                    Some(parts) => Upload { sequence: parts.upload, ..Upload::new(parts.source, path) },
+                    None => Upload::new(named(&name), path),
+                });
             } else if let Some(PlatformName { source, upload: sequence, file }) = PlatformName::of_file(&name)
             {
-                let upload =
-                    by_student.entry((source.name.clone(), source.number.clone(), source.submitted.clone()));
-                let upload = upload.and_modify(|upload| upload.beside.push(entry.name.clone()));
-                let upload = upload.or_insert_with(|| Upload::new(source, path));
+                let student = (source.name.clone(), source.number.clone(), source.submitted.clone());
+                let upload = by_student
+                    .entry(student)
+                    .and_modify(|upload| upload.beside.push(entry.name.clone()))
+                    .or_insert_with(|| Upload::new(source, path));
                 if is_submission_name(file) {
                     upload.source.upload = Some(name.clone());
                 }
                 upload.sequence = upload.sequence.max(sequence);
             } else if entry.kind == EntryKind::File
-                && (has_submission_ending(&name) || self.has_own_ending(&name))
+                && (has_submission_ending(&name) || self.has_command_ending(&name))
             {
                 let mut upload = Upload::new(named(student_of_file(&name)), path);
                 if has_several_authors && is_submission_name(&name) {
@@ -311,8 +316,8 @@ impl Folder {
         Ok(Download { uploads, ignored })
     }
 
-    fn has_own_ending(&self, name: &str) -> bool {
-        self.endings.iter().any(|ending| name.to_lowercase().ends_with(ending))
+    fn has_command_ending(&self, name: &str) -> bool {
+        self.command_endings.iter().any(|ending| name.to_lowercase().ends_with(ending))
     }
 
     fn gradescope_metadata(&self) -> io::Result<BTreeMap<String, Metadata>> {

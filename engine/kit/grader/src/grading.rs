@@ -1,8 +1,8 @@
 //! One run over a class: reuses earlier grades, grades the other submissions, and stores each report when it is done.
 
 use std::io;
-use std::sync::Once;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Once, OnceLock};
 
 use labkit_course::LabFolder;
 use labkit_replay::report::empty;
@@ -93,20 +93,23 @@ impl<'a> Grading<'a> {
         let lab = self.lab;
         let results = self.results;
         let warning = Once::new();
-        let mut write_error = None;
-        let collected = Mutex::new((&mut self.grades, &mut write_error));
+        let grades = Mutex::new(&mut self.grades);
+        let write_error = OnceLock::new();
         let forward = |notice: Notice<'_>| match notice {
             Notice::LimitsRefused(limits) => warning.call_once(|| notify(Event::LimitsRefused(limits))),
             Notice::Cluster(notice) => notify(Event::Cluster(notice)),
         };
         pool.grade(&pending, interrupted, &forward, &|index, assessment, kept| {
             let (graded, error) = store(lab, results, pending[index], assessment, kept.as_ref());
-            let (grades, write_error) = &mut *collected.lock();
+            // The lock also keeps two jobs from reporting at once.
+            let mut grades = grades.lock();
             notify(Event::Graded(&graded));
             grades[indexes[index]] = Some(graded);
-            **write_error = write_error.take().or(error);
+            if let Some(error) = error {
+                write_error.get_or_init(|| error);
+            }
         })?;
-        Ok(write_error)
+        Ok(write_error.into_inner())
     }
 
     pub fn into_report(self) -> ClassReport {
@@ -148,17 +151,22 @@ fn store(
     let Assessment { result, source, choice, failed_replay, divergence, warnings, .. } = assessment;
     let mut picture = None;
     let mut claim = None;
-    let (report, outcome, problems, points_as_played, work) = match result {
+    let mut points_as_played = None;
+    let mut work = None;
+    let (report, outcome, problems) = match result {
         GradeResult::Report(replay) => {
-            (picture, claim) = (replay.picture, replay.claim);
-            (replay.report, Outcome::Graded, replay.notes, replay.points_as_played, Some(replay.work))
+            picture = replay.picture;
+            claim = replay.claim;
+            points_as_played = replay.points_as_played;
+            work = Some(replay.work);
+            (replay.report, Outcome::Graded, replay.notes)
         }
         // No report is written, so that a grade from an earlier run is kept.
         GradeResult::Failed(Outcome::Absent, problems) if choice.is_none() => {
             return (GradedSubmission::absent(&submitted.student, lab.lab.points_max(), problems), None);
         }
         GradeResult::Failed(outcome, problems) => {
-            (empty(&lab.lab, submitted.seed, &submitted.student), outcome, problems, None, None)
+            (empty(&lab.lab, submitted.seed, &submitted.student), outcome, problems)
         }
     };
     // The notes of a kept submission include those that reading it has found again.
@@ -189,10 +197,12 @@ fn with_commit_time(
     let is_known = source.as_ref().is_some_and(|source| {
         source.platform.is_some() || (source.submitted.is_some() && !source.is_commit_time)
     });
-    let of_files = |kept: &Kept| {
-        commit_time(&submitted.folder, &kept.paths).or_else(|| commit_time(&submitted.folder, &[]))
-    };
-    let Some(time) = kept.filter(|_| !is_known).and_then(of_files) else { return source };
+    if is_known {
+        return source;
+    }
+    let Some(kept) = kept else { return source };
+    let of_files = commit_time(&submitted.folder, &kept.paths);
+    let Some(time) = of_files.or_else(|| commit_time(&submitted.folder, &[])) else { return source };
     let source = source.unwrap_or_else(|| Source { name: submitted.student.clone(), ..Source::default() });
     Some(Source { submitted: Some(time.to_string()), is_commit_time: true, ..source })
 }

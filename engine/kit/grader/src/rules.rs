@@ -152,16 +152,14 @@ impl Rules {
 
     /// Whether an override gives a student points for a lab.
     pub fn sets_points_in(&self, lab: &str) -> bool {
-        self.exceptions.iter().any(|((own, _), exception)| own == lab && exception.points.is_some())
+        self.exceptions.iter().any(|((name, _), exception)| name == lab && exception.points.is_some())
     }
 
     /// Parses a time in the policy's time zone, or else in UTC.
     pub fn time(&self, text: &str) -> Option<Timestamp> {
-        Some(
-            WrittenTime::parse(text)?
-                .in_zone(Some(self.time_zone.as_ref().unwrap_or(&TimeZone::UTC)))?
-                .timestamp(),
-        )
+        let zone = self.time_zone.clone().unwrap_or(TimeZone::UTC);
+        let time = WrittenTime::parse(text)?.in_zone(Some(&zone))?;
+        Some(time.timestamp())
     }
 
     pub fn resolve(file: &PolicyFile, labs: &[KnownLab], roster: &Roster) -> Result<Rules, Vec<Diagnostic>> {
@@ -185,30 +183,32 @@ impl Rules {
             assigned_variants: policy.assigned_variants,
             ..Rules::default()
         };
-        for (name, own) in &policy.labs {
-            let due = validator.time(&["labs", name, "due"], own.due.as_deref());
-            let own = LabRules {
-                weight: own.weight,
+        for (name, entry) in &policy.labs {
+            let due = validator.time(&["labs", name, "due"], entry.due.as_deref());
+            let lab_rules = LabRules {
+                weight: entry.weight,
                 due,
-                late: own.late,
-                assigned_variants: own.assigned_variants,
-                has_teams: own.teams,
-                assignment: own.assignment.clone(),
+                late: entry.late,
+                assigned_variants: entry.assigned_variants,
+                has_teams: entry.teams,
+                assignment: entry.assignment.clone(),
             };
-            if own.has_teams && roster.students().iter().all(|student| student.team.is_empty()) {
+            if lab_rules.has_teams && roster.students().iter().all(|student| student.team.is_empty()) {
                 let message = text!(
                     "no roster has a column `team`; if the platform collects one submission for each team, remove this field"
                 );
                 validator.report(&["labs", name, "teams"], message);
             }
-            rules.labs.extend(validator.lab(&["labs", name], name).map(|lab| (lab.name.clone(), own)));
+            if let Some(lab) = validator.lab(&["labs", name], name) {
+                rules.labs.insert(lab.name.clone(), lab_rules);
+            }
         }
-        for (index, own) in policy.overrides.iter().enumerate() {
+        for (index, entry) in policy.overrides.iter().enumerate() {
             let index = index.to_string();
-            let Some((key, exception)) = validator.exception(&index, own) else { continue };
+            let Some((key, exception)) = validator.exception(&index, entry) else { continue };
             let has_deadline =
-                own.due.is_some() || rules.labs.get(&key.0).is_some_and(|lab| lab.due.is_some());
-            if own.submitted.is_some() && !has_deadline {
+                entry.due.is_some() || rules.labs.get(&key.0).is_some_and(|lab| lab.due.is_some());
+            if entry.submitted.is_some() && !has_deadline {
                 let message =
                     text!("`submitted` has no effect, because the lab has no deadline; add `due` to the lab");
                 validator.report(&["overrides", &index, "submitted"], message);
@@ -269,29 +269,30 @@ impl<'a> Validator<'a> {
         found
     }
 
-    fn exception(&mut self, index: &str, own: &Override) -> Option<((String, String), Exception)> {
+    fn exception(&mut self, index: &str, entry: &Override) -> Option<((String, String), Exception)> {
         let exception = Exception {
-            student: own.student.0.clone(),
-            points: own.points,
-            is_excused: own.excused,
-            due: self.time(&["overrides", index, "due"], own.due.as_deref()),
-            submitted: self.time(&["overrides", index, "submitted"], own.submitted.as_deref()),
-            reason: own.reason.clone(),
+            student: entry.student.0.clone(),
+            points: entry.points,
+            is_excused: entry.excused,
+            due: self.time(&["overrides", index, "due"], entry.due.as_deref()),
+            submitted: self.time(&["overrides", index, "submitted"], entry.submitted.as_deref()),
+            reason: entry.reason.clone(),
         };
-        let lab = self.lab(&["overrides", index, "lab"], &own.lab)?;
+        let lab = self.lab(&["overrides", index, "lab"], &entry.lab)?;
         let name = &lab.name;
         let most = lab.points_max;
-        let has_times = own.due.is_some() || own.submitted.is_some();
-        if own.points.is_some_and(|points| points > f64::from(most)) {
+        let has_times = entry.due.is_some() || entry.submitted.is_some();
+        let effect_count =
+            [entry.points.is_some(), entry.excused, has_times].into_iter().filter(|is_set| *is_set).count();
+        if entry.points.is_some_and(|points| points > f64::from(most)) {
             let message = text!("{name} has only {most} points");
             self.report(&["overrides", index, "points"], message);
-        } else if [own.points.is_some(), own.excused, has_times].iter().filter(|is_set| **is_set).count() != 1
-        {
+        } else if effect_count != 1 {
             let message =
                 text!("an override needs exactly one of: `points`, `excused`, or times (`due`, `submitted`)");
             self.report(&["overrides", index], message);
         }
-        let listed = self.roster.by_id(&own.student.0).map(|index| &self.roster.students()[index].id);
-        Some(((name.clone(), id_key(listed.unwrap_or(&own.student.0))), exception))
+        let listed = self.roster.by_id(&entry.student.0).map(|index| &self.roster.students()[index].id);
+        Some(((name.clone(), id_key(listed.unwrap_or(&entry.student.0))), exception))
     }
 }

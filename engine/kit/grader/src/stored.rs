@@ -50,14 +50,16 @@ pub(crate) fn write_together(files: &[(PathBuf, Vec<u8>)]) -> io::Result<Vec<boo
     let mut prepared = Vec::new();
     for (path, content) in files {
         fs::create_dir_all(path.parent().unwrap_or(path))?;
-        let is_same = fs::read(path).is_ok_and(|there| there == *content);
+        let is_same = fs::read(path).is_ok_and(|stored| stored == *content);
         prepared.push(if is_same { None } else { Some(prepare(path, content, 0o600)?) });
     }
-    let persist = |(new, (path, _)): (Option<TempPath>, &(PathBuf, Vec<u8>))| match new {
-        Some(new) => Ok(new.persist(path).map(|()| true)?),
-        None => Ok(false),
-    };
-    prepared.into_iter().zip(files).map(persist).collect()
+    let has_changed = prepared.iter().map(Option::is_some).collect();
+    for (new, (path, _)) in prepared.into_iter().zip(files) {
+        if let Some(new) = new {
+            new.persist(path)?;
+        }
+    }
+    Ok(has_changed)
 }
 
 /// Writes a temporary file beside a path.

@@ -40,7 +40,10 @@ pub struct Assignment {
 impl Claim {
     /// Returns `None` if the lab has no variants, or the submission does not describe a live run.
     pub fn of(lab: &LabFolder, submission: &Submission) -> Option<Claim> {
-        let played = submission.played.as_ref().filter(|_| !lab.lab.variants.is_empty())?;
+        if lab.lab.variants.is_empty() {
+            return None;
+        }
+        let played = submission.played.as_ref()?;
         let seed = played.seed(lab.name());
         let is_exam = played.exam.is_some();
         Some(Claim { student: played.student.clone(), seed, is_exam })

@@ -130,8 +130,11 @@ fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: 
         }
     }
     if submission.programs().next().is_some() {
-        let work = (!is_script).then(|| summarize_work(lab, &submission, &Report::default()));
-        let fingerprint = work.unwrap_or_default().fingerprint;
+        let fingerprint = if is_script {
+            Fingerprint::default()
+        } else {
+            summarize_work(lab, &submission, &Report::default()).fingerprint
+        };
         let submission = serde_json::to_string(&submission).expect("a submission is plain data");
         return Answer::Program(Box::new(WithProgram { submission, notes, fingerprint }));
     }
@@ -151,8 +154,7 @@ fn read(
 ) -> Result<(Submission, Vec<Text>), Answer> {
     let folder = PathBuf::from(OsString::from_vec(request.folder.clone()));
     let beside = &request.beside;
-    // A closed pipe is reported when the next answer is sent.
-    let keep = |kept: Kept| drop(send(&Answer::Kept(kept)));
+
     let of_class = match &request.origin {
         Origin::Upload => Ok(None),
         Origin::Class(folders) => {
@@ -195,11 +197,27 @@ fn read(
         }
         return Ok((found.homework.submission, notes));
     }
-    let refused = |problems: Vec<String>| match no_work(&survey(&folder, beside), lab.name()) {
+    read_submission_file(lab, &folder, request, language)
+}
+
+/// Sends the copy of a submission to the grader. A closed pipe is reported when the next answer is sent.
+fn keep(kept: Kept) {
+    let _ = send(&Answer::Kept(kept));
+}
+
+/// Like [`read`], for a `submission.yaml` or an export.
+fn read_submission_file(
+    lab: &LabFolder,
+    folder: &Path,
+    request: &GradeRequest,
+    language: Language,
+) -> Result<(Submission, Vec<Text>), Answer> {
+    let beside = &request.beside;
+    let refused = |problems: Vec<String>| match no_work(&survey(folder, beside), lab.name()) {
         Some(why) => Answer::Absent(why.in_language(language)),
         None => Answer::Refused(problems),
     };
-    let files = SubmissionFiles::find_with(&folder, beside, lab.name())
+    let files = SubmissionFiles::find_with(folder, beside, lab.name())
         .map_err(|problem| refused(vec![problem.in_language(language)]))?;
     if let Some((path, file)) = files.read_export()
         && let Some(saved) = SavedWork::of_export(&file, lab.name()).transpose()
@@ -333,11 +351,12 @@ fn no_work(outlines: &[Outline], lab: &str) -> Option<Text> {
     if has_handout && !outlines.iter().any(|outline| outline.is_work_for(lab)) {
         return Some(untouched());
     }
-    let other = |outline: &Outline| outline.lab.clone().filter(|own| own != lab && outline.folder != lab);
+    let other = |outline: &Outline| outline.lab.clone().filter(|name| name != lab && outline.folder != lab);
     let labs: BTreeSet<String> = outlines.iter().map(other).collect::<Option<_>>()?;
     let is_filed = outlines.iter().any(|outline| outline.lab.as_ref() == Some(&outline.folder));
     (labs.len() > 1 || is_filed).then(|| {
-        let mut labs = readable(Vec::from_iter(labs).join(", ").as_ref());
+        let labs: Vec<String> = labs.into_iter().collect();
+        let mut labs = readable(labs.join(", ").as_ref());
         labs.truncate(labs.floor_char_boundary(PROBLEM_LENGTH_MAX));
         text!("there are only submissions for other labs: {labs}")
     })

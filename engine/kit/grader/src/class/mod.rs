@@ -133,7 +133,9 @@ impl Class {
             for (mut upload, owner) in
                 uploads.into_iter().flat_map(|upload| with_owners(upload, roster, rules))
             {
-                roster.receipt_of(&upload.source).inspect(|receipt| receipt.complete(&mut upload.source));
+                if let Some(receipt) = roster.receipt_of(&upload.source) {
+                    receipt.complete(&mut upload.source);
+                }
                 candidates.push(Candidate { upload, download, owner, notes: Vec::new() });
             }
         }
@@ -153,7 +155,8 @@ impl Class {
             submitted.needs_assigned_variants = rules.requires_assigned_variants(lab);
         }
         class.submissions.sort_by(|a, b| a.student.cmp(&b.student));
-        let owners: Vec<String> = class.submissions.iter().flat_map(|own| own.aliases.clone()).collect();
+        let owners: Vec<String> =
+            class.submissions.iter().flat_map(|submitted| submitted.aliases.clone()).collect();
         add_class_ids(
             &mut class.submissions,
             roster.students().iter().flat_map(Student::aliases).chain(owners),
@@ -184,16 +187,7 @@ impl Class {
                 "several students are named {name}; each is graded with the variants assigned to that name"
             ));
         }
-        // The first alias selects the variants of a handwritten submission, which must be the same for a whole team.
-        let own = listed.filter(|listed| !upload.submitters.contains(listed));
-        let partners = upload
-            .submitters
-            .iter()
-            .filter_map(|member| Some(&roster.students()[roster.find(member).index()?]));
-        let members =
-            own.into_iter().chain(&upload.submitters).chain(partners.filter(|_| upload.submitters.len() > 1));
-        let mut aliases: Vec<String> = members.flat_map(Student::aliases).collect();
-        aliases.extend(aliases.is_empty().then(|| name.clone()));
+        let aliases = aliases(&upload, listed, roster);
         let mut terms = Terms::default();
         if upload.source.is_of_class() {
             terms.exam_end = upload.source.due.as_ref().and_then(|end| end.parse().ok());
@@ -218,6 +212,27 @@ impl Class {
     }
 }
 
+/// Returns the ids that the work may have been done with. The first one selects the variants of a handwritten
+/// submission, so it must be the same for a whole team.
+fn aliases(upload: &Upload, listed: Option<&Student>, roster: &Roster) -> Vec<String> {
+    let mut aliases = Vec::new();
+    if let Some(student) = listed
+        && !upload.submitters.contains(student)
+    {
+        aliases.extend(student.aliases());
+    }
+    aliases.extend(upload.submitters.iter().flat_map(Student::aliases));
+    if upload.submitters.len() > 1 {
+        for index in upload.submitters.iter().filter_map(|member| roster.find(member).index()) {
+            aliases.extend(roster.students()[index].aliases());
+        }
+    }
+    if aliases.is_empty() {
+        aliases.push(upload.source.name.clone());
+    }
+    aliases
+}
+
 /// Finds the student of an upload, or the members of its team.
 fn with_owners(mut upload: Upload, roster: &Roster, rules: &Rules) -> Vec<(Upload, Owner)> {
     if let Some(members) = teams::of_named_team(&upload, roster) {
@@ -227,7 +242,8 @@ fn with_owners(mut upload: Upload, roster: &Roster, rules: &Rules) -> Vec<(Uploa
         return vec![member];
     }
     if teams::is_in_any_worksheet(&upload, roster) {
-        (upload.source.number, upload.is_anonymous) = (None, false);
+        upload.source.number = None;
+        upload.is_anonymous = false;
     }
     let owner = owner::find(&upload, roster, &rules.owners);
     vec![(upload, owner)]
@@ -245,22 +261,8 @@ fn by_student(candidates: Vec<Candidate>) -> impl Iterator<Item = Vec<Candidate>
 
 /// Takes the student away from uploads that cannot all be that student's. The strongest evidence wins.
 fn without_conflicts(mut group: Vec<Candidate>, roster: &Roster) -> Vec<Candidate> {
-    let rival = |(index, own): (usize, &Candidate)| {
-        let Owner::Known(student, evidence) = own.owner else { return None };
-        let is_rival = |other: &Candidate| {
-            let is_other_person = owner::label(&other.upload) != owner::label(&own.upload);
-            // Brightspace lists every attempt.
-            let is_attempt = own.upload.source.platform == Some(Platform::Brightspace) && !is_other_person;
-            let competes = (other.download == own.download && !is_attempt)
-                || (evidence == Evidence::Claim && is_other_person);
-            competes && matches!(other.owner, Owner::Known(_, other) if other >= evidence)
-        };
-        let (_, other) = group.iter().enumerate().find(|(at, other)| *at != index && is_rival(other))?;
-        let id = &roster.students()[student].id;
-        let other = other.upload.file_name();
-        Some(text!("matches {id}, but so does {other}"))
-    };
-    let conflicts: Vec<Option<Text>> = group.iter().enumerate().map(rival).collect();
+    let conflicts: Vec<Option<Text>> =
+        (0..group.len()).map(|index| conflict(&group, index, roster)).collect();
     for (candidate, conflict) in group.iter_mut().zip(conflicts) {
         if let Some(conflict) = conflict {
             candidate.owner = Owner::Unknown(conflict);
@@ -269,35 +271,61 @@ fn without_conflicts(mut group: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
     group
 }
 
+/// Describes the first other upload that has an equal or a better claim to the student of `group[index]`.
+fn conflict(group: &[Candidate], index: usize, roster: &Roster) -> Option<Text> {
+    let candidate = &group[index];
+    let Owner::Known(student, evidence) = candidate.owner else { return None };
+    for (other_index, other) in group.iter().enumerate() {
+        let is_other_person = owner::label(&other.upload) != owner::label(&candidate.upload);
+        // Brightspace lists every attempt.
+        let is_attempt = candidate.upload.source.platform == Some(Platform::Brightspace) && !is_other_person;
+        let competes = (other.download == candidate.download && !is_attempt)
+            || (evidence == Evidence::Claim && is_other_person);
+        let is_as_certain =
+            matches!(other.owner, Owner::Known(_, other_evidence) if other_evidence >= evidence);
+        if other_index != index && competes && is_as_certain {
+            let id = &roster.students()[student].id;
+            let other = other.upload.file_name();
+            return Some(text!("matches {id}, but so does {other}"));
+        }
+    }
+    None
+}
+
 /// Keeps a student's latest upload. A file that did not come through a platform is the latest. A handout without work for
 /// the lab replaces nothing.
 fn latest(mut group: Vec<Candidate>, lab: &str) -> Vec<Candidate> {
     if group.len() == 1 {
         return group;
     }
-    let digests = |own: &Candidate| -> Vec<u64> {
-        let outlines = own.upload.survey().into_iter();
+    let digests = |candidate: &Candidate| -> Vec<u64> {
+        let outlines = candidate.upload.survey().into_iter();
         outlines.filter(|outline| outline.is_work_for(lab)).map(|outline| outline.digest).collect()
     };
-    if group.iter().any(|own| !digests(own).is_empty()) {
-        group.retain(|own| {
-            !digests(own).is_empty() || !own.upload.survey().iter().any(|outline| outline.is_handed_out)
+    if group.iter().any(|candidate| !digests(candidate).is_empty()) {
+        group.retain(|candidate| {
+            !digests(candidate).is_empty()
+                || !candidate.upload.survey().iter().any(|outline| outline.is_handed_out)
         });
     }
-    let age = |own: &Candidate| (own.upload.source.platform.is_none(), own.upload.sequence, own.download);
-    let newest = group.iter().map(age).max();
-    let (mut kept, older): (Vec<_>, Vec<_>) = group.into_iter().partition(|own| Some(age(own)) == newest);
-    let location = |own: &Candidate| {
-        let folder = own.upload.path.parent().and_then(|folder| folder.file_name()).unwrap_or_default();
-        format!("{}/{}", readable(folder), own.upload.file_name())
+    let age = |candidate: &Candidate| {
+        (candidate.upload.source.platform.is_none(), candidate.upload.sequence, candidate.download)
     };
-    for own in &mut kept {
-        let replaced: Vec<String> =
-            older.iter().filter(|old| digests(old) != digests(own)).map(location).collect();
-        let new = location(own);
-        own.notes.extend(
-            replaced.iter().map(|old| text!("{new} was graded instead of the earlier submission {old}")),
-        );
+    let newest = group.iter().map(age).max();
+    let (mut kept, older): (Vec<_>, Vec<_>) =
+        group.into_iter().partition(|candidate| Some(age(candidate)) == newest);
+    let location = |candidate: &Candidate| {
+        let folder = candidate.upload.path.parent().and_then(|folder| folder.file_name()).unwrap_or_default();
+        format!("{}/{}", readable(folder), candidate.upload.file_name())
+    };
+    for candidate in &mut kept {
+        let new = location(candidate);
+        for replaced in &older {
+            if digests(replaced) != digests(candidate) {
+                let old = location(replaced);
+                candidate.notes.push(text!("{new} was graded instead of the earlier submission {old}"));
+            }
+        }
     }
     kept
 }
@@ -312,18 +340,30 @@ fn unique_names(candidates: &[Candidate], roster: &Roster) -> Vec<String> {
     let is_unique = |name: &str| counts[name] == 1 && roster.by_id(name).is_none();
     let mut taken: BTreeSet<String> =
         counts.keys().filter(|name| is_unique(name)).map(|name| (*name).to_owned()).collect();
-    let names =
-        candidates.iter().map(|Candidate { upload, owner, .. }| match (owner.index(), &upload.source.name) {
-            (Some(index), _) => roster.students()[index].id.clone(),
-            (None, name) if is_unique(name) => name.clone(),
-            (None, name) => {
-                let number = upload.source.number.clone().unwrap_or_else(|| upload.file_name());
-                let mut names = (1..).map(|nth| match nth {
-                    1 => format!("{name} ({number})"),
-                    _ => format!("{name} ({number}, {nth})"),
-                });
-                names.find(|name| taken.insert(name.clone())).unwrap_or_default()
-            }
-        });
-    names.collect()
+    let mut names = Vec::new();
+    for Candidate { upload, owner, .. } in candidates {
+        let name = match owner.index() {
+            Some(index) => roster.students()[index].id.clone(),
+            None if is_unique(&upload.source.name) => upload.source.name.clone(),
+            None => numbered_name(upload, &taken),
+        };
+        if owner.index().is_none() {
+            taken.insert(name.clone());
+        }
+        names.push(name);
+    }
+    names
+}
+
+/// Returns `Kim (70311)`, or `Kim (70311, 2)` and so on if that is taken.
+fn numbered_name(upload: &Upload, taken: &BTreeSet<String>) -> String {
+    let name = &upload.source.name;
+    let number = upload.source.number.clone().unwrap_or_else(|| upload.file_name());
+    let mut numbered = format!("{name} ({number})");
+    let mut count = 1;
+    while taken.contains(&numbered) {
+        count += 1;
+        numbered = format!("{name} ({number}, {count})");
+    }
+    numbered
 }

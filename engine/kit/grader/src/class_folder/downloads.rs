@@ -32,7 +32,7 @@ pub fn enrolled(class: &Path, roster: &mut Roster) -> io::Result<(Vec<Member>, V
     let Members { all, damage: mut warnings } = Members::read(class)?;
     if roster.students().is_empty() {
         match read_roster(class) {
-            Ok(own) => *roster = own,
+            Ok(of_class) => *roster = of_class,
             Err(problems) => warnings.push(text!(
                 "the roster cannot be used, so the students stay as they were: {problems}",
                 problems = describe_problems(&problems)
@@ -45,8 +45,9 @@ pub fn enrolled(class: &Path, roster: &mut Roster) -> io::Result<(Vec<Member>, V
         let enrolled = follow_roster(all, roster);
         (enrolled.members, enrolled.of_rows)
     };
-    let distinct = Vec::from_iter(members.iter().filter(|member| member.merged_into.is_none()).cloned());
-    let by_id = BTreeMap::from_iter(distinct.iter().enumerate().map(|(index, own)| (&own.student.id, index)));
+    let distinct: Vec<_> = members.iter().filter(|member| member.merged_into.is_none()).cloned().collect();
+    let by_id: BTreeMap<&String, usize> =
+        distinct.iter().enumerate().map(|(index, member)| (&member.student.id, index)).collect();
     let place_of = |index: &usize| match &members[*index].merged_into {
         Some(key) => distinct.iter().position(|member| member.key() == key),
         None => by_id.get(&members[*index].student.id).copied(),
@@ -55,8 +56,10 @@ pub fn enrolled(class: &Path, roster: &mut Roster) -> io::Result<(Vec<Member>, V
         enrollment: if member.has_left() { Enrollment::ListedEarlier } else { Enrollment::Listed },
         ..member.student.clone()
     };
-    roster.replace_students(distinct.iter().map(student), &Vec::from_iter(of_rows.iter().map(place_of)));
-    roster.member_keys = distinct.iter().map(|own| (own.student.id.clone(), own.key().to_owned())).collect();
+    let places: Vec<Option<usize>> = of_rows.iter().map(place_of).collect();
+    roster.replace_students(distinct.iter().map(student), &places);
+    roster.member_keys =
+        distinct.iter().map(|member| (member.student.id.clone(), member.key().to_owned())).collect();
     Ok((distinct, warnings))
 }
 

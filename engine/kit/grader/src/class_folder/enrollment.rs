@@ -33,7 +33,7 @@ pub enum Field {
 pub fn follow_roster(mut members: Vec<Member>, roster: &Roster) -> Enrolled {
     let rows = roster.students();
     let matches = match_rows(&members, rows);
-    let matched = BTreeSet::from_iter(matches.iter().flatten().copied());
+    let matched: BTreeSet<_> = matches.iter().flatten().copied().collect();
     for (index, member) in members.iter_mut().enumerate() {
         if member.student.enrollment == Enrollment::Listed && !matched.contains(&index) {
             member.student.enrollment = Enrollment::ListedEarlier;
@@ -44,7 +44,7 @@ pub fn follow_roster(mut members: Vec<Member>, roster: &Roster) -> Enrolled {
             members[*index].follow(&rows[number], |column| roster.has_cell(number, column));
         }
     }
-    let mut work_ids = BTreeSet::from_iter(members.iter().map(|member| id_key(member.work_id())));
+    let mut work_ids: BTreeSet<_> = members.iter().map(|member| id_key(member.work_id())).collect();
     let mut of_rows = Vec::new();
     for (row, index) in rows.iter().zip(matches) {
         of_rows.push(index.unwrap_or(members.len()));
@@ -85,14 +85,19 @@ impl Member {
             self.row.get_or_insert_with(|| description(&student));
         }
         let value = value.to_owned();
-        let is_named_by_id = student.id == student.name;
+        // A student without a number is identified by the name or the address, so the ID changes with it.
+        let changes_id = match field {
+            Field::Id => true,
+            Field::Name => student.id == student.name,
+            Field::Email => student.id == student.email,
+            Field::Section => false,
+        };
+        if changes_id {
+            student.id.clone_from(&value);
+        }
         match field {
-            Field::Id => (student.id, student.number) = (value.clone(), value),
-            Field::Name if is_named_by_id => (student.id, student.name) = (value.clone(), value),
+            Field::Id => student.number = value,
             Field::Name => student.name = value,
-            Field::Email if student.id == student.email => {
-                (student.id, student.email) = (value.clone(), value)
-            }
             Field::Email => student.email = value,
             Field::Section => student.section = value,
         }
@@ -102,8 +107,8 @@ impl Member {
     /// Takes over the IDs of another member, who is the same person.
     pub fn absorb(&mut self, other: &mut Member) {
         let ids = other.student.former_ids.iter().chain([&other.student.id]);
-        let new =
-            Vec::from_iter(ids.filter(|id| !self.student.has_id(id) && !self.student.had_id(id)).cloned());
+        let new: Vec<_> =
+            ids.filter(|id| !self.student.has_id(id) && !self.student.had_id(id)).cloned().collect();
         self.student.former_ids.extend(new);
         self.extra_minutes = self.extra_minutes.max(other.extra_minutes);
         other.merged_into = Some(self.key().to_owned());
@@ -113,8 +118,11 @@ impl Member {
         let mut row = description(row);
         let mut before = self.row.take().unwrap_or_else(|| description(&self.student));
         let mut student = Student { enrollment: Enrollment::Listed, ..self.student.clone() };
-        let changes = before.cells().into_iter().zip(row.cells());
-        for ((column, field), ((_, before), (_, now))) in student.cells().into_iter().zip(changes) {
+        let old_cells = before.cells().map(|(_, cell)| cell);
+        let new_cells = row.cells().map(|(_, cell)| cell);
+        for ((column, field), (before, now)) in
+            student.cells().into_iter().zip(old_cells.into_iter().zip(new_cells))
+        {
             let may_be_corrected =
                 matches!(column, Column::Number | Column::Name | Column::Email | Column::Section);
             if !has_cell(column) {
@@ -150,9 +158,9 @@ fn unused_id(id: &str, taken: &BTreeSet<String>) -> String {
 
 /// Numbers the ID of a member if the roster now gives it to another one.
 fn separate_ids(members: &mut [Member]) {
-    let mut distinct = Vec::from_iter(members.iter_mut().filter(|member| member.merged_into.is_none()));
+    let mut distinct: Vec<_> = members.iter_mut().filter(|member| member.merged_into.is_none()).collect();
     distinct.sort_by_key(|member| member.student.enrollment != Enrollment::Listed);
-    let mut all = BTreeSet::from_iter(distinct.iter().map(|member| member.student.key()));
+    let mut all: BTreeSet<_> = distinct.iter().map(|member| member.student.key()).collect();
     let mut seen = BTreeSet::new();
     for member in distinct {
         if !seen.insert(member.student.key()) {
@@ -161,6 +169,15 @@ fn separate_ids(members: &mut [Member]) {
             member.correct(Field::Id, &id);
         }
     }
+}
+
+/// A row and a member who may be the same person, as indexes. The better pair sorts first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Pair {
+    likeness: Reverse<usize>,
+    is_merged: bool,
+    row: usize,
+    member: usize,
 }
 
 /// Returns the member for each row. The pairs with the most in common are matched first, so that two students whose
@@ -180,21 +197,21 @@ fn match_rows(members: &[Member], rows: &[Student]) -> Vec<Option<usize>> {
         let row_keys = keys(row);
         let is_name_taken = names.contains_key(&id_key(&row.name));
         let lookups = row_keys.iter().cloned().chain([id_key(&row.name)]);
-        let candidates = BTreeSet::from_iter(lookups.filter_map(|id| by_id.get(&id)).flatten());
+        let candidates: BTreeSet<_> = lookups.filter_map(|id| by_id.get(&id)).flatten().collect();
         for &index in candidates {
             let member = &members[index];
-            let likeness = likeness(member, row, &row_keys, is_name_taken);
-            pairs.extend(
-                likeness.map(|likeness| (Reverse(likeness), member.merged_into.is_some(), number, index)),
-            );
+            if let Some(likeness) = likeness(member, row, &row_keys, is_name_taken) {
+                let is_merged = member.merged_into.is_some();
+                pairs.push(Pair { likeness: Reverse(likeness), is_merged, row: number, member: index });
+            }
         }
     }
     pairs.sort();
     let mut matches = vec![None; rows.len()];
     let mut taken = BTreeSet::new();
-    for (_, _, number, index) in pairs {
-        if matches[number].is_none() && taken.insert(index) {
-            matches[number] = Some(index);
+    for pair in pairs {
+        if matches[pair.row].is_none() && taken.insert(pair.member) {
+            matches[pair.row] = Some(pair.member);
         }
     }
     matches
@@ -213,11 +230,11 @@ fn likeness(
     is_name_taken: bool,
 ) -> Option<usize> {
     let known = member.row.as_ref().unwrap_or(&member.student);
-    let mut own_keys = keys(known);
-    own_keys.extend(keys(&member.student));
-    let shared = own_keys.intersection(row_keys).count();
-    let has_same_name = [known, &member.student].iter().any(|own| is_same_name(&own.name, &row.name));
-    let has_only_number = shared <= 1 && (shared == 0 || own_keys.contains(&id_key(&row.number)));
+    let mut member_keys = keys(known);
+    member_keys.extend(keys(&member.student));
+    let shared = member_keys.intersection(row_keys).count();
+    let has_same_name = [known, &member.student].iter().any(|student| is_same_name(&student.name, &row.name));
+    let has_only_number = shared <= 1 && (shared == 0 || member_keys.contains(&id_key(&row.number)));
     let differs_apart_from_number = Student { number: String::new(), ..known.clone() }.contradicts(row);
     // A school gives a number to another student now and then.
     if has_only_number
@@ -228,7 +245,10 @@ fn likeness(
     }
     // Namesakes are common, so a name alone only identifies a participant who had nothing else.
     let is_only_name = shared == 0 && !row.identifiers().any(|id| member.student.had_id(id));
-    (!is_only_name || known.identifiers().next().is_none()).then_some(2 * shared + usize::from(has_same_name))
+    if is_only_name && known.identifiers().next().is_some() {
+        return None;
+    }
+    Some(2 * shared + usize::from(has_same_name))
 }
 
 #[cfg(test)]

@@ -48,26 +48,28 @@ impl ExamSchedule {
     /// Returns the student's windows in their order: those of the sittings that name the student, else those of the
     /// student's section, else the common one.
     pub fn windows(&self, member: &Member) -> Vec<Window> {
-        let of_sittings = |applies: &dyn Fn(&Sitting) -> bool| {
-            let own = self.sittings.iter().filter(|sitting| applies(sitting));
-            Vec::from_iter(own.map(|sitting| (sitting.opens, sitting.closes)))
-        };
-        let choices = [
-            of_sittings(&|sitting| sitting.students.iter().any(|key| key == member.key())),
-            of_sittings(&|sitting| {
-                sitting.sections.iter().any(|section| member.student.is_in_section(section))
-            }),
-            Vec::from_iter(self.opens.zip(self.closes)),
-        ];
+        let mut windows =
+            self.windows_where(|sitting| sitting.students.iter().any(|key| key == member.key()));
+        if windows.is_empty() {
+            let is_in_section = |section: &String| member.student.is_in_section(section);
+            windows = self.windows_where(|sitting| sitting.sections.iter().any(is_in_section));
+        }
+        if windows.is_empty()
+            && let (Some(opens), Some(closes)) = (self.opens, self.closes)
+        {
+            windows.push(Window { opens, closes });
+        }
         let extra_time = SignedDuration::from_mins(member.extra_minutes.into());
-        let times = choices.into_iter().find(|times| !times.is_empty()).unwrap_or_default();
-        let window = |(opens, closes): (Timestamp, Timestamp)| Window {
-            opens,
-            closes: closes.checked_add(extra_time).unwrap_or(closes),
-        };
-        let mut windows = Vec::from_iter(times.into_iter().map(window));
+        for window in &mut windows {
+            window.closes = window.closes.checked_add(extra_time).unwrap_or(window.closes);
+        }
         windows.sort();
         windows
+    }
+
+    fn windows_where(&self, applies: impl Fn(&Sitting) -> bool) -> Vec<Window> {
+        let sittings = self.sittings.iter().filter(|sitting| applies(sitting));
+        sittings.map(|sitting| Window { opens: sitting.opens, closes: sitting.closes }).collect()
     }
 
     /// Returns the window that is open, else the next one, else the last one.

@@ -81,15 +81,17 @@ impl Member {
 
     fn of_links(class: &Path, key: &str) -> Option<Member> {
         let bytes = fs::read(class.join(LINKS)).ok()?;
-        Table::decode(LINKS, &bytes).ok()?.records(b',').into_iter().find_map(|record| {
-            let [id, name, email, link] = <[String; 4]>::try_from(record.cells).ok()?;
-            let token = link.rsplit_once("#join=").filter(|(_, token)| token.starts_with(key))?.1.to_owned();
-            Some(Member {
-                student: Student { id, name, email, ..Student::default() },
-                token,
-                ..Member::default()
-            })
-        })
+        let table = Table::decode(LINKS, &bytes).ok()?;
+        for record in table.records(b',') {
+            if let Ok([id, name, email, link]) = <[String; 4]>::try_from(record.cells)
+                && let Some((_, token)) = link.rsplit_once("#join=")
+                && token.starts_with(key)
+            {
+                let student = Student { id, name, email, ..Student::default() };
+                return Some(Member { student, token: token.to_owned(), ..Member::default() });
+            }
+        }
+        None
     }
 }
 
@@ -99,7 +101,7 @@ impl Members {
         let names = fs::read_dir(class.join(WORK))?
             .flatten()
             .filter_map(|entry| entry.file_name().into_string().ok());
-        let mut keys = Vec::from_iter(names);
+        let mut keys: Vec<_> = names.collect();
         keys.sort();
         let mut members = Members::default();
         for key in keys {

@@ -78,15 +78,16 @@ pub fn read_roster(class: &Path) -> Result<Roster, Vec<Diagnostic>> {
 
 /// Returns the file that a person would edit: the target, if the path is a link.
 pub fn shown_path(path: &Path) -> String {
-    let target = fs::read_link(path).ok().map(|target| path.with_file_name("").join(target));
-    target.map_or(path.to_owned(), |target| target.canonicalize().unwrap_or(target)).display().to_string()
+    let Ok(link) = fs::read_link(path) else { return path.display().to_string() };
+    let target = path.with_file_name("").join(link);
+    target.canonicalize().unwrap_or(target).display().to_string()
 }
 
 /// Describes the first mistakes in a file, with their lines.
 pub fn describe_problems(problems: &[Diagnostic]) -> Text {
     const SHOWN_MAX: usize = 3;
     let describe = |language| {
-        String::from_iter(problems.iter().take(SHOWN_MAX).map(|problem| problem.render_plain(language)))
+        problems.iter().take(SHOWN_MAX).map(|problem| problem.render_plain(language)).collect::<String>()
     };
     Text::from_fn(Language::built_in(), |language| describe(language).trim_end().to_owned())
 }

@@ -8,6 +8,7 @@ use labkit_reports::report::{GradedSubmission, Outcome, Platform, Source};
 use labkit_text::{Text, text};
 
 use super::deadlines::Deadlines;
+use super::files::PreviousGrade;
 use super::platform::PlatformColumn;
 use super::{Context, Grade, Gradebook, GradedLab, Row, Status};
 use crate::penalty::rounded;
@@ -19,18 +20,19 @@ impl Gradebook {
     pub fn build(mut labs: Vec<GradedLab>, roster: &Roster, rules: &Rules, context: &Context) -> Gradebook {
         let mut rows = rows(&labs, roster);
         let mut warnings = Vec::new();
-        let mut marked = Vec::new();
+        let mut lab_notes = Vec::new();
         for (index, lab) in labs.iter_mut().enumerate() {
-            let own = rules.of(&lab.class.lab);
-            (lab.weight, lab.due) = (own.weight.unwrap_or(1.0), own.due.as_ref().map(Zoned::timestamp));
+            let lab_rules = rules.of(&lab.class.lab);
+            lab.weight = lab_rules.weight.unwrap_or(1.0);
+            lab.due = lab_rules.due.as_ref().map(Zoned::timestamp);
             lab.is_due = lab.due.zip(context.now).is_none_or(|(due, now)| due < now);
-            marked.push(mark(lab, index, &mut rows, roster, rules, context));
+            lab_notes.push(grade_lab(lab, index, &mut rows, roster, rules, context));
         }
-        let has_any_changed = marked.iter().any(|marked| marked.has_changed);
-        for (lab, marked) in labs.iter().zip(marked) {
-            warnings.extend(marked.warnings);
+        let has_any_changed = lab_notes.iter().any(|notes| notes.has_changed);
+        for (lab, notes) in labs.iter().zip(lab_notes) {
+            warnings.extend(notes.warnings);
             // A gradebook's table can have several labs, so a change in one of them imports the others again.
-            if marked.is_export_old && (marked.has_changed || (has_any_changed && !marked.has_worksheet)) {
+            if notes.is_export_old && (notes.has_changed || (has_any_changed && !notes.has_worksheet)) {
                 let name = &lab.class.lab;
                 warnings.push(text!("{name}: the platform's export does not have the grades of the previous run; if you have edited grades or comments there since, export again before you import"));
             }
@@ -63,7 +65,7 @@ impl Gradebook {
                     "{lab}: the override for {id} has no effect, because no student has this id"
                 ));
             };
-            let Some(index) = self.labs.iter().position(|own| own.class.lab == *lab) else {
+            let Some(index) = self.labs.iter().position(|graded| graded.class.lab == *lab) else {
                 return Some(text!(
                     "{lab}: the override for {id} has no effect yet, because nobody has submitted this lab"
                 ));
@@ -76,14 +78,14 @@ impl Gradebook {
 
 /// Returns a row for every student on the roster or in a lab, with the indexes of their submissions.
 fn rows(labs: &[GradedLab], roster: &Roster) -> Vec<Row> {
-    let row =
+    let empty_row =
         |student: Student| Row { student, grades: vec![Grade::default(); labs.len()], total_percent: None };
     let mut rows: BTreeMap<String, Row> =
-        roster.students().iter().map(|student| (student.id.clone(), row(student.clone()))).collect();
+        roster.students().iter().map(|student| (student.id.clone(), empty_row(student.clone()))).collect();
     for (column, lab) in labs.iter().enumerate() {
         for id in &lab.class.not_reached {
-            let own = rows.entry(id.clone()).or_insert_with(|| row(unlisted(id, None)));
-            own.grades[column].status = Status::Pending;
+            let row = rows.entry(id.clone()).or_insert_with(|| empty_row(unlisted(id, None)));
+            row.grades[column].status = Status::Pending;
         }
         let present = lab.class.submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
         let mut taken: BTreeSet<&String> = present.map(|graded| &graded.student).collect();
@@ -93,16 +95,17 @@ fn rows(labs: &[GradedLab], roster: &Roster) -> Vec<Row> {
             let is_absent = graded.outcome == Outcome::Absent;
             let id = listed.filter(|id| is_absent || taken.insert(id)).unwrap_or(&graded.student);
             let source = graded.source.as_ref();
-            let own = rows.entry(id.clone()).or_insert_with(|| row(unlisted(id, source)));
-            own.grades[column].submission =
-                own.grades[column].submission.or(Some(index).filter(|_| !is_absent));
-            if is_absent && graded.has_work() {
-                own.grades[column].uncounted = Some(index);
+            let row = rows.entry(id.clone()).or_insert_with(|| empty_row(unlisted(id, source)));
+            let grade = &mut row.grades[column];
+            if !is_absent {
+                grade.submission.get_or_insert(index);
+            } else if graded.has_work() {
+                grade.uncounted = Some(index);
             }
-            let canvas_id = source.filter(|source| source.platform == Some(Platform::Canvas));
-            if own.student.canvas_id.is_empty() {
-                own.student.canvas_id =
-                    canvas_id.and_then(|source| source.number.clone()).unwrap_or_default();
+            if row.student.canvas_id.is_empty()
+                && let Some(Source { platform: Some(Platform::Canvas), number: Some(number), .. }) = source
+            {
+                row.student.canvas_id.clone_from(number);
             }
         }
     }
@@ -114,7 +117,8 @@ fn unlisted(id: &str, source: Option<&Source>) -> Student {
     Student { id: id.to_owned(), name: name.to_owned(), ..Student::default() }
 }
 
-struct Marked {
+/// What grading a lab has found besides the grades.
+struct LabNotes {
     warnings: Vec<Text>,
     /// The platform's export lacks a grade of the previous run.
     is_export_old: bool,
@@ -123,32 +127,29 @@ struct Marked {
 }
 
 /// Grades the students of one lab.
-fn mark(
+fn grade_lab(
     lab: &GradedLab,
     index: usize,
     rows: &mut [Row],
     roster: &Roster,
     rules: &Rules,
     context: &Context,
-) -> Marked {
+) -> LabNotes {
     let name = &lab.class.lab;
-    let none = Exception::default();
+    let no_exception = Exception::default();
     let column = PlatformColumn::of(lab, roster, rules);
     let mut deadlines = Deadlines::new(name, &lab.class.submissions, rules);
-    let earlier = context.previous.iter().flat_map(|previous| previous.grades_of(name));
-    let mut earlier: BTreeMap<&str, (&Grade, u32)> = earlier.collect();
-    for (id, grade) in earlier.clone() {
-        earlier.entry(roster.current_id(id)).or_insert(grade);
-    }
+    let earlier_grades = earlier_grades(name, roster, context);
     let submitted = rows.iter().filter(|row| row.grades[index].submission.is_some()).count();
     let mut is_export_old = false;
     let mut has_changed = false;
     for Row { student, grades, .. } in rows.iter_mut() {
         let grade = &mut grades[index];
-        let earlier = earlier.get(student.id.as_str()).copied();
-        let exception = rules.exceptions.get(&(name.clone(), id_key(&student.id))).unwrap_or(&none);
+        let earlier = earlier_grades.get(student.id.as_str());
+        let earlier_grade = earlier.map(|earlier| earlier.grade);
+        let exception = rules.exception(name, &student.id).unwrap_or(&no_exception);
         if let Some(graded) = lab.submission(grade) {
-            grade.written = context.sheet.marks(name, graded, earlier.map(|(earlier, _)| earlier));
+            grade.written = context.sheet.marks(name, graded, earlier_grade);
             deadlines.set_penalty(graded, exception, grade);
             score(lab, graded, grade);
         } else if grade.status == Status::Absent {
@@ -160,39 +161,43 @@ fn mark(
         }
         if exception.is_excused || exception.points.is_some() {
             grade.status = if exception.is_excused { Status::Excused } else { Status::Overridden };
-            (grade.score, grade.penalty_percent) = (exception.points, 0.0);
+            grade.score = exception.points;
+            grade.penalty_percent = 0.0;
         }
         grade.reason.clone_from(&exception.reason);
-        let last = earlier
-            .and_then(|(earlier, most)| Some(rounded(100.0 * earlier.score? / f64::from(most.max(1)))));
-        if let Some((earlier, _)) = earlier {
+        let last = earlier.and_then(PreviousGrade::percent);
+        if let Some(earlier) = earlier_grade {
             grade.earlier_written = context.sheet.replaced_marks(earlier, &grade.written);
             grade.earlier_percents = earlier.earlier_percents.iter().copied().chain(last).collect();
             let now = grade.score.map(|score| lab.percent(score));
             grade.earlier_percents.retain(|percent| Some(*percent) != now);
         }
-        column.compare(
-            student,
-            lab,
-            grade,
-            earlier.map(|(earlier, _)| earlier),
-            last,
-            context.may_replace_zeros,
-        );
+        column.compare(student, lab, grade, earlier_grade, last, context.may_replace_zeros);
         is_export_old |= last.is_some_and(|last| column.lacks(student, lab, grade, last));
-        has_changed |= grade.score != earlier.and_then(|(earlier, _)| earlier.score);
+        has_changed |= grade.score != earlier_grade.and_then(|earlier| earlier.score);
     }
     let mut warnings = deadlines.warnings();
     let count = rows.iter().filter(|row| row.grades[index].status == Status::Absent).count();
-    if lab.due.is_none()
-        && count > 3 * submitted
-        && lab.weight > 0.0
-        && rows.first().is_some_and(|row| row.grades.len() > 1)
-    {
+    let has_other_labs = rows.first().is_some_and(|row| row.grades.len() > 1);
+    if lab.due.is_none() && count > 3 * submitted && lab.weight > 0.0 && has_other_labs {
         warnings.push(text!("{name}: most students have submitted nothing ({count}), which counts as zero in their totals; if the lab is not due yet, set its `due` in the policy"));
     }
     warnings.extend(column.warnings(name));
-    Marked { warnings, is_export_old, has_changed, has_worksheet: !column.worksheets.is_empty() }
+    LabNotes { warnings, is_export_old, has_changed, has_worksheet: !column.worksheets.is_empty() }
+}
+
+/// Returns the grades of the previous run, both by the ID at that time and by the current one.
+fn earlier_grades<'a>(
+    lab: &'a str,
+    roster: &'a Roster,
+    context: &'a Context,
+) -> BTreeMap<&'a str, PreviousGrade<'a>> {
+    let Some(previous) = &context.previous else { return BTreeMap::new() };
+    let mut grades = previous.grades_of(lab);
+    for (id, grade) in grades.clone() {
+        grades.entry(roster.current_id(id)).or_insert(grade);
+    }
+    grades
 }
 
 /// Whether a student can still take an exam that others have taken.

@@ -63,7 +63,8 @@ impl Change {
     pub fn describe_checks(&self, language: Language) -> String {
         let mut checks: Vec<String> =
             self.checks.iter().take(CHECKS_NAMED_MAX).map(ToString::to_string).collect();
-        if let more @ 1.. = self.checks.len() - checks.len() {
+        let more = self.checks.len() - checks.len();
+        if more > 0 {
             checks.push(text!("and {more} more").in_language(language));
         }
         checks.join(", ")
@@ -114,16 +115,16 @@ impl Mark {
 
 impl Marks {
     pub(super) fn of_rows<'a>(labs: impl Iterator<Item = &'a str>, rows: &[Row]) -> Marks {
-        let marks = labs.enumerate().flat_map(|(index, lab)| {
-            rows.iter().filter_map(move |row| {
-                let grade = row.grades.get(index)?;
-                Some((
-                    (lab.to_owned(), row.student.id.clone()),
-                    Mark { status: grade.status, score: grade.score },
-                ))
-            })
-        });
-        Marks { marks: marks.collect(), checks: BTreeMap::new() }
+        let mut marks = BTreeMap::new();
+        for (index, lab) in labs.enumerate() {
+            for row in rows {
+                if let Some(grade) = row.grades.get(index) {
+                    let mark = Mark { status: grade.status, score: grade.score };
+                    marks.insert((lab.to_owned(), row.student.id.clone()), mark);
+                }
+            }
+        }
+        Marks { marks, checks: BTreeMap::new() }
     }
 
     /// Adds the grades of a lab's summary, for students whose grade is not known from a gradebook.
@@ -158,21 +159,20 @@ impl Marks {
     pub fn changes(&self, gradebook: &Gradebook) -> Vec<Change> {
         let now =
             Marks::of_rows(gradebook.labs.iter().map(|lab| lab.class.lab.as_str()), &gradebook.rows).marks;
-        let changes = self.marks.iter().filter_map(|(key, before)| {
+        let mut changes = Vec::new();
+        for (key, &before) in &self.marks {
             let after = now.get(key).copied();
-            let is_changed = match after.filter(|after| !after.is_empty()) {
-                Some(after) => after != *before,
-                None => !before.is_empty(),
+            let is_changed = match after {
+                Some(after) if !after.is_empty() => after != before,
+                _ => !before.is_empty(),
             };
-            is_changed.then(|| Change {
-                lab: key.0.clone(),
-                student: key.1.clone(),
-                before: *before,
-                after,
-                checks: self.changed_checks(key, gradebook).unwrap_or_default(),
-            })
-        });
-        changes.collect()
+            if is_changed {
+                let (lab, student) = key.clone();
+                let checks = self.changed_checks(key, gradebook).unwrap_or_default();
+                changes.push(Change { lab, student, before, after, checks });
+            }
+        }
+        changes
     }
 
     /// Returns `None` unless both runs have replayed the student's submission.

@@ -72,7 +72,7 @@ impl Rules {
 pub(super) struct Deadlines<'a> {
     lab: &'a str,
     rules: &'a Rules,
-    own: &'a LabRules,
+    lab_rules: &'a LabRules,
     /// For times without a zone, such as Moodle's.
     zone: TimeZone,
     /// Whether the platform's deadlines apply. An extension alone does not tell when the other students were due.
@@ -90,7 +90,7 @@ pub(super) struct Deadlines<'a> {
 
 impl<'a> Deadlines<'a> {
     pub fn new(name: &'a str, submissions: &'a [GradedSubmission], rules: &'a Rules) -> Deadlines<'a> {
-        let own = rules.of(name);
+        let lab_rules = rules.of(name);
         let of_teams = submissions.iter().filter_map(|graded| {
             let team = graded.source.as_ref()?.group.as_deref()?;
             Some((team, rules.times(name, &graded.student)))
@@ -105,13 +105,13 @@ impl<'a> Deadlines<'a> {
                 due_of_teams.entry(team).or_default().extend(&source.due);
             }
         }
-        let zone = rules.time_zone.as_ref().or(own.due.as_ref().map(Zoned::time_zone));
+        let zone = rules.time_zone.as_ref().or(lab_rules.due.as_ref().map(Zoned::time_zone));
         Deadlines {
             lab: name,
             rules,
-            own,
+            lab_rules,
             zone: zone.cloned().unwrap_or(TimeZone::UTC),
-            uses_platform: own.due.is_some() || of_moodle.all(|source| source.due.is_some()),
+            uses_platform: lab_rules.due.is_some() || of_moodle.all(|source| source.due.is_some()),
             of_teams: TeamTimes::new(of_teams),
             due_of_teams,
             without_time: 0,
@@ -135,7 +135,7 @@ impl<'a> Deadlines<'a> {
 
     /// Sets the days after the deadline, and the penalty in percent.
     pub fn set_penalty(&mut self, graded: &GradedSubmission, exception: &Exception, grade: &mut Grade) {
-        let late = self.own.late.unwrap_or(self.rules.late);
+        let late = self.lab_rules.late.unwrap_or(self.rules.late);
         let source = graded.source.clone().unwrap_or_default();
         // Work in a class has no time until a version is chosen, and an accepted version is on time.
         let is_accepted = graded.choice.as_ref().is_some_and(WorkChoice::counts_accepted);
@@ -143,22 +143,20 @@ impl<'a> Deadlines<'a> {
             return;
         }
         let times = self.of_teams.complete(exception.times(), source.group.as_deref());
-        let of_platform =
-            source.due.as_ref().filter(|_| self.uses_platform).and_then(|due| self.read(due, graded));
-        let of_partners = source
-            .group
-            .as_deref()
-            .and_then(|team| self.due_of_teams.get(team))
-            .filter(|_| self.uses_platform);
-        let of_platform =
-            of_partners.into_iter().flatten().map(|due| self.parse(due)).fold(of_platform, Ord::max);
+        let of_platform = self.platform_deadline(&source, graded);
         let due = self.due(times, of_platform);
         // The choice of a version from a class has already applied the override.
         let is_chosen =
             source.is_of_class() && graded.choice.as_ref().is_some_and(|choice| choice.version.is_some());
         let overridden = if is_chosen && source.submitted.is_some() { None } else { times.submitted };
-        let submitted =
-            due.and_then(|_| overridden.or_else(|| self.read(source.submitted.as_ref()?, graded)));
+        // An unreadable time is reported only if it matters.
+        let mut submitted = overridden;
+        if due.is_some()
+            && submitted.is_none()
+            && let Some(written) = &source.submitted
+        {
+            submitted = self.read(written, graded);
+        }
         let days = if let (Some(due), Some(submitted)) = (due, submitted) {
             self.with_commit_time += usize::from(source.is_commit_time && times.submitted.is_none());
             days_late(due, submitted, late)
@@ -179,8 +177,22 @@ impl<'a> Deadlines<'a> {
         grade.penalty_percent = penalty_percent(days, late);
     }
 
+    /// Returns the latest deadline that the platform has given to the student or to a partner.
+    fn platform_deadline(&mut self, source: &Source, graded: &GradedSubmission) -> Option<Timestamp> {
+        if !self.uses_platform {
+            return None;
+        }
+        let mut latest = source.due.as_ref().and_then(|due| self.read(due, graded));
+        if let Some(of_partners) = source.group.as_deref().and_then(|team| self.due_of_teams.get(team)) {
+            for due in of_partners {
+                latest = latest.max(self.parse(due));
+            }
+        }
+        latest
+    }
+
     fn due(&self, times: Times, of_platform: Option<Timestamp>) -> Option<Timestamp> {
-        deadline([self.own.due.as_ref().map(Zoned::timestamp), of_platform, times.extension])
+        deadline([self.lab_rules.due.as_ref().map(Zoned::timestamp), of_platform, times.extension])
     }
 
     fn parse(&self, written: &str) -> Option<Timestamp> {
@@ -203,10 +215,12 @@ impl<'a> Deadlines<'a> {
             let students = self.marked_late.join(", ");
             self.warnings.push(text!("{lab}: Canvas marks some submissions as late but reports no time ({students}); each counts as one day late, or as on time if the student has an extension. For the exact penalty, add an override with `submitted`"));
         }
-        if let count @ 1.. = self.without_time {
+        let count = self.without_time;
+        if count > 0 {
             self.warnings.push(text!("{lab}: submissions without a time count as on time ({count}); add the Moodle worksheet, or an override with `submitted`"));
         }
-        if let count @ 1.. = self.with_commit_time {
+        let count = self.with_commit_time;
+        if count > 0 {
             self.warnings.push(text!("{lab}: some times come from Git commits ({count}), and a commit's author can set any time; for a firm deadline, clone the repositories when it passes"));
         }
         self.warnings

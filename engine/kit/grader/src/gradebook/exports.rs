@@ -66,47 +66,70 @@ impl Gradebook {
         let columns: Vec<Column<'_>> = columns.collect();
         let mut files = Vec::new();
         for (platform, name) in PLATFORMS {
-            let mut sources = self
-                .labs
-                .iter()
-                .flat_map(|lab| &lab.class.submissions)
-                .filter_map(|graded| graded.source.as_ref());
-            let has_uploads = has_roster && sources.any(|source| source.platform == Some(platform));
-            let (is_used, format): (bool, fn(&Table<'_>) -> String) = match platform {
-                Platform::Canvas => (rows.iter().any(|row| !row.student.canvas_id.is_empty()), canvas),
-                Platform::Brightspace => (has_uploads || roster.is_of_brightspace, brightspace),
-                _ => (has_uploads, moodle),
-            };
-            let has_cell = |grade: &Grade| {
-                grade.is_exported() || (platform == Platform::Canvas && grade.status == Status::Excused)
-            };
-            // Nothing tells which platform a class with a plain roster uses.
-            let is_offered = self.is_of_class && platform != Platform::Brightspace;
-            // A student who was added on the wall is not in Canvas.
-            let needs_canvas_id = self.is_of_class && is_used && platform == Platform::Canvas;
-            let known = rows.iter().filter(|row| !needs_canvas_id || !row.student.canvas_id.is_empty());
-            let known = Vec::from_iter(known.copied());
-            let tables =
-                if is_used || is_offered { tables(name, &columns, &known, &has_cell) } else { Vec::new() };
-            let has_export = roster.assignments.iter().any(|assignment| assignment.platform == platform);
-            files.extend(tables.iter().map(|table| {
-                let has_worksheets =
-                    table.columns.iter().all(|column| !column.platform.worksheets.is_empty());
-                let is_alternative = !is_used || (platform == Platform::Moodle && has_worksheets);
-                let is_compared = is_alternative || has_export;
-                Export { name: table.file_name.clone(), text: format(table), is_alternative, is_compared }
-            }));
+            files.extend(self.platform_exports(platform, name, &columns, &rows, roster));
         }
         for column in &columns {
-            let own = column.platform.worksheets.iter();
-            files.extend(own.map(|own| Export {
-                name: own.file_name.clone(),
-                text: worksheet(own, column, &rows, roster, language),
-                is_alternative: false,
-                is_compared: true,
-            }));
+            for sheet in &column.platform.worksheets {
+                let text = worksheet(sheet, column, &rows, roster, language);
+                files.push(Export {
+                    name: sheet.file_name.clone(),
+                    text,
+                    is_alternative: false,
+                    is_compared: true,
+                });
+            }
         }
         files
+    }
+
+    /// Returns the tables for one platform's gradebook. Their file names begin with `name`.
+    fn platform_exports(
+        &self,
+        platform: Platform,
+        name: &str,
+        columns: &[Column<'_>],
+        rows: &[&Row],
+        roster: &Roster,
+    ) -> Vec<Export> {
+        let is_used = match platform {
+            Platform::Canvas => rows.iter().any(|row| !row.student.canvas_id.is_empty()),
+            Platform::Brightspace => self.has_uploads_from(platform) || roster.is_of_brightspace,
+            _ => self.has_uploads_from(platform),
+        };
+        // Nothing tells which platform a class with a plain roster uses.
+        let is_offered = self.is_of_class && platform != Platform::Brightspace;
+        if !is_used && !is_offered {
+            return Vec::new();
+        }
+        let mut rows = rows.to_vec();
+        if self.is_of_class && is_used && platform == Platform::Canvas {
+            // A student who was added on the wall is not in Canvas.
+            rows.retain(|row| !row.student.canvas_id.is_empty());
+        }
+        let has_cell = |grade: &Grade| {
+            grade.is_exported() || (platform == Platform::Canvas && grade.status == Status::Excused)
+        };
+        let has_export = roster.assignments.iter().any(|assignment| assignment.platform == platform);
+        let mut files = Vec::new();
+        for table in tables(name, columns, &rows, &has_cell) {
+            let text = match platform {
+                Platform::Canvas => canvas(&table),
+                Platform::Brightspace => brightspace(&table),
+                _ => moodle(&table),
+            };
+            let has_worksheets = table.columns.iter().all(|column| !column.platform.worksheets.is_empty());
+            let is_alternative = !is_used || (platform == Platform::Moodle && has_worksheets);
+            let is_compared = is_alternative || has_export;
+            files.push(Export { name: table.file_name, text, is_alternative, is_compared });
+        }
+        files
+    }
+
+    /// Uploads count only with a roster, which has the IDs that an import needs.
+    fn has_uploads_from(&self, platform: Platform) -> bool {
+        let submissions = self.labs.iter().flat_map(|lab| &lab.class.submissions);
+        let mut sources = submissions.filter_map(|graded| graded.source.as_ref());
+        self.has_roster() && sources.any(|source| source.platform == Some(platform))
     }
 }
 
@@ -120,8 +143,9 @@ impl Column<'_> {
     /// Returns the header and the maximum of the assignment. If the platform has none, it offers to create it.
     fn assignment(&self, platform: Platform) -> (Option<&str>, f64) {
         let existing = self.platform.assignment(platform);
-        let points_max = existing.and_then(|own| own.points_max).unwrap_or(f64::from(self.lab.points_max()));
-        (existing.map(|own| own.header.as_str()), points_max)
+        let points_max =
+            existing.and_then(|assignment| assignment.points_max).unwrap_or(f64::from(self.lab.points_max()));
+        (existing.map(|assignment| assignment.header.as_str()), points_max)
     }
 
     fn cell(&self, row: &Row, points_max: f64) -> String {
@@ -158,7 +182,7 @@ fn tables<'a>(
     tables
 }
 
-fn row<'a>(first: impl IntoIterator<Item = &'a str>, rest: impl Iterator<Item = String>) -> String {
+fn csv_line<'a>(first: impl IntoIterator<Item = &'a str>, rest: impl Iterator<Item = String>) -> String {
     line(&first.into_iter().map(str::to_owned).chain(rest).collect::<Vec<_>>())
 }
 
@@ -167,46 +191,47 @@ fn row<'a>(first: impl IntoIterator<Item = &'a str>, rest: impl Iterator<Item = 
 fn canvas(table: &Table<'_>) -> String {
     let columns = || table.columns.iter().map(|column| (column, column.assignment(Platform::Canvas)));
     let titles = columns().map(|(column, (header, _))| header.unwrap_or(column.title).to_owned());
-    let header = row(["Student", "ID", "SIS User ID", "SIS Login ID", "Section"], titles);
-    let maximums = row(["Points Possible", "", "", "", ""], columns().map(|(_, (_, most))| most.to_string()));
-    let students = table.rows.iter().map(|own| {
-        let Student { name, canvas_id, number, login, section, .. } = &own.student;
+    let header = csv_line(["Student", "ID", "SIS User ID", "SIS Login ID", "Section"], titles);
+    let maximums =
+        csv_line(["Points Possible", "", "", "", ""], columns().map(|(_, (_, most))| most.to_string()));
+    let students = table.rows.iter().map(|row| {
+        let Student { name, canvas_id, number, login, section, .. } = &row.student;
         let ids = [name, canvas_id, number, login, section].map(String::as_str);
-        row(ids, columns().map(|(column, (_, most))| column.cell(own, most)))
+        csv_line(ids, columns().map(|(column, (_, most))| column.cell(row, most)))
     });
     [header, maximums].into_iter().chain(students).collect()
 }
 
 /// The file for Moodle's gradebook, where the instructor chooses the column that identifies the students.
 fn moodle(table: &Table<'_>) -> String {
-    let header = row(
+    let header = csv_line(
         ["Email address", "ID number", "Username"],
         table.columns.iter().map(|column| column.title.to_owned()),
     );
-    let students = table.rows.iter().map(|own| {
-        let Student { email, number, login, .. } = &own.student;
-        let grades = table.columns.iter().map(|column| column.cell(own, f64::from(column.lab.points_max())));
-        row([email, number, login].map(String::as_str), grades)
+    let students = table.rows.iter().map(|row| {
+        let Student { email, number, login, .. } = &row.student;
+        let grades = table.columns.iter().map(|column| column.cell(row, f64::from(column.lab.points_max())));
+        csv_line([email, number, login].map(String::as_str), grades)
     });
     [header].into_iter().chain(students).collect()
 }
 
 /// Brightspace finds a student by the number or by the login, and requires a last column of `#`.
 fn brightspace(table: &Table<'_>) -> String {
-    let by_number = table.rows.iter().all(|own| !own.student.number.is_empty());
+    let by_number = table.rows.iter().all(|row| !row.student.number.is_empty());
     let columns = || table.columns.iter().map(|column| (column, column.assignment(Platform::Brightspace)));
     let titles = columns().map(|(column, (header, _))| {
         header.map_or_else(|| format!("{} Points Grade", column.title), str::to_owned)
     });
-    let header = row(
+    let header = csv_line(
         [if by_number { "OrgDefinedId" } else { "Username" }],
         titles.chain(["End-of-Line Indicator".to_owned()]),
     );
-    let students = table.rows.iter().map(|own| {
-        let id = format!("#{}", if by_number { &own.student.number } else { &own.student.login });
-        row(
+    let students = table.rows.iter().map(|row| {
+        let id = format!("#{}", if by_number { &row.student.number } else { &row.student.login });
+        csv_line(
             [id.as_str()],
-            columns().map(|(column, (_, most))| column.cell(own, most)).chain(["#".to_owned()]),
+            columns().map(|(column, (_, most))| column.cell(row, most)).chain(["#".to_owned()]),
         )
     });
     [header].into_iter().chain(students).collect()
@@ -227,9 +252,16 @@ fn worksheet(
     });
     let by_number: BTreeMap<&str, &Row> = by_number.collect();
     worksheet.with_grades(|number| {
-        let listed = || by_id.get(roster.students()[roster.receipt(number)?.student?].id.as_str());
-        let own = by_number.get(number).or_else(listed).filter(|row| row.grades[column.index].is_exported());
-        let comment = own.map(|row| html_escape(&column.lab.comment(&row.grades[column.index], language)));
-        (own.zip(worksheet.points_max).map(|(row, most)| column.cell(row, most)).unwrap_or_default(), comment)
+        let listed = || {
+            let student = &roster.students()[roster.receipt(number)?.student?];
+            by_id.get(student.id.as_str())
+        };
+        let found = by_number.get(number).or_else(listed);
+        let Some(row) = found.filter(|row| row.grades[column.index].is_exported()) else {
+            return (String::new(), None);
+        };
+        let grade = worksheet.points_max.map(|points_max| column.cell(row, points_max));
+        let comment = column.lab.comment(&row.grades[column.index], language);
+        (grade.unwrap_or_default(), Some(html_escape(&comment)))
     })
 }

@@ -68,9 +68,7 @@ impl Gradebook {
         let pages = labkit_templates::templates(&TEMPLATES[..1], language);
         let mut texts = labkit_templates::templates(&TEMPLATES[1..], language);
         texts.register_escape_fn(handlebars::no_escape);
-        let render = |feedback: &Feedback, as_text: bool| {
-            let rendered =
-                if as_text { texts.render("text", feedback) } else { pages.render("page", feedback) };
+        let to_bytes = |rendered: Result<String, handlebars::RenderError>| {
             rendered.expect("the templates are checked by a test").into_bytes()
         };
         let mut files = Vec::new();
@@ -79,24 +77,31 @@ impl Gradebook {
             let mut uploads: BTreeMap<(&str, String), Vec<&Row>> = BTreeMap::new();
             for row in self.rows.iter().filter(|row| row.grades[index].score.is_some()) {
                 let Some(graded) = lab.submission(&row.grades[index]) else { continue };
-                let page = render(&Feedback::of(lab, index, &[row], language), false);
-                files.extend(lab.folder.iter().map(|folder| {
-                    (folder.join("feedback").join(file_name(&row.student.id) + ".html"), page.clone())
-                }));
+                if let Some(folder) = &lab.folder {
+                    let page = pages.render("page", &Feedback::of(lab, index, &[row], language));
+                    let path = folder.join("feedback").join(file_name(&row.student.id) + ".html");
+                    files.push((path, to_bytes(page)));
+                }
                 if let Some(name) = name_in_zip(graded) {
                     uploads.entry(name).or_default().push(row);
                 }
             }
             for (platform, prefix) in PLATFORMS {
-                let own = uploads.iter().filter(|((own, _), _)| *own == prefix);
-                let own = own.map(|((_, name), rows)| {
-                    (name, render(&Feedback::of(lab, index, rows, language), platform == Platform::Canvas))
-                });
-                let own: Vec<(&String, Vec<u8>)> = own.collect();
-                let entries = own.iter().map(|(name, content)| (name.as_str(), content.as_slice()));
-                zips.extend((!own.is_empty()).then(|| {
-                    (format!("feedback/{prefix}-{}.zip", lab.class.lab), zipped(entries.collect()))
-                }));
+                let mut contents = BTreeMap::new();
+                for ((_, name), rows) in uploads.iter().filter(|((uploaded_to, _), _)| *uploaded_to == prefix)
+                {
+                    let feedback = Feedback::of(lab, index, rows, language);
+                    let rendered = match platform {
+                        Platform::Canvas => texts.render("text", &feedback),
+                        _ => pages.render("page", &feedback),
+                    };
+                    contents.insert(name.as_str(), to_bytes(rendered));
+                }
+                if !contents.is_empty() {
+                    let entries =
+                        contents.iter().map(|(name, content)| (*name, content.as_slice())).collect();
+                    zips.push((format!("feedback/{prefix}-{}.zip", lab.class.lab), zipped(entries)));
+                }
             }
         }
         (files, zips)
@@ -131,7 +136,8 @@ impl Feedback {
         let mut parts = lab.parts(grade);
         let mut most = lab.points_max();
         if rows.iter().any(|row| lab.parts(&row.grades[index]) != parts) {
-            (score, most) = (f64::from(graded.points), graded.points_max);
+            score = f64::from(graded.points);
+            most = graded.points_max;
             parts = vec![text!(
                 "These are the points of your team's checks. Your own grade is in the gradebook."
             )];
@@ -150,24 +156,34 @@ impl Feedback {
             ),
             comment: mark.comment.clone(),
         });
-        let checks = graded.checks().map(|(_, check)| check).filter(|_| graded.outcome == Outcome::Graded);
-        let checks = checks.filter(|check| check.instructor_points.is_none() || !check.verdict.is_good());
-        let (passed, missed): (Vec<_>, Vec<_>) = checks.partition(|check| check.verdict.is_good());
-        let refusals =
-            graded.problems.iter().filter(|_| graded.outcome != Outcome::Graded).map(String::as_str);
+        let mut passed = Vec::new();
+        let mut missed = Vec::new();
+        let mut notes = Vec::new();
+        if graded.outcome == Outcome::Graded {
+            for (_, check) in graded.checks() {
+                if !check.verdict.is_good() {
+                    missed.push(CheckFeedback::of(check, language));
+                } else if check.instructor_points.is_none() {
+                    passed.push(CheckFeedback::of(check, language));
+                }
+            }
+        } else {
+            notes.clone_from(&graded.problems);
+        }
         // After a correction of the lab, every student has this note, and it is meant for the instructor.
         let other_version = other_version_warning();
-        let notes = graded.notes(language).filter(|note| *note != other_version.for_language(language));
+        let for_student = graded.notes(language).filter(|note| *note != other_version.for_language(language));
+        notes.extend(for_student.map(str::to_owned));
         Feedback {
             language: language.code().to_owned(),
             title: lab.class.title.in_language(language),
             student: rows.iter().map(name).collect::<Vec<_>>().join(", "),
             score: format!("{score} / {most}"),
             parts: parts.iter().map(|part| part.in_language(language)).collect(),
-            notes: refusals.chain(notes).map(str::to_owned).collect(),
+            notes,
             written: written.collect(),
-            missed: missed.into_iter().map(|check| CheckFeedback::of(check, language)).collect(),
-            passed: passed.into_iter().map(|check| CheckFeedback::of(check, language)).collect(),
+            missed,
+            passed,
             command: format!("labkit run {} --submission submission.yaml", lab.class.lab),
         }
     }
@@ -193,48 +209,63 @@ impl CheckFeedback {
 impl GradedLab {
     /// Explains a score, in sentences.
     fn parts(&self, grade: &Grade) -> Vec<Text> {
-        let checks = self.submission(grade).map(|graded| {
+        let mut parts = Vec::new();
+        let graded = self.submission(grade);
+        if let Some(graded) = graded {
             let points = graded.points;
             let most = graded.points_max;
-            text!("The checks earned {points} of {most} points.")
-        });
-        let written = self.class.instructor_points.filter(|_| checks.is_some()).map(|most| {
-            if grade.written.iter().any(|mark| mark.points.is_none()) {
-                return text!("The written answers are not fully marked yet.");
-            }
-            let points =
-                grade.written.iter().filter_map(|mark| mark.points).fold(0.0, |sum, points| sum + points);
-            text!("The written answers earned {points} of {most} points.")
-        });
-        let count = grade.days_late;
+            parts.push(text!("The checks earned {points} of {most} points."));
+            parts.extend(self.class.instructor_points.map(|most| describe_written(grade, most)));
+        }
         let percent = grade.penalty_percent;
-        let score = grade.score.unwrap_or(0.0);
-        let late = (percent > 0.0).then(|| {
-            if grade.is_penalty_estimated {
-                return text!("Canvas marks the submission as late. Without its time, it counts as one day late, which costs {percent}%. If that is wrong, tell your instructor.");
-            }
-            text!(
-                "The submission was {count} day late, which costs {percent}%."
-                    | "The submission was {count} days late, which costs {percent}%."
-            )
-        });
-        let choice = self.submission(grade).and_then(|graded| graded.choice.as_ref());
-        let mut penalties = choice.into_iter().flat_map(|choice| choice.written_penalties.values());
-        let own_penalties = penalties
-            .any(|penalty| super::rounded(*penalty) != percent)
-            .then(|| text!("A written answer has the late penalty for the time at which it arrived."));
-        let overridden = (grade.status == Status::Overridden)
-            .then(|| text!("Your instructor has set the grade to {score}."));
-        let reason = grade.reason.as_ref().map(|reason| text!("Your instructor's note: {reason}"));
-        let kept = grade
-            .kept_in_platform
-            .as_ref()
-            .map(|there| text!("The course's gradebook has another grade for you: {there}."));
-        [checks, written, late, own_penalties, overridden, reason, kept].into_iter().flatten().collect()
+        if percent > 0.0 {
+            parts.push(describe_penalty(grade));
+        }
+        if let Some(choice) = graded.and_then(|graded| graded.choice.as_ref())
+            && choice.written_penalties.values().any(|penalty| super::rounded(*penalty) != percent)
+        {
+            parts.push(text!("A written answer has the late penalty for the time at which it arrived."));
+        }
+        if grade.status == Status::Overridden {
+            let score = grade.score.unwrap_or(0.0);
+            parts.push(text!("Your instructor has set the grade to {score}."));
+        }
+        if let Some(reason) = &grade.reason {
+            parts.push(text!("Your instructor's note: {reason}"));
+        }
+        if let Some(there) = &grade.kept_in_platform {
+            parts.push(text!("The course's gradebook has another grade for you: {there}."));
+        }
+        parts
     }
 
     /// Explains a score in one line, for a platform's comment field.
     pub(super) fn comment(&self, grade: &Grade, language: Language) -> String {
         Text::joined(&self.parts(grade), " ").in_language(language)
     }
+}
+
+fn describe_written(grade: &Grade, most: u32) -> Text {
+    let mut points = 0.0;
+    for mark in &grade.written {
+        match mark.points {
+            Some(given) => points += given,
+            None => return text!("The written answers are not fully marked yet."),
+        }
+    }
+    text!("The written answers earned {points} of {most} points.")
+}
+
+fn describe_penalty(grade: &Grade) -> Text {
+    let count = grade.days_late;
+    let percent = grade.penalty_percent;
+    if grade.is_penalty_estimated {
+        return text!(
+            "Canvas marks the submission as late. Without its time, it counts as one day late, which costs {percent}%. If that is wrong, tell your instructor."
+        );
+    }
+    text!(
+        "The submission was {count} day late, which costs {percent}%."
+            | "The submission was {count} days late, which costs {percent}%."
+    )
 }

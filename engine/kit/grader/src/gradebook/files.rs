@@ -1,6 +1,6 @@
 //! `gradebook.csv` for spreadsheets, and `gradebook.json` for programs and for the next run.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -14,8 +14,8 @@ use serde::{Deserialize, Serialize};
 
 use super::exports::{Export, PLATFORMS};
 use super::{
-    AnswerSheet, Change, Grade, Gradebook, LabVersion, LoweredGrade, Marks, Review, Row, Status, WrittenMark,
-    versions,
+    AnswerSheet, Change, Grade, Gradebook, GradedLab, LabVersion, LoweredGrade, Marks, Review, Row, Status,
+    WrittenMark, versions,
 };
 use crate::roster::{Enrollment, Roster, Student};
 use crate::rules::{KnownLab, Rules};
@@ -71,6 +71,19 @@ struct StoredLab {
     copies: Vec<Finding>,
 }
 
+/// A grade of the previous run, with the lab's maximum at that time.
+#[derive(Clone, Copy)]
+pub(super) struct PreviousGrade<'a> {
+    pub grade: &'a Grade,
+    points_max: u32,
+}
+
+impl PreviousGrade<'_> {
+    pub fn percent(&self) -> Option<f64> {
+        Some(super::rounded(100.0 * self.grade.score? / f64::from(self.points_max.max(1))))
+    }
+}
+
 impl StoredGradebook {
     pub fn path(out: &Path) -> PathBuf {
         out.join(JSON)
@@ -100,15 +113,20 @@ impl StoredGradebook {
     }
 
     pub fn version_of(&self, lab: &str) -> Option<&LabVersion> {
-        self.labs.iter().find(|own| own.name == lab).map(|own| &own.version)
+        self.labs.iter().find(|stored| stored.name == lab).map(|stored| &stored.version)
     }
 
-    /// Returns the grades of a lab by student, each with the lab's maximum at that time.
-    pub(super) fn grades_of(&self, lab: &str) -> impl Iterator<Item = (&str, (&Grade, u32))> {
-        let index = self.labs.iter().position(|own| own.name == lab);
-        self.students.iter().filter_map(move |row| {
-            Some((row.student.id.as_str(), (row.grades.get(index?)?, self.labs[index?].points_max)))
-        })
+    /// Returns the grades of a lab by student.
+    pub(super) fn grades_of(&self, lab: &str) -> BTreeMap<&str, PreviousGrade<'_>> {
+        let mut grades = BTreeMap::new();
+        let Some(index) = self.labs.iter().position(|stored| stored.name == lab) else { return grades };
+        let points_max = self.labs[index].points_max;
+        for row in &self.students {
+            if let Some(grade) = row.grades.get(index) {
+                grades.insert(row.student.id.as_str(), PreviousGrade { grade, points_max });
+            }
+        }
+        grades
     }
 
     /// Returns the marks of all written answers.
@@ -150,7 +168,8 @@ impl Gradebook {
         let file = |export: Export| (out.join("import").join(export.name), export.text.into_bytes());
         let zips = zips.into_iter().map(|(name, content)| (out.join(name), content));
         let mut files: Vec<_> = exports.into_iter().map(file).chain(zips).collect();
-        let imports = files.len();
+        // The files to import come first, so that they can be reported below.
+        let import_count = files.len();
         let gradebook = out.join("gradebook.csv");
         files.extend(alternatives.into_iter().map(file));
         let sheet =
@@ -169,25 +188,26 @@ impl Gradebook {
             .chain(worksheets)
             .filter(|path| !current.contains(path) && path.exists())
             .try_for_each(fs::remove_file)?;
-        let imports = files.into_iter().map(|(path, _)| path).zip(has_changed).take(imports).collect();
+        let imports = files.into_iter().map(|(path, _)| path).zip(has_changed).take(import_count).collect();
         Ok(WrittenFiles { gradebook, answer_sheet, imports, warning })
     }
 
     /// Returns the tables and the feedback that any run for these labs may have written.
     fn possible_files(&self, out: &Path) -> impl Iterator<Item = PathBuf> {
-        let names = PLATFORMS.into_iter().flat_map(|(_, platform)| {
-            let labs = self.labs.iter().map(|lab| &lab.class.lab);
-            let own = labs.flat_map(move |lab| {
-                [format!("import/{platform}-{lab}.csv"), format!("feedback/{platform}-{lab}.zip")]
-            });
-            own.chain([format!("import/{platform}.csv")])
-        });
-        let folders =
-            self.labs.iter().filter_map(|lab| fs::read_dir(lab.folder.as_ref()?.join("feedback")).ok());
-        let pages = folders.flatten().flatten().map(|entry| entry.path());
-        names
-            .map(|name| out.join(name))
-            .chain(pages.filter(|path| path.extension().is_some_and(|ending| ending == "html")))
+        let mut paths = Vec::new();
+        for (_, platform) in PLATFORMS {
+            for lab in self.labs.iter().map(|lab| &lab.class.lab) {
+                paths.push(out.join(format!("import/{platform}-{lab}.csv")));
+                paths.push(out.join(format!("feedback/{platform}-{lab}.zip")));
+            }
+            paths.push(out.join(format!("import/{platform}.csv")));
+        }
+        for folder in self.labs.iter().filter_map(|lab| lab.folder.as_ref()) {
+            let Ok(entries) = fs::read_dir(folder.join("feedback")) else { continue };
+            let pages = entries.flatten().map(|entry| entry.path());
+            paths.extend(pages.filter(|path| path.extension().is_some_and(|ending| ending == "html")));
+        }
+        paths.into_iter()
     }
 
     pub fn to_json(&self, rules: &Rules, changes: &[Change], language: Language) -> String {
@@ -229,15 +249,15 @@ impl Gradebook {
         self.table(str::to_owned, language)
     }
 
-    fn table(&self, id: fn(&str) -> String, language: Language) -> String {
+    fn table(&self, format_id: fn(&str) -> String, language: Language) -> String {
         let labs = self.labs.iter().map(|lab| lab.class.lab.as_str());
         let head =
             ["student", "name", "email", "section"].into_iter().chain(labs).chain(["total_percent", "notes"]);
         let mut out = line(&head.map(str::to_owned).collect::<Vec<_>>());
         let has_roster = self.has_roster();
         for row in &self.rows {
-            let Student { id: own, name, email, section, .. } = &row.student;
-            let mut cells = vec![id(own), name.clone(), email.clone(), id(section)];
+            let Student { id, name, email, section, .. } = &row.student;
+            let mut cells = vec![format_id(id), name.clone(), email.clone(), format_id(section)];
             cells.extend(row.grades.iter().map(|grade| grade.cell(1.0, "EX")));
             cells.push(row.total_percent.map(|total| total.to_string()).unwrap_or_default());
             cells.push(self.notes(row, has_roster, language).join("; "));
@@ -253,36 +273,48 @@ impl Gradebook {
 
     /// Explains everything in a row that is not simply the points of a replay.
     pub fn notes(&self, row: &Row, has_roster: bool, language: Language) -> Vec<String> {
-        let is_stranger = row.student.enrollment == Enrollment::Unlisted && has_roster;
-        let has_left = self.is_of_class && row.student.enrollment == Enrollment::ListedEarlier;
-        let enrollment = is_stranger.then(|| text!("not on the roster"));
-        let enrollment = enrollment.or_else(|| has_left.then(|| text!("has left the class")));
-        let enrollment = enrollment.map(|note| note.in_language(language));
-        let grades = self.labs.iter().zip(&row.grades).filter_map(|(lab, grade)| {
-            let graded = lab.submission(grade);
-            let as_played = graded.and_then(|graded| graded.points_as_played);
-            let mut remarks = grade.remarks(as_played, language);
-            remarks.extend(
-                LoweredGrade::of(lab, grade).map(|lowered| lowered.describe(language).in_language(language)),
-            );
-            if let Some(graded) = graded.filter(|graded| graded.is_outdated) {
+        let mut notes = Vec::new();
+        if row.student.enrollment == Enrollment::Unlisted && has_roster {
+            notes.push(text!("not on the roster").in_language(language));
+        } else if row.student.enrollment == Enrollment::ListedEarlier && self.is_of_class {
+            notes.push(text!("has left the class").in_language(language));
+        }
+        for (lab, grade) in self.labs.iter().zip(&row.grades) {
+            let remarks = lab.remarks(grade, language);
+            if !remarks.is_empty() {
+                notes.push(format!("{}: {}", lab.class.lab, remarks.join(", ")));
+            }
+        }
+        notes
+    }
+}
+
+impl GradedLab {
+    fn remarks(&self, grade: &Grade, language: Language) -> Vec<String> {
+        let graded = self.submission(grade);
+        let as_played = graded.and_then(|graded| graded.points_as_played);
+        let mut notes = Vec::new();
+        if let Some(lowered) = LoweredGrade::of(self, grade) {
+            notes.push(lowered.describe(language));
+        }
+        if let Some(graded) = graded {
+            if graded.is_outdated {
                 let points = graded.points;
                 let most = graded.points_max;
-                remarks
-                    .push(text!("{points}/{most} with an earlier version of the lab").in_language(language));
-            } else if let Some(graded) = graded.filter(|graded| graded.is_from_other_release()) {
+                notes.push(text!("{points}/{most} with an earlier version of the lab"));
+            } else if graded.is_from_other_release() {
                 let release = &graded.made_with;
-                remarks.push(text!("graded with labkit {release}").in_language(language));
-            } else if as_played.is_none()
-                && graded.is_some_and(|graded| graded.notes(language).next().is_some())
-            {
-                remarks.push(text!("see the warning in the report").in_language(language));
+                notes.push(text!("graded with labkit {release}"));
+            } else if as_played.is_none() && graded.notes(language).next().is_some() {
+                notes.push(text!("see the warning in the report"));
             }
-            let of_versions = lab.unsettled(grade).into_iter().flat_map(versions::notes);
-            remarks.extend(of_versions.map(|note| note.in_language(language)));
-            (!remarks.is_empty()).then(|| format!("{}: {}", lab.class.lab, remarks.join(", ")))
-        });
-        enrollment.into_iter().chain(grades).collect()
+        }
+        if let Some(work) = self.unsettled(grade) {
+            notes.extend(versions::notes(work));
+        }
+        let mut remarks = grade.remarks(as_played, language);
+        remarks.extend(notes.iter().map(|note| note.in_language(language)));
+        remarks
     }
 }
 
@@ -305,16 +337,19 @@ impl Grade {
         } else {
             text!("late")
         };
-        let as_played = as_played
-            .filter(|_| self.status == Status::Graded)
-            .map(|points| text!("{points} points with the variants of another id"));
-        let status =
-            (!matches!(self.status, Status::Graded | Status::NotDue)).then(|| self.status.word(language));
-        let texts = (self.days_late > 0).then_some(late).into_iter().chain(as_played);
-        status
-            .into_iter()
-            .chain(texts.map(|text| text.for_language(language).to_owned()))
-            .chain(self.reason.clone())
-            .collect()
+        let mut remarks = Vec::new();
+        if !matches!(self.status, Status::Graded | Status::NotDue) {
+            remarks.push(self.status.word(language));
+        }
+        if self.days_late > 0 {
+            remarks.push(late.in_language(language));
+        }
+        if self.status == Status::Graded
+            && let Some(points) = as_played
+        {
+            remarks.push(text!("{points} points with the variants of another id").in_language(language));
+        }
+        remarks.extend(self.reason.clone());
+        remarks
     }
 }

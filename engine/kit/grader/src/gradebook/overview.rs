@@ -77,7 +77,7 @@ impl Gradebook {
         let of_versions = self.version_concerns().map(|(_, concern)| concern);
         // The wall has a page of its own for written answers.
         let concerns = of_versions.chain(of_grades).filter(|concern| concern.remedy != Some(Remedy::Mark));
-        let mut concerns = Vec::from_iter(concerns.chain(self.labs.iter().flat_map(copies)));
+        let mut concerns: Vec<Concern> = concerns.chain(self.labs.iter().flat_map(copies)).collect();
         concerns.sort_by_key(|concern| !concern.affects_grade);
         let overview = Overview {
             labs: self.labs.iter().map(lab).collect(),
@@ -115,7 +115,7 @@ impl Gradebook {
 
 fn copies(lab: &GradedLab) -> impl Iterator<Item = Concern> {
     lab.class.copies().into_iter().map(|finding| {
-        let evidence = Vec::from_iter(finding.evidence.iter().map(|evidence| evidence.text()));
+        let evidence: Vec<_> = finding.evidence.iter().map(|evidence| evidence.text()).collect();
         let reason = text!("possible copies: {evidence}", evidence = Text::joined(&evidence, "; "));
         Concern {
             lab: lab.class.lab.clone(),
@@ -143,14 +143,19 @@ impl Overview {
         let grade = &row.grades[index];
         let report: Option<StoredReport> = read_json(&report_in_course(out, &lab.name, &row.student.id))?;
         let has_counted_work = !matches!(grade.status, Status::Absent | Status::NotDue);
-        let graded = report.map(|report| report.graded).filter(|_| has_counted_work);
-        let grade = Grade { submission: graded.as_ref().map(|_| 0), ..grade.clone() };
+        let submissions = match report {
+            Some(report) if has_counted_work => vec![report.graded],
+            _ => Vec::new(),
+        };
+        // The feedback is made from a gradebook with only this student and this lab.
+        let submission = if submissions.is_empty() { None } else { Some(0) };
+        let grade = Grade { submission, ..grade.clone() };
         let class = ClassReport {
             lab: lab.name.clone(),
             title: lab.title.clone(),
             points_max: lab.points_of_checks,
             instructor_points: lab.instructor_points,
-            submissions: Vec::from_iter(graded),
+            submissions,
             not_reached: Vec::new(),
         };
         let has_score = grade.score.is_some();

@@ -20,6 +20,24 @@ pub(super) struct PlatformColumn<'a> {
     receipts: BTreeMap<&'a str, (&'a Receipt, Option<f64>)>,
 }
 
+/// A student's grade in a platform's export.
+struct Cell<'a> {
+    text: &'a str,
+    /// The maximum of the assignment.
+    points_max: f64,
+    /// Whether the platform imports `EX`.
+    can_excuse: bool,
+}
+
+impl Cell<'_> {
+    /// Whether the cell has this percentage of the maximum. The platform may show fewer decimals.
+    fn shows(&self, percent: f64) -> bool {
+        let tolerance = if self.text.contains(['.', ',']) { 0.06 } else { 0.51 };
+        parse_number(self.text)
+            .is_some_and(|points| (percent * self.points_max / 100.0 - points).abs() <= tolerance)
+    }
+}
+
 impl<'a> PlatformColumn<'a> {
     pub fn of(lab: &'a GradedLab, roster: &'a Roster, rules: &Rules) -> PlatformColumn<'a> {
         let of_moodle = lab.class.submissions.iter().filter_map(|graded| {
@@ -28,33 +46,34 @@ impl<'a> PlatformColumn<'a> {
         });
         // Participant numbers are unique across the assignments of a Moodle site.
         let owners: BTreeMap<&str, &String> = of_moodle.collect();
-        let is_own =
+        let is_for_lab =
             |worksheet: &&Worksheet| worksheet.participants().any(|number| owners.contains_key(number));
         let mut worksheets: Vec<&Worksheet> = Vec::new();
-        for worksheet in roster.worksheets.iter().filter(is_own) {
+        for worksheet in roster.worksheets.iter().filter(is_for_lab) {
             // An older download would bring its comments back. The worksheets of different groups have no participant in common.
-            let own: BTreeSet<&str> = worksheet.participants().collect();
-            worksheets.retain(|older| !older.participants().all(|number| own.contains(number)));
+            let numbers: BTreeSet<&str> = worksheet.participants().collect();
+            worksheets.retain(|older| !older.participants().all(|number| numbers.contains(number)));
             worksheets.push(worksheet);
         }
-        let receipts = worksheets.iter().flat_map(|worksheet| {
-            worksheet.participants().filter_map(|number| {
-                let receipt = roster.receipt(number)?;
+        let mut receipts = BTreeMap::new();
+        for worksheet in &worksheets {
+            for number in worksheet.participants() {
+                let Some(receipt) = roster.receipt(number) else { continue };
                 // With hidden names, only the submission tells whose number it is.
                 let listed = receipt.student.map(|index| &roster.students()[index].id);
-                Some((listed.or(owners.get(number).copied())?.as_str(), (receipt, worksheet.points_max)))
-            })
-        });
-        let title = &lab.class.title;
-        let named = rules.of(&lab.class.lab).assignment.as_deref();
-        let titles = title.languages().chain([Language::En]).map(|language| title.for_language(language));
-        let names: Vec<&str> =
-            titles.filter(|_| named.is_none()).chain(named).chain([lab.class.lab.as_str()]).collect();
-        let assignments =
-            roster.assignments.iter().filter(|own| names.iter().any(|name| own.is_called(name)));
+                if let Some(id) = listed.or(owners.get(number).copied()) {
+                    receipts.insert(id.as_str(), (receipt, worksheet.points_max));
+                }
+            }
+        }
+        let names = assignment_names(lab, rules);
+        let assignments = roster
+            .assignments
+            .iter()
+            .filter(|assignment| names.iter().any(|name| assignment.is_called(name)));
         let assignments: Vec<&Assignment> = assignments.collect();
         let is_missing = assignments.is_empty() && !roster.assignments.is_empty();
-        PlatformColumn { receipts: receipts.collect(), worksheets, assignments, is_missing }
+        PlatformColumn { receipts, worksheets, assignments, is_missing }
     }
 
     pub fn assignment(&self, platform: Platform) -> Option<&'a Assignment> {
@@ -65,21 +84,19 @@ impl<'a> PlatformColumn<'a> {
         self.receipts.get(student.id.as_str()).map(|(receipt, _)| *receipt)
     }
 
-    /// Returns a student's cell in the platform's export, with the assignment's maximum and whether the platform imports `EX`.
-    fn cell(&self, student: &Student, lab: &GradedLab) -> Option<(&'a String, f64, bool)> {
-        let in_worksheet = self
-            .receipts
-            .get(student.id.as_str())
-            .and_then(|(receipt, most)| Some((receipt.grade.as_ref()?, (*most)?, false)));
-        in_worksheet.or_else(|| {
-            self.assignments.iter().rev().find_map(|own| {
-                let most = own.points_max.unwrap_or(f64::from(lab.points_max()));
-                let mut ids = [&student.id].into_iter().chain(&student.former_ids);
-                Some((
-                    ids.find_map(|id| own.grades.get(&id_key(id)))?,
-                    most,
-                    own.platform == Platform::Canvas,
-                ))
+    /// Returns a student's cell in the platform's export. A worksheet takes precedence, and then the last export.
+    fn cell(&self, student: &Student, lab: &GradedLab) -> Option<Cell<'a>> {
+        if let Some(&(receipt, Some(points_max))) = self.receipts.get(student.id.as_str())
+            && let Some(text) = &receipt.grade
+        {
+            return Some(Cell { text, points_max, can_excuse: false });
+        }
+        self.assignments.iter().rev().find_map(|assignment| {
+            let mut ids = [&student.id].into_iter().chain(&student.former_ids);
+            Some(Cell {
+                text: ids.find_map(|id| assignment.grades.get(&id_key(id)))?,
+                points_max: assignment.points_max.unwrap_or(f64::from(lab.points_max())),
+                can_excuse: assignment.platform == Platform::Canvas,
             })
         })
     }
@@ -97,7 +114,7 @@ impl<'a> PlatformColumn<'a> {
         last: Option<f64>,
         may_replace_zero: bool,
     ) {
-        let Some((cell, most, can_excuse)) = self.cell(student, lab) else {
+        let Some(cell) = self.cell(student, lab) else {
             // The downloads may have only this week's worksheet.
             if self.worksheets.is_empty() && self.assignments.is_empty() && grade.status != Status::Overridden
             {
@@ -108,48 +125,62 @@ impl<'a> PlatformColumn<'a> {
             return;
         };
         // Canvas exports `N/A` for a student who does not have the assignment. Other words and letters are grades.
-        let is_grade = !matches!(cell.as_str(), "N/A" | "-");
+        let is_grade = !matches!(cell.text, "N/A" | "-");
         let now = grade.score.map(|score| lab.percent(score));
         let lower =
             grade.earlier_percents.iter().copied().filter(|earlier| *earlier > 0.0 && Some(*earlier) < now);
-        let is_zero = parse_number(cell) == Some(0.0);
-        let zero = self.receipt(student).and_then(|receipt| receipt.graded.clone()).filter(|_| is_zero);
-        let is_known_zero = zero.is_some() && earlier.is_some_and(|earlier| earlier.replaceable_zero == zero);
-        let is_own = is_known_zero || lower.chain(now).chain(last).any(|percent| shows(cell, most, percent));
+        let is_zero = parse_number(cell.text) == Some(0.0);
+        // Moodle's time of grading tells whether this is the same zero as in the previous run.
+        let zero_time = match self.receipt(student) {
+            Some(receipt) if is_zero => receipt.graded.clone(),
+            _ => None,
+        };
+        let is_known_zero =
+            zero_time.is_some() && earlier.is_some_and(|earlier| earlier.replaceable_zero == zero_time);
+        let is_from_labkit = is_known_zero || lower.chain(now).chain(last).any(|percent| cell.shows(percent));
         let is_kept = match grade.status {
             Status::Overridden | Status::Pending => false,
-            Status::Excused => !can_excuse && is_grade,
-            _ if is_zero => !is_own && now.is_some() && !may_replace_zero,
-            _ => is_grade && !is_own,
+            Status::Excused => !cell.can_excuse && is_grade,
+            _ if is_zero => !is_from_labkit && now.is_some() && !may_replace_zero,
+            _ => is_grade && !is_from_labkit,
         };
-        grade.kept_in_platform = is_kept.then(|| cell.clone());
-        grade.replaces_zero = grade.status == Status::Graded && is_zero && !is_own && !is_kept;
-        grade.replaceable_zero = zero.filter(|_| is_own || grade.replaces_zero);
+        grade.kept_in_platform = is_kept.then(|| cell.text.to_owned());
+        grade.replaces_zero = grade.status == Status::Graded && is_zero && !is_from_labkit && !is_kept;
+        grade.replaceable_zero = if is_from_labkit || grade.replaces_zero { zero_time } else { None };
     }
 
     /// Whether an export is from before the import of a student's `last` score: it has no grade, or an earlier score.
     pub fn lacks(&self, student: &Student, lab: &GradedLab, grade: &Grade, last: f64) -> bool {
         let has_points = self.worksheets.iter().any(|worksheet| worksheet.points_max.is_some());
-        let Some((cell, most, _)) = self.cell(student, lab) else {
+        let Some(cell) = self.cell(student, lab) else {
             return has_points || !self.assignments.is_empty();
         };
-        let is_earlier = grade.earlier_percents.iter().any(|percent| shows(cell, most, *percent));
-        is_earlier && grade.kept_in_platform.is_none() && !shows(cell, most, last)
+        let is_earlier = grade.earlier_percents.iter().any(|percent| cell.shows(*percent));
+        is_earlier && grade.kept_in_platform.is_none() && !cell.shows(last)
     }
 
-    pub fn warnings(&self, lab: &str) -> impl Iterator<Item = Text> {
-        let scale = self.worksheets.iter().find(|worksheet| worksheet.points_max.is_none()).map(|Worksheet { file_name: file, .. }| {
-            text!("{lab}: the assignment of {file} is graded with a scale, so the worksheet to import has only comments; for grades, set its grade type to points in Moodle")
-        });
-        let missing = self.is_missing.then(|| {
-            text!("{lab}: the roster has no assignment with this lab's name or title, so the import creates one; to use an existing one, set `assignment` in the policy")
-        });
-        scale.into_iter().chain(missing)
+    pub fn warnings(&self, lab: &str) -> Vec<Text> {
+        let mut warnings = Vec::new();
+        if let Some(worksheet) = self.worksheets.iter().find(|worksheet| worksheet.points_max.is_none()) {
+            let file = &worksheet.file_name;
+            warnings.push(text!("{lab}: the assignment of {file} is graded with a scale, so the worksheet to import has only comments; for grades, set its grade type to points in Moodle"));
+        }
+        if self.is_missing {
+            warnings.push(text!("{lab}: the roster has no assignment with this lab's name or title, so the import creates one; to use an existing one, set `assignment` in the policy"));
+        }
+        warnings
     }
 }
 
-/// Whether a cell has a percentage of the maximum. The platform may show fewer decimals.
-fn shows(cell: &str, points_max: f64, percent: f64) -> bool {
-    let tolerance = if cell.contains(['.', ',']) { 0.06 } else { 0.51 };
-    parse_number(cell).is_some_and(|points| (percent * points_max / 100.0 - points).abs() <= tolerance)
+/// Returns the names that a lab's assignment may have in a platform. One in the policy replaces the lab's titles.
+fn assignment_names<'a>(lab: &'a GradedLab, rules: &'a Rules) -> Vec<&'a str> {
+    let title = &lab.class.title;
+    let mut names = match &rules.of(&lab.class.lab).assignment {
+        Some(name) => vec![name.as_str()],
+        None => {
+            title.languages().chain([Language::En]).map(|language| title.for_language(language)).collect()
+        }
+    };
+    names.push(&lab.class.lab);
+    names
 }

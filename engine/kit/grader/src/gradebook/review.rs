@@ -71,19 +71,16 @@ impl Review {
 impl Gradebook {
     /// Possible copies are not included, because [`labkit_reports::report::ClassReport::copies`] lists them with their evidence.
     pub fn reviews(&self, language: Language) -> Vec<Review> {
-        let mut found: BTreeMap<(bool, usize, String), Vec<String>> = BTreeMap::new();
+        // The keys sort the reviews by lab and reason.
+        let mut groups = BTreeMap::new();
         for (index, concern) in self.grade_concerns().filter(|(_, concern)| !self.is_settled(concern)) {
-            let group = (!concern.affects_grade, index, concern.reason.in_language(language));
-            found.entry(group).or_default().extend(concern.students);
+            let Concern { lab, students, reason, affects_grade, .. } = concern;
+            let reason = reason.in_language(language);
+            let key = (!affects_grade, index, reason.clone());
+            let empty = Review { lab, reason, students: Vec::new(), affects_grade, command: None };
+            groups.entry(key).or_insert(empty).students.extend(students);
         }
-        let review = |((is_remark, index, reason), students): ((bool, usize, String), _)| Review {
-            lab: self.labs[index].class.lab.clone(),
-            reason,
-            students,
-            affects_grade: !is_remark,
-            command: None,
-        };
-        let mut reviews: Vec<Review> = found.into_iter().map(review).collect();
+        let mut reviews: Vec<Review> = groups.into_values().collect();
         reviews.extend(self.version_reviews(language));
         reviews.sort_by_key(|review| !review.affects_grade);
         reviews
@@ -97,24 +94,35 @@ impl Gradebook {
     pub(super) fn grade_concerns(&self) -> impl Iterator<Item = (usize, Concern)> {
         let has_roster = self.has_roster();
         self.labs.iter().enumerate().flat_map(move |(index, lab)| {
-            let absent = lab.class.submissions.iter().filter(|graded| graded.outcome == Outcome::Absent);
-            let explained: BTreeMap<&String, &String> =
-                absent.filter_map(|graded| Some((&graded.student, graded.problems.first()?))).collect();
-            let rows = self.rows.iter().filter(move |row| row.grades[index].status != Status::Overridden);
-            rows.flat_map(move |row| {
-                let grade = &row.grades[index];
-                let mut concerns = match lab.submission(grade).filter(|_| grade.status != Status::Excused) {
-                    Some(graded) => of_submission(lab, row, grade, graded, has_roster),
-                    None => {
-                        let why = explained.get(&row.student.id).filter(|_| grade.status == Status::Absent);
-                        Vec::from_iter(why.map(|why| Concern::new(lab, row, Text::plain(*why))))
-                    }
-                };
-                concerns.extend(in_platform(grade).map(|reason| Concern::new(lab, row, reason)));
-                concerns.into_iter().map(move |concern| (index, concern))
-            })
+            let concerns = of_lab(lab, index, &self.rows, has_roster);
+            concerns.into_iter().map(move |concern| (index, concern))
         })
     }
+}
+
+fn of_lab(lab: &GradedLab, index: usize, rows: &[Row], has_roster: bool) -> Vec<Concern> {
+    // A student counts as absent with a reason if, for example, the upload has only other labs.
+    let absent = lab.class.submissions.iter().filter(|graded| graded.outcome == Outcome::Absent);
+    let reasons_of_absence: BTreeMap<&String, &String> =
+        absent.filter_map(|graded| Some((&graded.student, graded.problems.first()?))).collect();
+    let mut concerns = Vec::new();
+    for row in rows {
+        let grade = &row.grades[index];
+        if grade.status == Status::Overridden {
+            continue;
+        }
+        if grade.status != Status::Excused
+            && let Some(graded) = lab.submission(grade)
+        {
+            concerns.extend(of_submission(lab, row, grade, graded, has_roster));
+        } else if grade.status == Status::Absent
+            && let Some(reason) = reasons_of_absence.get(&row.student.id)
+        {
+            concerns.push(Concern::new(lab, row, Text::plain(*reason)));
+        }
+        concerns.extend(in_platform(grade).map(|reason| Concern::new(lab, row, reason)));
+    }
+    concerns
 }
 
 fn of_submission(
@@ -125,10 +133,13 @@ fn of_submission(
     has_roster: bool,
 ) -> Vec<Concern> {
     let concern = |reason: Text| Concern::new(lab, row, reason);
-    let mut concerns = Vec::from_iter(failure(graded).map(concern));
+    let mut concerns = Vec::new();
+    concerns.extend(failure(graded).map(concern));
     concerns.extend(unmarked(grade).map(|reason| Concern { remedy: Some(Remedy::Mark), ..concern(reason) }));
     concerns.extend(urgent(lab, row, grade, graded, has_roster).map(concern));
-    concerns.extend(remarks(graded).map(|reason| Concern { affects_grade: false, ..concern(reason) }));
+    concerns.extend(
+        remarks(graded).into_iter().map(|reason| Concern { affects_grade: false, ..concern(reason) }),
+    );
     concerns
 }
 
@@ -156,9 +167,10 @@ fn urgent(
         grade.earlier_percents.iter().copied().reduce(f64::max).zip(now).filter(|(best, now)| best > now);
     // In a class, no work replaces better work. If a late score falls, the instructor has set a deadline or a penalty.
     let is_by_policy = grade.penalty_percent > 0.0 && graded.source.as_ref().is_some_and(Source::is_of_class);
-    let fallen = best
-        .filter(|_| !is_by_policy)
-        .map(|(best, now)| text!("the score has fallen from {best}% to {now}%"));
+    let fallen = match best {
+        Some((best, now)) if !is_by_policy => Some(text!("the score has fallen from {best}% to {now}%")),
+        _ => None,
+    };
     let lowered =
         LoweredGrade::of(lab, grade).map(|lowered| in_each_language(|language| lowered.describe(language)));
     let reasons = [
@@ -208,10 +220,16 @@ fn in_platform(grade: &Grade) -> Option<Text> {
 }
 
 /// The notes and warnings of a report, without those that [`urgent`] covers or that every student has after an edit of the lab.
-fn remarks(graded: &GradedSubmission) -> impl Iterator<Item = Text> {
-    let is_covered = graded.is_outdated || graded.points_as_played.is_some();
-    let on_the_way = graded.problems.iter().filter(|_| graded.outcome == Outcome::Graded).map(Text::plain);
+fn remarks(graded: &GradedSubmission) -> Vec<Text> {
+    if graded.is_outdated || graded.points_as_played.is_some() {
+        return Vec::new();
+    }
+    let mut notes = Vec::new();
+    if graded.outcome == Outcome::Graded {
+        notes.extend(graded.problems.iter().map(Text::plain));
+    }
+    notes.extend_from_slice(&graded.warnings);
     let other_version = other_version_warning();
-    let notes = on_the_way.chain(graded.warnings.iter().cloned());
-    notes.filter(move |note| !is_covered && note.en != other_version.en)
+    notes.retain(|note| note.en != other_version.en);
+    notes
 }

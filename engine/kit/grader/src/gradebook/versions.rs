@@ -8,7 +8,7 @@ use labkit_reports::report::{
 };
 use labkit_text::{Language, Text, text};
 
-use super::{Concern, Gradebook, Remedy, Review};
+use super::{Concern, Gradebook, GradedLab, Remedy, Review, Row};
 
 /// The command that repeats this run.
 #[derive(Debug, Clone)]
@@ -27,29 +27,34 @@ impl Gradebook {
 
     pub(super) fn version_concerns(&self) -> impl Iterator<Item = (&GradedSubmission, Concern)> {
         self.unsettled().flat_map(|(lab, row, graded)| {
-            let concern = |reason: Text| Concern::new(lab, row, reason);
-            let choice = graded.choice.clone().unwrap_or_default();
-            let uncounted = choice.uncounted.map(|uncounted| Concern {
-                remedy: Some(Remedy::Accept { version: uncounted.version.to_string() }),
-                ..concern(self.describe(uncounted.reason, graded))
-            });
-            let accepted = choice.accepted.map(|_| Concern {
-                affects_grade: false,
-                remedy: Some(Remedy::Withdraw),
-                ..concern(text!("you have accepted a version of this work"))
-            });
-            let differing = difference(graded, choice.unconfirmed).map(|reason| Concern {
-                affects_grade: graded.points < graded.points_max,
-                ..concern(reason)
-            });
-            let corrected = after_correction(graded).into_iter().map(concern);
-            let concerns =
-                Vec::from_iter([uncounted, accepted, differing].into_iter().flatten().chain(corrected));
-            concerns.into_iter().map(move |concern| (graded, concern))
+            self.concerns_about(lab, row, graded).into_iter().map(move |concern| (graded, concern))
         })
     }
 
-    /// Returns `None` for a concern that only a command makes worth listing, if there is none.
+    fn concerns_about(&self, lab: &GradedLab, row: &Row, graded: &GradedSubmission) -> Vec<Concern> {
+        let concern = |reason: Text| Concern::new(lab, row, reason);
+        let choice = graded.choice.clone().unwrap_or_default();
+        let mut concerns = Vec::new();
+        if let Some(uncounted) = choice.uncounted {
+            let remedy = Some(Remedy::Accept { version: uncounted.version.to_string() });
+            concerns.push(Concern { remedy, ..concern(self.describe(uncounted.reason, graded)) });
+        }
+        if choice.accepted.is_some() {
+            let reason = text!("you have accepted a version of this work");
+            concerns.push(Concern {
+                affects_grade: false,
+                remedy: Some(Remedy::Withdraw),
+                ..concern(reason)
+            });
+        }
+        if let Some(reason) = difference(graded, choice.unconfirmed) {
+            concerns.push(Concern { affects_grade: graded.points < graded.points_max, ..concern(reason) });
+        }
+        concerns.extend(after_correction(graded).into_iter().map(concern));
+        concerns
+    }
+
+    /// Adds the command for the remedy. An accepted version is listed only if there is a command that withdraws it.
     fn with_command(
         &self,
         graded: &GradedSubmission,
@@ -131,7 +136,7 @@ fn after_correction(graded: &GradedSubmission) -> Vec<Text> {
             reasons.push(text!("the lab has changed, and some earlier versions of this work ({count}) exceed the limit of replays; one of them may earn more"));
         }
         if !choice.passed_elsewhere.is_empty() {
-            let checks = Vec::from_iter(choice.passed_elsewhere.iter().cloned()).join(", ");
+            let checks = choice.passed_elsewhere.iter().cloned().collect::<Vec<_>>().join(", ");
             reasons.push(text!("the lab has changed, and other versions of this work now earn more for these checks: {checks}; to award the points, add an override"));
         }
     }

@@ -16,7 +16,7 @@ use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Grade, Gradebook, Row, StoredGradebook};
+use super::{Grade, Gradebook, GradedLab, Row, StoredGradebook};
 use crate::roster::table::{Record, SEPARATORS, Table, parse_number};
 use crate::stored::{lock, read_json, write_synced};
 
@@ -25,6 +25,7 @@ pub const MARKS: &str = "marks.json";
 
 const TITLE_ROWS_MAX: usize = 5;
 const HEADER: [&str; 8] = ["lab", "question", "student", "answer", "points", "points_max", "comment", "key"];
+const STUDENT_COLUMN: usize = 2;
 
 /// The points and comments that the instructor has entered, by key.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -70,25 +71,36 @@ fn without_apostrophe(comment: &str) -> &str {
     comment.strip_prefix('\'').filter(|rest| rest.starts_with(['=', '+', '-', '@'])).unwrap_or(comment)
 }
 
+/// The indexes of the columns that are read.
+struct Columns {
+    key: usize,
+    points: usize,
+    comment: usize,
+}
+
+impl Columns {
+    /// Finds the header, and returns the rows below it. A title or Excel's `sep=` may come first.
+    fn find(mut records: Vec<Record>) -> Option<(Columns, Vec<Record>)> {
+        let mut first_rows = records.iter().take(TITLE_ROWS_MAX + 1).enumerate();
+        let (header, columns) =
+            first_rows.find_map(|(index, row)| Some((index, Columns::of_header(row)?)))?;
+        Some((columns, records.split_off(header + 1)))
+    }
+
+    fn of_header(row: &Record) -> Option<Columns> {
+        let column = |name: &str| row.cells.iter().position(|cell| cell.eq_ignore_ascii_case(name));
+        Some(Columns { key: column("key")?, points: column("points")?, comment: column("comment")? })
+    }
+}
+
 impl AnswerSheet {
     pub const FILE: &str = "written-answers.csv";
 
     /// Reads the sheet as any spreadsheet saves it.
     pub fn read(file: &str, bytes: &[u8]) -> Result<AnswerSheet, Vec<Diagnostic>> {
         let table = Table::decode(file, bytes).map_err(|problem| vec![problem])?;
-        let with_columns = SEPARATORS.into_iter().find_map(|separator| {
-            let mut records = table.records(separator);
-            let columns_of = |record: &Record| {
-                let column =
-                    |name: &str| record.cells.iter().position(|cell| cell.eq_ignore_ascii_case(name));
-                Some([column("key")?, column("points")?, column("comment")?].map(Some))
-            };
-            // A title or Excel's `sep=` may come first.
-            let mut first = records.iter().take(TITLE_ROWS_MAX + 1).enumerate();
-            let (header, columns) = first.find_map(|(index, record)| Some((index, columns_of(record)?)))?;
-            Some((records.split_off(header), columns))
-        });
-        let Some((records, [key, points, comment])) = with_columns else {
+        let found = SEPARATORS.into_iter().find_map(|separator| Columns::find(table.records(separator)));
+        let Some((columns, rows)) = found else {
             let problem = Diagnostic::of_file(
                 file,
                 text!("the first row must have the columns key, points and comment"),
@@ -101,9 +113,9 @@ impl AnswerSheet {
         let mut sheet = AnswerSheet::default();
         let mut problems = Vec::new();
         let mut report = |row: &Record, message| problems.push(table.problem(row, message));
-        for row in &records[1..] {
-            let cell = row.cell(points);
-            let comment = row.cell(comment);
+        for row in &rows {
+            let cell = row.cell(Some(columns.points));
+            let comment = row.cell(Some(columns.comment));
             let points = parse_number(cell).filter(|points| *points >= 0.0);
             if points.is_none() && !cell.is_empty() {
                 report(
@@ -114,7 +126,7 @@ impl AnswerSheet {
                 );
             }
             sheet.0.insert(
-                row.cell(key).to_lowercase(),
+                row.cell(Some(columns.key)).to_lowercase(),
                 Marking { points, comment: without_apostrophe(comment).to_owned() },
             );
         }
@@ -149,19 +161,19 @@ impl AnswerSheet {
     /// their number. An empty row changes nothing, because the answer may have been marked on the wall in the meantime.
     pub fn take_over(&mut self, spreadsheet: &AnswerSheet, previous: Option<&StoredGradebook>) -> usize {
         let marks = previous.into_iter().flat_map(StoredGradebook::written_marks);
-        let written = BTreeMap::from_iter(marks.map(|mark| (&mark.key, mark.marking())));
+        let written: BTreeMap<_, _> = marks.map(|mark| (&mark.key, mark.marking())).collect();
         let unknown = written
             .iter()
             .map(|(key, marking)| (*key, marking))
             .filter(|(key, _)| !self.0.contains_key(*key));
         let is_as_written = |key: &String, marking: &Marking| {
-            written.get(key).is_some_and(|own| {
-                own.points == marking.points && without_apostrophe(&own.comment) == marking.comment
+            written.get(key).is_some_and(|before| {
+                before.points == marking.points && without_apostrophe(&before.comment) == marking.comment
             })
         };
         let edited = spreadsheet.0.iter().filter(|(key, marking)| !is_as_written(key, marking));
-        let mut new =
-            BTreeMap::from_iter(unknown.chain(edited).filter(|(_, marking)| **marking != Marking::default()));
+        let mut new: BTreeMap<_, _> =
+            unknown.chain(edited).filter(|(_, marking)| **marking != Marking::default()).collect();
         new.retain(|key, marking| self.0.get(*key) != Some(marking));
         let count = new.len();
         self.0.extend(new.into_iter().map(|(key, marking)| (key.clone(), marking.clone())));
@@ -221,35 +233,39 @@ impl Gradebook {
     pub(super) fn answer_sheet(&self, language: Language) -> Option<String> {
         let mut out = String::new();
         for (index, lab) in self.labs.iter().enumerate() {
-            let mut rows: BTreeMap<(&str, &str), (usize, Vec<String>)> = BTreeMap::new();
-            for (number, row) in self.rows.iter().enumerate() {
-                let grade = &row.grades[index];
-                let answers = lab
-                    .submission(grade)
-                    .and_then(|graded| graded.work.as_ref())
-                    .into_iter()
-                    .flat_map(|work| work.written.values());
-                for (mark, answer) in grade.written.iter().zip(answers) {
-                    let cells = [
-                        lab.class.lab.clone(),
-                        answer.question.in_language(language),
-                        id_cell(&row.student.id),
-                        answer.text.clone(),
-                        mark.points.map(|points| points.to_string()).unwrap_or_default(),
-                        mark.points_max.to_string(),
-                        mark.comment.clone(),
-                        mark.key.clone(),
-                    ];
-                    let shared = rows.entry((&mark.question, &mark.key));
-                    shared
-                        .and_modify(|(_, cells)| cells[2] += &format!(", {}", row.student.id))
-                        .or_insert((number, cells.into()));
-                }
-            }
-            let mut rows: Vec<_> = rows.into_iter().map(|((question, _), row)| (question, row)).collect();
-            rows.sort();
-            out.extend(rows.iter().map(|(_, (_, cells))| line(cells)));
+            out.extend(self.sheet_rows(index, lab, language).iter().map(|cells| line(cells)));
         }
         (!out.is_empty()).then(|| format!("\u{feff}{}{out}", line(&HEADER.map(str::to_owned))))
+    }
+
+    /// Returns the cells for one lab, by question and then by student. Students with the same answer share a row.
+    fn sheet_rows(&self, index: usize, lab: &GradedLab, language: Language) -> Vec<Vec<String>> {
+        let mut rows: Vec<(&str, Vec<String>)> = Vec::new();
+        let mut row_of_key: BTreeMap<&str, usize> = BTreeMap::new();
+        for Row { student, grades, .. } in &self.rows {
+            let grade = &grades[index];
+            let Some(work) = lab.submission(grade).and_then(|graded| graded.work.as_ref()) else { continue };
+            for (mark, answer) in grade.written.iter().zip(work.written.values()) {
+                if let Some(&shared) = row_of_key.get(mark.key.as_str()) {
+                    let (_, cells) = &mut rows[shared];
+                    cells[STUDENT_COLUMN] += &format!(", {}", student.id);
+                    continue;
+                }
+                let cells = vec![
+                    lab.class.lab.clone(),
+                    answer.question.in_language(language),
+                    id_cell(&student.id),
+                    answer.text.clone(),
+                    mark.points.map(|points| points.to_string()).unwrap_or_default(),
+                    mark.points_max.to_string(),
+                    mark.comment.clone(),
+                    mark.key.clone(),
+                ];
+                row_of_key.insert(&mark.key, rows.len());
+                rows.push((&mark.question, cells));
+            }
+        }
+        rows.sort_by_key(|(question, _)| *question);
+        rows.into_iter().map(|(_, cells)| cells).collect()
     }
 }

@@ -140,7 +140,8 @@ fn describe(
         }
         assessment.failed_replay = replayed.values().find_map(|(_, result)| result.failure());
     }
-    if let Some(counted @ Confirmed { candidate, share, .. }) = decision.counted {
+    if let Some(counted) = decision.counted {
+        let Confirmed { candidate, share, .. } = counted;
         assessment.result = take(&mut replayed, candidate.version);
         assessment.share = share;
         assessment.penalized = (share < 1.0).then(|| uncounted(&counted, history, terms));

@@ -118,7 +118,8 @@ impl SavedWork {
             return Ok(None);
         }
         let mut damage = Vec::new();
-        if let count @ 1.. = parsed.lost {
+        let count = parsed.lost;
+        if count > 0 {
             damage.push(text!("some records of the history ({count}) are damaged, and were not graded"));
         }
         Ok(Some(SavedWork { work: parsed.work, damage }))

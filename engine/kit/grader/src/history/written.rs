@@ -38,6 +38,7 @@ impl Written {
             let answers = history.written.at(candidate.version.entry).filter(|answers| !answers.is_empty());
             versions.extend(answers.map(|answers| (candidate, answers)));
         }
+        // Both sorts are stable, and put the preferred version last.
         let mut by_preference = versions.clone();
         by_preference
             .sort_by_key(|(candidate, _)| (terms.accepts(candidate), candidate.attempt == counted.attempt));
@@ -50,16 +51,31 @@ impl Written {
                 written.add(answers, penalty);
             }
         }
+        written.other = written.find_other(&versions, terms);
+        written
+    }
+
+    /// Finds the latest end of an attempt with an answer that does not count. `versions` has the oldest first.
+    fn find_other(
+        &self,
+        versions: &[(&Candidate, &WrittenAnswers)],
+        terms: &Terms,
+    ) -> Option<(EntryId, OtherAnswer)> {
         let mut attempts = BTreeSet::new();
-        let mut ends = versions.iter().rev().filter(|(candidate, _)| attempts.insert(candidate.attempt));
-        let other = ends.find_map(|(end, answers)| {
-            let (question, answer) =
-                answers.iter().find(|(question, answer)| written.answers.get(*question) != Some(answer))?;
-            let with_answer = versions.iter().filter(|(_, answers)| answers.get(question) == Some(answer));
-            let received = with_answer.filter_map(|(candidate, _)| terms.time(candidate)).min();
-            Some((end.version.entry, OtherAnswer { excerpt: excerpt(&answer.text), received }))
-        });
-        Written { other, ..written }
+        for (candidate, answers) in versions.iter().rev() {
+            let is_end_of_attempt = attempts.insert(candidate.attempt);
+            let other = answers.iter().find(|(question, answer)| self.answers.get(*question) != Some(answer));
+            if is_end_of_attempt && let Some((question, answer)) = other {
+                let with_answer =
+                    versions.iter().filter(|(_, answers)| answers.get(question) == Some(answer));
+                let received = with_answer.filter_map(|(candidate, _)| terms.time(candidate)).min();
+                return Some((
+                    candidate.version.entry,
+                    OtherAnswer { excerpt: excerpt(&answer.text), received },
+                ));
+            }
+        }
+        None
     }
 
     /// Takes the answers to the questions that have none yet.
@@ -91,7 +107,8 @@ impl Written {
 }
 
 fn excerpt(answer: &str) -> String {
-    let line = Vec::from_iter(answer.split_whitespace()).join(" ");
+    let line = answer.split_whitespace().collect::<Vec<_>>().join(" ");
     let ellipsis = line.chars().nth(EXCERPT_LENGTH_MAX).map(|_| '…');
-    readable(String::from_iter(line.chars().take(EXCERPT_LENGTH_MAX).chain(ellipsis)).as_ref())
+    let excerpt: String = line.chars().take(EXCERPT_LENGTH_MAX).chain(ellipsis).collect();
+    readable(excerpt.as_ref())
 }

@@ -69,7 +69,7 @@ impl Page<'_> {
     }
 
     /// Returns the link to each student's row, by the ID in the lab's results.
-    fn labels(&self, lab: usize) -> BTreeMap<&str, Value> {
+    pub(super) fn labels(&self, lab: usize) -> BTreeMap<&str, Value> {
         let mut labels = BTreeMap::new();
         for (number, row) in self.gradebook.rows.iter().enumerate() {
             if let Some(graded) = self.gradebook.labs[lab].submission(&row.grades[lab]) {

@@ -24,7 +24,7 @@ use labkit_text::{Language, Text};
 use labkit_work::Release;
 use serde_json::{Value, json};
 
-use crate::gradebook::{Change, Gradebook, Review, Row};
+use crate::gradebook::{Change, Gradebook, Review};
 use crate::stored::write_together;
 
 const TEMPLATES: [(&str, &str); 6] = [
@@ -134,22 +134,21 @@ impl Page<'_> {
     fn copies(&self) -> Vec<Value> {
         let mut all = Vec::new();
         for (index, (lab, findings)) in self.gradebook.labs.iter().zip(&self.copies).enumerate() {
-            let rows = self.gradebook.rows.iter().enumerate().filter_map(|(number, row)| {
-                let submitted = &lab.class.submissions[row.grades[index].submission?];
-                Some((submitted.student.as_str(), (number, row)))
-            });
-            let rows: BTreeMap<&str, (usize, &Row)> = rows.collect();
-            all.extend(findings.iter().map(|finding| {
-                let students = finding.students.iter().filter_map(|student| rows.get(student.as_str()));
-                let students = students.map(|(number, row)| students::label(*number, row));
-                let evidence =
-                    finding.evidence.iter().map(|evidence| self.localize(&evidence.text()).to_owned());
-                json!({
+            let labels = self.labels(index);
+            for finding in findings {
+                let students: Vec<&Value> =
+                    finding.students.iter().filter_map(|id| labels.get(id.as_str())).collect();
+                let evidence: Vec<String> = finding
+                    .evidence
+                    .iter()
+                    .map(|evidence| evidence.text().in_language(self.language))
+                    .collect();
+                all.push(json!({
                     "lab": self.localize(&lab.class.title),
-                    "students": students.collect::<Vec<_>>(),
-                    "evidence": evidence.collect::<Vec<_>>(),
-                })
-            }));
+                    "students": students,
+                    "evidence": evidence,
+                }));
+            }
         }
         all
     }

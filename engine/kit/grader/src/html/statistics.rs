@@ -120,7 +120,9 @@ fn distribution(mut scores: Vec<f64>, max: u32) -> Value {
     let width = f64::from(max.max(1)) / f64::from(steps);
     let mut counts = vec![0_u32; steps as usize + 1];
     for score in &scores {
-        counts[((score / width + 1e-9) as usize).min(steps as usize)] += 1;
+        // The small addend keeps a score on the border of two bars from being rounded into the lower one.
+        let bar = (score / width + 1e-9) as usize;
+        counts[bar.min(steps as usize)] += 1;
     }
     let highest = f64::from(counts.iter().copied().max().unwrap_or(0));
     let bars = counts.iter().enumerate().map(|(index, count)| {
@@ -140,10 +142,12 @@ fn questions(works: &[&Work]) -> Vec<Value> {
         let mut students: BTreeMap<String, usize> = BTreeMap::new();
         for tries in &all {
             // Answers are compared regardless of letter case.
-            let own: BTreeSet<String> = tries.wrong.iter().map(|answer| answer.to_lowercase()).collect();
-            own.into_iter().for_each(|answer| *students.entry(answer).or_default() += 1);
+            let distinct: BTreeSet<String> = tries.wrong.iter().map(|answer| answer.to_lowercase()).collect();
+            for answer in distinct {
+                *students.entry(answer).or_default() += 1;
+            }
         }
-        let mut wrong = Vec::from_iter(students);
+        let mut wrong: Vec<(String, usize)> = students.into_iter().collect();
         wrong.sort_by_key(|(_, students)| Reverse(*students));
         let wrong = wrong
             .iter()

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use handlebars::html_escape;
-use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Verdict, Work, WorkStep};
+use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Verdict, WorkStep};
 use labkit_text::text;
 use serde_json::{Value, json};
 
@@ -26,7 +26,11 @@ struct Budget(usize);
 impl Budget {
     fn take(&mut self, texts: &[&str]) -> bool {
         let size = MARKUP_SIZE + texts.iter().map(|text| html_escape(text).len()).sum::<usize>();
-        self.0.checked_sub(size).map(|left| self.0 = left).is_some()
+        let fits = size <= self.0;
+        if fits {
+            self.0 -= size;
+        }
+        fits
     }
 }
 
@@ -44,42 +48,45 @@ impl Page<'_> {
         let rows = &self.gradebook.rows;
         let share = DETAILS_MAX / (labs.len() * rows.len()).max(1);
         let flagged: Vec<BTreeSet<&str>> = (0..labs.len()).map(|lab| self.flagged(lab)).collect();
-        rows.iter().enumerate().map(move |(number, row)| {
-            let grades = labs.iter().zip(&row.grades).zip(&flagged);
-            let grades: Vec<Value> = grades
-                .map(|((lab, grade), flagged)| {
-                    self.grade(lab, grade, flagged.contains(row.student.id.as_str()), Budget(share))
-                })
-                .collect();
-            let works = labs
-                .iter()
-                .zip(&row.grades)
-                .filter_map(|(lab, grade)| lab.class.submissions[grade.submission?].work.as_ref());
-            let (hints, tries) = works.map(effort).fold((0, 0), |sum, own| (sum.0 + own.0, sum.1 + own.1));
-            let (score, share) = match &grades[..] {
-                [only] => (only["score"].clone(), only["percent"].clone()),
-                _ => (
-                    json!(row.total_percent.map_or("–".to_owned(), |total| format!("{total:.1}%"))),
-                    json!(row.total_percent.unwrap_or(0.0)),
-                ),
-            };
-            json!({
-                "student": label(number, row),
-                "isCourse": self.is_course(),
-                "score": score,
-                "percent": share,
-                "hints": hints,
-                "tries": tries,
-                "isFlagged": grades.iter().any(|grade| grade["isFlagged"] == true),
-                "grades": grades,
-            })
+        rows.iter().enumerate().map(move |(number, row)| self.student(number, row, &flagged, share))
+    }
+
+    /// `flagged` has the students who need a review in each lab. `budget_bytes` applies to each submission.
+    fn student(&self, number: usize, row: &Row, flagged: &[BTreeSet<&str>], budget_bytes: usize) -> Value {
+        let labs = &self.gradebook.labs;
+        let id = row.student.id.as_str();
+        let mut grades = Vec::new();
+        let mut hints = 0;
+        let mut tries = 0;
+        for (index, (lab, grade)) in labs.iter().zip(&row.grades).enumerate() {
+            grades.push(self.grade(lab, grade, flagged[index].contains(id), Budget(budget_bytes)));
+            if let Some(work) = lab.submission(grade).and_then(|graded| graded.work.as_ref()) {
+                hints += work.hints.values().copied().map(u64::from).sum::<u64>();
+                tries += work.tries.values().map(|tries| u64::from(tries.count)).sum::<u64>();
+            }
+        }
+        let (score, share) = if let ([lab], [grade]) = (&labs[..], &row.grades[..]) {
+            (score_text(lab, grade), json!(score_percent(lab, grade)))
+        } else {
+            let total = row.total_percent.map_or("–".to_owned(), |total| format!("{total:.1}%"));
+            (total, json!(row.total_percent.unwrap_or(0.0)))
+        };
+        json!({
+            "student": label(number, row),
+            "isCourse": self.is_course(),
+            "score": score,
+            "percent": share,
+            "hints": hints,
+            "tries": tries,
+            "isFlagged": flagged.iter().any(|students| students.contains(id)),
+            "grades": grades,
         })
     }
 
     fn grade(&self, lab: &GradedLab, grade: &Grade, is_flagged: bool, mut budget: Budget) -> Value {
         let submitted = lab.submission(grade);
         let replayed = submitted.filter(|submitted| submitted.outcome == Outcome::Graded);
-        let max = lab.points_max();
+
         let checks = replayed.into_iter().flat_map(GradedSubmission::checks);
         let checks: Vec<Value> = checks.map(|(_, check)| self.check(check, &mut budget)).collect();
         let work = submitted.and_then(|submitted| submitted.work.as_ref());
@@ -93,10 +100,10 @@ let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(s
         let steps: Vec<Value> = steps.collect();
         let picture = replayed.and_then(|replayed| read_picture(lab.folder.as_ref()?, &replayed.student));
         let has_room = picture.as_ref().is_none_or(|picture| budget.take(&[picture]));
-        let share = percent(grade.score.unwrap_or(0.0), f64::from(max));
+        let share = score_percent(lab, grade);
         json!({
             "title": self.localize(&lab.class.title),
-            "score": grade.score.map_or("–".to_owned(), |score| format!("{} / {max}", decimal(score))),
+            "score": score_text(lab, grade),
             "percent": share,
             "level": match (grade.score, share) {
                 (None, _) => "none",
@@ -110,7 +117,7 @@ let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(s
             "stepsOmitted": work.map_or(0, |work| work.steps_total.saturating_sub(steps.len())),
             "checks": checks,
             "steps": steps,
-            "picture": picture.filter(|_| has_room),
+            "picture": if has_room { picture } else { None },
             "isPictureOmitted": !has_room,
         })
     }
@@ -144,7 +151,8 @@ let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(s
             late.iter().chain(&exam).map(|note| self.localize(note).to_owned()).collect();
         notes.extend(grade.reason.as_deref().map(shortened));
         if let Some(submitted) = submitted {
-            let refusal = submitted.problems.first().filter(|_| submitted.outcome != Outcome::Graded);
+            let refusal =
+                if submitted.outcome == Outcome::Graded { None } else { submitted.problems.first() };
             let refusal = refusal.and_then(|problem| problem.lines().next());
             notes.extend(refusal.into_iter().chain(submitted.notes(self.language)).take(3).map(shortened));
         }
@@ -152,10 +160,15 @@ let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(s
     }
 }
 
-/// Returns the number of hints and the number of answers that a student used.
-fn effort(work: &Work) -> (u64, u64) {
-    let hints = work.hints.values().copied().map(u64::from).sum();
-    (hints, work.tries.values().map(|tries| u64::from(tries.count)).sum())
+fn score_text(lab: &GradedLab, grade: &Grade) -> String {
+    match grade.score {
+        Some(score) => format!("{} / {}", decimal(score), lab.points_max()),
+        None => "–".to_owned(),
+    }
+}
+
+fn score_percent(lab: &GradedLab, grade: &Grade) -> u32 {
+    percent(grade.score.unwrap_or(0.0), f64::from(lab.points_max()))
 }
 
 fn shortened(text: &str) -> String {

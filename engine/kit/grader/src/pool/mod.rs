@@ -46,6 +46,8 @@ pub(crate) enum Notice<'a> {
 
 type Notify<'a> = &'a (dyn Fn(Notice<'_>) + Sync);
 
+type Done<'a> = &'a (dyn Fn(usize, Assessment, Option<Kept>) + Sync);
+
 /// Why a job takes no further submission.
 enum Stop {
     Interrupted,
@@ -112,33 +114,17 @@ impl Pool {
         class: &[&StudentSubmission],
         interrupted: &AtomicBool,
         notify: Notify<'_>,
-        done: &(dyn Fn(usize, Assessment, Option<Kept>) + Sync),
+        done: Done<'_>,
     ) -> Result<(), StartError> {
         let next = AtomicUsize::new(0);
-        let work = || {
-            let mut worker = None;
-            loop {
-                let index = next.fetch_add(1, Ordering::Relaxed);
-                let Some(submitted) = class.get(index).filter(|_| !interrupted.load(Ordering::Relaxed))
-                else {
-                    return Ok(());
-                };
-                let mut kept = None;
-                let assessed = assess(submitted, &mut |submission, version| {
-                    // A separately submitted file has a copy already.
-                    let kept = if submission.folder == submitted.folder { &mut kept } else { &mut None };
-                    self.grade_one(&mut worker, submission, version, kept, interrupted, notify)
-                });
-                match assessed {
-                    Ok(assessment) => done(index, assessment, kept),
-                    Err(stop) => {
-                        // The other jobs take no further submission.
-                        next.store(class.len(), Ordering::Relaxed);
-                        return match stop {
-                            Stop::Interrupted => Ok(()),
-                            Stop::NoWorker(error) => Err(error),
-                        };
-                    }
+        let work = || match self.run_job(class, &next, interrupted, notify, done) {
+            Ok(()) => Ok(()),
+            Err(stop) => {
+                // The other jobs take no further submission.
+                next.store(class.len(), Ordering::Relaxed);
+                match stop {
+                    Stop::Interrupted => Ok(()),
+                    Stop::NoWorker(error) => Err(error),
                 }
             }
         };
@@ -151,10 +137,36 @@ impl Pool {
         })
     }
 
-    /// Grades one submission, or one version of it.
+    /// Grades submissions until none is left. All jobs share `next`, the index of the first one that is not taken.
+    fn run_job(
+        &self,
+        class: &[&StudentSubmission],
+        next: &AtomicUsize,
+        interrupted: &AtomicBool,
+        notify: Notify<'_>,
+        done: Done<'_>,
+    ) -> Result<(), Stop> {
+        let mut worker = None;
+        loop {
+            let index = next.fetch_add(1, Ordering::Relaxed);
+            if index >= class.len() || interrupted.load(Ordering::Relaxed) {
+                return Ok(());
+            }
+            let submitted = class[index];
+            let mut kept = None;
+            let assessment = assess(submitted, &mut |submission, version| {
+                // A separately submitted file has a copy already.
+                let kept = if submission.folder == submitted.folder { &mut kept } else { &mut None };
+                self.grade_one(&mut worker, submission, version, kept, interrupted, notify)
+            })?;
+            done(index, assessment, kept);
+        }
+    }
+
+    /// Grades one submission, or one version of it. `idle` has the job's worker between requests.
     fn grade_one(
         &self,
-        worker: &mut Option<Worker>,
+        idle: &mut Option<Worker>,
         submitted: &StudentSubmission,
         version: Option<Version>,
         kept: &mut Option<Kept>,
@@ -164,96 +176,86 @@ impl Pool {
         let mut played = None;
         let mut problems = Vec::new();
         loop {
-            let mut own = match worker.take().filter(|worker| worker.graded < self.renewed_after) {
-                Some(own) => own,
+            let mut worker = match idle.take().filter(|worker| worker.graded < self.renewed_after) {
+                Some(worker) => worker,
                 None => Worker::start(self, None, interrupted, notify)?.ok_or(Stop::Interrupted)?,
             };
             let mut request = GradeRequest { played: played.clone(), ..self.request(submitted, version) };
-            if own.graded > 0 {
+            if worker.graded > 0 {
                 request.assignment.class_ids = Arc::default();
             }
-            let (reply, factor) = self.ask(&mut own, &request, kept, interrupted);
+            let (reply, factor) = self.ask(&mut worker, &request, kept, interrupted);
             request.assignment = submitted.assignment();
-            let exit = match reply {
-                WorkerReply::Answer(Answer::Script(script)) if played.is_none() => {
-                    *worker = Some(own);
-                    match self.run_script(&script, submitted, interrupted) {
-                        Some(Ok(done)) => {
-                            played = Some(done.submission);
-                            problems.extend(done.problem.map(|problem| problem.in_language(self.language)));
-                        }
-                        Some(Err((outcome, problem))) => {
-                            return Ok(Response::Result(self.failed(outcome, &problem)));
-                        }
-                        None => return Err(Stop::Interrupted),
-                    }
-                    continue;
-                }
-                WorkerReply::Answer(Answer::Program(found)) => {
-                    own.graded += 1;
-                    *worker = Some(own);
-                    let result = self.grade_alone(request, *found, problems, interrupted, notify)?;
-                    return result.map(Response::Result).ok_or(Stop::Interrupted);
-                }
-                WorkerReply::Answer(Answer::Command(work)) => {
-                    own.graded += 1;
-                    *worker = Some(own);
-                    return self
-                        .grade_command(&work, submitted, interrupted)
-                        .map(Response::Result)
-                        .ok_or(Stop::Interrupted);
-                }
-                WorkerReply::Answer(Answer::Portable(work)) if let Some(clusters) = &self.clusters => {
-                    own.graded += 1;
-                    *worker = Some(own);
-                    let notify = |notice| notify(Notice::Cluster(notice));
-                    let result = clusters.grade(&work, submitted, interrupted, &notify);
-                    let mut result = result.ok_or(Stop::Interrupted)?;
-                    if let GradeResult::Report(replay) = &mut result
-                        && replay.report.passed()
-                    {
-                        replay.work.differences = self.differences(worker, request, &work, interrupted);
-                    }
-                    return Ok(Response::Result(result));
-                }
-                WorkerReply::Answer(Answer::History(history)) if version.is_none() => {
-                    own.graded += 1;
-                    *worker = Some(own);
-                    return Ok(Response::History(history));
-                }
-                WorkerReply::Answer(answer) => {
-                    own.graded += 1;
-                    *worker = Some(own);
-                    return Ok(Response::Result(self.to_result(answer, problems)));
-                }
+            let answer = match reply {
+                WorkerReply::Answer(answer) => answer,
                 WorkerReply::Interrupted => return Err(Stop::Interrupted),
                 WorkerReply::TimedOut => return Ok(Response::Result(self.timed_out(factor))),
-                WorkerReply::Exited => own.end(),
+                WorkerReply::Exited => match self.crash_result(&mut worker, factor) {
+                    Some(result) => return Ok(Response::Result(result)),
+                    None => continue,
+                },
             };
-            let (outcome, message) = Self::explain(&exit, self.limits.with_time_multiplied(factor));
-            let used_up_its_time = exit.signal() == Some(Signal::SIGXCPU as i32);
-            if own.graded == 0 || used_up_its_time {
-                return Ok(Response::Result(self.failed(outcome, &message)));
+            if let Answer::Script(script) = &answer
+                && played.is_none()
+            {
+                *idle = Some(worker);
+                match self.run_script(script, submitted, interrupted).ok_or(Stop::Interrupted)? {
+                    Ok(done) => {
+                        played = Some(done.submission);
+                        problems.extend(done.problem.map(|problem| problem.in_language(self.language)));
+                        continue;
+                    }
+                    Err((outcome, problem)) => return Ok(Response::Result(self.failed(outcome, &problem))),
+                }
             }
-            // Grade it again in a new process: an earlier submission may have caused the crash.
+            worker.graded += 1;
+            *idle = Some(worker);
+            let result = match answer {
+                Answer::History(history) if version.is_none() => return Ok(Response::History(history)),
+                Answer::Program(found) => self.grade_alone(request, *found, problems, interrupted, notify)?,
+                Answer::Command(work) => self.grade_command(&work, submitted, interrupted),
+                Answer::Portable(work) if let Some(clusters) = &self.clusters => {
+                    let notify = |notice| notify(Notice::Cluster(notice));
+                    let mut result = clusters.grade(&work, submitted, interrupted, &notify);
+                    if let Some(GradeResult::Report(replay)) = &mut result
+                        && replay.report.passed()
+                    {
+                        replay.work.differences = self.differences(idle, request, &work, interrupted);
+                    }
+                    result
+                }
+                answer => Some(self.to_result(answer, problems)),
+            };
+            return result.map(Response::Result).ok_or(Stop::Interrupted);
         }
+    }
+
+    /// Returns `None` if an earlier submission may have caused the crash, so that a new process must grade this one.
+    fn crash_result(&self, worker: &mut Worker, factor: u32) -> Option<GradeResult> {
+        let exit = worker.end();
+        let used_up_its_time = exit.signal() == Some(Signal::SIGXCPU as i32);
+        if worker.graded > 0 && !used_up_its_time {
+            return None;
+        }
+        let (outcome, message) = Self::explain(&exit, self.limits.with_time_multiplied(factor));
+        Some(self.failed(outcome, &message))
     }
 
     /// Finds out in the simulation how work that has passed on a real cluster differs from the solution. If that fails, the
     /// grade stands without them.
     fn differences(
         &self,
-        worker: &mut Option<Worker>,
+        idle: &mut Option<Worker>,
         request: GradeRequest,
         work: &PortableWork,
         interrupted: &AtomicBool,
     ) -> Vec<Difference> {
-        let Some(mut own) = worker.take() else { return Vec::new() };
+        let Some(mut worker) = idle.take() else { return Vec::new() };
         let loaded = serde_json::to_string(&work.submission).expect("a submission is plain data");
         let request = GradeRequest { loaded: Some(loaded), ..request };
-        let (reply, _) = self.ask(&mut own, &request, &mut None, interrupted);
+        let (reply, _) = self.ask(&mut worker, &request, &mut None, interrupted);
         let WorkerReply::Answer(Answer::Report(replay)) = reply else { return Vec::new() };
-        *worker = Some(own);
+        *idle = Some(worker);
         replay.work.differences
     }
 
@@ -412,20 +414,20 @@ impl Pool {
     }
 
     fn explain(exit: &WorkerExit, limits: Limits) -> (Outcome, Text) {
-        let says = |text: &str| exit.stderr_tail.contains(text);
+        let stderr_has = |text: &str| exit.stderr_tail.contains(text);
         let Limits { cpu_seconds: seconds, memory_mib: mib } = limits;
         let over = |message: Text| (Outcome::OverLimit, message);
         match exit.signal() {
             Some(signal) if signal == Signal::SIGXCPU as i32 => {
                 over(text!("the submission used more than {seconds} s of CPU time"))
             }
-            _ if says("memory allocation of") => {
+            _ if stderr_has("memory allocation of") => {
                 over(text!("the submission used more than {mib} MiB of memory"))
             }
             Some(signal) if signal == Signal::SIGKILL as i32 => {
                 over(text!("the system killed the grading process; the machine may be out of memory"))
             }
-            _ if says("overflowed its stack") => {
+            _ if stderr_has("overflowed its stack") => {
                 over(text!("the submission is nested too deeply and overflowed the grader's stack"))
             }
             _ => {
@@ -444,8 +446,8 @@ impl Pool {
                 GradeResult::Report(replay)
             }
             Answer::Absent(why) => GradeResult::Failed(Outcome::Absent, vec![why]),
-            Answer::Refused(of_it) => {
-                GradeResult::Failed(Outcome::Refused, problems.into_iter().chain(of_it).collect())
+            Answer::Refused(reasons) => {
+                GradeResult::Failed(Outcome::Refused, problems.into_iter().chain(reasons).collect())
             }
             Answer::Failed(outcome, reasons) => GradeResult::Failed(outcome, reasons),
             Answer::Ready(_)

@@ -4,7 +4,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{Receiver, RecvTimeoutError, sync_channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
@@ -77,28 +77,10 @@ impl Worker {
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
         let mut child = command.spawn().map_err(failed)?;
         let stdout = child.stdout.take().expect("it is piped");
-        let mut stderr = child.stderr.take().expect("it is piped");
+        let stderr = child.stderr.take().expect("it is piped");
         let (sender, answers) = sync_channel(1);
-        thread::spawn(move || {
-            let mut stdout = BufReader::new(stdout);
-            let mut line = Vec::new();
-            while stdout.by_ref().take(ANSWER_MAX).read_until(b'\n', &mut line).is_ok_and(|read| read > 0) {
-                let Ok(answer) = serde_json::from_slice(&line) else { break };
-                if sender.send(answer).is_err() {
-                    break;
-                }
-                line.clear();
-            }
-        });
-        let stderr_tail = Some(thread::spawn(move || {
-            let mut tail = Vec::new();
-            let mut buffer = [0; 1024];
-            while let Ok(read @ 1..) = stderr.read(&mut buffer) {
-                tail.extend_from_slice(&buffer[..read]);
-                tail.drain(..tail.len().saturating_sub(STDERR_MAX));
-            }
-            tail
-        }));
+        thread::spawn(move || forward_answers(stdout, &sender));
+        let stderr_tail = Some(thread::spawn(move || read_tail(stderr)));
         let mut worker = Worker { child, answers, stderr_tail, graded: 0, is_sandboxed: sandbox.is_some() };
         match worker.receive(START_TIMEOUT, interrupted) {
             WorkerReply::Answer(Answer::Ready(limits)) => {
@@ -177,4 +159,28 @@ impl Drop for Worker {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
+}
+
+/// Passes on each line until the worker closes the pipe or writes something that is not an answer.
+fn forward_answers(stdout: impl Read, sender: &SyncSender<Answer>) {
+    let mut stdout = BufReader::new(stdout);
+    let mut line = Vec::new();
+    while stdout.by_ref().take(ANSWER_MAX).read_until(b'\n', &mut line).is_ok_and(|read| read > 0) {
+        let Ok(answer) = serde_json::from_slice(&line) else { break };
+        if sender.send(answer).is_err() {
+            break;
+        }
+        line.clear();
+    }
+}
+
+/// Reads a pipe to its end, and returns the last [`STDERR_MAX`] bytes.
+fn read_tail(mut stderr: impl Read) -> Vec<u8> {
+    let mut tail = Vec::new();
+    let mut buffer = [0; 1024];
+    while let Ok(read @ 1..) = stderr.read(&mut buffer) {
+        tail.extend_from_slice(&buffer[..read]);
+        tail.drain(..tail.len().saturating_sub(STDERR_MAX));
+    }
+    tail
 }

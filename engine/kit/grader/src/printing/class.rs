@@ -26,7 +26,9 @@ pub fn print_class(
     match format {
         Format::Text => {
             print_text(screen, class);
-            folder.iter().for_each(|folder| print_files(screen, folder, has_summary));
+            if let Some(folder) = folder {
+                print_files(screen, folder, has_summary);
+            }
         }
         Format::Json => screen.print(class.to_json()),
         Format::Junit => screen.print(class.to_junit()),
@@ -41,8 +43,8 @@ fn print_text(screen: &Screen, class: &ClassReport) {
     let title = format!("{} ({})", class.title.for_language(screen.language), class.lab);
     screen.print(screen.paint(Style::Bold, &title));
     screen.print("");
-    let most = (screen.width / 3).max(10);
-    let names = class.submissions.iter().map(|graded| truncate(&label(graded), most));
+    let name_width_max = (screen.width / 3).max(10);
+    let names = class.submissions.iter().map(|graded| truncate(&label(graded), name_width_max));
     let column = names.clone().map(|name| columns(&name)).max();
     let shared = class.shared_notes(screen.language);
     for (graded, name) in class.submissions.iter().zip(names) {
@@ -86,8 +88,9 @@ fn print_groups(screen: &Screen, class: &ClassReport) {
         screen.print(text!("The most frequent findings:"));
         for check in findings.iter().take(CHECKS_MAX) {
             screen.print(format!("  {}", check.check));
-            let groups = check.groups.iter().take(GROUPS_MAX).filter(|group| group.students.len() > 1);
-            groups.for_each(|group| print_group(&group.summary, &group.students));
+            for group in check.groups.iter().take(GROUPS_MAX).filter(|group| group.students.len() > 1) {
+                print_group(&group.summary, &group.students);
+            }
         }
         screen.print("");
     }
@@ -95,10 +98,9 @@ fn print_groups(screen: &Screen, class: &ClassReport) {
     differences.retain(|group| group.students.len() > 1);
     if !differences.is_empty() {
         screen.print(text!("Work with full marks differs from the solution:"));
-        differences
-            .iter()
-            .take(DIFFERENCES_MAX)
-            .for_each(|group| print_group(&group.summary, &group.students));
+        for group in differences.iter().take(DIFFERENCES_MAX) {
+            print_group(&group.summary, &group.students);
+        }
         screen.print("");
     }
 }

@@ -20,9 +20,11 @@ const REVIEWS_MAX: usize = 10;
 pub fn print_course(screen: &Screen, format: Format, run: &Run<'_>, course: &CourseRun) {
     let inputs = run.inputs;
     match (&run.options.lab, format) {
-        (Some(_), _) => course.classes.iter().for_each(|(class, folder, has_summary)| {
-            print_class(screen, format, class, folder.as_deref(), *has_summary);
-        }),
+        (Some(_), _) => {
+            for class in &course.classes {
+                print_class(screen, format, &class.report, class.folder.as_deref(), class.has_summary);
+            }
+        }
         (None, Format::Json) => {
             screen.print(course.gradebook.to_json(&inputs.rules, &course.changes, screen.language))
         }
@@ -39,16 +41,20 @@ pub fn print_course(screen: &Screen, format: Format, run: &Run<'_>, course: &Cou
         let report = report.display();
         screen.print(text!("HTML report: {report}"));
     }
-    let labs: Vec<&str> = course.classes.iter().map(|(class, ..)| class.lab.as_str()).collect();
-    match (copies::lines(screen, &course.gradebook, &labs).join("\n"), format) {
-        (none, _) if none.is_empty() => {}
-        (findings, Format::Text) => screen.print(format!("\n{findings}")),
-        (findings, _) => screen.print_error(findings),
+    let labs: Vec<&str> = course.classes.iter().map(|class| class.report.lab.as_str()).collect();
+    let findings = copies::lines(screen, &course.gradebook, &labs).join("\n");
+    if !findings.is_empty() {
+        match format {
+            Format::Text => screen.print(format!("\n{findings}")),
+            _ => screen.print_error(findings),
+        }
     }
     print_changes(screen, &course.changes);
     let list = course.lowered.as_ref().ok().and_then(Option::as_deref);
     print_lowered(screen, &course.gradebook, list);
-    course.warnings(inputs).iter().for_each(|warning| screen.warn(warning));
+    for warning in &course.warnings(inputs) {
+        screen.warn(warning);
+    }
     print_ungraded(screen, &course.gradebook.ungraded());
 }
 
@@ -58,15 +64,16 @@ fn print_files(screen: &Screen, files: &WrittenFiles) {
     if let Some(sheet) = files.answer_sheet.as_ref().map(|path| path.display()) {
         screen.print(text!("Written answers: {sheet}"));
     }
-    for path in files.imports.iter().filter(|(_, has_changed)| *has_changed).map(|(path, _)| path.display()) {
-        screen.print(text!("To import: {path}"));
+    let mut unchanged = Vec::new();
+    for (path, has_changed) in &files.imports {
+        let path = path.display();
+        if *has_changed {
+            screen.print(text!("To import: {path}"));
+        } else {
+            unchanged.push(path.to_string());
+        }
     }
-    let unchanged = files
-        .imports
-        .iter()
-        .filter(|(_, has_changed)| !has_changed)
-        .map(|(path, _)| path.display().to_string());
-    let paths = unchanged.collect::<Vec<_>>().join(", ");
+    let paths = unchanged.join(", ");
     if !paths.is_empty() {
         screen.print(text!("Unchanged, so import these only if you have not yet: {paths}"));
     }
@@ -86,7 +93,8 @@ fn print_reviews(screen: &Screen, reviews: &[Review]) {
             screen.print(format!("      {command}"));
         }
     }
-    if let more @ 1.. = reviews.len().saturating_sub(REVIEWS_MAX) {
+    let more = reviews.len().saturating_sub(REVIEWS_MAX);
+    if more > 0 {
         screen.print_indented("  ", text!("The HTML report lists {more} more."));
     }
     screen.print("");

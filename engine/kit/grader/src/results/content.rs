@@ -35,24 +35,35 @@ pub fn digests<'a>(
     submissions: impl Iterator<Item = (&'a Path, &'a [OsString])>,
     large_files: LargeFiles,
 ) -> BTreeMap<PathBuf, String> {
-    let mut known = BTreeMap::new();
-    let digests = submissions.filter_map(|(path, beside)| {
-        let there = path_on_disk(path).ok()?;
-        if let Some((FileTree::Archive(archive), inside, _)) =
-            (there != path).then(|| FileTree::of(path).ok()).flatten()
-        {
-            let own =
-                [inside.clone()].into_iter().chain(beside.iter().map(|name| inside.with_file_name(name)));
-            let described: String = own.map(|own| archive.describe(&own.to_string_lossy())).collect();
-            return Some((path.to_owned(), format!("{:016x}", fnv1a(described.as_bytes()))));
+    let mut of_archives = BTreeMap::new();
+    let mut digests = BTreeMap::new();
+    for (path, beside) in submissions {
+        let Ok(on_disk) = path_on_disk(path) else { continue };
+        let found = if on_disk == path {
+            digest_with_others(path, beside, large_files)
+        } else if let Ok((FileTree::Archive(archive), inside, _)) = FileTree::of(path) {
+            let mut described = archive.describe(&inside.to_string_lossy());
+            for name in beside {
+                described += &archive.describe(&inside.with_file_name(name).to_string_lossy());
+            }
+            Some(format!("{:016x}", fnv1a(described.as_bytes())))
+        } else {
+            of_archives.entry(on_disk).or_insert_with(|| digest(on_disk, large_files)).clone()
+        };
+        if let Some(found) = found {
+            digests.insert(path.to_owned(), found);
         }
-        let mut all = known.entry(there).or_insert_with(|| digest(there, large_files)).clone()?;
-        for name in beside.iter().filter(|_| there == path) {
-            all.push_str(&digest(&path.with_file_name(name), large_files)?);
-        }
-        Some((path.to_owned(), all))
-    });
-    digests.collect()
+    }
+    digests
+}
+
+/// Joins the digests of a submission and of the files beside it.
+fn digest_with_others(path: &Path, beside: &[OsString], large_files: LargeFiles) -> Option<String> {
+    let mut joined = digest(path, large_files)?;
+    for name in beside {
+        joined += &digest(&path.with_file_name(name), large_files)?;
+    }
+    Some(joined)
 }
 
 /// Whether this user lacks the permission to read a part of a submission.
@@ -68,28 +79,32 @@ pub fn is_forbidden(submission: &Path, beside: &[OsString]) -> bool {
 
 /// Returns the path of the submission itself, or of the archive that contains it: `class.zip` for `class.zip/kim`.
 fn path_on_disk(submission: &Path) -> io::Result<&Path> {
-    let there = submission.ancestors().find(|path| path.symlink_metadata().is_ok());
-    there.filter(|path| *path == submission || path.is_file()).ok_or_else(|| io::ErrorKind::NotFound.into())
+    let existing = submission.ancestors().find(|path| path.symlink_metadata().is_ok());
+    existing
+        .filter(|path| *path == submission || path.is_file())
+        .ok_or_else(|| io::ErrorKind::NotFound.into())
 }
 
 /// Returns a digest of all file names and contents. `None` if the files cannot be read or are too many.
 fn digest(submission: &Path, large_files: LargeFiles) -> Option<String> {
     let mut text = Vec::new();
-    let mut left = READ_MAX;
+    let mut bytes_left = READ_MAX;
     let read = |path: &Path, metadata: &fs::Metadata| {
         let name = path.strip_prefix(submission).unwrap_or(path).as_os_str().as_bytes();
-        let held = match metadata.file_type() {
-            kind if kind.is_symlink() => fnv1a(fs::read_link(path)?.as_os_str().as_bytes()),
-            kind if kind.is_file() && path == submission => file_digest(path)?,
-            kind if kind.is_file() && (metadata.len() <= FILE_MAX || large_files == LargeFiles::Content) => {
-                left = left.checked_sub(metadata.len()).ok_or(io::ErrorKind::FileTooLarge)?;
-                file_digest(path)?
-            }
-            _ => 0,
+        let is_read = metadata.len() <= FILE_MAX || large_files == LargeFiles::Content;
+        let content = if metadata.is_symlink() {
+            fnv1a(fs::read_link(path)?.as_os_str().as_bytes())
+        } else if metadata.is_file() && path == submission {
+            file_digest(path)?
+        } else if metadata.is_file() && is_read {
+            bytes_left = bytes_left.checked_sub(metadata.len()).ok_or(io::ErrorKind::FileTooLarge)?;
+            file_digest(path)?
+        } else {
+            0
         };
         let size = if metadata.is_dir() { 0 } else { metadata.len() };
         text.extend_from_slice(name);
-        text.extend_from_slice(format!("\0{:x} {size} {held:x}\n", metadata.mode() >> 12).as_bytes());
+        text.extend_from_slice(format!("\0{:x} {size} {content:x}\n", metadata.mode() >> 12).as_bytes());
         Ok(())
     };
     visit_all(submission, read).ok()?;
@@ -99,13 +114,13 @@ fn digest(submission: &Path, large_files: LargeFiles) -> Option<String> {
 /// Reads in chunks, because an archive may be larger than the memory.
 fn file_digest(path: &Path) -> io::Result<u64> {
     let mut file = File::open(path)?;
-    let mut piece = Vec::new();
-    let mut all = Vec::new();
-    while file.by_ref().take(FILE_MAX).read_to_end(&mut piece)? > 0 {
-        all.extend(fnv1a(&piece).to_be_bytes());
-        piece.clear();
+    let mut chunk = Vec::new();
+    let mut chunk_digests = Vec::new();
+    while file.by_ref().take(FILE_MAX).read_to_end(&mut chunk)? > 0 {
+        chunk_digests.extend(fnv1a(&chunk).to_be_bytes());
+        chunk.clear();
     }
-    Ok(fnv1a(&all))
+    Ok(fnv1a(&chunk_digests))
 }
 
 /// Visits a path and everything below it, sorted by name. Does not follow links.

@@ -86,7 +86,7 @@ impl Results {
             |made_with: &MadeWith| (made_with.scripts, made_with.replay_only, made_with.real_cluster);
         let mut submissions = Vec::new();
         let mut reports = Vec::new();
-        let fresh = BTreeSet::from_iter(fresh.map(String::as_str));
+        let fresh: BTreeSet<_> = fresh.map(String::as_str).collect();
         for stored in self.stored_reports(fresh.iter().copied())? {
             if fresh.contains(current_member_id(&stored, roster)) {
                 continue;
@@ -149,48 +149,28 @@ impl Results {
         let graded: BTreeSet<String> = graded.map(|graded| graded.student.clone()).collect();
 
         let current = submissions.iter().filter(|submitted| graded.contains(submitted.student.as_str()));
-        let by_origin: BTreeMap<_, _> =
-            current.map(|own| (origin(&own.student, own.source.as_ref()), own)).collect();
+        let by_origin: BTreeMap<Origin, &StudentSubmission> = current
+            .map(|submitted| (origin(&submitted.student, submitted.source.as_ref()), submitted))
+            .collect();
         let mut merge = Merge::default();
         let mut kept = BTreeMap::new();
         for stored in self.stored_reports(graded.iter().map(String::as_str))? {
             let student = stored.graded.student.clone();
-            let member_id = current_member_id(&stored, roster);
-            let is_renamed_member = member_id != student;
-            let successor = if is_renamed_member {
-                by_origin.get(&(member_id.to_owned(), None))
-            } else {
-                by_origin.get(&origin(&student, stored.graded.source.as_ref()))
-            };
-            let unnumbered = || {
-                by_origin.range((student.clone(), None)..).next().filter(|((name, _), _)| *name == student)
-            };
-            // Reports of older versions have no source.
-            let successor =
-                successor.or_else(|| unnumbered().filter(|_| stored.aliases.is_none()).map(|(_, own)| own));
-            // A grade stays under the former id until the grader succeeds under the new one.
-            let is_pending = |successor: &StudentSubmission| {
-                class
-                    .submissions
-                    .iter()
-                    .any(|new| new.student == successor.student && new.outcome.is_pending())
-            };
-            let successor = successor
-                .filter(|successor| stored.graded.outcome != Outcome::Graded || !is_pending(successor));
-            match successor.filter(|own| is_renamed_member || self.is_same_submission(&stored, own)) {
-                _ if graded.contains(student.as_str()) => {}
-                Some(own) => {
-                    if let Some(renamed) =
-                        class.submissions.iter_mut().find(|graded| graded.student == own.student)
-                    {
-                        self.back_up(&stored.graded, renamed.outcome)?;
-                        self.compare_renamed(&stored, own, renamed)?;
-                    }
-                    self.remove_reports(&student)?;
-                    merge.renamed.push((student, own.student.clone()));
-                }
-                None => drop(kept.insert(student, self.carried_over(stored, roster)?)),
+            if graded.contains(&student) {
+                continue;
             }
+            let Some(successor) = self.successor(&stored, &by_origin, class, roster) else {
+                kept.insert(student, self.carried_over(stored, roster)?);
+                continue;
+            };
+            if let Some(renamed) =
+                class.submissions.iter_mut().find(|graded| graded.student == successor.student)
+            {
+                self.back_up(&stored.graded, renamed.outcome)?;
+                self.compare_renamed(&stored, successor, renamed)?;
+            }
+            self.remove_reports(&student)?;
+            merge.renamed.push((student, successor.student.clone()));
         }
         merge.kept = kept.len();
         class.submissions.retain(|graded| !kept.contains_key(&graded.student));
@@ -199,18 +179,51 @@ impl Results {
         Ok(merge)
     }
 
+    /// Finds the submission of this run that replaces a stored report, although it is graded under another id.
+    fn successor<'a>(
+        &self,
+        stored: &StoredReport,
+        by_origin: &BTreeMap<Origin, &'a StudentSubmission>,
+        class: &ClassReport,
+        roster: &Roster,
+    ) -> Option<&'a StudentSubmission> {
+        let student = &stored.graded.student;
+        let member_id = current_member_id(stored, roster);
+        let is_renamed_member = member_id != student;
+        let wanted = if is_renamed_member {
+            origin(member_id, None)
+        } else {
+            origin(student, stored.graded.source.as_ref())
+        };
+        let successor = match by_origin.get(&wanted) {
+            Some(successor) => *successor,
+            // Reports of older versions have no source, so only the name can be compared.
+            None if stored.aliases.is_none() => *by_origin.iter().find(|((name, _), _)| name == student)?.1,
+            None => return None,
+        };
+        // A grade stays under the former id until the grader succeeds under the new one.
+        let is_pending =
+            class.submissions.iter().any(|new| new.student == successor.student && new.outcome.is_pending());
+        if stored.graded.outcome == Outcome::Graded && is_pending {
+            return None;
+        }
+        (is_renamed_member || self.is_same_submission(stored, successor)).then_some(successor)
+    }
+
     /// Whether a report with the same origin is for the same person. Two groups may both have a folder `Kim`, which their
     /// rosters give to different students.
-    fn is_same_submission(&self, stored: &StoredReport, own: &StudentSubmission) -> bool {
+    fn is_same_submission(&self, stored: &StoredReport, submitted: &StudentSubmission) -> bool {
         stored.graded.source.as_ref().is_none_or(|source| source.number.is_some())
-            || stored.submission_digest.as_ref() == self.digests.get(&own.folder)
+            || stored.submission_digest.as_ref() == self.digests.get(&submitted.folder)
     }
 
     fn carried_over(&self, stored: StoredReport, roster: &Roster) -> io::Result<GradedSubmission> {
         let StoredReport { mut graded, made_with, .. } = stored;
         let mut source = graded.source.clone();
-        if let Some(source) = &mut source {
-            roster.receipt_of(source).inspect(|receipt| receipt.complete(source));
+        if let Some(source) = &mut source
+            && let Some(receipt) = roster.receipt_of(source)
+        {
+            receipt.complete(source);
         }
         self.update_source(&mut graded, source)?;
         if let Some(waiting) = self.waiting_report(&graded.student) {
@@ -293,22 +306,30 @@ pub(super) fn keep_times(submissions: &mut [StudentSubmission], earlier: &[Grade
         .filter_map(|graded| Some((graded.student.as_str(), graded.source.as_ref()?)))
         .filter(|(_, source)| !source.is_of_class())
         .collect();
-    for own in submissions.iter_mut().filter(|submitted| !submitted.is_of_class()) {
-        let Some(known) = known.get(own.student.as_str()).filter(|known| known.submitted.is_some()) else {
+    for submitted in submissions.iter_mut().filter(|submitted| !submitted.is_of_class()) {
+        let Some(known) = known.get(submitted.student.as_str()).filter(|known| known.submitted.is_some())
+        else {
             continue;
         };
-        let source =
-            own.source.get_or_insert_with(|| Source { name: own.student.clone(), ..Source::default() });
+        let source = submitted
+            .source
+            .get_or_insert_with(|| Source { name: submitted.student.clone(), ..Source::default() });
         if source.submitted.is_none() {
-            (source.submitted, source.is_commit_time) = (known.submitted.clone(), known.is_commit_time);
+            source.submitted.clone_from(&known.submitted);
+            source.is_commit_time = known.is_commit_time;
             source.due = source.due.take().or(known.due.clone());
         }
     }
 }
 
-/// Returns the name and the number of a submission in its download.
-pub(super) fn origin(student: &str, source: Option<&Source>) -> (String, Option<String>) {
-    source.map_or_else(|| (student.to_owned(), None), |source| (source.name.clone(), source.number.clone()))
+/// The name and the number of a submission in its download.
+type Origin = (String, Option<String>);
+
+pub(super) fn origin(student: &str, source: Option<&Source>) -> Origin {
+    match source {
+        Some(source) => (source.name.clone(), source.number.clone()),
+        None => (student.to_owned(), None),
+    }
 }
 
 impl GradedLab {
@@ -326,8 +347,8 @@ impl GradedLab {
             let mut class: ClassReport = serde_json::from_slice(&fs::read(&path)?)
                 .map_err(|error| io::Error::other(format!("{}: {error}", path.display())))?;
             // A copy of a lab's folder is not another lab.
-            let is_own = folder == out || folder.ends_with(folder_name(&class.lab));
-            if is_own && !skipped.contains(&class.lab.as_str()) {
+            let is_original = folder == out || folder.ends_with(folder_name(&class.lab));
+            if is_original && !skipped.contains(&class.lab.as_str()) {
                 class.submissions.iter_mut().for_each(upgrade::mark);
                 labs.push(GradedLab::new(class, Some(folder)));
             }

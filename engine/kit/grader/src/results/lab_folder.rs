@@ -28,15 +28,15 @@ impl ResultsFolder {
     /// Finds or creates the lab's folder. In a course's folder, every new lab gets a subfolder.
     pub fn find(out: &Path, lab: &str, is_of_course: bool) -> io::Result<ResultsFolder> {
         fs::create_dir_all(out)?;
-        let own = |claim| ResultsFolder { folder: out.to_owned(), other_lab: None, claim };
+        let in_out = |claim| ResultsFolder { folder: out.to_owned(), other_lab: None, claim };
         let inner = out.join(folder_name(lab));
-        let below =
+        let in_subfolder =
             |other: Option<String>| ResultsFolder { folder: inner.clone(), other_lab: other, claim: None };
         match lab_of(out) {
-            Some(there) if there == lab => return Ok(own(None)),
-            _ if is_of_course => return Ok(below(None)),
-            Some(other) => return Ok(below(Some(other))),
-            None if lab_of(&inner).as_deref() == Some(lab) => return Ok(below(None)),
+            Some(present) if present == lab => return Ok(in_out(None)),
+            _ if is_of_course => return Ok(in_subfolder(None)),
+            Some(other) => return Ok(in_subfolder(Some(other))),
+            None if lab_of(&inner).as_deref() == Some(lab) => return Ok(in_subfolder(None)),
             None => {}
         }
         // Another process may be grading another lab into the same new folder. Only one of them can create the claim
@@ -44,13 +44,13 @@ impl ResultsFolder {
         let mut claim = tempfile::NamedTempFile::new_in(out)?;
         claim.write_all(lab.as_bytes())?;
         match claim.persist_noclobber(out.join(CLAIM)) {
-            Ok(_) => Ok(own(Some(out.join(CLAIM)))),
+            Ok(_) => Ok(in_out(Some(out.join(CLAIM)))),
             Err(taken) if taken.error.kind() == io::ErrorKind::AlreadyExists => {
                 let other = lab_of(out).filter(|other| other != lab);
-                Ok(if other.is_some() { below(other) } else { own(None) })
+                Ok(if other.is_some() { in_subfolder(other) } else { in_out(None) })
             }
             // The file system may not support this operation. The reports will show which lab uses the folder.
-            Err(_) => Ok(own(None)),
+            Err(_) => Ok(in_out(None)),
         }
     }
 }
@@ -79,7 +79,7 @@ fn lab_of(folder: &Path) -> Option<String> {
     let of_reports = || {
         let names = fs::read_dir(folder.join("reports")).ok()?.flatten().map(|entry| entry.path());
         let mut reports: Vec<PathBuf> =
-            names.filter(|path| path.extension().is_some_and(|e| e == "json")).collect();
+            names.filter(|path| path.extension().is_some_and(|extension| extension == "json")).collect();
         reports.sort();
         reports.iter().find_map(|path| read_if_valid(path)).map(|StoredReport { made_with }| made_with.lab)
     };

@@ -189,7 +189,8 @@ impl Results {
             build_digest: options.build_digest.map(|digest| format!("{digest:016x}")),
         };
         let large_files = if options.build_digest.is_some() { LargeFiles::Content } else { LargeFiles::Size };
-        let paths = submissions.iter().map(|own| (own.folder.as_path(), own.beside.as_slice()));
+        let paths =
+            submissions.iter().map(|submitted| (submitted.folder.as_path(), submitted.beside.as_slice()));
         let digests = content::digests(paths, large_files);
         let results = Results { lab_folder, options, made_with, digests };
         results.separate_namesakes(submissions);

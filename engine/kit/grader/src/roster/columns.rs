@@ -100,8 +100,11 @@ impl Columns {
                 !columns.known().any(|known| known == *column) && named * 2 > rows.len()
             });
             let first = names.next();
-            (columns.last_name, columns.name) =
-                (names.next().filter(|second| first == Some(0) && *second == 1), first);
+            let second = names.next();
+            columns.name = first;
+            if first == Some(0) && second == Some(1) {
+                columns.last_name = second;
+            }
         }
         columns
     }
@@ -115,7 +118,10 @@ impl Columns {
         let has_assignment = header.cells.iter().any(|cell| canvas_title(cell).is_some());
         let is_canvas =
             find("sisuserid sisloginid").is_some() || (has_assignment && find("section").is_some());
-        let canvas_id = find("canvasuserid").or(find("id").filter(|_| is_canvas));
+        let mut canvas_id = find("canvasuserid");
+        if canvas_id.is_none() && is_canvas {
+            canvas_id = find("id");
+        }
         Columns {
             number: find(NUMBER).filter(|number| Some(*number) != canvas_id),
             login: find(LOGIN),
@@ -185,14 +191,7 @@ impl Columns {
     }
 
     pub fn student(&self, row: &Record) -> Student {
-        // Excel marks text with an apostrophe, and Brightspace marks ids with `#`.
-        let id = |column| match row.cell(column).nfkc().collect::<String>().trim_start_matches(['\'', '#']) {
-            "-" | "N/A" | "n/a" => String::new(),
-            // A program that has read the ids as numbers may write 1001.0.
-            id => {
-                readable(id.strip_suffix(".0").filter(|id| id.parse::<u64>().is_ok()).unwrap_or(id).as_ref())
-            }
-        };
+        let id = |column| parse_id(row.cell(column));
         let student = Student {
             id: String::new(),
             name: readable(self.name(row).as_ref()),
@@ -220,6 +219,19 @@ impl Columns {
         let is_korean = last.nfc().all(|c| matches!(c, '가'..='힣'));
         if is_korean { format!("{last}{first}") } else { format!("{first} {last}").trim().to_owned() }
     }
+}
+
+/// Returns the empty text for a cell that stands for no id.
+fn parse_id(cell: &str) -> String {
+    let normalized: String = cell.nfkc().collect();
+    // Excel marks text with an apostrophe, and Brightspace marks ids with `#`.
+    let id = normalized.trim_start_matches(['\'', '#']);
+    if matches!(id, "-" | "N/A" | "n/a") {
+        return String::new();
+    }
+    // A program that has read the ids as numbers may write 1001.0.
+    let number = id.strip_suffix(".0").filter(|digits| digits.parse::<u64>().is_ok());
+    readable(number.unwrap_or(id).as_ref())
 }
 
 fn is_address(cell: &str) -> bool {

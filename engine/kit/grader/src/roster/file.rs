@@ -45,10 +45,11 @@ impl<'a> RosterFile<'a> {
         let searched = worksheet.as_ref().map_or(0..header.cells.len(), |worksheet| 1..worksheet.grade - 1);
         let mut columns = Columns::of(header, rows, searched);
         if let Some(worksheet) = &worksheet {
-            columns.submitted = Some(worksheet.submitted_column());
+            columns.submitted = Some(worksheet.submitted);
         }
-        let (about, rows) =
-            rows.split_at(rows.iter().take(3).take_while(|row| columns.is_about_assignments(row)).count());
+        // Up to three rows below the header describe the assignments, such as Canvas's "Points Possible".
+        let about_count = rows.iter().take(3).take_while(|row| columns.is_about_assignments(row)).count();
+        let (about, rows) = rows.split_at(about_count);
         let entries = rows
             .iter()
             .filter(|row| columns.is_student(row))
@@ -61,9 +62,12 @@ impl<'a> RosterFile<'a> {
         let students: Vec<_> =
             entries.iter().map(|entry| (entry.student.id.as_str(), &entry.record)).collect();
         let is_of_brightspace = rows.iter().all(|row| row.cells.last().is_some_and(|cell| cell == "#"));
-        let graded = (0..header.cells.len()).filter(|_| is_of_brightspace || columns.canvas_id.is_some());
-        let assignments =
-            graded.filter_map(|column| Assignment::of_column(header, column, about, &students)).collect();
+        let mut assignments = Vec::new();
+        if is_of_brightspace || columns.canvas_id.is_some() {
+            for column in 0..header.cells.len() {
+                assignments.extend(Assignment::of_column(header, column, about, &students));
+            }
+        }
         Ok(RosterFile {
             table,
             columns: columns.present(),
@@ -85,34 +89,44 @@ fn entry(row: &Record, columns: &Columns, worksheet: Option<&Worksheet>) -> Rost
         submitted: filled(columns.submitted),
         due: worksheet.and_then(|worksheet| worksheet.deadline(row)),
         grade: worksheet.and_then(|worksheet| filled(Some(worksheet.grade))),
-        graded: worksheet.and_then(|worksheet| filled(Some(worksheet.graded_column()))),
+        graded: worksheet.and_then(|worksheet| filled(Some(worksheet.graded))),
     };
     let submission =
         if worksheet.is_some() { participant(row).map(str::to_owned) } else { filled(columns.repository) };
     RosterEntry { record: row.clone(), student, submission, receipt }
 }
 
+/// A table as it is read with one separator.
+struct Reading {
+    /// The number of known headers, and then that of all columns.
+    quality: (usize, usize),
+    /// Includes the rows above the header.
+    row_count: usize,
+    from_header: Vec<Record>,
+}
+
 /// Returns the header and the rows below it, with the separator that yields the most known headers.
 fn from_header(file: &str, table: &Table<'_>) -> Result<(Vec<Record>, Option<Worksheet>), Diagnostic> {
-    let mut best: Option<((usize, usize), usize, Vec<Record>)> = None;
+    let mut best: Option<Reading> = None;
     for separator in SEPARATORS {
         let mut records = table.records(separator);
-        if let Some(worksheet) = Worksheet::recognize(file, &records).filter(|_| records.len() <= ROWS_MAX) {
+        let row_count = records.len();
+        if row_count <= ROWS_MAX
+            && let Some(worksheet) = Worksheet::recognize(file, &records)
+        {
             return Ok((worksheet.records.clone(), Some(worksheet)));
         }
         let Some((header, known)) = Columns::find_header(&records) else { continue };
         let quality = (known, records[header].cells.len());
-        if best.as_ref().is_none_or(|(other, ..)| quality > *other) {
-            best = Some((quality, records.len(), records.split_off(header)));
+        if best.as_ref().is_none_or(|best| quality > best.quality) {
+            best = Some(Reading { quality, row_count, from_header: records.split_off(header) });
         }
     }
-    match best {
-        Some((_, count, _)) if count > ROWS_MAX => {
-            Err(Diagnostic::of_file(file, text!("the file exceeds the limit of {ROWS_MAX} rows")))
-        }
-        Some((.., records)) => Ok((records, None)),
-        None => Err(no_header(file)),
+    let best = best.ok_or_else(|| no_header(file))?;
+    if best.row_count > ROWS_MAX {
+        return Err(Diagnostic::of_file(file, text!("the file exceeds the limit of {ROWS_MAX} rows")));
     }
+    Ok((best.from_header, None))
 }
 
 fn no_header(file: &str) -> Diagnostic {
@@ -131,23 +145,35 @@ fn problems(
         return vec![table.problem(header, text!("the roster has no students"))];
     }
     let mut owners: BTreeMap<String, &RosterEntry> = BTreeMap::new();
-    let problems = entries.iter().filter_map(|entry| {
+    let mut problems = Vec::new();
+    for entry in entries {
         let student = &entry.student;
-        let ids = student.identifiers().chain([&student.id]).filter(|id| !id.is_empty());
-        let taken: Vec<_> = ids.map(|id| (id, *owners.entry(id_key(id)).or_insert(entry))).collect();
-        // A student who is in two sections has two rows.
-        let is_same = |other: &RosterEntry| {
-            let is_repeated = columns.has_ids() && other.student.name == student.name;
-            std::ptr::eq(other, entry) || (is_repeated && !other.student.contradicts(student))
-        };
-        let duplicate = || {
-            let (id, other) = taken.iter().find(|(_, other)| !is_same(other))?;
-            let line = table.problem(&other.record, Text::default()).line;
-            Some(text!("{id} also identifies the student in line {line}; give each student a unique id"))
-        };
-        Some(table.problem(&entry.record, row_problem(header, columns, entry).or_else(duplicate)?))
-    });
-    problems.take(PROBLEMS_MAX).collect()
+        let mut duplicate = None;
+        for id in student.identifiers().chain([&student.id]).filter(|id| !id.is_empty()) {
+            let owner = *owners.entry(id_key(id)).or_insert(entry);
+            if duplicate.is_none() && !is_same_student(owner, entry, columns) {
+                duplicate = Some((id, owner));
+            }
+        }
+        if let Some(message) = row_problem(header, columns, entry) {
+            problems.push(table.problem(&entry.record, message));
+        } else if let Some((id, owner)) = duplicate {
+            let line = table.problem(&owner.record, Text::default()).line;
+            let message =
+                text!("{id} also identifies the student in line {line}; give each student a unique id");
+            problems.push(table.problem(&entry.record, message));
+        }
+        if problems.len() == PROBLEMS_MAX {
+            break;
+        }
+    }
+    problems
+}
+
+/// A student who is in two sections has two rows.
+fn is_same_student(first: &RosterEntry, second: &RosterEntry, columns: &Columns) -> bool {
+    let is_repeated = columns.has_ids() && first.student.name == second.student.name;
+    std::ptr::eq(first, second) || (is_repeated && !first.student.contradicts(&second.student))
 }
 
 fn row_problem(header: &Record, columns: &Columns, entry: &RosterEntry) -> Option<Text> {

@@ -70,7 +70,8 @@ impl Receipt {
     /// Adds the times to the description of a submission.
     pub fn complete(&self, source: &mut Source) {
         if self.submitted.is_some() {
-            (source.submitted, source.is_commit_time) = (self.submitted.clone(), false);
+            source.submitted.clone_from(&self.submitted);
+            source.is_commit_time = false;
         }
         source.due = self.due.clone().or(source.due.take());
     }
@@ -183,16 +184,16 @@ impl Roster {
                     let id = &student.id;
                     let name = &self.students[index].name;
                     let message = text!("another roster gives the id {id} to {name}");
-                    problems.extend(
-                        (problems.len() < PROBLEMS_MAX).then(|| file.table.problem(&record, message)),
-                    );
+                    if problems.len() < PROBLEMS_MAX {
+                        problems.push(file.table.problem(&record, message));
+                    }
                     None
                 }
                 Match::Id(index) => Some(self.complete(index, student)),
                 // Within one file, equal names belong to different students.
                 Match::Name(index) if index < known_before => Some(self.complete(index, student)),
                 Match::Unclear(namesakes)
-                    if submission.is_some() && namesakes.iter().any(|i| *i < known_before) =>
+                    if submission.is_some() && namesakes.iter().any(|index| *index < known_before) =>
                 {
                     None
                 }
@@ -227,14 +228,12 @@ impl Roster {
             self.by_id.entry(id_key(id)).or_insert(index);
         }
         student.complete(other);
-        let sections = student.sections().map(|section| (false, section));
-        for (is_team, name) in
-            sections.chain([(true, student.team.as_str())]).filter(|(_, name)| !team_key(name).is_empty())
-        {
-            if is_team { &mut self.by_team } else { &mut self.by_section }
-                .entry(team_key(name))
-                .or_default()
-                .insert(index);
+        for key in student.sections().map(team_key).filter(|key| !key.is_empty()) {
+            self.by_section.entry(key).or_default().insert(index);
+        }
+        let team = team_key(&student.team);
+        if !team.is_empty() {
+            self.by_team.entry(team).or_default().insert(index);
         }
         if !student.canvas_id.is_empty() {
             self.by_canvas_id.insert(student.canvas_id.clone(), index);
@@ -266,10 +265,14 @@ impl Roster {
         }
     }
 
-    /// Returns the members of a team. A platform's groups may be listed as sections.
-    pub(crate) fn team(&self, name: &str, or_section: bool) -> Option<&BTreeSet<usize>> {
-        let key = team_key(name);
-        self.by_team.get(&key).or_else(|| self.by_section.get(&key).filter(|_| or_section))
+    /// Returns the members of a team.
+    pub(crate) fn team(&self, name: &str) -> Option<&BTreeSet<usize>> {
+        self.by_team.get(&team_key(name))
+    }
+
+    /// Like [`Roster::team`], for a platform's groups, which a roster may list as sections.
+    pub(crate) fn team_or_section(&self, name: &str) -> Option<&BTreeSet<usize>> {
+        self.team(name).or_else(|| self.by_section.get(&team_key(name)))
     }
 
     /// Finds a person by any identifier, else by name.

@@ -89,7 +89,7 @@ impl Student {
     }
 
     pub fn has_id(&self, id: &str) -> bool {
-        self.identifiers().chain([&self.id]).any(|own| id_key(own) == id_key(id))
+        self.identifiers().chain([&self.id]).any(|known| id_key(known) == id_key(id))
     }
 
     pub fn had_id(&self, id: &str) -> bool {

@@ -37,7 +37,8 @@ pub(crate) struct Worksheet {
     pub(super) records: Vec<Record>,
     pub(super) grade: usize,
     /// The columns with the times of the last submission and of the last grade.
-    times: [usize; 2],
+    pub(super) submitted: usize,
+    pub(super) graded: usize,
     due: Option<usize>,
     /// The participants' numbers by each value of the columns that can have their team.
     teams: BTreeMap<String, Vec<String>>,
@@ -50,41 +51,31 @@ impl Worksheet {
             .rposition(|row| participant(row).is_none())
             .filter(|header| *header <= TITLE_ROWS_MAX)?;
         let (header, rows) = records[first..].split_first().filter(|(_, rows)| !rows.is_empty())?;
-        let all =
-            |column: usize, fits: &dyn Fn(&str) -> bool| rows.iter().all(|row| fits(row.cell(Some(column))));
-        let mut times =
-            (4..header.cells.len()).rev().filter(|column| all(*column, &|cell| cell == "-" || is_time(cell)));
+        let is_time_column = |column: &usize| all_cells(rows, *column, |cell| cell == "-" || is_time(cell));
+        let mut times = (4..header.cells.len()).rev().filter(is_time_column);
         let graded = times.next()?;
         let submitted = times.next()?;
-        let constant = |column: usize| {
-            Some(rows[0].cell(Some(column)))
-                .filter(|first| !first.is_empty() && all(column, &|cell| cell == *first))
-        };
-        let mut before = [submitted - 2, submitted - 3].into_iter().filter(|column| *column > 2);
-        let is_maximum = |column: &usize| {
-            constant(*column).is_some_and(|cell| parse_number(cell).is_some() || cell.contains('\n'))
-        };
-        let maximum =
-            before.clone().find(is_maximum).or_else(|| before.find(|column| constant(*column).is_some()))?;
+        let maximum = find_maximum(rows, submitted)?;
         let grade = maximum - 1;
-        let has_dates = |column: usize| all(column, &|cell| cell.is_empty() || is_time(cell));
-        let due = (2..grade - 1).find(|due| (due - 1..=due + 1).all(has_dates) && !all(*due, &str::is_empty));
+        // The due date is the middle one of three columns of dates.
+        let has_dates = |column: usize| all_cells(rows, column, |cell| cell.is_empty() || is_time(cell));
+        let due = (2..grade - 1)
+            .find(|&due| (due - 1..=due + 1).all(has_dates) && !all_cells(rows, due, str::is_empty));
+        // The group is one of the two columns before the grade.
         let mut teams: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for (row, column) in rows
-            .iter()
-            .flat_map(|row| (grade.saturating_sub(2).max(2)..grade).map(move |column| (row, column)))
-        {
-            teams
-                .entry(team_key(row.cell(Some(column))))
-                .or_default()
-                .extend(participant(row).map(str::to_owned));
+        for row in rows {
+            for column in grade.saturating_sub(2).max(2)..grade {
+                let members = teams.entry(team_key(row.cell(Some(column)))).or_default();
+                members.extend(participant(row).map(str::to_owned));
+            }
         }
         Some(Worksheet {
             file_name: file.rsplit('/').next().unwrap_or(file).to_owned(),
-            points_max: constant(maximum).and_then(parse_number).filter(|points| *points > 0.0),
+            points_max: constant_cell(rows, maximum).and_then(parse_number).filter(|points| *points > 0.0),
             records: records[first..].to_vec(),
             grade,
-            times: [submitted, graded],
+            submitted,
+            graded,
             due,
             teams,
         })
@@ -96,18 +87,11 @@ impl Worksheet {
 
     /// Returns the participants in a team.
     pub fn members(&self, team: &str) -> Option<&[String]> {
-        Some(team_key(team))
-            .filter(|key| !key.is_empty())
-            .and_then(|key| self.teams.get(&key))
-            .map(Vec::as_slice)
-    }
-
-    pub(super) fn submitted_column(&self) -> usize {
-        self.times[0]
-    }
-
-    pub(super) fn graded_column(&self) -> usize {
-        self.times[1]
+        let key = team_key(team);
+        if key.is_empty() {
+            return None;
+        }
+        self.teams.get(&key).map(Vec::as_slice)
     }
 
     /// Returns a participant's extension, which is a part of the status, or else the due date.
@@ -121,28 +105,55 @@ impl Worksheet {
     /// Returns the worksheet with a grade and a comment in HTML for each participant number. It has only the columns that
     /// Moodle imports. An empty comment would erase the one in Moodle, so labkit's is added to it.
     pub fn with_grades(&self, grade_of: impl Fn(&str) -> (String, Option<String>)) -> String {
-        let comments = Some(self.times[1] + 1).filter(|column| *column < self.records[0].cells.len());
-        let rows = self.records.iter().enumerate().map(|(index, record)| {
-            let cell = |column| {
-                Some(record.cell(Some(column))).filter(|cell| *cell != "-").unwrap_or_default().to_owned()
+        let comment_column = self.graded + 1;
+        let has_comments = comment_column < self.records[0].cells.len();
+        let mut table = String::new();
+        for (index, record) in self.records.iter().enumerate() {
+            let cell = |column| match record.cell(Some(column)) {
+                "-" => String::new(),
+                text => text.to_owned(),
             };
-            let (grade, comment) =
-                participant(record).filter(|_| index > 0).map_or_else(|| (cell(self.grade), None), &grade_of);
-            let comment = comments.map(|column| match comment {
-                Some(own) => {
-                    format!(
-                        "<p>[labkit: {}]</p>{}",
-                        own.replace(']', ")").replace('[', "("),
-                        OWN_COMMENT.replace_all(record.cell(Some(column)), "")
-                    )
-                }
-                None => record.cell(Some(column)).to_owned(),
-            });
-            let cells = [cell(0), cell(1), grade, cell(self.grade + 1), cell(self.times[1])];
-            line(&cells.into_iter().chain(comment).collect::<Vec<_>>())
-        });
-        rows.collect()
+            let (grade, comment) = match participant(record) {
+                Some(number) if index > 0 => grade_of(number),
+                _ => (cell(self.grade), None),
+            };
+            let mut cells = vec![cell(0), cell(1), grade, cell(self.grade + 1), cell(self.graded)];
+            if has_comments {
+                let existing = record.cell(Some(comment_column));
+                cells.push(match comment {
+                    Some(comment) => with_comment(existing, &comment),
+                    None => existing.to_owned(),
+                });
+            }
+            table += &line(&cells);
+        }
+        table
     }
+}
+
+/// Replaces labkit's part of a comment. Brackets would end it early, so they become parentheses.
+fn with_comment(existing: &str, comment: &str) -> String {
+    let comment = comment.replace(']', ")").replace('[', "(");
+    format!("<p>[labkit: {comment}]</p>{}", OWN_COMMENT.replace_all(existing, ""))
+}
+
+/// Finds the column with the maximum grade or the scale, which has one line for each of its grades.
+fn find_maximum(rows: &[Record], submitted: usize) -> Option<usize> {
+    // The workflow state may be between the two.
+    let mut columns = [submitted - 2, submitted - 3].into_iter().filter(|column| *column > 2);
+    let is_maximum = |cell: &str| parse_number(cell).is_some() || cell.contains('\n');
+    let found = columns.clone().find(|column| constant_cell(rows, *column).is_some_and(is_maximum));
+    found.or_else(|| columns.find(|column| constant_cell(rows, *column).is_some()))
+}
+
+/// Returns the text that all rows have in a column, unless it is empty.
+fn constant_cell(rows: &[Record], column: usize) -> Option<&str> {
+    let first = rows[0].cell(Some(column));
+    (!first.is_empty() && all_cells(rows, column, |cell| cell == first)).then_some(first)
+}
+
+fn all_cells(rows: &[Record], column: usize, fits: impl Fn(&str) -> bool) -> bool {
+    rows.iter().all(|row| fits(row.cell(Some(column))))
 }
 
 fn is_time(cell: &str) -> bool {

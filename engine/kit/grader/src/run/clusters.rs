@@ -28,7 +28,9 @@ pub(super) fn add_to(
     let clusters = ClusterPool::new(lab, source.files.as_ref(), &ordered)
         .map_err(|error| RunError::Write(std::env::temp_dir(), error))?;
     let warning = options.clusters.missing_build(lab);
-    warning.iter().for_each(|warning| host.warn(warning.clone()));
+    if let Some(warning) = &warning {
+        host.warn(warning.clone());
+    }
     Ok(Pool {
         jobs,
         clusters: Some(Clusters { pool: clusters, warning, language: options.language }),
@@ -39,13 +41,13 @@ pub(super) fn add_to(
 /// Returns the contexts of a shard, which are at least one, and the others.
 fn divide(contexts: &[String], shard: u64, shards: u64) -> (Vec<String>, Vec<String>) {
     let groups = shards.min(contexts.len() as u64);
-    let mut own = Vec::new();
+    let mut of_shard = Vec::new();
     let mut others = Vec::new();
     for (context, index) in contexts.iter().zip(0..) {
-        let list = if index % groups == shard % groups { &mut own } else { &mut others };
+        let list = if index % groups == shard % groups { &mut of_shard } else { &mut others };
         list.push(context.clone());
     }
-    (own, others)
+    (of_shard, others)
 }
 
 #[cfg(test)]

@@ -1,7 +1,8 @@
 //! Combines the labs of a run with those of earlier runs into a gradebook, and writes it.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::io;
+use std::path::{Path, PathBuf};
 
 use labkit_reports::report::{ClassReport, Outcome};
 use labkit_screen::Exit;
@@ -11,14 +12,14 @@ use labkit_work::Release;
 use super::error::RunError;
 use super::inputs::Inputs;
 use super::lab::{LabRun, LabRuns, Run};
-use crate::gradebook::{Change, Grade, Gradebook, GradedLab, Status, WrittenFiles};
+use crate::gradebook::{Change, Gradebook, GradedLab, Status, WrittenFiles};
 
 /// The results of a whole run.
 pub struct CourseRun {
     pub gradebook: Gradebook,
     pub changes: Vec<Change>,
-    /// Each lab of this run, with its folder and whether its summary was written.
-    pub classes: Vec<(ClassReport, Option<PathBuf>, bool)>,
+    /// The labs that have submissions in this run.
+    pub(crate) classes: Vec<GradedClass>,
     /// `None` if there is no gradebook.
     pub written: Result<Option<WrittenFiles>, RunError>,
     /// The HTML report. `None` without `--out`.
@@ -27,29 +28,34 @@ pub struct CourseRun {
     pub lowered: Result<Option<PathBuf>, RunError>,
 }
 
+/// The results of this run in one lab.
+pub(crate) struct GradedClass {
+    pub report: ClassReport,
+    /// `None` without `--out`.
+    pub folder: Option<PathBuf>,
+    /// Whether the summary was written into the folder.
+    pub has_summary: bool,
+}
+
 impl CourseRun {
     /// Builds the gradebook, compares it with the previous one, and writes it if the run has a folder for it.
     pub fn finish(run: &Run<'_>, LabRuns { labs, marks }: LabRuns) -> Result<CourseRun, RunError> {
         let inputs = run.inputs;
         let (untouched, labs): (Vec<LabRun>, Vec<LabRun>) =
             labs.into_iter().partition(|lab| lab.is_untouched);
-        let own = labs.iter().filter(|lab| !lab.is_update);
-        let classes: Vec<_> =
-            own.map(|lab| (lab.class.clone(), lab.merged.folder.clone(), lab.has_summary)).collect();
+        let mut classes = Vec::new();
+        for lab in labs.iter().filter(|lab| !lab.is_update) {
+            let folder = lab.merged.folder.clone();
+            classes.push(GradedClass { report: lab.class.clone(), folder, has_summary: lab.has_summary });
+        }
         let mut labs: Vec<GradedLab> = labs.into_iter().map(|lab| lab.merged).collect();
         if labs.is_empty() && !untouched.is_empty() && inputs.context.previous.is_none() {
             return Err(RunError::NoDownloads(run.options.submissions.clone()));
         }
         if let Some(out) = &inputs.gradebook_folder {
-            let graded: Vec<&str> = labs.iter().map(|lab| lab.class.lab.as_str()).collect();
-            for mut lab in
-                GradedLab::read_all(out, &graded).map_err(|error| RunError::Read(out.to_owned(), error))?
-            {
-                let version =
-                    inputs.context.previous.as_ref().and_then(|previous| previous.version_of(&lab.class.lab));
-                lab.version = version.cloned().unwrap_or_default();
-                labs.push(lab);
-            }
+            let earlier =
+                earlier_labs(out, &labs, inputs).map_err(|error| RunError::Read(out.to_owned(), error))?;
+            labs.extend(earlier);
         }
         let position = |name: &str| inputs.known_labs.iter().position(|known| known.name == name);
         labs.sort_by_cached_key(|lab| {
@@ -67,7 +73,7 @@ impl CourseRun {
             }
             Ok(written)
         });
-        let own_folder = classes.first().and_then(|(_, folder, _)| folder.as_ref());
+        let own_folder = classes.first().and_then(|class| class.folder.as_ref());
         let folder = inputs.gradebook_folder.as_ref().or(own_folder);
         let lowered = match folder {
             Some(folder) => gradebook
@@ -128,12 +134,16 @@ impl CourseRun {
 
     /// Explains how to restore the points that students lose because they worked under another id.
     fn variants_warning(&self, has_roster: bool) -> Option<Text> {
-        let is_affected = |(lab, grade): &(&GradedLab, &Grade)| {
-            let graded = grade.submission.filter(|_| grade.status == Status::Graded);
-            graded.is_some_and(|index| lab.class.submissions[index].points_as_played.is_some())
-        };
-        let Gradebook { labs, rows, .. } = &self.gradebook;
-        let count = rows.iter().flat_map(|row| labs.iter().zip(&row.grades)).filter(is_affected).count();
+        let mut count = 0;
+        for row in &self.gradebook.rows {
+            for (lab, grade) in self.gradebook.labs.iter().zip(&row.grades) {
+                let loses_points =
+                    lab.submission(grade).is_some_and(|graded| graded.points_as_played.is_some());
+                if grade.status == Status::Graded && loses_points {
+                    count += 1;
+                }
+            }
+        }
         let advice = if has_roster {
             text!(
                 "the roster does not give these ids to these students; to award the points anyway, add overrides to the policy"
@@ -145,4 +155,16 @@ impl CourseRun {
             text!("some submissions ({count}) lose points because they were made with the variants of another id; {advice}")
         })
     }
+}
+
+/// Reads the labs in the folder of a gradebook that this run has not graded.
+fn earlier_labs(out: &Path, graded: &[GradedLab], inputs: &Inputs) -> io::Result<Vec<GradedLab>> {
+    let skipped: Vec<&str> = graded.iter().map(|lab| lab.class.lab.as_str()).collect();
+    let mut labs = GradedLab::read_all(out, &skipped)?;
+    let previous = inputs.context.previous.as_ref();
+    for lab in &mut labs {
+        let version = previous.and_then(|previous| previous.version_of(&lab.class.lab));
+        lab.version = version.cloned().unwrap_or_default();
+    }
+    Ok(labs)
 }

@@ -192,7 +192,9 @@ pub fn why_nothing_is_graded(failure: &Failure) -> Text {
         }
         None => failure.message.clone(),
     };
-    let next = failure.next.as_ref().filter(|_| failure.diagnostics.is_empty());
-    let next = next.map(|next| text!("\n{next}")).unwrap_or_default();
+    let next = match &failure.next {
+        Some(next) if failure.diagnostics.is_empty() => text!("\n{next}"),
+        _ => Text::default(),
+    };
     text!("No points were awarded because nothing was graded: {why}{next}")
 }

@@ -45,12 +45,12 @@ pub struct Inputs {
 impl Inputs {
     /// `lab` is the lab on the command line. `None` means `--all`.
     pub fn read(host: &dyn Host, options: &RunOptions, lab: Option<LabFolder>) -> Result<Inputs, RunError> {
-        let mut inputs = Inputs::without_submissions(
-            options,
-            lab.as_ref().is_some_and(|lab| lab.lab.instructor_points() > 0),
-        )?;
-        let course =
-            inputs.gradebook_folder.is_some().then(|| host.course()).transpose().map_err(RunError::Host)?;
+        let has_written_answers = lab.as_ref().is_some_and(|lab| lab.lab.instructor_points() > 0);
+        let mut inputs = Inputs::without_submissions(options, has_written_answers)?;
+        let course = match inputs.gradebook_folder {
+            Some(_) => Some(host.course().map_err(RunError::Host)?),
+            None => None,
+        };
         let numbered = course.as_ref().map(numbered_labs).unwrap_or_default();
         inputs.known_labs = numbered.iter().map(|(number, lab)| KnownLab::new(number, lab)).collect();
         inputs.course_title = course.as_ref().map(|course| course.course.title.clone()).unwrap_or_default();
@@ -62,8 +62,8 @@ impl Inputs {
                     None => Download::of_lab(path, &lab, options.student.as_deref()),
                 };
                 let download = download.map_err(|error| RunError::Download(path.clone(), error))?;
-                inputs.skip(&download.ignored);
-                inputs.know(KnownLab::new("", &lab));
+                inputs.warn_of_skipped(&download.ignored);
+                inputs.add_known_lab(KnownLab::new("", &lab));
                 vec![(lab, vec![download])]
             }
             None => inputs.course_downloads(path, numbered.iter().map(|(_, lab)| *lab))?,
@@ -112,7 +112,9 @@ impl Inputs {
             }
             None => self.rules.sets_points_in(lab.name()),
         };
-        is_affected && lab.lab.exam.is_none() && self.classes.iter().all(|(own, _)| own.name() != lab.name())
+        is_affected
+            && lab.lab.exam.is_none()
+            && self.classes.iter().all(|(graded, _)| graded.name() != lab.name())
     }
 
     fn without_submissions(options: &RunOptions, has_written_answers: bool) -> Result<Inputs, RunError> {
@@ -139,7 +141,7 @@ impl Inputs {
             course_title: Text::default(),
             roster,
             rules: Rules::default(),
-            gradebook_folder: options.out.clone().filter(|_| is_wanted || previous.is_some()),
+            gradebook_folder: if is_wanted || previous.is_some() { options.out.clone() } else { None },
             context: Context {
                 previous,
                 sheet,
@@ -168,10 +170,16 @@ impl Inputs {
             return Err(RunError::NoDownloads(path.to_owned()));
         }
         found.read_receipts(&mut self.roster).map_err(RunError::Invalid)?;
-        self.skip(&found.ignored);
+        self.warn_of_skipped(&found.ignored);
         self.warnings.append(&mut found.warnings);
         self.context.class = found.class.take();
-        Ok(labs.filter_map(|lab| found.by_lab.remove(lab.name()).map(|own| (lab.clone(), own))).collect())
+        let mut with_downloads = Vec::new();
+        for lab in labs {
+            if let Some(downloads) = found.by_lab.remove(lab.name()) {
+                with_downloads.push((lab.clone(), downloads));
+            }
+        }
+        Ok(with_downloads)
     }
 
     /// Takes over the labs and students of the previous gradebook. Its roster and policy must not be forgotten, because
@@ -199,14 +207,14 @@ impl Inputs {
     }
 
     /// Adds a lab that was selected by its path, or replaces the course's lab of that name.
-    fn know(&mut self, lab: KnownLab) {
+    fn add_known_lab(&mut self, lab: KnownLab) {
         match self.known_labs.iter_mut().find(|known| known.name == lab.name) {
             Some(known) => known.points_max = lab.points_max,
             None => self.known_labs.push(lab),
         }
     }
 
-    fn skip(&mut self, files: &[PathBuf]) {
+    fn warn_of_skipped(&mut self, files: &[PathBuf]) {
         for name in files.iter().map(|path| readable(path.file_name().unwrap_or_default())) {
             self.warnings.push(text!("{name} is not a submission and was skipped; to grade it, move it into a folder named after the student"));
         }

@@ -228,17 +228,26 @@ fn shared_words(
     path: fn(&Input<'_>) -> String,
     word: fn(&str) -> String,
 ) -> Vec<String> {
-    let inputs = inputs.iter().flat_map(|input| [input.flag.to_owned(), path(input)]);
-    let flags = [
-        (options.replay_only, "--replay-only"),
-        (options.full_reports, "--full-reports"),
-        (options.unsandboxed_programs, "--unsandboxed-programs"),
+    let mut words = vec!["grade".to_owned()];
+    words.extend(lab.map(str::to_owned));
+    for input in inputs {
+        words.extend([input.flag.to_owned(), path(input)]);
+    }
+    let switches = [
+        ("--replay-only", options.replay_only),
+        ("--full-reports", options.full_reports),
+        ("--unsandboxed-programs", options.unsandboxed_programs),
     ];
-    let flags = flags.into_iter().filter(|(is_set, _)| *is_set).map(|(_, flag)| flag.to_owned());
-    let words = ["grade"].into_iter().chain(lab).map(str::to_owned).chain(inputs).chain(flags);
-    let contexts = options.clusters.contexts.iter();
-    let words = words.chain(contexts.flat_map(|context| ["--cluster".to_owned(), word(context)]));
-    words.filter(|word| !word.is_empty()).collect()
+    for (flag, is_set) in switches {
+        if is_set {
+            words.push(flag.to_owned());
+        }
+    }
+    for context in &options.clusters.contexts {
+        words.extend(["--cluster".to_owned(), word(context)]);
+    }
+    words.retain(|word| !word.is_empty());
+    words
 }
 
 /// Returns the instructions that precede the Job.
@@ -248,14 +257,8 @@ fn comment(options: &RunOptions, claim: &str, lab: Option<&str>, inputs: &[Input
     let copies: String =
         inputs.iter().map(|input| format!("     {} -> {}\n", input.local.display(), input.name)).collect();
     let out = shell_quoted(&options.out.as_deref().unwrap_or(Path::new("grades")).to_string_lossy());
-    let words = shared_words(
-        options,
-        lab,
-        inputs,
-        |input| shell_quoted(&input.local.to_string_lossy()),
-        shell_quoted,
-    )
-    .join(" ");
+    let local_path = |input: &Input<'_>| shell_quoted(&input.local.to_string_lossy());
+    let words = shared_words(options, lab, inputs, local_path, shell_quoted).join(" ");
     // `--for=condition=complete` would wait in vain for a Job that has failed.
     let wait = format!("kubectl wait --for=jsonpath='{{.status.conditions[0].type}}' --timeout=1h job/{job}");
     text!(
@@ -273,7 +276,7 @@ fn access(options: &RunOptions, inputs: &[Input<'_>], user: u32) -> Text {
             "Shared volumes ignore fsGroup, so give the pods access. In the volume, run:\n     mkdir -p grades && chmod -R a+rX . && chmod -R a+w grades"
         );
     }
-    let names = Vec::from_iter(inputs.iter().map(|input| input.name.as_str())).join(" ");
+    let names = inputs.iter().map(|input| input.name.as_str()).collect::<Vec<_>>().join(" ");
     text!(
         "The folder of a class contains everybody's links. Copy it with cp -RLp, and give only the pods' user access. In the volume, run this as root, or as the user of --run-as:\n     mkdir -p grades && chmod -R go= {names} grades && chown -R {user} {names} grades"
     )
@@ -291,51 +294,39 @@ fn job_name(lab: &str, shards: u64) -> String {
     format!("{}{number}", name[..room - number.len()].trim_end_matches('-'))
 }
 
-fn job(
-    options: &RunOptions,
-    pods: &JobOptions<'_>,
-    lab: Option<&str>,
-    inputs: &[Input<'_>],
-    (user, group): (u32, u32),
-) -> Value {
-    let shards = shards(options);
-    let jobs = pods.jobs.unwrap_or(1);
-    let number = |number: u64| number.to_string();
+fn pod_arguments(options: &RunOptions, lab: Option<&str>, inputs: &[Input<'_>], jobs: u64) -> Vec<String> {
     let mut words =
         shared_words(options, lab, inputs, |input| format!("/class/{}", input.name), str::to_owned);
-    let lab = lab.unwrap_or(ALL);
     let mut flag = |name: &str, value: String| words.extend([name.to_owned(), value]);
     flag("--out", "/class/grades".to_owned());
-    flag("--shards", number(shards));
-    flag("--jobs", number(jobs));
-    flag("--memory", number(options.limits.memory_mib));
-    flag("--time-limit", number(options.limits.cpu_seconds));
+    flag("--shards", shards(options).to_string());
+    flag("--jobs", jobs.to_string());
+    flag("--memory", options.limits.memory_mib.to_string());
+    flag("--time-limit", options.limits.cpu_seconds.to_string());
     // A restarted pod continues with the remaining submissions.
     words.push("--resume".to_owned());
+    words
+}
+
+fn container(options: &RunOptions, pods: &JobOptions<'_>, lab: Option<&str>, inputs: &[Input<'_>]) -> Value {
+    let jobs = pods.jobs.unwrap_or(1);
     let clusters = options.clusters.contexts.len() as u64;
-    let clusters_mib = clusters.div_ceil(shards) * CLUSTER_MEMORY_MIB;
+    let clusters_mib = clusters.div_ceil(shards(options)) * CLUSTER_MEMORY_MIB;
     let memory = format!("{}Mi", POD_MEMORY_MIB + jobs * options.limits.memory_mib + clusters_mib);
     let mut env = vec![json!({"name": "HOME", "value": "/tmp"})];
     let mut mounts =
         vec![json!({"name": "class", "mountPath": "/class"}), json!({"name": "tmp", "mountPath": "/tmp"})];
-    let mut volumes = vec![
-        json!({"name": "class", "persistentVolumeClaim": {"claimName": pods.claim}}),
-        json!({"name": "tmp", "emptyDir": {}}),
-    ];
-    if let Some(secret) = pods.kubeconfig_secret {
+    if pods.kubeconfig_secret.is_some() {
         env.push(json!({"name": "KUBECONFIG", "value": format!("{KUBECONFIG_FOLDER}/{KUBECONFIG_KEY}")}));
         mounts.push(json!({"name": "kubeconfig", "mountPath": KUBECONFIG_FOLDER, "readOnly": true}));
-        volumes.push(json!({"name": "kubeconfig", "secret": {"secretName": secret, "defaultMode": 0o440}}));
     }
-    let name = job_name(lab, shards);
-    let labels = json!({"app.kubernetes.io/name": "labkit", "app.kubernetes.io/component": "grade", "labkit.dev/lab": lab});
-    let container = json!({
+    json!({
         "name": "grade",
         "image": pods.image,
-        "args": words,
+        "args": pod_arguments(options, lab, inputs, jobs),
         "env": env,
         "resources": {
-            "requests": {"cpu": number(jobs), "memory": memory},
+            "requests": {"cpu": jobs.to_string(), "memory": memory},
             "limits": {"memory": memory},
         },
         "securityContext": {
@@ -344,7 +335,34 @@ fn job(
             "readOnlyRootFilesystem": true,
         },
         "volumeMounts": mounts,
+    })
+}
+
+fn job(
+    options: &RunOptions,
+    pods: &JobOptions<'_>,
+    lab: Option<&str>,
+    inputs: &[Input<'_>],
+    (user, group): (u32, u32),
+) -> Value {
+    let shards = shards(options);
+
+    let clusters = options.clusters.contexts.len() as u64;
+    let mut volumes = vec![
+        json!({"name": "class", "persistentVolumeClaim": {"claimName": pods.claim}}),
+        json!({"name": "tmp", "emptyDir": {}}),
+    ];
+    if let Some(secret) = pods.kubeconfig_secret {
+        volumes.push(json!({"name": "kubeconfig", "secret": {"secretName": secret, "defaultMode": 0o440}}));
+    }
+    let lab_name = lab.unwrap_or(ALL);
+    let name = job_name(lab_name, shards);
+    let labels = json!({
+        "app.kubernetes.io/name": "labkit",
+        "app.kubernetes.io/component": "grade",
+        "labkit.dev/lab": lab_name,
     });
+    let container = container(options, pods, lab, inputs);
     json!({
         "apiVersion": "batch/v1",
         "kind": "Job",

@@ -106,11 +106,10 @@ impl Run<'_> {
         let Run { host, options, .. } = *self;
         let mut submissions = submissions.to_vec();
         if let Some(shards) = options.shards {
-            let own = options.own_shard(shards)?;
-            let mut number = 0..;
-            submissions.retain(|_| number.next().is_some_and(|number: u64| number % shards == own));
+            let shard = options.own_shard(shards)?;
+            submissions = submissions.into_iter().skip(shard as usize).step_by(shards as usize).collect();
         }
-        let is_update = self.inputs.classes.iter().all(|(own, _)| own.name() != lab.name());
+        let is_update = self.inputs.classes.iter().all(|(submitted, _)| submitted.name() != lab.name());
         let mut results = self.open(lab, is_update, &mut submissions)?;
         let mut grading = Grading::new(lab, &submissions, results.as_ref());
         if options.resume
@@ -135,7 +134,9 @@ impl Run<'_> {
                 run.is_untouched = true;
             }
             Some(results) => {
-                results.earlier_summary().iter().for_each(|summary| marks.add_summary(summary));
+                if let Some(summary) = results.earlier_summary() {
+                    marks.add_summary(&summary);
+                }
                 run.unwritten = run.unwritten.or(self.grade_outdated(lab, is_update, &run.class, results)?);
                 match self.summarize(results, &submissions, &mut run.merged.class, marks) {
                     Ok(()) => run.has_summary = true,
@@ -145,10 +146,10 @@ impl Run<'_> {
             None => self.add_absent(&mut run.merged.class),
         }
         if !options.is_for_one() {
-            let own: BTreeSet<String> =
+            let in_this_run: BTreeSet<String> =
                 run.class.submissions.iter().map(|graded| graded.student.clone()).collect();
             let is_shown = |graded: &&GradedSubmission| {
-                graded.outcome == Outcome::Absent || own.contains(&graded.student)
+                graded.outcome == Outcome::Absent || in_this_run.contains(&graded.student)
             };
             run.class.submissions = run.merged.class.submissions.iter().filter(is_shown).cloned().collect();
         }
@@ -175,7 +176,9 @@ impl Run<'_> {
             Ok(outdated) => outdated,
             Err(error) => return Ok(Some(error)),
         };
-        if let (name, count @ 1..) = (lab.name(), outdated.len()) {
+        if !outdated.is_empty() {
+            let name = lab.name();
+            let count = outdated.len();
             self.host.note(text!(
                 "{name}: some grades are pending or outdated, so earlier submissions are graded again: {count}"
             ));
@@ -194,7 +197,7 @@ impl Run<'_> {
         if grading.pending().next().is_none() {
             return Ok(None);
         }
-        let named = options.lab.as_deref().filter(|_| !is_update);
+        let named = if is_update { None } else { options.lab.as_deref() };
         let prefix = if named.is_none() { format!("{} ", lab.name()) } else { String::new() };
         let word = named.unwrap_or(lab.name());
         let mut pool = workers::pool(host, options, word, lab)?;

@@ -16,20 +16,24 @@ pub fn lock_gradebook(options: &RunOptions) -> Result<Option<File>, RunError> {
     let Some(out) = options.out.as_ref().and_then(|out| std::path::absolute(out).ok()) else {
         return Ok(None);
     };
-    let class = out.parent().filter(|class| out.ends_with(GRADEBOOK) && is_class_folder(class));
-    class
-        .map(|class| lock(class, "gradebook").map_err(|error| RunError::Write(class.to_owned(), error)))
-        .transpose()
+    match out.parent() {
+        Some(class) if out.ends_with(GRADEBOOK) && is_class_folder(class) => {
+            lock(class, "gradebook").map(Some).map_err(|error| RunError::Write(class.to_owned(), error))
+        }
+        _ => Ok(None),
+    }
 }
 
 /// Returns the policy to grade with. Warns unless that is the one that the wall shows.
 pub(super) fn policy(options: &RunOptions, warnings: &mut Vec<Text>) -> Option<PathBuf> {
     let class = &options.submissions;
-    let own = class.join(POLICY);
+    let path = class.join(POLICY);
     let good = Some(class.join(GOOD_POLICY)).filter(|good| good.is_file());
-    let shown = shown_path(&own);
+    let shown = shown_path(&path);
     if let Some(given) = &options.policy {
-        if fs::read(&own).is_ok_and(|own| fs::read(given).is_ok_and(|given| given != own)) {
+        if let Ok(of_class) = fs::read(&path)
+            && fs::read(given).is_ok_and(|content| content != of_class)
+        {
             let given = given.display();
             warnings.push(text!("these grades follow {given}, but the class's own policy is {shown}, so they can differ from those on the wall"));
         }
@@ -38,11 +42,11 @@ pub(super) fn policy(options: &RunOptions, warnings: &mut Vec<Text>) -> Option<P
     if options.for_wall {
         return good;
     }
-    if !own.is_file() && good.is_some() {
+    if !path.is_file() && good.is_some() {
         warnings.push(text!("{shown} is missing, so its last good version applies"));
         return good;
     }
-    own.is_file().then_some(own)
+    path.is_file().then_some(path)
 }
 
 /// Replaces the sheet of `--out` by the marks of the class, which get its new entries first.
@@ -53,17 +57,7 @@ pub(super) fn share_marks(
     warnings: &mut Vec<Text>,
 ) -> Result<(), RunError> {
     let take_over = |marks: &mut AnswerSheet| marks.take_over(&context.sheet, context.previous.as_ref());
-    let mut marks = AnswerSheet::of_class(class).or_else(|error| {
-        let damaged = class.join(format!("{MARKS}.damaged"));
-        fs::read(class.join(MARKS))
-            .and_then(|_| fs::rename(class.join(MARKS), &damaged))
-            .map_err(|_| RunError::Read(class.to_owned(), error))?;
-        let damaged = damaged.display();
-        warnings.push(text!(
-            "{damaged} is damaged, so the marks of the last gradebook apply; check the latest ones"
-        ));
-        Ok::<_, RunError>(AnswerSheet::default())
-    })?;
+    let mut marks = read_marks(class, warnings)?;
     let has_new = take_over(&mut marks) > 0;
     // A folder of an earlier release stays as it is until it is served again.
     let keeps_marks = context.class.as_ref().is_some_and(|terms| terms.keeps_marks);
@@ -84,4 +78,21 @@ pub(super) fn share_marks(
     }
     context.sheet = marks;
     Ok(())
+}
+
+/// Reads the marks of a class. A damaged file is set aside, but one that cannot be read is an error.
+fn read_marks(class: &Path, warnings: &mut Vec<Text>) -> Result<AnswerSheet, RunError> {
+    let error = match AnswerSheet::of_class(class) {
+        Ok(marks) => return Ok(marks),
+        Err(error) => error,
+    };
+    let path = class.join(MARKS);
+    let damaged = class.join(format!("{MARKS}.damaged"));
+    if fs::read(&path).is_err() || fs::rename(&path, &damaged).is_err() {
+        return Err(RunError::Read(class.to_owned(), error));
+    }
+    let damaged = damaged.display();
+    warnings
+        .push(text!("{damaged} is damaged, so the marks of the last gradebook apply; check the latest ones"));
+    Ok(AnswerSheet::default())
 }

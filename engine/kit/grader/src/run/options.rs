@@ -74,13 +74,10 @@ impl RunOptions {
             };
         }
         let Some(out) = &self.out else { return Ok(()) };
-        let is_inside = || {
-            let submissions = self.submissions.canonicalize().ok()?;
-            let out = std::path::absolute(out).ok()?;
-            let existing = out.ancestors().find_map(|folder| folder.canonicalize().ok())?;
-            Some(existing.starts_with(submissions))
-        };
-        if is_inside() == Some(true) { Err(RunError::OutAmongSubmissions(out.clone())) } else { Ok(()) }
+        if is_inside(out, &self.submissions) {
+            return Err(RunError::OutAmongSubmissions(out.clone()));
+        }
+        Ok(())
     }
 
     /// Returns the files that tell whether a newer release has served the class or written to the output folder.
@@ -159,4 +156,12 @@ impl RunOptions {
             grades_class: is_class_folder(&self.submissions),
         })
     }
+}
+
+/// Whether a path is in a folder. The path need not exist yet.
+fn is_inside(path: &Path, folder: &Path) -> bool {
+    let Ok(folder) = folder.canonicalize() else { return false };
+    let Ok(path) = std::path::absolute(path) else { return false };
+    let existing = path.ancestors().find_map(|ancestor| ancestor.canonicalize().ok());
+    existing.is_some_and(|existing| existing.starts_with(folder))
 }

@@ -63,7 +63,7 @@ impl SandboxedCommand {
             "/tmp/home",
         ]);
         let interpreters = self.tools.iter().flat_map(|tool| interpreter_of(tool));
-        let tools = Vec::from_iter(interpreters.chain(self.tools.clone()));
+        let tools: Vec<_> = interpreters.chain(self.tools.clone()).collect();
         for tool in &tools {
             command.arg("--ro-bind").arg(tool).arg(tool);
         }
@@ -112,7 +112,7 @@ fn interpreter_of(tool: &Path) -> Vec<PathBuf> {
         tool.join("bin/python").canonicalize().ok().and_then(|python| Some(python.parent()?.to_owned()));
     let programs = [PathBuf::from(home)].into_iter().chain(real);
     let folders = programs.flat_map(|folder| [folder.with_file_name("lib"), folder]);
-    let is_missing = |folder: &PathBuf| !SYSTEM_FOLDERS.iter().any(|own| folder.starts_with(own));
+    let is_missing = |folder: &PathBuf| !SYSTEM_FOLDERS.iter().any(|system| folder.starts_with(system));
     folders.filter(|folder| folder.is_dir() && is_missing(folder)).collect()
 }
 
