@@ -19,7 +19,7 @@ const OF_ALL_ADDRESSES: Rate = Rate { per_second: 10.0, burst: 5000.0 };
 
 pub(crate) fn new_code() -> String {
     let letter = |byte: &u8| char::from(ALPHABET[usize::from(*byte) % ALPHABET.len()]);
-    let mut code = String::from_iter(random_bytes().iter().take(LENGTH).map(letter));
+    let mut code: String = random_bytes().iter().take(LENGTH).map(letter).collect();
     code.insert(LENGTH / 2, '-');
     code
 }
@@ -53,8 +53,9 @@ impl Guesses {
         Guesses { all: TokenBucket::full(OF_ALL_ADDRESSES, now), by_address: BTreeMap::new() }
     }
 
-    pub fn judge(&mut self, code: &str, typed: &str, address: Option<IpAddr>, now: Instant) -> Guess {
-        if self.all.is_empty(now) || self.by_address.get(&address).is_some_and(|own| own.is_empty(now)) {
+    pub fn check(&mut self, code: &str, typed: &str, address: Option<IpAddr>, now: Instant) -> Guess {
+        if self.all.is_empty(now) || self.by_address.get(&address).is_some_and(|bucket| bucket.is_empty(now))
+        {
             return Guess::OverLimit;
         }
         if is_same_token(code, typed) {
@@ -85,10 +86,10 @@ mod tests {
         let now = Instant::now();
         let mut guesses = Guesses::new(now);
         let [hall, guesser] = [1, 2].map(|host| Some(IpAddr::from([192, 0, 2, host])));
-        assert!((0..3000).all(|_| guesses.judge("A", "A", hall, now) == Guess::Right));
-        assert!((0..500).all(|_| guesses.judge("A", "B", guesser, now) == Guess::Wrong));
-        assert_eq!(guesses.judge("A", "A", guesser, now), Guess::OverLimit);
-        assert_eq!(guesses.judge("A", "A", hall, now), Guess::Right);
-        assert_eq!(guesses.judge("A", "A", guesser, now + Duration::from_secs(1)), Guess::Right);
+        assert!((0..3000).all(|_| guesses.check("A", "A", hall, now) == Guess::Right));
+        assert!((0..500).all(|_| guesses.check("A", "B", guesser, now) == Guess::Wrong));
+        assert_eq!(guesses.check("A", "A", guesser, now), Guess::OverLimit);
+        assert_eq!(guesses.check("A", "A", hall, now), Guess::Right);
+        assert_eq!(guesses.check("A", "A", guesser, now + Duration::from_secs(1)), Guess::Right);
     }
 }

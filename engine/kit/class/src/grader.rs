@@ -83,7 +83,13 @@ impl Grader {
     pub fn finish_turn(&self, changes: u64, result: Result<Overview, Text>) {
         let mut state = self.state.lock();
         state.graded = changes;
-        state.failure = result.map(|overview| state.overview = Arc::new(overview)).err();
+        match result {
+            Ok(overview) => {
+                state.overview = Arc::new(overview);
+                state.failure = None;
+            }
+            Err(failure) => state.failure = Some(failure),
+        }
         self.changed.notify_all();
     }
 }

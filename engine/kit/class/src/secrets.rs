@@ -36,6 +36,6 @@ pub(crate) fn digest(bytes: &[u8], length: usize) -> String {
 }
 
 /// Compares the digests, so that the time of the comparison says nothing about the token.
-pub(crate) fn is_same_token(own: &str, given: &str) -> bool {
-    !own.is_empty() && digest(own.as_bytes(), 64) == digest(given.as_bytes(), 64)
+pub(crate) fn is_same_token(expected: &str, given: &str) -> bool {
+    !expected.is_empty() && digest(expected.as_bytes(), 64) == digest(given.as_bytes(), 64)
 }

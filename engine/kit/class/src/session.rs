@@ -60,7 +60,7 @@ impl Session {
     }
 
     pub fn vote(&mut self, vote: protocol::Vote, now: Timestamp) {
-        let shortened = |text: String| String::from_iter(text.chars().take(VOTE_LENGTH_MAX));
+        let shortened = |text: String| text.chars().take(VOTE_LENGTH_MAX).collect::<String>();
         let cast = Vote { question: shortened(vote.question), choice: shortened(vote.choice), at: now };
         self.votes.insert(shortened(vote.quiz), cast);
         if self.votes.len() > VOTES_MAX {

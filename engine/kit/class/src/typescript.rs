@@ -22,7 +22,10 @@ fn the_types_of_the_page_are_up_to_date() {
     let mut replies = SchemaSettings::default().for_serialize().into_generator();
     replies.subschema_for::<(Refused, Identity, Welcome, Pulse, Acknowledgement, JournalStored, OwnGrades, Feedback)>();
     replies.subschema_for::<(Wall, RosterEffect)>();
-    let object = |fields: Map<String, Value>| json!({"type": "object", "required": Vec::from_iter(fields.keys()), "properties": fields});
+    let object = |fields: Map<String, Value>| {
+        let required: Vec<&String> = fields.keys().collect();
+        json!({"type": "object", "required": required, "properties": fields})
+    };
     let mut by_path = Map::new();
     for call in calls() {
         let request = (call.request_schema)(&mut requests);
@@ -34,7 +37,7 @@ fn the_types_of_the_page_are_up_to_date() {
     let mut types = requests.take_definitions(false);
     types.extend(replies.take_definitions(false));
     types.insert("StaffCalls".to_owned(), object(by_path));
-    let declarations = labkit_test_host::typescript::declare(&Vec::from_iter(types));
+    let declarations = labkit_test_host::typescript::declare(&types.into_iter().collect::<Vec<_>>());
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../book/theme/class/protocol.d.ts");
     labkit_test_host::check_golden(file, &format!("{HEAD}\n{declarations}"));
 }

@@ -32,9 +32,14 @@ impl Watch {
             let metadata = path.metadata().ok()?;
             Some((metadata.ino(), metadata.len(), metadata.modified().ok()?))
         };
-        let stamps = Vec::from_iter(paths.iter().map(|path| stamp(path)));
-        let is_steady = std::mem::replace(&mut self.last, stamps.clone()) == stamps;
-        is_steady && self.reported.replace(stamps.clone()) != Some(stamps)
+        let stamps: Vec<_> = paths.iter().map(|path| stamp(path)).collect();
+        if stamps != self.last {
+            self.last = stamps;
+            return false;
+        }
+        let is_new = self.reported.as_ref() != Some(&stamps);
+        self.reported = Some(stamps);
+        is_new
     }
 }
 
@@ -67,7 +72,7 @@ pub(super) fn files(room: &Room) -> ! {
 fn has_deadline_between(room: &Room, earlier: Timestamp, now: Timestamp) -> bool {
     let policy = room.policy.lock().clone();
     let settings = room.settings();
-    let mut deadlines = Vec::from_iter(policy.rules.deadlines());
+    let mut deadlines: Vec<_> = policy.rules.deadlines().collect();
     if !settings.exams.is_empty() {
         for session in room.known_sessions() {
             let session = session.lock();

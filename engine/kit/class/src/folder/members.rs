@@ -63,14 +63,15 @@ impl Folder {
         let _locks = (self.lock_members()?, lock(&self.0, "gradebook")?);
         let members = self.with_merged(key)?;
         for member in &members {
-            // The link is dead before the work goes.
+            // This invalidates the link, so that no request writes work while it is deleted.
             fs::remove_file(member.folder(&self.0).join(STUDENT))?;
             fs::remove_dir_all(member.folder(&self.0))?;
         }
         let gradebooks = [self.gradebook(), self.0.join(EARLIER_GRADEBOOK)];
         gradebooks.iter().filter(|folder| folder.exists()).try_for_each(fs::remove_dir_all)?;
         self.write_links()?;
-        self.forget_changes(&Vec::from_iter(members.iter().map(Member::key)))?;
+        let keys: Vec<&str> = members.iter().map(Member::key).collect();
+        self.forget_changes(&keys)?;
         self.record(Change::new(by, text!("deleted a student and all of the student's work")))
     }
 
@@ -84,18 +85,14 @@ impl Folder {
     pub(crate) fn write_links(&self) -> io::Result<()> {
         let settings = self.settings()?;
         let members = self.members()?;
-        let mut present = Vec::from_iter(members.distinct().filter(|member| !member.has_left()));
+        let mut present: Vec<_> = members.distinct().filter(|member| !member.has_left()).collect();
         present.sort_by_key(|member| &member.student.id);
-        let rows = present.iter().map(|Member { student, token, .. }| {
-            line(&[
-                id_cell(&student.id),
-                student.name.clone(),
-                student.email.clone(),
-                settings.join_link(token),
-            ])
-        });
-        let table = format!("\u{feff}id,name,email,link\r\n{}", String::from_iter(rows));
-        if fs::read(self.links()).is_ok_and(|there| there == table.as_bytes()) {
+        let mut table = "\u{feff}id,name,email,link\r\n".to_owned();
+        for Member { student, token, .. } in present {
+            let link = settings.join_link(token);
+            table += &line(&[id_cell(&student.id), student.name.clone(), student.email.clone(), link]);
+        }
+        if fs::read(self.links()).is_ok_and(|stored| stored == table.as_bytes()) {
             return Ok(());
         }
         write_synced(&self.links(), table.as_bytes())

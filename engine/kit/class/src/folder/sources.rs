@@ -24,8 +24,9 @@ impl Folder {
     }
 
     pub fn follows_rosters(&self, files: &[PathBuf]) -> bool {
-        let own = roster_files(&self.0);
-        own.len() == files.len() && own.iter().zip(files).all(|(own, file)| is_same_file(own, file))
+        let rosters = roster_files(&self.0);
+        rosters.len() == files.len()
+            && rosters.iter().zip(files).all(|(roster, file)| is_same_file(roster, file))
     }
 
     /// Makes a file the policy. Returns the new path of a different policy that the folder had.

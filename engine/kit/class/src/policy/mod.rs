@@ -40,8 +40,12 @@ impl Policy {
         let files = MemoryFiles([(name.to_owned(), bytes.to_vec())].into());
         let file = PolicyFile::load(&files, name).map_err(|problems| describe_problems(&problems))?;
         let (rules, problems) = Rules::resolve_leniently(&file, labs, roster);
-        let students =
-            file.policy().overrides.iter().map(|own| roster.current_id(&own.student.0).to_owned()).collect();
+        let students = file
+            .policy()
+            .overrides
+            .iter()
+            .map(|entry| roster.current_id(&entry.student.0).to_owned())
+            .collect();
         Ok((Policy { source, typed: Some(file.policy().clone()), students, rules }, problems))
     }
 

@@ -20,62 +20,58 @@ impl Policy {
     }
 
     pub fn lab_terms(&self, lab: &KnownLab) -> LabTerms {
-        let own = self.entry_of(lab).map(|(_, own)| own);
-        LabTerms {
-            due: own.and_then(|own| self.rules.time(own.due.as_ref()?)),
-            weight: own.and_then(|own| own.weight),
-        }
+        let Some((_, entry)) = self.entry_of(lab) else { return LabTerms { due: None, weight: None } };
+        LabTerms { due: entry.due.as_ref().and_then(|due| self.rules.time(due)), weight: entry.weight }
     }
 
-    pub fn exception(&self, own: &Override) -> Exception {
+    pub fn exception(&self, entry: &Override) -> Exception {
         Exception {
-            points: own.points,
-            excused: own.excused,
-            due: own.due.as_ref().and_then(|due| self.rules.time(due)),
-            reason: own.reason.clone(),
+            points: entry.points,
+            excused: entry.excused,
+            due: entry.due.as_ref().and_then(|due| self.rules.time(due)),
+            reason: entry.reason.clone(),
         }
     }
 
     /// Returns the index of a student's override in a lab.
     pub fn override_of(&self, member: &Member, lab: &KnownLab) -> Option<usize> {
         let mut overrides = self.overrides().iter().zip(&self.students);
-        overrides.position(|(own, student)| lab.is_called(&own.lab) && member.student.has_id(student))
+        overrides.position(|(entry, student)| lab.is_called(&entry.lab) && member.student.has_id(student))
     }
 
     /// `moved` has each member before and after a change.
     pub fn with_new_ids(&self, moved: &[(&Member, &Member)]) -> Vec<Edit> {
-        let edit = |(index, own): (usize, &Override)| {
-            let id = &own.student.0;
-            let (_, after) = moved
-                .iter()
-                .find(|(before, after)| before.student.has_id(id) && !after.student.has_id(id))?;
-            Some(Edit::Item {
-                section: "overrides",
-                index: Some(index),
-                fields: json!({"student": after.student.id}),
-            })
-        };
-        self.overrides().iter().enumerate().filter_map(edit).collect()
+        let mut edits = Vec::new();
+        for (index, entry) in self.overrides().iter().enumerate() {
+            let id = &entry.student.0;
+            let owner =
+                moved.iter().find(|(before, after)| before.student.has_id(id) && !after.student.has_id(id));
+            if let Some((_, after)) = owner {
+                let fields = json!({"student": after.student.id});
+                edits.push(Edit::Item { section: "overrides", index: Some(index), fields });
+            }
+        }
+        edits
     }
 
     pub fn set_penalty(penalty: Option<LatePenalty>) -> Vec<Edit> {
-        let fields = penalty.map(|late| {
-            let mut fields = json!({"percentPerDay": number(late.percent_per_day)});
-            late.percent_max.into_iter().for_each(|most| fields["percentMax"] = number(most));
-            if late.grace_minutes > 0 {
-                fields["graceMinutes"] = late.grace_minutes.into();
-            }
-            fields
-        });
-        vec![Edit::Section("late", fields.unwrap_or_default())]
+        let Some(late) = penalty else { return vec![Edit::Section("late", Value::Null)] };
+        let mut fields = json!({"percentPerDay": number(late.percent_per_day)});
+        if let Some(percent_max) = late.percent_max {
+            fields["percentMax"] = number(percent_max);
+        }
+        if late.grace_minutes > 0 {
+            fields["graceMinutes"] = late.grace_minutes.into();
+        }
+        vec![Edit::Section("late", fields)]
     }
 
     /// `zone` is the time zone of the instructor's browser.
     pub fn set_lab_terms(&self, lab: &KnownLab, terms: &LabTerms, zone: &str) -> Vec<Edit> {
-        let (due, of_zone) = self.written_time(terms.due, zone);
+        let (due, zone_edit) = self.written_time(terms.due, zone);
         let key = self.entry_of(lab).map_or(&lab.name, |(key, _)| key).clone();
         let fields = json!({"due": due, "weight": terms.weight.map(number)});
-        of_zone.into_iter().chain([Edit::Entry { section: "labs", key, fields }]).collect()
+        zone_edit.into_iter().chain([Edit::Entry { section: "labs", key, fields }]).collect()
     }
 
     pub fn set_exception(
@@ -89,7 +85,7 @@ impl Policy {
         let Some(exception) = exception else {
             return vec![Edit::Item { section: "overrides", index, fields: Value::Null }];
         };
-        let (due, of_zone) = self.written_time(exception.due, zone);
+        let (due, zone_edit) = self.written_time(exception.due, zone);
         let mut fields = json!({
             "student": member.student.id,
             "lab": lab.name,
@@ -101,7 +97,7 @@ impl Policy {
         if exception.points.is_some() || exception.excused {
             fields["submitted"] = Value::Null;
         }
-        of_zone.into_iter().chain([Edit::Item { section: "overrides", index, fields }]).collect()
+        zone_edit.into_iter().chain([Edit::Item { section: "overrides", index, fields }]).collect()
     }
 
     fn entry_of(&self, lab: &KnownLab) -> Option<(&String, &LabPolicy)> {
@@ -111,11 +107,11 @@ impl Policy {
     /// Writes a time in the policy's zone. A policy without one gets the instructor's.
     fn written_time(&self, time: Option<Timestamp>, browser_zone: &str) -> (Option<String>, Option<Edit>) {
         let Some(time) = time else { return (None, None) };
-        let own = self.typed.as_ref().and_then(|policy| policy.time_zone.as_deref());
-        let known = Rules::time_zone_named(own.unwrap_or(browser_zone));
+        let policy_zone = self.typed.as_ref().and_then(|policy| policy.time_zone.as_deref());
+        let known = Rules::time_zone_named(policy_zone.unwrap_or(browser_zone));
         let name = if known.is_some() { browser_zone } else { "UTC" };
         let written = time.to_zoned(known.unwrap_or(TimeZone::UTC)).strftime("%F %R").to_string();
-        (Some(written), own.is_none().then(|| Edit::Section("timeZone", name.into())))
+        (Some(written), policy_zone.is_none().then(|| Edit::Section("timeZone", name.into())))
     }
 }
 

@@ -30,7 +30,8 @@ impl Edit {
             Value::Null => String::new(),
             value => to_compact_yaml(&json!({section: value})),
         };
-        let attempts = [self.in_place(&lines, &entry), lines.with(&format!("/{section}"), &whole_section)];
+        let attempts =
+            [self.in_place(&lines, &entry), lines.replaced(&format!("/{section}"), &whole_section)];
         let is_right = |text: &String| Document::parse("", text).is_ok_and(|read| content(&read) == wanted);
         attempts.into_iter().flatten().find(is_right).unwrap_or_else(|| to_compact_yaml(&wanted))
     }
@@ -61,6 +62,7 @@ impl Edit {
                 *section = if items.is_empty() { Value::Null } else { items.into() };
             }
         }
+        // This removes a section that has become null.
         *whole = with_fields(whole, &json!({}));
         entry
     }
@@ -77,7 +79,7 @@ impl Edit {
                 (format!("/{section}/{}", index.unwrap_or(usize::MAX)), text)
             }
         };
-        lines.with(&pointer, if entry.is_null() { "" } else { &text })
+        lines.replaced(&pointer, if entry.is_null() { "" } else { &text })
     }
 }
 
@@ -94,9 +96,8 @@ fn with_fields(mapping: &Value, fields: &Value) -> Value {
 fn content(document: &Document) -> Value {
     let mut value = document.value();
     let spellings = document.spellings();
-    for (index, item) in
-        value.get_mut("overrides").and_then(Value::as_array_mut).into_iter().flatten().enumerate()
-    {
+    let Some(Value::Array(overrides)) = value.get_mut("overrides") else { return value };
+    for (index, item) in overrides.iter_mut().enumerate() {
         for field in ["student", "lab"] {
             if let spelling @ Value::String(_) = &spellings["overrides"][index][field] {
                 item[field] = spelling.clone();
@@ -113,7 +114,7 @@ struct Lines<'a> {
 
 impl Lines<'_> {
     /// Replaces the lines of the entry at a pointer, or adds them after the last entry beside it.
-    fn with(&self, pointer: &str, text: &str) -> Option<String> {
+    fn replaced(&self, pointer: &str, text: &str) -> Option<String> {
         let value = self.document.value();
         let (range, indent) = if value.pointer(pointer).is_some() {
             self.of_entry(pointer)
@@ -126,19 +127,20 @@ impl Lines<'_> {
             let (range, indent) = self.of_entry(&format!("{parent}/{last}"));
             (range.end..range.end, indent)
         };
-        let mut new = Vec::from_iter(text.lines().map(|line| format!("{:indent$}{line}", "")));
+        let mut new: Vec<_> = text.lines().map(|line| format!("{:indent$}{line}", "")).collect();
         let comments = self.lines[range.clone()].iter().filter_map(|line| comment_of(line));
-        new.first_mut()
-            .into_iter()
-            .for_each(|first| first.extend(comments.clone().map(|comment| format!(" {comment}"))));
+        // The comments at the ends of the replaced lines move to the first new one.
+        if let Some(first) = new.first_mut() {
+            first.extend(comments.map(|comment| format!(" {comment}")));
+        }
         let lines = self.lines[..range.start].iter().copied().chain(new.iter().map(String::as_str));
         Some(lines.chain(self.lines[range.end..].iter().copied()).flat_map(|line| [line, "\n"]).collect())
     }
 
     /// Returns the lines of an entry, and their indentation.
     fn of_entry(&self, pointer: &str) -> (Range<usize>, usize) {
-        let start =
-            self.document.source[..self.document.locate(pointer, Part::Key).start].matches('\n').count();
+        let key_offset = self.document.locate(pointer, Part::Key).start;
+        let start = self.document.source[..key_offset].matches('\n').count();
         let indent_of = |line: &str| line.len() - line.trim_start().len();
         let is_item = |line: &str| line.trim_start().starts_with("- ");
         let first = self.lines[start];

@@ -119,9 +119,17 @@ impl Room {
         let mut settings = stored.clone().served_at(url, !folder.members()?.all.is_empty());
         complete_exams(&mut settings, &course);
         // A server must be able to start on a full disk, unless its links would be wrong.
-        let is_needed = (&stored.url, &stored.staff_token) != (&settings.url, &settings.staff_token);
-        folder.store_settings(&settings).or_else(|error| if is_needed { Err(error) } else { Ok(()) })?;
-        folder.write_links().or_else(|error| if is_needed { Err(error) } else { Ok(()) })?;
+        let is_needed = stored.url != settings.url || stored.staff_token != settings.staff_token;
+        if let Err(error) = folder.store_settings(&settings)
+            && is_needed
+        {
+            return Err(error);
+        }
+        if let Err(error) = folder.write_links()
+            && is_needed
+        {
+            return Err(error);
+        }
         let now = Instant::now();
         let room = Room {
             grader: Grader::new(&folder, language),
@@ -147,7 +155,9 @@ impl Room {
         room.reload_roster();
         room.reload_policy();
         let (_, damage) = room.sessions()?;
-        damage.into_iter().chain(room.notice_of_move()).for_each(|warning| room.host.warn(warning));
+        for warning in damage.into_iter().chain(room.notice_of_move()) {
+            room.host.warn(warning);
+        }
         Ok(room)
     }
 
@@ -222,7 +232,9 @@ impl Room {
                 self.host.warn(problem.clone());
                 problems.insert(subject, problem);
             }
-            None => drop(problems.remove(&subject)),
+            None => {
+                problems.remove(&subject);
+            }
         }
     }
 
@@ -233,7 +245,9 @@ impl Room {
     pub(crate) fn replace_course(&self, course: Course) {
         *self.course.lock() = Arc::new(course);
         // A summary describes the work by the tasks of its lab.
-        self.known_sessions().iter().for_each(|session| session.lock().work.clear());
+        for session in self.known_sessions() {
+            session.lock().work.clear();
+        }
     }
 
     pub(crate) fn lab(&self, name: &str) -> Result<Arc<ClassLab>, Refusal> {
@@ -265,14 +279,16 @@ impl Room {
         if is_same_token(&settings.staff_token, token) {
             return Ok(Caller::Staff(Author::Instructor));
         }
-        if let Some(assistant) = settings.assistants.iter().find(|own| is_same_token(&own.token, token)) {
+        if let Some(assistant) =
+            settings.assistants.iter().find(|assistant| is_same_token(&assistant.token, token))
+        {
             return Ok(Caller::Staff(Author::Assistant(assistant.name.clone())));
         }
-        if settings.workshop_token.as_ref().is_some_and(|own| is_same_token(own, token)) {
+        if settings.workshop_token.as_ref().is_some_and(|expected| is_same_token(expected, token)) {
             return Ok(Caller::Guest);
         }
-        if let Some((own, typed)) = settings.workshop_code.as_ref().zip(code::parse(token)) {
-            return match self.guesses.lock().judge(own, &typed, address, Instant::now()) {
+        if let Some((expected, typed)) = settings.workshop_code.as_ref().zip(code::parse(token)) {
+            return match self.guesses.lock().check(expected, &typed, address, Instant::now()) {
                 Guess::Right => Ok(Caller::Guest),
                 Guess::Wrong => Err(Refusal::wrong_code()),
                 Guess::OverLimit => Err(Refusal::too_many_codes()),
@@ -307,11 +323,15 @@ impl Room {
 
     /// Returns the sessions of all members, with warnings about damaged files. Drops those of forgotten students.
     pub(crate) fn sessions(&self) -> io::Result<(Vec<SharedSession>, Vec<Text>)> {
-        let known = Vec::from_iter(self.sessions.lock().keys().cloned());
+        let known: Vec<String> = self.sessions.lock().keys().cloned().collect();
         let members = self.folder.members()?;
-        let is_gone = |key: &&String| members.all.binary_search_by_key(&key.as_str(), Member::key).is_err();
-        known.iter().filter(is_gone).for_each(|key| drop(self.sessions.lock().remove(key)));
-        Ok((members.all.into_iter().map(|member| self.session_of(member)).collect(), members.damage))
+        for key in known {
+            if members.all.binary_search_by_key(&key.as_str(), Member::key).is_err() {
+                self.sessions.lock().remove(&key);
+            }
+        }
+        let sessions = members.all.into_iter().map(|member| self.session_of(member)).collect();
+        Ok((sessions, members.damage))
     }
 
     /// Returns the sessions without reading the disk.

@@ -19,13 +19,17 @@ use crate::refusal::Refusal;
 impl Room {
     pub(crate) fn reload_policy(&self) {
         let _editing = self.editing_policy.lock();
-        let problem = self.read_policy().err().map(|problem| {
-            let good =
-                fs::read(self.folder.good_policy()).ok().and_then(|bytes| self.parse_leniently(&bytes).ok());
-            good.into_iter().for_each(|(good, _)| *self.policy.lock() = Arc::new(good));
-            text!("the policy cannot be used, so its last good version stays in force: {problem}")
-        });
-        self.set_problem(Subject::Policy, problem);
+        let Err(problem) = self.read_policy() else {
+            self.set_problem(Subject::Policy, None);
+            return;
+        };
+        if let Ok(bytes) = fs::read(self.folder.good_policy())
+            && let Ok((good, _)) = self.parse_leniently(&bytes)
+        {
+            *self.policy.lock() = Arc::new(good);
+        }
+        let problem = text!("the policy cannot be used, so its last good version stays in force: {problem}");
+        self.set_problem(Subject::Policy, Some(problem));
     }
 
     /// Applies the edits that `decide` returns for the current policy.
@@ -49,7 +53,7 @@ impl Room {
 
     /// Lets the overrides of each member whose ID has changed name the new one, because somebody else may get the old one.
     pub(crate) fn move_overrides<'a>(&self, changes: impl Iterator<Item = (&'a Member, &'a Member)>) {
-        let moved = Vec::from_iter(changes.filter(|(before, after)| before.student.id != after.student.id));
+        let moved: Vec<_> = changes.filter(|(before, after)| before.student.id != after.student.id).collect();
         if !moved.is_empty()
             && self.folder.policy().exists()
             && let Err(refusal) = self.edit_policy(|policy| Ok(policy.with_new_ids(&moved)))
@@ -74,7 +78,9 @@ impl Room {
                 ));
             }
         };
-        if self.adopt_policy(self.parse_policy(&bytes)?).map_err(|error| Text::of_io_error(&error))? {
+        let policy = self.parse_policy(&bytes)?;
+        let is_new = self.adopt_policy(policy).map_err(|error| Text::of_io_error(&error))?;
+        if is_new {
             self.record(Change::new(&Author::File, text!("changed the policy")));
         }
         Ok(())
@@ -96,7 +102,7 @@ impl Room {
     }
 
     fn parse_leniently(&self, bytes: &[u8]) -> Result<(Policy, Vec<Diagnostic>), Text> {
-        let labs = Vec::from_iter(self.course().labs.iter().map(|lab| lab.known.clone()));
+        let labs: Vec<_> = self.course().labs.iter().map(|lab| lab.known.clone()).collect();
         let mut roster = Roster::default();
         enrolled(self.folder.path(), &mut roster).map_err(|error| Text::of_io_error(&error))?;
         Policy::parse_leniently(&shown_path(&self.folder.policy()), bytes, &labs, &roster)

@@ -49,7 +49,8 @@ impl Room {
         }
         self.folder.write_links()?;
         self.move_overrides(before.all.iter().zip(&after));
-        if let count @ 1.. = effect.added.len() {
+        let count = effect.added.len();
+        if count > 0 {
             self.record(Change::new(by, text!("added {count} student" | "added {count} students")));
         }
         // Following the roster has rewritten the files that were recovered.

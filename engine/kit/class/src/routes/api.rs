@@ -48,7 +48,7 @@ fn answer_student(
     body: &[u8],
     received: Timestamp,
 ) -> Result<Response, Refusal> {
-    let path = Vec::from_iter(request.path.as_str().split('/'));
+    let path: Vec<_> = request.path.as_str().split('/').collect();
     let base = request.query.base.as_deref();
     Ok(match (request.method.as_str(), &path[..]) {
         ("POST", ["join"]) => with_pass(room, &link.token, json(&room.welcome(link, &session.member))),
@@ -93,15 +93,17 @@ fn answer_staff(staff: &Staff<'_>, request: &Request, body: &[u8]) -> Result<Res
         staff.require(call.access)?;
         return Ok(typed((call.run)(staff, body)?, "application/json"));
     }
-    let path = Vec::from_iter(path.split('/'));
+    let path: Vec<_> = path.split('/').collect();
     Ok(match (request.method.as_str(), &path[..]) {
         ("GET", ["wall"]) => {
             let wall = json(&staff.wall(request.query.lab.as_deref())?);
             with_pass(room, token(&request.headers).unwrap_or_default(), wall)
         }
         ("GET", ["work", key, lab]) => {
-            let lab =
-                Some(room.lab(lab)?).filter(|lab| staff.may_open(lab)).ok_or_else(Refusal::not_allowed)?;
+            let lab = room.lab(lab)?;
+            if !staff.may_open(&lab) {
+                return Err(Refusal::not_allowed());
+            }
             latest_journal(room, &mut room.session_of(staff.member(key)?).lock(), &lab)?
         }
         ("GET", ["qr.svg"]) => typed(staff.qr_code()?, "image/svg+xml"),

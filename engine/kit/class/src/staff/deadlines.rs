@@ -23,9 +23,13 @@ pub(super) fn view(staff: &Staff<'_>, _: Empty) -> Result<PolicyView, Refusal> {
         points_max: lab.known.points_max,
         terms: policy.lab_terms(&lab.known),
     });
-    let shown = |own: &Override| {
-        let lab = course.labs.iter().find(|lab| lab.known.is_called(&own.lab))?.name().to_owned();
-        Some(PolicyOverride { student: names.by_id(&own.student.0), lab, exception: policy.exception(own) })
+    let shown = |entry: &Override| {
+        let lab = course.labs.iter().find(|lab| lab.known.is_called(&entry.lab))?.name().to_owned();
+        Some(PolicyOverride {
+            student: names.by_id(&entry.student.0),
+            lab,
+            exception: policy.exception(entry),
+        })
     };
     Ok(PolicyView {
         file: shown_path(&room.folder.policy()),

@@ -48,7 +48,12 @@ pub(super) fn release(staff: &Staff<'_>, request: ReleaseRequest) -> Result<Empt
     let lab = staff.room.lab(&request.lab)?;
     staff.room.change_settings(|settings| {
         let released = &mut settings.released;
-        Ok(if request.is_released { released.insert(request.lab) } else { released.remove(lab.name()) })
+        if request.is_released {
+            released.insert(request.lab);
+        } else {
+            released.remove(lab.name());
+        }
+        Ok(())
     })?;
     let what = if request.is_released { text!("released the grades") } else { text!("hid the grades") };
     staff.room.record(staff.change(what).in_lab(lab.name()));
@@ -77,15 +82,15 @@ impl Staff<'_> {
         if files.is_empty() {
             return Err(failed(text!("No student has sent any work yet.")));
         }
-        let known = files.iter().find(|own| *own == name).ok_or_else(Refusal::not_found)?;
+        let known = files.iter().find(|file| *file == name).ok_or_else(Refusal::not_found)?;
         Ok(fs::read(self.room.folder.gradebook().join(known))?)
     }
 
     fn files(&self) -> Vec<String> {
         let folder = self.room.folder.gradebook();
         let entries = fs::read_dir(folder.join("import")).into_iter().flatten().flatten();
-        let mut imports =
-            Vec::from_iter(entries.map(|entry| format!("import/{}", entry.file_name().to_string_lossy())));
+        let mut imports: Vec<_> =
+            entries.map(|entry| format!("import/{}", entry.file_name().to_string_lossy())).collect();
         imports.sort();
         let names = ["gradebook.csv", "report.html"].map(str::to_owned).into_iter().chain(imports);
         names.filter(|name| !name.contains("/.") && folder.join(name).is_file()).collect()

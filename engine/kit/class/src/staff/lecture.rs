@@ -13,6 +13,8 @@ use crate::refusal::Refusal;
 /// Every pulse carries the announcements, so only the latest ones are kept, and they are short.
 const ANNOUNCEMENTS_MAX: usize = 10;
 const ANNOUNCEMENT_LENGTH_MAX: usize = 500;
+/// The blank border that a QR code needs, in modules.
+const QR_MARGIN: i32 = 4;
 
 pub(super) fn lower_hand(staff: &Staff<'_>, request: StudentRequest) -> Result<Empty, Refusal> {
     staff.room.session_of(staff.member(&request.key)?).lock().hand = None;
@@ -50,12 +52,14 @@ impl Staff<'_> {
         let code = self.room.workshop_link().and_then(|link| QrCode::encode_text(&link, QrCodeEcc::Low).ok());
         let code = code.ok_or_else(Refusal::not_found)?;
         let mut path = String::new();
-        for (x, y) in (0..code.size()).flat_map(|y| (0..code.size()).map(move |x| (x, y))) {
-            if code.get_module(x, y) {
-                let _ = write!(path, "M{},{}h1v1h-1z", x + 4, y + 4);
+        for y in 0..code.size() {
+            for x in 0..code.size() {
+                if code.get_module(x, y) {
+                    let _ = write!(path, "M{},{}h1v1h-1z", x + QR_MARGIN, y + QR_MARGIN);
+                }
             }
         }
-        let size = code.size() + 8;
+        let size = code.size() + 2 * QR_MARGIN;
         Ok(format!(
             r##"<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {size} {size}" shape-rendering="crispEdges"><path d="M0,0h{size}v{size}H0z" fill="#fff"/><path d="{path}"/></svg>"##
         ))

@@ -25,9 +25,9 @@ const FIELD_LENGTH_MAX: usize = 200;
 
 pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<People, Refusal> {
     let folder = &staff.room.folder;
-    let rosters = Vec::from_iter(roster_files(folder.path()).iter().map(|path| shown_path(path)));
+    let rosters: Vec<_> = roster_files(folder.path()).iter().map(|path| shown_path(path)).collect();
     let members = folder.members()?;
-    let members = Vec::from_iter(members.distinct());
+    let members: Vec<_> = members.distinct().collect();
     let person = |(member, namesake): (&&Member, Option<String>)| {
         let Student { id, name, email, section, former_ids, enrollment, .. } = member.student.clone();
         let is_added = enrollment == Enrollment::Unlisted && !rosters.is_empty();
@@ -52,14 +52,6 @@ pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<People, Refusal> {
 
 /// Finds those who may be there twice: a participant who has joined again, or a student whose row was not recognized.
 fn namesakes(members: &[&Member]) -> Vec<Option<String>> {
-    let plain_name = |member: &Member| {
-        let name = &member.student.name;
-        let numbered = name.strip_suffix(')').and_then(|name| name.rsplit_once(" ("));
-        numbered
-            .filter(|(_, number)| number.parse::<u32>().is_ok())
-            .map_or(name.as_str(), |(name, _)| name)
-            .to_lowercase()
-    };
     // The one who stays is on the roster, or else has the name without a number.
     let rank = |member: &Member| {
         (member.student.enrollment != Enrollment::Listed, member.has_left(), member.student.name.len())
@@ -85,25 +77,29 @@ pub(super) fn correct(staff: &Staff<'_>, request: CorrectRequest) -> Result<Empt
     for (field, typed) in
         [(Field::Id, id), (Field::Name, name), (Field::Email, email), (Field::Section, section)]
     {
-        fields.extend(
-            typed.map(|typed| tidy(&typed, FIELD_LENGTH_MAX)).transpose()?.map(|value| (field, value)),
-        );
+        if let Some(typed) = typed {
+            fields.push((field, tidy(&typed, FIELD_LENGTH_MAX)?));
+        }
     }
-    let folder = &staff.room.folder;
-    let Some(key) = key else {
-        let _lock = folder.lock_members()?;
-        let others = folder.members()?.all;
-        let mut member = Member::unlisted(new_student(&fields, &others)?, others.iter());
-        folder.store_member(&mut member)?;
-        staff.room.session_of(member.clone());
-        folder.write_links()?;
-        staff.room.record(staff.change(text!("added the student")).of_student(member.key()));
-        return Ok(Empty {});
-    };
+    let Some(key) = key else { return add(staff, &fields) };
     staff.change_member(&key, |member| {
-        fields.iter().for_each(|(field, value)| member.correct(*field, value));
-        require_own_ids(&member.student, member.key(), &folder.members()?.all)
+        for (field, value) in &fields {
+            member.correct(*field, value);
+        }
+        require_unique_ids(&member.student, member.key(), &staff.room.folder.members()?.all)
     })
+}
+
+fn add(staff: &Staff<'_>, fields: &[(Field, String)]) -> Result<Empty, Refusal> {
+    let folder = &staff.room.folder;
+    let _lock = folder.lock_members()?;
+    let others = folder.members()?.all;
+    let mut member = Member::unlisted(new_student(fields, &others)?, others.iter());
+    folder.store_member(&mut member)?;
+    staff.room.session_of(member.clone());
+    folder.write_links()?;
+    staff.room.record(staff.change(text!("added the student")).of_student(member.key()));
+    Ok(Empty {})
 }
 
 fn new_student(fields: &[(Field, String)], others: &[Member]) -> Result<Student, Refusal> {
@@ -118,11 +114,11 @@ fn new_student(fields: &[(Field, String)], others: &[Member]) -> Result<Student,
         ..Student::default()
     };
     let student = student.with_id();
-    require_own_ids(&student, "", others)?;
+    require_unique_ids(&student, "", others)?;
     Ok(student)
 }
 
-fn require_own_ids(student: &Student, key: &str, members: &[Member]) -> Result<(), Refusal> {
+fn require_unique_ids(student: &Student, key: &str, members: &[Member]) -> Result<(), Refusal> {
     if student.id.is_empty() {
         return Err(Refusal::invalid(text!("A student needs an ID or a name.")));
     }
@@ -165,7 +161,7 @@ pub(super) fn merge(staff: &Staff<'_>, request: MergeRequest) -> Result<Empty, R
     let policy = room.policy.lock().clone();
     let course = room.course();
     let has_two = |lab: &&Arc<ClassLab>| {
-        [&kept, &other].iter().all(|own| policy.override_of(own, &lab.known).is_some())
+        [&kept, &other].iter().all(|member| policy.override_of(member, &lab.known).is_some())
     };
     if let Some(lab) = course.labs.iter().find(has_two) {
         let lab = lab.name();
@@ -187,20 +183,20 @@ pub(super) fn merge(staff: &Staff<'_>, request: MergeRequest) -> Result<Empty, R
     let what = text!("merged {id} into this student", id = other.student.id);
     kept.absorb(&mut other);
     folder.store_member(&mut kept)?;
-    for mut earlier in
-        folder.members()?.all.into_iter().filter(|own| own.merged_into.as_deref() == Some(other.key()))
-    {
-        earlier.merged_into.clone_from(&other.merged_into);
-        folder.store_member(&mut earlier)?;
+    // Those who were merged into the other member before now lead to the one who stays.
+    for mut earlier in folder.members()?.all {
+        if earlier.merged_into.as_deref() == Some(other.key()) {
+            earlier.merged_into.clone_from(&other.merged_into);
+            folder.store_member(&mut earlier)?;
+        }
     }
     folder.store_member(&mut other)?;
     room.change_settings(|settings| {
-        let named = settings
-            .exams
-            .values_mut()
-            .flat_map(|exam| &mut exam.sittings)
-            .flat_map(|sitting| &mut sitting.students);
-        named.filter(|key| *key == other.key()).for_each(|key| kept.key().clone_into(key));
+        for sitting in settings.exams.values_mut().flat_map(|exam| &mut exam.sittings) {
+            for key in sitting.students.iter_mut().filter(|key| *key == other.key()) {
+                *key = kept.key().to_owned();
+            }
+        }
         Ok(())
     })?;
     folder.write_links()?;
@@ -246,15 +242,15 @@ impl Staff<'_> {
         is_preview: bool,
     ) -> Result<RosterEffect, Refusal> {
         let folder = &self.room.folder;
-        let files = roster_files(folder.path());
-        if index > files.len() {
+        let file_count = roster_files(folder.path()).len();
+        if index > file_count {
             return Err(Refusal::not_found());
         }
         let mut roster = Roster::default();
-        for own in 0..files.len().max(index + 1) {
-            let unchanged = files.get(own).filter(|_| own != index);
-            let content = unchanged.map_or_else(|| Ok(bytes.to_vec()), fs::read)?;
-            let name = shown_path(&roster_file(folder.path(), own));
+        for position in 0..file_count.max(index + 1) {
+            let path = roster_file(folder.path(), position);
+            let content = if position == index { bytes.to_vec() } else { fs::read(&path)? };
+            let name = shown_path(&path);
             roster.add(&name, &content).map_err(|problems| Refusal::invalid(describe_problems(&problems)))?;
         }
         if is_preview {
@@ -264,6 +260,15 @@ impl Staff<'_> {
         Folder::write_source(&roster_file(folder.path(), index), bytes)?;
         self.room.record(self.change(text!("replaced the roster")));
         self.room.follow(&roster, &self.author)
+    }
+}
+
+/// Returns `kim` for `Kim (2)`.
+fn plain_name(member: &Member) -> String {
+    let name = &member.student.name;
+    match name.strip_suffix(')').and_then(|name| name.rsplit_once(" (")) {
+        Some((stem, number)) if number.parse::<u32>().is_ok() => stem.to_lowercase(),
+        _ => name.to_lowercase(),
     }
 }
 

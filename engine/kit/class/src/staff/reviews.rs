@@ -26,18 +26,18 @@ pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<Vec<ToReview>, Refusal
 pub(super) fn settle(staff: &Staff<'_>, request: SettleRequest) -> Result<Empty, Refusal> {
     let overview = staff.room.grader.overview();
     let names = Names::read(staff.room)?;
-    let concerns =
-        Vec::from_iter(overview.concerns.iter().filter(|concern| request.ids.contains(&concern.id())));
+    let concerns: Vec<_> =
+        overview.concerns.iter().filter(|concern| request.ids.contains(&concern.id())).collect();
     if concerns.is_empty() {
         return Err(outdated());
     }
     staff.room.change_settings(|settings| {
         for id in concerns.iter().map(|concern| concern.id()) {
             if request.is_settled {
-                settings.settled.insert(id)
+                settings.settled.insert(id);
             } else {
-                settings.settled.remove(&id)
-            };
+                settings.settled.remove(&id);
+            }
         }
         Ok(())
     })?;

@@ -13,7 +13,7 @@ use crate::protocol::{
     ChoiceCount, Empty, Grading, Poll, Wall, WallExam, WallLab, WallStudent, WallTask, WallWork, WrongAnswer,
 };
 use crate::refusal::Refusal;
-use crate::room::ClassLab;
+use crate::room::{ClassLab, SharedSession};
 use crate::session::{Session, Vote};
 
 /// A student counts as active in a lab for this long after a request.
@@ -42,13 +42,7 @@ impl Staff<'_> {
         });
         let course = room.course();
         let now = Timestamp::now();
-        let mut active: BTreeMap<String, usize> = BTreeMap::new();
-        for session in sessions.iter().map(|session| session.lock()) {
-            let is_active = session.seen.is_some_and(|seen| seconds(seen, now) < ACTIVE_SECONDS);
-            if is_active && let Some(lab) = &session.open_lab {
-                *active.entry(lab.clone()).or_default() += 1;
-            }
-        }
+        let active = active_by_lab(&sessions, now);
         let count = |lab: &ClassLab| active.get(lab.name()).copied().unwrap_or(0);
         let busiest = || {
             course.labs.iter().min_by_key(|lab| Reverse(count(lab))).cloned().ok_or_else(Refusal::not_found)
@@ -59,10 +53,10 @@ impl Staff<'_> {
         let mut tallies: BTreeMap<String, Tally> = BTreeMap::new();
         for mut session in sessions.iter().map(|session| session.lock()) {
             students.push(self.describe_student(&mut session, &lab, now));
-            for pair in
-                room.summary(&mut session, &lab).into_iter().flat_map(|summary| &summary.wrong_answers)
-            {
-                *wrong.entry(pair.clone()).or_insert(0) += 1;
+            if let Some(summary) = room.summary(&mut session, &lab) {
+                for pair in &summary.wrong_answers {
+                    *wrong.entry(pair.clone()).or_insert(0) += 1;
+                }
             }
             for (quiz, vote) in &session.votes {
                 tallies.entry(quiz.clone()).or_default().add(vote);
@@ -195,13 +189,26 @@ impl Tally {
     }
 }
 
+/// Counts the students who have each lab open.
+fn active_by_lab(sessions: &[SharedSession], now: Timestamp) -> BTreeMap<String, usize> {
+    let mut counts = BTreeMap::new();
+    for session in sessions {
+        let session = session.lock();
+        let is_active = session.seen.is_some_and(|seen| seconds(seen, now) < ACTIVE_SECONDS);
+        if is_active && let Some(lab) = &session.open_lab {
+            *counts.entry(lab.clone()).or_default() += 1;
+        }
+    }
+    counts
+}
+
 fn seconds(since: Timestamp, now: Timestamp) -> i64 {
     now.duration_since(since).as_secs().max(0)
 }
 
 /// Returns the entries with the highest counts first.
 fn commonest<T>(counts: BTreeMap<T, usize>) -> impl Iterator<Item = (T, usize)> {
-    let mut counts = Vec::from_iter(counts);
+    let mut counts: Vec<_> = counts.into_iter().collect();
     counts.sort_by_key(|(_, count)| Reverse(*count));
     counts.into_iter()
 }
@@ -209,7 +216,8 @@ fn commonest<T>(counts: BTreeMap<T, usize>) -> impl Iterator<Item = (T, usize)> 
 fn wrong_answers(lab: &ClassLab, wrong: BTreeMap<(String, String), usize>) -> Vec<WrongAnswer> {
     let checks = || lab.lab.tasks.iter().flat_map(|task| &task.checks);
     let known = commonest(wrong).filter_map(|((question, answer), count)| {
-        let check = checks().find(|check| check.answer.as_ref().is_some_and(|own| own.id == question))?;
+        let check =
+            checks().find(|check| check.answer.as_ref().is_some_and(|expected| expected.id == question))?;
         Some(WrongAnswer { question: check.title.clone(), answer, count })
     });
     known.take(WRONG_ANSWERS_MAX).collect()
@@ -217,7 +225,7 @@ fn wrong_answers(lab: &ClassLab, wrong: BTreeMap<(String, String), usize>) -> Ve
 
 /// Returns the quizzes with the latest votes first.
 fn polls(tallies: BTreeMap<String, Tally>) -> Vec<Poll> {
-    let mut tallies = Vec::from_iter(tallies);
+    let mut tallies: Vec<_> = tallies.into_iter().collect();
     tallies.sort_by_key(|(_, tally)| Reverse(tally.latest));
     let poll = |(quiz, tally): (String, Tally)| {
         let choices = commonest(tally.choices).map(|(choice, count)| ChoiceCount { choice, count });

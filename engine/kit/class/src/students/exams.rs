@@ -46,11 +46,8 @@ impl Room {
             due = opened.map(Window::due).max();
             // A student whose make-up is still ahead may have unsent work from the first sitting.
             if due.is_none() {
-                due = Some(
-                    self.summary(session, lab)
-                        .and_then(|summary| summary.receipt.due)
-                        .ok_or_else(Refusal::not_open)?,
-                );
+                let earlier_due = self.summary(session, lab).and_then(|summary| summary.receipt.due);
+                due = Some(earlier_due.ok_or_else(Refusal::not_open)?);
             }
         }
         session.seen = Some(received);

@@ -23,7 +23,7 @@ impl Room {
         let row = row_of(&overview, member);
         let mut labs = Vec::new();
         for lab in &self.course().labs {
-            let column = overview.labs.iter().position(|own| own.name == lab.name());
+            let column = overview.labs.iter().position(|graded| graded.name == lab.name());
             let grade = row.zip(column).map(|(row, column)| Cell::from(&row.grades[column]));
             let grade = if self.is_released_to(member, lab, now) { grade } else { None };
             let due = if lab.is_withheld { None } else { policy.rules.due(lab.name(), &member.student.id) };
@@ -33,7 +33,8 @@ impl Room {
                 labs.push(OwnGrade { lab: lab.name().to_owned(), title, due, points_max, grade });
             }
         }
-        let is_shown = |name: &String| labs.iter().any(|own| own.lab == *name && own.grade.is_some());
+        let is_shown =
+            |name: &String| labs.iter().any(|listed| listed.lab == *name && listed.grade.is_some());
         let is_complete = overview.labs.iter().all(|lab| !lab.is_counted || is_shown(&lab.name));
         let total_percent = if is_complete { row.and_then(|row| row.total_percent) } else { None };
         OwnGrades { labs, total_percent }
@@ -58,7 +59,7 @@ impl Room {
         language: Language,
     ) -> Result<Feedback, Refusal> {
         let overview = self.grader.overview();
-        let column = overview.labs.iter().position(|own| own.name == lab);
+        let column = overview.labs.iter().position(|graded| graded.name == lab);
         let (row, column) = row_of(&overview, member).zip(column).ok_or_else(Refusal::not_found)?;
         Ok(overview.feedback(&self.folder.gradebook(), row, column, language)?)
     }
@@ -66,6 +67,9 @@ impl Room {
 
 /// Until the next run of the grader, an ID that was just corrected may be that of another student's row.
 fn row_of<'a>(overview: &'a Overview, member: &Member) -> Option<&'a Row> {
-    let own = &member.student;
-    overview.rows.iter().find(|row| row.student.id == own.id && row.student.former_ids == own.former_ids)
+    let student = &member.student;
+    overview
+        .rows
+        .iter()
+        .find(|row| row.student.id == student.id && row.student.former_ids == student.former_ids)
 }

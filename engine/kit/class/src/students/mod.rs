@@ -26,7 +26,8 @@ const NAME_LENGTH_MAX: usize = 60;
 
 /// Removes surplus blanks from a name or an ID that somebody has typed, and escapes what cannot be printed.
 pub(crate) fn tidy(typed: &str, length_max: usize) -> Result<String, Refusal> {
-    let text = readable(Vec::from_iter(typed.split_whitespace()).join(" ").as_ref());
+    let words: Vec<&str> = typed.split_whitespace().collect();
+    let text = readable(words.join(" ").as_ref());
     if text.chars().count() > length_max {
         return Err(Refusal::invalid(text!("A name can have at most {length_max} characters.")));
     }
@@ -57,9 +58,10 @@ impl Room {
             return Err(Refusal::busy());
         }
         let _lock = self.folder.lock_members()?;
-        let others =
-            Vec::from_iter(self.known_sessions().iter().map(|session| session.lock().member.clone()));
-        if let most @ WORKSHOP_MAX.. = others.len() {
+        let others: Vec<_> =
+            self.known_sessions().iter().map(|session| session.lock().member.clone()).collect();
+        if others.len() >= WORKSHOP_MAX {
+            let most = others.len();
             return Err(Refusal::new(
                 StatusCode::FORBIDDEN,
                 text!("The workshop is full: it has {most} participants."),

@@ -95,10 +95,12 @@ impl Store<'_> {
         if Revision::of(&work) != self.cache.revisions.last().copied() {
             // The server has just started, or the files have been cut or replaced.
             self.cache.revisions.clear();
-            self.cache.remember(Summary::of(&work, self.is_exam, self.tasks).unwrap_or_else(|error| {
-                (self.warn)(error.message(Text::plain(self.folder.join(self.lab).display().to_string())));
+            let summary = Summary::of(&work, self.is_exam, self.tasks).unwrap_or_else(|error| {
+                let name = self.folder.join(self.lab).display().to_string();
+                (self.warn)(error.message(Text::plain(name)));
                 None
-            }));
+            });
+            self.cache.remember(summary);
         }
         Ok(OpenWork { work, needs_rewrite, _share: share })
     }
