@@ -54,7 +54,7 @@ impl Membership {
     }
 
     pub fn of(course: &CourseKey) -> Option<Membership> {
-        Membership::all().ok()?.into_iter().find(|own| own.is_for(course))
+        Membership::all().ok()?.into_iter().find(|class| class.is_for(course))
     }
 
     pub fn is_for(&self, course: &CourseKey) -> bool {
@@ -78,9 +78,9 @@ impl Membership {
         let ids: BTreeSet<u64> = pulse.announcements.iter().map(|announcement| announcement.id).collect();
         if !ids.is_subset(&self.announced) || self.class != pulse.class {
             let _ = Membership::change(|all| {
-                for own in all.iter_mut().filter(|own| own.is_for(&self.course)) {
-                    own.announced.clone_from(&ids);
-                    own.class.clone_from(&pulse.class);
+                for class in all.iter_mut().filter(|class| class.is_for(&self.course)) {
+                    class.announced.clone_from(&ids);
+                    class.class.clone_from(&pulse.class);
                 }
             });
         }
@@ -170,7 +170,9 @@ pub fn catch_up(screen: &Screen, owner: &Owner, saved: &SavedWork) {
         if has_work && work.merge_fetched(&work.fetch()?)? {
             screen.print_error(text!("Fetched your work from the class server."));
         }
-        work.send(&pulse)?.warning(&saved.lab).into_iter().for_each(|warning| screen.warn(warning));
+        if let Some(warning) = work.send(&pulse)?.warning(&saved.lab) {
+            screen.warn(warning);
+        }
         class.send_all(&pulse).map(drop)
     });
     if let Err(Failure { message, .. }) = caught_up {

@@ -140,18 +140,7 @@ impl Pulse {
 impl Server {
     /// Parses `URL#join=TOKEN`, or a workshop's `HOST/CODE`. An error does not repeat the link.
     pub fn of_link(link: &str, language: Language) -> Result<Server, Failure> {
-        let is_word =
-            |token: &str| token.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
-        let link = in_full(link.trim());
-        let parsed = link.split_once("#join=").and_then(|(url, token)| {
-            let uri: Uri = url.parse().ok()?;
-            let scheme = uri.scheme_str().filter(|scheme| ["http", "https"].contains(scheme))?;
-            let host = uri.authority().filter(|host| !host.as_str().contains('@'))?;
-            let root = uri.path().trim_end_matches("index.html").trim_end_matches('/');
-            (!token.is_empty() && is_word(token))
-                .then(|| (format!("{scheme}://{host}{root}/"), token.to_owned()))
-        });
-        let (url, token) = parsed.ok_or_else(|| {
+        let (url, token) = split_link(&full_link(link.trim())).ok_or_else(|| {
             Failure::usage(text!("this is not a student's link to a class")).next(text!(
                 "copy the whole link, in quotes: labkit join 'https://example.edu/k8s/#join=TOKEN'"
             ))
@@ -210,17 +199,17 @@ impl Server {
 
     fn parse<T: DeserializeOwned>(&self, reply: Response<Vec<u8>>) -> Result<T, Failure> {
         let reply = self.accept(reply)?;
-        serde_json::from_slice(reply.body()).map_err(|_| self.is_no_class(reply.status()))
+        serde_json::from_slice(reply.body()).map_err(|_| self.not_a_class_server(reply.status()))
     }
 
     fn accept(&self, reply: Response<Vec<u8>>) -> Result<Response<Vec<u8>>, Failure> {
         if reply.status().is_success() {
             return Ok(reply);
         }
-        Err(reason(&reply).map_or_else(|| self.is_no_class(reply.status()), Failure::failed))
+        Err(reason(&reply).map_or_else(|| self.not_a_class_server(reply.status()), Failure::failed))
     }
 
-    fn is_no_class(&self, status: StatusCode) -> Failure {
+    fn not_a_class_server(&self, status: StatusCode) -> Failure {
         Failure::failed(text!("{url} does not answer like a class server (HTTP {status})", url = self.url))
             .next(text!("check the link, and whether the network requires you to sign in"))
     }
@@ -233,11 +222,13 @@ impl Server {
         body: Vec<u8>,
         timeout: Duration,
     ) -> Result<Response<Vec<u8>>, Failure> {
-        let request = Request::builder().method(method).uri(format!("{}class/{path}", self.url));
-        let request = request.header("authorization", format!("Bearer {}", self.token));
-        let request =
-            request.header("accept-language", &self.language).header("content-type", "application/json");
-        let request = request.body(body);
+        let request = Request::builder()
+            .method(method)
+            .uri(format!("{}class/{path}", self.url))
+            .header("authorization", format!("Bearer {}", self.token))
+            .header("accept-language", &self.language)
+            .header("content-type", "application/json")
+            .body(body);
         let authority_pem = self.authority_pem.clone().into_bytes();
         let (sender, replies) = mpsc::channel();
         let exchange = move || {
@@ -250,30 +241,54 @@ impl Server {
             Ok(_) => replies.recv_timeout(timeout).unwrap_or_else(|_| Err("i/o timeout".into())),
             Err(error) => Err(error.to_string().into()),
         };
-        reply.map_err(|error| {
-            let next = if matches!(error, ConnectionError::Untrusted(_)) {
-                text!("if your instructor has given you a certificate, run labkit join LINK --ca-cert FILE")
-            } else if let Some(variable) = self.proxy_variable() {
-                text!("check your network; labkit does not use the proxy in {variable}, so if you need it to reach the server, open your link in a browser")
-            } else {
-                text!("check your network, then try again; if the class has a new address, run labkit join with your new link")
-            };
-            Failure::failed(text!("cannot reach the class server at {url}: {error}", url = self.url, error = error.to_string()))
-                .next(next)
-        })
+        reply.map_err(|error| self.unreachable(&error))
+    }
+
+    fn unreachable(&self, error: &ConnectionError) -> Failure {
+        let next = if matches!(error, ConnectionError::Untrusted(_)) {
+            text!("if your instructor has given you a certificate, run labkit join LINK --ca-cert FILE")
+        } else if let Some(variable) = self.proxy_variable() {
+            text!(
+                "check your network; labkit does not use the proxy in {variable}, so if you need it to reach the server, open your link in a browser"
+            )
+        } else {
+            text!(
+                "check your network, then try again; if the class has a new address, run labkit join with your new link"
+            )
+        };
+        let message = text!(
+            "cannot reach the class server at {url}: {error}",
+            url = self.url,
+            error = error.to_string()
+        );
+        Failure::failed(message).next(next)
     }
 
     /// Returns the variable that makes other programs use a proxy for this server's scheme, if one is set.
     fn proxy_variable(&self) -> Option<String> {
-        let own = if self.url.starts_with("https:") { "https_proxy" } else { "http_proxy" };
+        let for_scheme = if self.url.starts_with("https:") { "https_proxy" } else { "http_proxy" };
         let mut names =
-            [own, "all_proxy"].into_iter().flat_map(|name| [name.to_owned(), name.to_uppercase()]);
+            [for_scheme, "all_proxy"].into_iter().flat_map(|name| [name.to_owned(), name.to_uppercase()]);
         names.find(|name| std::env::var_os(name).is_some_and(|value| !value.is_empty()))
     }
 }
 
+/// Returns the address of the book, with a last slash, and the token.
+fn split_link(link: &str) -> Option<(String, String)> {
+    let (url, token) = link.split_once("#join=")?;
+    let is_word = token.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+    if token.is_empty() || !is_word {
+        return None;
+    }
+    let uri: Uri = url.parse().ok()?;
+    let scheme = uri.scheme_str().filter(|scheme| ["http", "https"].contains(scheme))?;
+    let host = uri.authority().filter(|host| !host.as_str().contains('@'))?;
+    let root = uri.path().trim_end_matches("index.html").trim_end_matches('/');
+    Some((format!("{scheme}://{host}{root}/"), token.to_owned()))
+}
+
 /// Undoes the escapes of a mail filter, and completes a link that was typed from a projector.
-fn in_full(link: &str) -> String {
+fn full_link(link: &str) -> String {
     let is_code = |word: &str| word.replace('-', "").len() == CODE_LENGTH;
     match link.rsplit_once('/').filter(|(_, last)| is_code(last) && !link.contains('#')) {
         Some((url, code)) if url.contains("://") => format!("{url}/#join={code}"),
@@ -284,7 +299,8 @@ fn in_full(link: &str) -> String {
 
 /// Returns the sentence with which the server has refused a request.
 fn reason(reply: &Response<Vec<u8>>) -> Option<String> {
-    serde_json::from_slice::<serde_json::Value>(reply.body()).ok()?["error"].as_str().map(printable)
+    let body: serde_json::Value = serde_json::from_slice(reply.body()).ok()?;
+    body.get("error")?.as_str().map(printable)
 }
 
 pub fn printable(text: &str) -> String {
