@@ -84,9 +84,14 @@ impl Archive {
 
     /// Describes the names, sizes and checksums of the files at a path and below it.
     pub fn describe(&self, path: &str) -> String {
-        let below = self.entries.range(path.to_owned()..).take_while(|(own, _)| own.starts_with(path));
-        let own = below.filter(|(own, _)| own.len() == path.len() || own[path.len()..].starts_with('/'));
-        own.map(|(own, packed)| format!("{own}\0{:?}\n", packed.content)).collect()
+        let mut description = String::new();
+        for (name, packed) in self.entries.range(path.to_owned()..) {
+            let Some(rest) = name.strip_prefix(path) else { break };
+            if rest.is_empty() || rest.starts_with('/') {
+                description += &format!("{name}\0{:?}\n", packed.content);
+            }
+        }
+        description
     }
 
     /// Returns the type of an entry, or `None` if there is none at the path.

@@ -46,11 +46,13 @@ pub fn find_command(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option
             "several files could be the controller: {names}; submit only one, as {file}"
         )));
     }
-    Some(read(main).map(|text| {
-        let (mut files, notes) = files_beside(&all, main);
-        files.insert(command.file.clone(), text);
-        FoundCommand { program: program.clone(), command: command.clone(), files, notes }
-    }))
+    let text = match read(main) {
+        Ok(text) => text,
+        Err(problem) => return Some(Err(problem)),
+    };
+    let (mut files, notes) = files_beside(&all, main);
+    files.insert(command.file.clone(), text);
+    Some(Ok(FoundCommand { program: program.clone(), command: command.clone(), files, notes }))
 }
 
 fn extension(name: &str) -> Option<String> {
@@ -59,9 +61,9 @@ fn extension(name: &str) -> Option<String> {
 
 /// Returns the files with the wanted name. If there is none, a single file in that language will do.
 fn candidates<'a>(all: &'a [Located], wanted: &str) -> Vec<&'a Located> {
-    let named = Vec::from_iter(all.iter().filter(|found| match_name(wanted, found.file.name()).is_some()));
-    let of_language =
-        Vec::from_iter(all.iter().filter(|found| extension(found.file.name()) == extension(wanted)));
+    let named: Vec<_> = all.iter().filter(|found| match_name(wanted, found.file.name()).is_some()).collect();
+    let of_language: Vec<_> =
+        all.iter().filter(|found| extension(found.file.name()) == extension(wanted)).collect();
     if named.is_empty() && of_language.len() == 1 { of_language } else { named }
 }
 
@@ -91,15 +93,15 @@ fn files_beside(all: &[Located], main: &Located) -> (BTreeMap<String, String>, V
     let mut notes = Vec::new();
     for (path, found) in others.by_ref().take(OTHER_FILES_MAX) {
         match read(found) {
-            Ok(text) => drop(files.insert(path.to_owned(), text)),
+            Ok(text) => {
+                files.insert(path.to_owned(), text);
+            }
             Err(problem) => notes.push(problem),
         }
     }
-    notes.extend(
-        others
-            .next()
-            .map(|_| text!("the controller got only the first {OTHER_FILES_MAX} of the files beside it")),
-    );
+    if others.next().is_some() {
+        notes.push(text!("the controller got only the first {OTHER_FILES_MAX} of the files beside it"));
+    }
     (files, notes)
 }
 

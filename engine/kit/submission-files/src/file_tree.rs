@@ -180,11 +180,14 @@ pub(super) fn link_error() -> io::Error {
 
 impl From<FileType> for EntryKind {
     fn from(kind: FileType) -> EntryKind {
-        match kind {
-            kind if kind.is_symlink() => EntryKind::Link,
-            kind if kind.is_dir() => EntryKind::Folder,
-            kind if kind.is_file() => EntryKind::File,
-            _ => EntryKind::Other,
+        if kind.is_symlink() {
+            EntryKind::Link
+        } else if kind.is_dir() {
+            EntryKind::Folder
+        } else if kind.is_file() {
+            EntryKind::File
+        } else {
+            EntryKind::Other
         }
     }
 }

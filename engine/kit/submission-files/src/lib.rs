@@ -78,7 +78,7 @@ pub struct SubmissionFiles {
     /// Notes for the student about other files that could be the submission.
     pub notes: Vec<Text>,
     /// Number of bytes that may still be read.
-    left: Cell<u64>,
+    bytes_left: Cell<u64>,
     /// The files that were read, by their path in the submission, with their path in the tree.
     read: RefCell<BTreeMap<String, (PathBuf, Vec<u8>)>>,
 }
@@ -140,7 +140,7 @@ impl SubmissionFiles {
             owns_folder: false,
             submission,
             notes,
-            left: Cell::new(SUBMISSION_MAX),
+            bytes_left: Cell::new(SUBMISSION_MAX),
             read: RefCell::default(),
         }
     }
@@ -148,7 +148,7 @@ impl SubmissionFiles {
     /// Whether the submission is the lab's `start/` in a handout.
     pub fn is_starting_point_of(&self, lab: &str) -> bool {
         let outline = survey::outline(&self.tree, &self.submission);
-        outline.is_handed_out && outline.lab.is_none_or(|own| own == lab)
+        outline.is_handed_out && outline.lab.is_none_or(|name| name == lab)
     }
 
     /// Returns the path and the content of the submission. If it is an export, it can exceed the limit of other files.
@@ -189,7 +189,9 @@ impl SubmissionFiles {
 
 impl Files for SubmissionFiles {
     fn read(&self, path: &str) -> io::Result<Vec<u8>> {
-        if let Some((_, bytes)) = self.read.borrow().get(path).filter(|_| path == SUBMISSION) {
+        if path == SUBMISSION
+            && let Some((_, bytes)) = self.read.borrow().get(path)
+        {
             return Ok(bytes.clone());
         }
         let refused = |message: Text| Err(message.into_io_error(io::ErrorKind::FileTooLarge));
@@ -205,10 +207,10 @@ impl Files for SubmissionFiles {
         if size > FILE_MAX {
             return refused(text!("larger than 8 MiB, the limit per file"));
         }
-        let Some(left) = self.left.get().checked_sub(size) else {
+        let Some(bytes_left) = self.bytes_left.get().checked_sub(size) else {
             return refused(text!("the total size of the files exceeds 8 MiB, the limit per submission"));
         };
-        self.left.set(left);
+        self.bytes_left.set(bytes_left);
         self.read.borrow_mut().insert(path.to_owned(), (at, bytes.clone()));
         Ok(bytes)
     }
@@ -231,7 +233,7 @@ pub fn is_submission(tree: &FileTree, folder: &Path, lab: &str) -> io::Result<bo
         return Ok(true);
     }
     let folders: Vec<&Entry> = entries.iter().filter(|entry| entry.kind == EntryKind::Folder).collect();
-    let is_labs = |entry: &&Entry| {
+    let is_lab_folder = |entry: &&Entry| {
         let at = folder.join(&entry.name);
         let inside = tree.entries(&at).unwrap_or_default();
         own_submission(&inside).is_some_and(|file| {
@@ -239,7 +241,7 @@ pub fn is_submission(tree: &FileTree, folder: &Path, lab: &str) -> io::Result<bo
                 || has_line(tree, &at.join(&file.name), &format!("lab:{}", entry.name.to_string_lossy()))
         })
     };
-    Ok(folders.iter().any(|entry| entry.name == lab) && folders.iter().all(is_labs))
+    Ok(folders.iter().any(|entry| entry.name == lab) && folders.iter().all(is_lab_folder))
 }
 
 /// Whether the submissions directly in a folder name different students, as in a download from Google Classroom.
@@ -257,8 +259,8 @@ pub fn is_submission_name(name: &str) -> bool {
 }
 
 fn own_submission(entries: &[Entry]) -> Option<&Entry> {
-    let is_it = |entry: &&Entry| match_name(SUBMISSION, &entry.name.to_string_lossy()).is_some();
-    entries.iter().filter(|entry| entry.kind != EntryKind::Folder).find(is_it)
+    let is_named = |entry: &&Entry| match_name(SUBMISSION, &entry.name.to_string_lossy()).is_some();
+    entries.iter().filter(|entry| entry.kind != EntryKind::Folder).find(is_named)
 }
 
 /// Whether more than one subfolder contains a submission.
@@ -363,12 +365,8 @@ fn find_among(
     archives.sort_by_key(|file| !file.path.contains(lab));
     let mut fallback = None;
     for file in archives.into_iter().take(ARCHIVES_MAX) {
-        let opened = tree.archive(&file.at).and_then(|archive| Ok((walk(&archive, Path::new(""))?, archive)));
         let name = display_path(&file.path);
-        let found = opened
-            .map_err(|error| unreadable(&error))
-            .and_then(|(files, archive)| find_among(archive, files, lab, archive_depth - 1))
-            .map(|found| SubmissionFiles { owns_folder: true, ..found })
+        let found = find_in_archive(&tree, file, lab, archive_depth - 1)
             .map_err(|problem| text!("{name}: {problem}"));
         if found.as_ref().is_ok_and(|found| is_for_lab(&found.tree, &found.submission)) {
             return found;
@@ -381,6 +379,18 @@ fn find_among(
     }
 }
 
+fn find_in_archive(
+    tree: &FileTree,
+    file: &FoundFile,
+    lab: &str,
+    archive_depth: usize,
+) -> Result<SubmissionFiles, Text> {
+    let archive = tree.archive(&file.at).map_err(|error| unreadable(&error))?;
+    let files = walk(&archive, Path::new("")).map_err(|error| unreadable(&error))?;
+    let found = find_among(archive, files, lab, archive_depth)?;
+    Ok(SubmissionFiles { owns_folder: true, ..found })
+}
+
 /// Chooses the submission in a list of files, and returns notes about the other candidates.
 fn choose_submission(
     tree: &FileTree,
@@ -389,23 +399,16 @@ fn choose_submission(
 ) -> Result<Option<(FoundFile, Vec<Text>)>, Text> {
     let mut found = candidates(tree, files);
     if found.len() > 1 {
-        let rank = |file: &FoundFile| {
-            let outline = survey::outline(tree, file);
-            let is_own =
-                outline.lab.as_deref() == Some(lab) || has_line(tree, &file.at, &format!("lab:{lab}"));
-            // A damaged file of the student is more likely the work than the starting point is.
-            (outline.is_work_for(lab), is_own)
-        };
-        let ranked: Vec<_> = found.iter().map(|file| (rank(file), *file)).collect();
-        let best = ranked.iter().map(|(rank, _)| *rank).max();
-        found = ranked.into_iter().filter(|(rank, _)| Some(*rank) == best).map(|(_, file)| file).collect();
+        found = most_likely(tree, &found, lab);
     }
     // `labkit submit` has checked its file, so an export counts only without one.
     let exports: Vec<&FoundFile> = found.iter().copied().filter(|file| is_export(file.name())).collect();
     let exports = if exports.len() < found.len() { exports } else { Vec::new() };
     found.retain(|file| !exports.contains(file));
     let mut folders: BTreeMap<&str, Vec<&FoundFile>> = BTreeMap::new();
-    found.iter().for_each(|file| folders.entry(file.folder()).or_default().push(file));
+    for file in &found {
+        folders.entry(file.folder()).or_default().push(file);
+    }
     let here = folders.remove("").or_else(|| folders.remove(lab));
     let content = |file: &FoundFile| tree.read(&file.at, FILE_MAX).ok();
     let mut beside = match here {
@@ -425,6 +428,20 @@ fn choose_submission(
         text!("{chosen} was graded; {other} in the same folder has different content")
     });
     Ok(Some((chosen.clone(), notes.collect())))
+}
+
+/// Keeps the candidates that are most likely the student's work for the lab.
+fn most_likely<'a>(tree: &FileTree, candidates: &[&'a FoundFile], lab: &str) -> Vec<&'a FoundFile> {
+    let rank = |file: &FoundFile| {
+        let outline = survey::outline(tree, file);
+        let names_lab =
+            outline.lab.as_deref() == Some(lab) || has_line(tree, &file.at, &format!("lab:{lab}"));
+        // A damaged file of the student is more likely the work than the starting point is.
+        (outline.is_work_for(lab), names_lab)
+    };
+    let ranked: Vec<_> = candidates.iter().map(|file| (rank(file), *file)).collect();
+    let best = ranked.iter().map(|(rank, _)| *rank).max();
+    ranked.into_iter().filter(|(rank, _)| Some(*rank) == best).map(|(_, file)| file).collect()
 }
 
 /// Returns the files with a matching name. If there are none besides starting points, adds the files whose content is a

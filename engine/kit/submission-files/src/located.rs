@@ -32,7 +32,7 @@ fn collect(
     depth: usize,
     found: &mut Vec<Located>,
 ) {
-    let labs = Vec::from_iter(files.iter().filter(|file| file.name() == "lab.yaml").map(FoundFile::folder));
+    let labs: Vec<_> = files.iter().filter(|file| file.name() == "lab.yaml").map(FoundFile::folder).collect();
     for file in files.iter().filter(|file| is_wanted(file.name()) && !file.path.contains("node_modules/")) {
         let is_in_lab = labs.contains(&file.folder());
         let file = FoundFile { path: join(outer, &file.path), at: file.at.clone() };

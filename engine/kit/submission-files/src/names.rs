@@ -48,8 +48,8 @@ pub struct PlatformName<'a> {
 }
 
 /// Whether a file was created by the operating system and not by the student.
-pub fn is_system_file(name: &OsStr) -> bool {
-    let litter = [
+pub(crate) fn is_system_file(name: &OsStr) -> bool {
+    let system_files = [
         "__macosx",
         "thumbs.db",
         "ehthumbs.db",
@@ -60,7 +60,7 @@ pub fn is_system_file(name: &OsStr) -> bool {
         "system volume information",
     ];
     let name = name.to_string_lossy().to_lowercase();
-    name.starts_with("~$") || litter.contains(&name.as_str())
+    name.starts_with("~$") || system_files.contains(&name.as_str())
 }
 
 impl<'a> PlatformName<'a> {
@@ -128,7 +128,7 @@ pub fn match_name(wanted: &str, name: &str) -> Option<NameMatch> {
 }
 
 /// Normalizes a name to Unicode NFC. macOS stores Korean names decomposed.
-pub fn to_nfc(name: &OsStr) -> String {
+pub(crate) fn to_nfc(name: &OsStr) -> String {
     name.to_string_lossy().nfc().collect()
 }
 

@@ -52,15 +52,21 @@ pub fn find_sources(
     let mut files = list(path, beside);
     files.retain(|found| is_named(&found.file) || (outlines.is_empty() && !found.is_in_lab));
     files.sort_by_key(|found| !is_named(&found.file));
-    let own = files.into_iter().take(FILES_READ_MAX).filter_map(|found| {
+    let mut sources = Vec::new();
+    for found in files.into_iter().take(FILES_READ_MAX) {
         let is_in_lab = found.is_in_lab;
         let source = read(found);
         let is_skeleton =
-            source.text.as_ref().is_ok_and(|text| lab.skeletons.values().any(|own| own == text));
-        (!(is_in_lab && is_skeleton)).then_some(source)
-    });
-    let sources: Vec<Source> = own.collect();
-    (!sources.is_empty()).then(|| assemble(lab, &programs, &sources, takes_any_name))
+            source.text.as_ref().is_ok_and(|text| lab.skeletons.values().any(|skeleton| skeleton == text));
+        // An unchanged skeleton in a handout is not the student's work.
+        if !(is_in_lab && is_skeleton) {
+            sources.push(source);
+        }
+    }
+    if sources.is_empty() {
+        return None;
+    }
+    Some(assemble(lab, &programs, &sources, takes_any_name))
 }
 
 /// Returns the names of the files in which students submit a lab's programs.

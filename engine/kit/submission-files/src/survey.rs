@@ -87,24 +87,25 @@ pub(super) fn outline(tree: &FileTree, file: &FoundFile) -> Outline {
         Some((first, _)) if bytes.starts_with(RECORDS_START) => first,
         _ => &text,
     };
-    let (lab, student, is_played) = match serde_json::from_str(json) {
-        Ok(Export { lab, about, kept, snapshot, .. }) => {
-            (snapshot.or(about).and_then(|part| part.lab).or(lab), kept.and_then(|kept| kept.student), true)
-        }
-        Err(_) => {
-            let played = text.split_once("\nplayed:").map(|(_, played)| played);
-            let lab = text.lines().find_map(|line| value(line.strip_prefix("lab:")?));
-            (lab, played.and_then(|played| value(played.split_once("student:")?.1)), played.is_some())
-        }
-    };
     let folder = file.folder_name().to_owned();
-    Outline { is_handed_out: folder == "start" && !is_played, folder, lab, student, digest: fnv1a(&bytes) }
+    let digest = fnv1a(&bytes);
+    if let Ok(Export { lab, about, kept, snapshot, .. }) = serde_json::from_str(json) {
+        let lab = snapshot.or(about).and_then(|part| part.lab).or(lab);
+        let student = kept.and_then(|kept| kept.student);
+        return Outline { folder, lab, student, digest, is_handed_out: false };
+    }
+    // The YAML is searched as text, because only a worker may parse it.
+    let lab = text.lines().find_map(|line| value(line.strip_prefix("lab:")?));
+    let played = text.split_once("\nplayed:").map(|(_, played)| played);
+    let student = played.and_then(|played| value(played.split_once("student:")?.1));
+    let is_handed_out = folder == "start" && played.is_none();
+    Outline { folder, lab, student, digest, is_handed_out }
 }
 
 impl Outline {
     /// Whether it is the student's own work, and not for another lab.
     pub fn is_work_for(&self, lab: &str) -> bool {
-        !self.is_handed_out && self.lab.as_deref().is_none_or(|own| own == lab)
+        !self.is_handed_out && self.lab.as_deref().is_none_or(|name| name == lab)
     }
 }
 

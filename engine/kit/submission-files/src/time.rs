@@ -46,25 +46,28 @@ impl WrittenTime {
         let text = text.nfkc().collect::<String>().trim().to_lowercase();
         if !text.contains(':') {
             // A last word may be a zone, which must not be ignored.
-            let day = date(&text).filter(|_| !text.ends_with(|c: char| c.is_ascii_alphabetic()))?;
+            if text.ends_with(|c: char| c.is_ascii_alphabetic()) {
+                return None;
+            }
+            let day = date(&text)?;
             return Some(WrittenTime { civil: day.at(23, 59, 0, 0), offset: None });
         }
         let parts = CLOCK.captures(&text)?;
         let number =
             |name: &str| parts.name(name).and_then(|part| part.as_str().parse::<i8>().ok()).unwrap_or(0);
         let half = parts.name("half").map_or(&parts["date"], |half| half.as_str());
-        let hour = match number("hour") {
-            hour @ 1..=11
-                if half == "pm" || ["오후", "午後", "下午"].iter().any(|word| half.contains(word)) =>
-            {
-                hour + 12
-            }
-            12 if half == "am" || ["오전", "午前", "上午"].iter().any(|word| half.contains(word)) => 0,
+        let is_pm = half == "pm" || ["오후", "午後", "下午"].iter().any(|word| half.contains(word));
+        let is_am = half == "am" || ["오전", "午前", "上午"].iter().any(|word| half.contains(word));
+        let mut hour = match number("hour") {
+            hour @ 1..=11 if is_pm => hour + 12,
+            12 if is_am => 0,
             hour => hour,
         };
-        let day = date(&parts["date"])?;
-        let (day, hour) =
-            if (hour, number("minute")) == (24, 0) { (day.tomorrow().ok()?, 0) } else { (day, hour) };
+        let mut day = date(&parts["date"])?;
+        if hour == 24 && number("minute") == 0 {
+            day = day.tomorrow().ok()?;
+            hour = 0;
+        }
         let time = Time::new(hour, number("minute"), number("second"), 0).ok()?;
         let seconds = i32::from(number("hours")) * 3600 + i32::from(number("minutes")) * 60;
         Some(WrittenTime { civil: day.to_datetime(time), offset: offset(&parts, seconds).ok()? })
