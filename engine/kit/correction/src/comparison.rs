@@ -51,6 +51,13 @@ struct Comparison<'a> {
     variants: &'a [String],
 }
 
+/// An item of the student and one of the solution, by their positions in the lists.
+struct Pair {
+    found_index: usize,
+    wanted_index: usize,
+    differences: Vec<Difference>,
+}
+
 impl Comparison<'_> {
     fn of_values(&self, path: &str, found: &Value, solution: &Value) -> Vec<Difference> {
         let is_list_of_maps = |value: &Value| value.items().first().is_some_and(Value::is_object);
@@ -92,36 +99,30 @@ impl Comparison<'_> {
                 None => unpaired.push(wanted),
             }
         }
-        while let Some((found_index, wanted_index, of_pair)) = self.most_similar(path, &found, &unpaired) {
-            found.remove(found_index);
-            unpaired.remove(wanted_index);
-            differences.extend(of_pair);
+        while let Some(pair) = self.most_similar(path, &found, &unpaired) {
+            found.remove(pair.found_index);
+            unpaired.remove(pair.wanted_index);
+            differences.extend(pair.differences);
         }
-        differences
-            .extend(unpaired.iter().map(|item| self.difference(&item_path(path, item), &Value::Null, item)));
-        differences
-            .extend(found.iter().map(|item| self.difference(&item_path(path, item), item, &Value::Null)));
+        for missing in unpaired {
+            differences.push(self.difference(&item_path(path, missing), &Value::Null, missing));
+        }
+        for added in found {
+            differences.push(self.difference(&item_path(path, added), added, &Value::Null));
+        }
         differences
     }
 
-    /// Returns the indexes of the pair with the fewest differences, and these.
-    fn most_similar(
-        &self,
-        path: &str,
-        found: &[&Value],
-        solution: &[&Value],
-    ) -> Option<(usize, usize, Vec<Difference>)> {
+    /// Returns the pair with the fewest differences.
+    fn most_similar(&self, path: &str, found: &[&Value], solution: &[&Value]) -> Option<Pair> {
         let mut pairs = Vec::new();
         for (found_index, item) in candidates(found) {
             for (wanted_index, wanted) in candidates(solution) {
-                pairs.push((
-                    found_index,
-                    wanted_index,
-                    self.of_values(&item_path(path, wanted), item, wanted),
-                ));
+                let differences = self.of_values(&item_path(path, wanted), item, wanted);
+                pairs.push(Pair { found_index, wanted_index, differences });
             }
         }
-        pairs.into_iter().min_by_key(|(_, _, differences)| differences.len())
+        pairs.into_iter().min_by_key(|pair| pair.differences.len())
     }
 
     /// Whether two values differ only because of a name or a variant.

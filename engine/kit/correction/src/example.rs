@@ -73,9 +73,8 @@ impl Example {
         let report = grade(lab, &submission, &options);
         role.check_points(&report).map_err(ExampleError::Refused)?;
         // Manifests cannot refer to variants without the search of `record`.
-        let is_manifests =
-            lab.lab.variants.is_empty() && submission.steps.iter().all(|step| step.found_object().is_some());
-        let is_manifests = is_manifests && !submission.steps.is_empty();
+        let has_only_objects = submission.steps.iter().all(|step| step.found_object().is_some());
+        let is_manifests = lab.lab.variants.is_empty() && !submission.steps.is_empty() && has_only_objects;
         let mut submission =
             Submission { steps: submission.steps.iter().map(self_contained).collect(), ..submission };
         let mut warnings = Vec::new();
