@@ -68,8 +68,8 @@ impl ClusterComparison {
         executor: Executor<'_>,
         on_cluster: &(dyn Fn(&Submission, &GradeOptions) -> RealRun + Sync),
     ) -> ClusterComparison {
-        let own = own_submissions(lab);
-        let runs = executor::map(executor, &own, |(name, submission)| {
+        let submissions = own_submissions(lab);
+        let runs = executor::map(executor, &submissions, |(name, submission)| {
             on_cluster(submission, &for_verdicts(name, SEED))
         });
         let mut comparison = ClusterComparison {
@@ -79,7 +79,7 @@ impl ClusterComparison {
             left_out: Vec::new(),
             not_graded: Vec::new(),
         };
-        for ((name, submission), run) in own.into_iter().zip(runs) {
+        for ((name, submission), run) in submissions.into_iter().zip(runs) {
             match run {
                 RealRun::Graded(real) if real.bugs.is_empty() => {
                     let simulated = grade(lab, submission, &for_verdicts(&name, SEED));
@@ -122,7 +122,8 @@ impl ClusterComparison {
 
     fn summary(&self) -> Text {
         let clusters = self.submissions.iter().filter_map(|compared| compared.cluster.as_ref());
-        let clusters = Vec::from_iter(BTreeSet::from_iter(clusters.map(ClusterReport::to_string))).join(", ");
+        let distinct: BTreeSet<String> = clusters.map(ClusterReport::to_string).collect();
+        let clusters = distinct.into_iter().collect::<Vec<_>>().join(", ");
         if self.submissions.is_empty() {
             text!("no submission was compared")
         } else if self.submissions.iter().any(|compared| !compared.differences.is_empty()) {
@@ -150,14 +151,14 @@ impl ClusterComparison {
 }
 
 fn own_submissions(lab: &LabFolder) -> Vec<(String, &Submission)> {
-    let mut own = vec![("start".to_owned(), &lab.start)];
+    let mut named = vec![("start".to_owned(), &lab.start)];
     if !lab.is_students_copy {
-        own.push(("solution".to_owned(), &lab.solution));
+        named.push(("solution".to_owned(), &lab.solution));
     }
     for (folder, submissions) in [("right", &lab.right), ("wrong", &lab.wrong)] {
-        own.extend(submissions.iter().map(|(name, submission)| (format!("{folder}/{name}"), submission)));
+        named.extend(submissions.iter().map(|(name, submission)| (format!("{folder}/{name}"), submission)));
     }
-    own
+    named
 }
 
 impl ComparedSubmission {

@@ -22,7 +22,7 @@ use crate::comparison::{ClusterComparison, RealRun};
 
 /// A portable lab and its clusters.
 pub struct LabOnClusters<'a> {
-    found: &'a SelectedLab,
+    lab: &'a SelectedLab,
     pool: ClusterPool,
     interrupted: &'a AtomicBool,
     notify: &'a (dyn Fn(Text) + Sync),
@@ -30,14 +30,14 @@ pub struct LabOnClusters<'a> {
 
 impl<'a> LabOnClusters<'a> {
     pub fn new(
-        found: &'a SelectedLab,
+        lab: &'a SelectedLab,
         options: &ClusterOptions,
         interrupted: &'a AtomicBool,
         notify: &'a (dyn Fn(Text) + Sync),
     ) -> Result<LabOnClusters<'a>, Failure> {
-        let pool = ClusterPool::new(&found.folder, &*files_of(found), options)
-            .map_err(|error| no_scratch(&error))?;
-        Ok(LabOnClusters { found, pool, interrupted, notify })
+        let pool =
+            ClusterPool::new(&lab.folder, &*files_of(lab), options).map_err(|error| no_scratch(&error))?;
+        Ok(LabOnClusters { lab, pool, interrupted, notify })
     }
 
     /// Grades the submission at `path` once. Without a path, it is the lab's own, which the options name.
@@ -65,7 +65,7 @@ impl<'a> LabOnClusters<'a> {
 
     /// Compares the verdicts of the lab's own submissions with those in the simulation.
     pub fn compare(&self, executor: Executor<'_>) -> ClusterComparison {
-        ClusterComparison::of(&self.found.folder, executor, &|submission, options| {
+        ClusterComparison::of(&self.lab.folder, executor, &|submission, options| {
             if let Err(why) = require_portable_steps(submission) {
                 return RealRun::NotPortable(why);
             }
@@ -93,22 +93,22 @@ impl<'a> LabOnClusters<'a> {
         if !self.pool.builds() {
             return Ok(None);
         }
-        own_program(&*files_of(self.found), &self.found.folder, name)
+        own_program(&*files_of(self.lab), &self.lab.folder, name)
     }
 
     /// Returns `right/NAME` or `wrong/NAME` for a path in one of these in the lab's folder.
     fn own_name(&self, path: &Path) -> Option<String> {
-        let lab = self.found.authors_folder()?.canonicalize().ok()?;
+        let folder = self.lab.authors_folder()?.canonicalize().ok()?;
         let path = path.canonicalize().ok()?;
-        let inside = PathBuf::from_iter(path.strip_prefix(lab).ok()?.iter().take(2));
+        let inside: PathBuf = path.strip_prefix(folder).ok()?.iter().take(2).collect();
         let is_own = inside.starts_with("right") || inside.starts_with("wrong");
         is_own.then(|| inside.to_string_lossy().into_owned())
     }
 }
 
 /// The files that the lab's `dir` is relative to.
-fn files_of(found: &SelectedLab) -> Box<dyn Files> {
-    course_files(found.path.as_deref().map_or(found.course.folder.as_deref(), Path::parent))
+fn files_of(lab: &SelectedLab) -> Box<dyn Files> {
+    course_files(lab.path.as_deref().map_or(lab.course.folder.as_deref(), Path::parent))
 }
 
 fn failure(why: &NoGrade) -> Failure {
