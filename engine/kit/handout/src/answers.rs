@@ -53,14 +53,21 @@ fn obfuscate_answers(lab: &mut Value) -> bool {
 
 /// Obfuscates a constant expression. Returns `None` for one that depends on the run or on a variant.
 fn obfuscate_expression(source: &str) -> Option<String> {
-    let constant = |source: &str| Cel::compile(source).ok().filter(|_| !source.contains("${"))?.constant();
     let value = constant(source)?;
+    let expression = expression_for(&value);
     // The original stays if the result exceeds the limits of an expression.
-    Some(spelled(&value)).filter(|spelled| constant(spelled).as_ref() == Some(&value))
+    (constant(&expression) == Some(value)).then_some(expression)
+}
+
+fn constant(source: &str) -> Option<Value> {
+    if source.contains("${") {
+        return None;
+    }
+    Cel::compile(source).ok()?.constant()
 }
 
 /// Returns an obfuscated expression that evaluates to the value.
-fn spelled(value: &Value) -> String {
+fn expression_for(value: &Value) -> String {
     match value {
         Value::Null => "null".to_owned(),
         Value::Bool(bool) => format!("({} == 'true')", obfuscated(&bool.to_string())),
@@ -68,11 +75,16 @@ fn spelled(value: &Value) -> String {
             format!("{}({})", if number.is_f64() { "double" } else { "int" }, obfuscated(&number.to_string()))
         }
         Value::String(text) => obfuscated(text),
-        Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(spelled)).join(", ")),
+        Value::Array(items) => {
+            let items: Vec<String> = items.iter().map(expression_for).collect();
+            format!("[{}]", items.join(", "))
+        }
         Value::Object(fields) => {
-            let entries =
-                fields.iter().map(|(name, field)| format!("{}: {}", obfuscated(name), spelled(field)));
-            format!("{{{}}}", Vec::from_iter(entries).join(", "))
+            let entries: Vec<String> = fields
+                .iter()
+                .map(|(name, field)| format!("{}: {}", obfuscated(name), expression_for(field)))
+                .collect();
+            format!("{{{}}}", entries.join(", "))
         }
     }
 }
@@ -104,6 +116,7 @@ fn shuffled(text: &str) -> Vec<char> {
     let mut alphabet: Vec<char> = ('a'..='z').chain('A'..='Z').chain('0'..='9').chain(text.chars()).collect();
     alphabet.sort_unstable();
     alphabet.dedup();
+    // A Fisher-Yates shuffle, with Knuth's linear congruential generator.
     let mut bits = fnv1a(text.as_bytes());
     for last in (1..alphabet.len()).rev() {
         bits = bits.wrapping_mul(0x5851_f42d_4c95_7f2d).wrapping_add(0x1405_7b7e_f767_814f);

@@ -22,12 +22,12 @@ pub(crate) struct Contents {
     pub left_out: Vec<String>,
 }
 
-/// Collects the files that a lab needs in addition to `own`, which are its `lab.yaml` and its pages by file name.
+/// Collects the files that a lab needs in addition to `rewritten`, which are its `lab.yaml` and its pages by file name.
 /// That `lab.yaml` already contains the `merged` files.
 pub(crate) fn collect(
     source: &dyn Files,
     lab: &LabFolder,
-    own: BTreeMap<String, String>,
+    rewritten: BTreeMap<String, String>,
     merged: &[String],
     reader: Reader,
 ) -> Result<Contents, HandoutError> {
@@ -35,19 +35,19 @@ pub(crate) fn collect(
     let path_of = |name: &str| format!("{folder}/{name}");
     let mut unused = Vec::new();
     for name in source.list(&folder) {
-        if !is_of_solutions(&name) && !own.contains_key(&name) {
+        if !is_of_solutions(&name) && !rewritten.contains_key(&name) {
             list_files(source, &folder, name, &mut unused);
         }
     }
     // Comments in lab.yaml are not for students, so only its steps count as references.
-    let mut texts =
-        vec![serde_json::to_string(&Vec::from_iter(lab.lab.setup_steps())).expect("steps are plain data")];
+    let steps: Vec<_> = lab.lab.setup_steps().collect();
+    let mut texts = vec![serde_json::to_string(&steps).expect("steps are plain data")];
     // A loaded step has its source instead of its file, so the names come from the document.
-    let definition = own.get("lab.yaml").and_then(|text| parse_lab(text));
+    let definition = rewritten.get("lab.yaml").and_then(|text| parse_lab(text));
     texts.extend(definition.iter().flat_map(named_files));
-    texts.extend(own.iter().filter(|(name, _)| name.ends_with(".md")).map(|(_, page)| page.clone()));
+    texts.extend(rewritten.iter().filter(|(name, _)| name.ends_with(".md")).map(|(_, page)| page.clone()));
     let mut files: BTreeMap<String, Vec<u8>> =
-        own.into_iter().map(|(name, text)| (path_of(&name), text.into_bytes())).collect();
+        rewritten.into_iter().map(|(name, text)| (path_of(&name), text.into_bytes())).collect();
     let withheld = if matches!(reader, Reader::Exam) { lab.scripts_of_checks() } else { Vec::new() };
     while let Some(text) = texts.pop() {
         let linked: Vec<String> =
@@ -59,7 +59,9 @@ pub(crate) fn collect(
         for name in unused.extract_if(.., is_needed).collect::<Vec<_>>() {
             let path = path_of(&name);
             let mut bytes = read(source, &path)?;
-            if let Some(page) = str::from_utf8(&bytes).ok().filter(|_| name.ends_with(".md")) {
+            if name.ends_with(".md")
+                && let Ok(page) = str::from_utf8(&bytes)
+            {
                 bytes = Page::parse(page).markdown_for(reader).into_bytes();
             }
             texts.extend(String::from_utf8(bytes.clone()).ok());
@@ -94,7 +96,9 @@ pub(crate) fn resolve_links(
             let is_shared =
                 !file.ends_with(".md") && !labs.iter().any(|lab| Path::new(&file).starts_with(lab));
             match source.read(&file) {
-                Ok(bytes) if is_shared => drop(files.insert(file, bytes)),
+                Ok(bytes) if is_shared => {
+                    files.insert(file, bytes);
+                }
                 _ => page.replace_range(link.span, "#"),
             }
         }
@@ -107,10 +111,10 @@ fn named_files(value: &Value) -> Vec<String> {
     match value {
         Value::Array(items) => items.iter().flat_map(named_files).collect(),
         Value::Object(fields) => {
-            let own = [&value["skeleton"], &value["file"]].into_iter().filter_map(Value::as_str);
+            let names = [&value["skeleton"], &value["file"]].into_iter().filter_map(Value::as_str);
             // An absolute path is a file of a node.
-            let own = own.filter(|name| !name.starts_with('/'));
-            own.map(str::to_owned).chain(fields.values().flat_map(named_files)).collect()
+            let names = names.filter(|name| !name.starts_with('/'));
+            names.map(str::to_owned).chain(fields.values().flat_map(named_files)).collect()
         }
         _ => Vec::new(),
     }
@@ -127,7 +131,8 @@ fn list_files(source: &dyn Files, folder: &str, name: String, found: &mut Vec<St
     let is_special =
         || source.read(&path).is_err_and(|error| error.kind() == std::io::ErrorKind::InvalidInput);
     if entries.is_empty() && !is_special() {
-        return found.push(name);
+        found.push(name);
+        return;
     }
     for entry in entries {
         list_files(source, folder, format!("{name}/{entry}"), found);

@@ -33,7 +33,7 @@ pub(crate) fn warnings(lab: &LabFolder, built_in_course: &dyn Files) -> Vec<Text
 /// Returns the name of the lab that the course marks as an exam, if any. Fails if there are several, because a midterm's
 /// handout must not contain the final.
 pub fn only_exam(course: &Course) -> Result<Option<String>, HandoutError> {
-    let mut exams = Vec::from_iter(names(course).map(str::to_owned));
+    let mut exams: Vec<_> = names(course).map(str::to_owned).collect();
     if exams.len() > 1 {
         return Err(HandoutError::SeveralExams(exams));
     }

@@ -66,7 +66,9 @@ pub fn pack(
         let Contents { files, left_out } = of_lab(source, lab, handout)?;
         all.files.extend(files);
         // The instructor cannot change which files of a built-in lab are needed.
-        all.left_out.extend(left_out.into_iter().filter(|_| !lab.is_referred()));
+        if !lab.is_referred() {
+            all.left_out.extend(left_out);
+        }
     }
     let withheld = loaded.withheld.iter().map(Path::new);
     let listed = loaded.course.entries().filter_map(|entry| loaded.labs.get(&entry.lab));
@@ -96,8 +98,8 @@ fn of_lab(source: &dyn Files, lab: &LabFolder, handout: Handout) -> Result<Conte
     let drill = drill_files(source, &lab.dir.to_string_lossy()).map_err(HandoutError::Invalid)?;
     let source = drill.as_ref().map_or(source, |drill| drill);
     let definition = merged_definition(source, &lab.dir.to_string_lossy()).map_err(HandoutError::Invalid)?;
-    let own = own_files(lab, definition.text, handout)?;
-    contents::collect(source, lab, own, &definition.files, handout.reader())
+    let rewritten = rewritten_files(lab, definition.text, handout)?;
+    contents::collect(source, lab, rewritten, &definition.files, handout.reader())
 }
 
 /// Fails if students could not start a lab of the handout, because it needs a file that was left out.
@@ -110,18 +112,18 @@ fn require_loadable(handout: &MemoryFiles, labs: &[&LabFolder]) -> Result<(), Ha
 
 /// Returns `lab.yaml` and the pages of a lab as students get them, by file name. `text` is `lab.yaml` with all its parts, so
 /// that a student who opens a page in an editor sees no hints.
-fn own_files(
+fn rewritten_files(
     lab: &LabFolder,
     text: String,
     handout: Handout,
 ) -> Result<BTreeMap<String, String>, HandoutError> {
-    let definition = if let Handout::Exam { minutes } = handout {
-        exam::require_checks(lab)?;
-        lab.exam_handout(minutes.unwrap_or(lab.lab.minutes))
-    } else if matches!(handout, Handout::Practice) {
-        answers::obfuscate(&text).unwrap_or(text)
-    } else {
-        text
+    let definition = match handout {
+        Handout::Exam { minutes } => {
+            exam::require_checks(lab)?;
+            lab.exam_handout(minutes.unwrap_or(lab.lab.minutes))
+        }
+        Handout::Practice => answers::obfuscate(&text).unwrap_or(text),
+        Handout::WithAnswers => text,
     };
     let pages = lab.readme.iter().map(|(language, page)| {
         (language.markdown_file("README"), Page::parse(page).markdown_for(handout.reader()))
