@@ -11,7 +11,7 @@ use labkit_text::text;
 use zip::ZipArchive;
 use zip::result::ZipError;
 
-use super::file_tree::{Entry, EntryKind};
+use crate::file_tree::{Entry, EntryKind};
 
 /// Maximum number of entries in an archive.
 const ENTRIES_MAX: usize = 200_000;
@@ -106,7 +106,7 @@ impl Archive {
             return Err(io::Error::new(ErrorKind::NotFound, "no such file"));
         };
         if packed.kind == EntryKind::Link {
-            return Err(super::file_tree::link_error());
+            return Err(crate::file_tree::link_error());
         }
         let mut zip = self.zip.borrow_mut();
         let mut bytes = Vec::new();

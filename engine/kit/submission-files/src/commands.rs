@@ -9,11 +9,11 @@ use labkit_course::LabFolder;
 use labkit_notation::document::decode_leniently;
 use labkit_text::{Text, text};
 
-use super::located::{self, Located};
-use super::names::match_name;
-use super::sources::find_sources;
-use super::survey::survey;
-use super::{display_path, list_paths, unreadable};
+use crate::found_file::{display_path, list_paths, unreadable};
+use crate::located::{self, Located};
+use crate::names::match_name;
+use crate::sources::find_sources;
+use crate::survey::survey;
 
 const FILE_BYTES_MAX: u64 = 1 << 20;
 const OTHER_FILES_MAX: usize = 50;

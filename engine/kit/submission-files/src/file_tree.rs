@@ -13,8 +13,8 @@ use std::time::SystemTime;
 use labkit_text::text;
 use nix::fcntl::OFlag;
 
-use super::archive::{Archive, Source};
-use super::names::is_system_file;
+use crate::archive::{Archive, Source};
+use crate::names::is_system_file;
 
 /// Maximum size of an archive within an archive, in bytes.
 const INNER_ARCHIVE_MAX: u64 = 32 << 20;

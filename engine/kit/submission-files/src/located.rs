@@ -4,8 +4,9 @@ use std::ffi::OsString;
 use std::path::Path;
 use std::rc::Rc;
 
-use super::file_tree::FileTree;
-use super::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FoundFile, is_archive, join, list_files, walk};
+use crate::file_tree::FileTree;
+use crate::found_file::{FoundFile, is_archive, join, list_files, walk};
+use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX};
 
 /// A file whose path begins with the archives that contain it.
 pub(super) struct Located {

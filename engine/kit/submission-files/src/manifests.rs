@@ -13,14 +13,14 @@ use labkit_notation::manifests::{
 };
 use labkit_text::{Text, text};
 
+use crate::found_file::{display_path, list_paths, unreadable};
 use crate::kept::Kept;
+use crate::limits::{FILES_MAX, FILES_READ_MAX, SUBMISSION_MAX};
 use crate::located::Located;
 use crate::printable::readable;
+use crate::recognition::is_submission_name;
 use crate::repository::Repository;
 use crate::survey::survey;
-use crate::{
-    FILES_MAX, FILES_READ_MAX, SUBMISSION_MAX, display_path, is_submission_name, list_paths, unreadable,
-};
 
 /// Maximum number of notes about the files of one student.
 const NOTES_MAX: usize = 100;

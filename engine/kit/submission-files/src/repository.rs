@@ -11,9 +11,10 @@ use labkit_notation::manifests::is_left_by_tool;
 use labkit_text::{Text, text};
 
 use crate::file_tree::{EntryKind, FileTree};
+use crate::found_file::{FoundFile, display_path, is_archive, join, list_files};
+use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX};
 use crate::located::Located;
 use crate::names::to_nfc;
-use crate::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FoundFile, display_path, is_archive, join, list_files};
 
 /// Maximum number of files and folders that are listed.
 const ENTRIES_MAX: usize = 50_000;

@@ -6,10 +6,11 @@ use std::path::Path;
 use labkit_course::{LabFolder, Submission, decode_source};
 use labkit_text::{Text, text};
 
-use super::located::{self, Located};
-use super::names::match_name;
-use super::survey::survey;
-use super::{FILES_READ_MAX, FoundFile, display_path, list_paths, unreadable};
+use crate::found_file::{FoundFile, display_path, list_paths, unreadable};
+use crate::limits::FILES_READ_MAX;
+use crate::located::{self, Located};
+use crate::names::match_name;
+use crate::survey::survey;
 
 /// Number of bytes that are read from a file. This exceeds the limit of a source in any encoding.
 const READ_MAX: u64 = 1 << 20;

@@ -8,10 +8,10 @@ use labkit_notation::document::decode;
 use labkit_sim::seed::fnv1a;
 use serde::Deserialize;
 
-use super::file_tree::FileTree;
-use super::{
-    ARCHIVE_DEPTH_MAX, FoundFile, RECORDS_START, candidates, is_archive, list_files, read_submission, walk,
-};
+use crate::file_tree::FileTree;
+use crate::found_file::{FoundFile, is_archive, list_files, walk};
+use crate::limits::ARCHIVE_DEPTH_MAX;
+use crate::recognition::{RECORDS_START, candidates, read_submission};
 
 /// Maximum number of submissions, and of archives, that are read for one student.
 const READ_MAX: usize = 256;

@@ -4,11 +4,13 @@ use std::fs;
 use std::io::{Cursor, Write};
 use std::os::unix::fs::symlink;
 
+use labkit_course::Files;
 use labkit_text::Language;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::*;
+use crate::recognition::SUBMISSION;
 
 const NOTE: &str = "kind: Submission\nlab: note\n";
 const OTHER: &str = "kind: Submission\nlab: other\n";

@@ -12,8 +12,8 @@ use labkit_notation::manifests::has_manifest_ending;
 use labkit_text::text;
 
 use crate::file_tree::{EntryKind, FileTree};
+use crate::found_file::{FoundFile, is_archive, list_files};
 use crate::names::to_nfc;
-use crate::{FoundFile, is_archive, list_files};
 
 const ENTRIES_MAX: usize = 50_000;
 const DEPTH_MAX: usize = 32;

@@ -1,0 +1,195 @@
+//! Finds a `submission.yaml`, and reads the files that it refers to.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use labkit_course::Files;
+use labkit_notation::diagnostic::Diagnostic;
+use labkit_text::{Text, text};
+
+use crate::choice::{choose_submission, not_found};
+use crate::file_tree::{EntryKind, FileTree};
+use crate::found_file::{FoundFile, display_path, is_archive, join, list_files, unreadable, walk};
+use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILE_MAX, SUBMISSION_MAX};
+use crate::names::{match_name, to_nfc};
+use crate::recognition::{SUBMISSION, read_submission};
+use crate::survey;
+
+/// A submission with its files. As [`Files`], its root is the folder of the submission, and `submission.yaml` is the
+/// file that was found, even if it has another name.
+#[derive(Debug)]
+pub struct SubmissionFiles {
+    tree: FileTree,
+    files: Vec<FoundFile>,
+    /// Whether the submission may read every file of its folder, not only those in `files`.
+    owns_folder: bool,
+    pub(crate) submission: FoundFile,
+    /// Notes for the student about other files that could be the submission.
+    pub notes: Vec<Text>,
+    /// Number of bytes that may still be read.
+    bytes_left: Cell<u64>,
+    /// The files that were read, by their path in the submission, with their path in the tree.
+    read: RefCell<BTreeMap<String, (PathBuf, Vec<u8>)>>,
+}
+
+impl SubmissionFiles {
+    /// Finds a lab's submission at a path, which may lead into a ZIP file.
+    pub fn find(path: &Path, lab: &str) -> Result<SubmissionFiles, Text> {
+        SubmissionFiles::find_with(path, &[], lab)
+    }
+
+    /// `beside` names the student's other files, if a platform saves the files of all students in one folder.
+    pub fn find_with(path: &Path, beside: &[OsString], lab: &str) -> Result<SubmissionFiles, Text> {
+        let (tree, files, kind) = list_files(path, beside)?;
+        let found = find_among(tree, files, lab, ARCHIVE_DEPTH_MAX)?;
+        Ok(SubmissionFiles { owns_folder: found.owns_folder || kind == EntryKind::Folder, ..found })
+    }
+
+    /// Uses the given file as the submission. It may refer to the files beside it.
+    pub fn file(path: &Path) -> Result<SubmissionFiles, Text> {
+        let (tree, at, _) = FileTree::of(path).map_err(|error| unreadable(&error))?;
+        // If listing fails, reading the file reports the error.
+        let files = walk(&tree, Path::new("")).unwrap_or_default();
+        let submission = FoundFile { path: to_nfc(at.as_os_str()), at };
+        Ok(SubmissionFiles { owns_folder: true, ..SubmissionFiles::new(tree, files, submission, Vec::new()) })
+    }
+
+    fn new(
+        tree: FileTree,
+        files: Vec<FoundFile>,
+        submission: FoundFile,
+        notes: Vec<Text>,
+    ) -> SubmissionFiles {
+        SubmissionFiles {
+            tree,
+            files,
+            owns_folder: false,
+            submission,
+            notes,
+            bytes_left: Cell::new(SUBMISSION_MAX),
+            read: RefCell::default(),
+        }
+    }
+
+    /// Whether the submission is the lab's `start/` in a handout.
+    pub fn is_starting_point_of(&self, lab: &str) -> bool {
+        let outline = survey::outline(&self.tree, &self.submission);
+        outline.is_handed_out && outline.lab.is_none_or(|name| name == lab)
+    }
+
+    /// Returns the path and the content of the submission. If it is an export, it can exceed the limit of other files.
+    pub fn read_export(&self) -> Option<(PathBuf, Vec<u8>)> {
+        let path = &self.submission.at;
+        Some((path.clone(), read_submission(&self.tree, path).ok()?))
+    }
+
+    /// Returns the files that were read, by their path in the submission, with their path in the student's folder.
+    pub fn read_files(&self) -> BTreeMap<String, (PathBuf, Vec<u8>)> {
+        self.read.take()
+    }
+
+    /// Replaces the file names in the problems with the paths of the files that were found.
+    pub fn with_found_paths(&self, mut problems: Vec<Diagnostic>) -> Vec<Diagnostic> {
+        for problem in &mut problems {
+            problem.file = if problem.file == SUBMISSION {
+                self.submission.path.clone()
+            } else {
+                join(self.submission.folder(), &problem.file)
+            };
+        }
+        problems
+    }
+
+    /// Finds the file for a path in the submission: the exact path, else the most similar name in that folder.
+    fn resolve(&self, path: &str) -> Option<&FoundFile> {
+        let wanted = join(self.submission.folder(), &to_nfc(path.trim_start_matches("./").as_ref()));
+        if let Some(exact) = self.files.iter().find(|file| file.path == wanted) {
+            return Some(exact);
+        }
+        let (folder, name) = wanted.rsplit_once('/').unwrap_or(("", &wanted));
+        let beside = self.files.iter().filter(|file| file.folder() == folder);
+        let near = beside.filter_map(|file| Some((match_name(name, file.name())?, file)));
+        near.max_by_key(|(quality, _)| *quality).map(|(_, file)| file)
+    }
+}
+
+impl Files for SubmissionFiles {
+    fn read(&self, path: &str) -> io::Result<Vec<u8>> {
+        if path == SUBMISSION
+            && let Some((_, bytes)) = self.read.borrow().get(path)
+        {
+            return Ok(bytes.clone());
+        }
+        let refused = |message: Text| Err(message.into_io_error(io::ErrorKind::FileTooLarge));
+        let file = if path == SUBMISSION { Some(&self.submission) } else { self.resolve(path) };
+        let at = match file {
+            Some(file) => file.at.clone(),
+            // Reading reports the reason: a link, a path that leads out, or a missing file.
+            None if self.owns_folder => self.submission.at.parent().unwrap_or(Path::new("")).join(path),
+            None => return Err(io::Error::new(io::ErrorKind::NotFound, "no such file")),
+        };
+        let bytes = self.tree.read(&at, FILE_MAX + 1)?;
+        let size = bytes.len() as u64;
+        if size > FILE_MAX {
+            return refused(text!("larger than 8 MiB, the limit per file"));
+        }
+        let Some(bytes_left) = self.bytes_left.get().checked_sub(size) else {
+            return refused(text!("the total size of the files exceeds 8 MiB, the limit per submission"));
+        };
+        self.bytes_left.set(bytes_left);
+        self.read.borrow_mut().insert(path.to_owned(), (at, bytes.clone()));
+        Ok(bytes)
+    }
+
+    fn list(&self, _: &str) -> Vec<String> {
+        // A submission lists its files by name.
+        Vec::new()
+    }
+}
+
+/// Finds the submission in a list of files, or in an archive in that list. A submission for another lab is returned only
+/// if there is no other.
+fn find_among(
+    tree: FileTree,
+    files: Vec<FoundFile>,
+    lab: &str,
+    archive_depth: usize,
+) -> Result<SubmissionFiles, Text> {
+    let is_for_lab = |tree: &FileTree, file: &FoundFile| survey::outline(tree, file).is_work_for(lab);
+    let chosen = choose_submission(&tree, &files, lab);
+    let mut archives: Vec<&FoundFile> =
+        files.iter().filter(|file| archive_depth > 0 && is_archive(file)).collect();
+    if !archives.is_empty() && matches!(&chosen, Ok(Some((file, _))) if is_for_lab(&tree, file)) {
+        archives.clear();
+    }
+    archives.sort_by_key(|file| !file.path.contains(lab));
+    let mut fallback = None;
+    for file in archives.into_iter().take(ARCHIVES_MAX) {
+        let name = display_path(&file.path);
+        let found = find_in_archive(&tree, file, lab, archive_depth - 1)
+            .map_err(|problem| text!("{name}: {problem}"));
+        if found.as_ref().is_ok_and(|found| is_for_lab(&found.tree, &found.submission)) {
+            return found;
+        }
+        fallback.get_or_insert(found);
+    }
+    match chosen? {
+        Some((submission, notes)) => Ok(SubmissionFiles::new(tree, files, submission, notes)),
+        None => fallback.unwrap_or_else(|| Err(not_found(&files))),
+    }
+}
+
+fn find_in_archive(
+    tree: &FileTree,
+    file: &FoundFile,
+    lab: &str,
+    archive_depth: usize,
+) -> Result<SubmissionFiles, Text> {
+    let archive = tree.archive(&file.at).map_err(|error| unreadable(&error))?;
+    let files = walk(&archive, Path::new("")).map_err(|error| unreadable(&error))?;
+    let found = find_among(archive, files, lab, archive_depth)?;
+    Ok(SubmissionFiles { owns_folder: true, ..found })
+}
