@@ -13,6 +13,8 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use labkit_notation::diagnostic::Diagnostic;
+use labkit_roster::Roster;
+use labkit_roster::table::TABLE_BYTES_MAX;
 use labkit_submission_files::manifests::labs_with_manifests;
 use labkit_submission_files::names::student_of_file;
 use labkit_submission_files::printable::readable;
@@ -22,8 +24,6 @@ use labkit_text::{Text, text};
 
 use crate::download::{Download, Upload};
 use crate::gradebook::ClassTerms;
-use crate::roster::Roster;
-use crate::roster::table::TABLE_BYTES_MAX;
 use crate::rules::KnownLab;
 
 /// The downloads of a course.

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::LabFolder;
 use labkit_reports::report::{Platform, Source};
+use labkit_roster::Student;
 use labkit_submission_files::file_tree::{Entry, EntryKind, FileTree};
 use labkit_submission_files::manifests::object_names;
 use labkit_submission_files::names::{PlatformName, is_export, student_of_file};
@@ -19,7 +20,6 @@ use labkit_submission_files::{
 };
 
 use crate::gradescope_export::{METADATA, METADATA_MAX, Metadata};
-use crate::roster::Student;
 
 /// Endings of files that count as submissions without a folder. The archive formats in `UNSUPPORTED_ARCHIVES` count,
 /// too; their reports name the problem.

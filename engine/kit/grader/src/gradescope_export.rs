@@ -4,10 +4,9 @@
 use std::collections::BTreeMap;
 use std::io;
 
+use labkit_roster::Student;
 use labkit_submission_files::printable::readable;
 use serde::Deserialize;
-
-use crate::roster::Student;
 
 pub(crate) const METADATA: &str = "submission_metadata.yml";
 /// Maximum size of the file, in bytes. It includes the autograder's output for every attempt.

@@ -4,7 +4,7 @@
 //! - [`run`]: one run of `labkit grade`, which puts the other modules together.
 //! - `Download`: lists the submissions of a class. `CourseDownloads`: sorts many downloads by lab.
 //!   [`class_folder`] and [`class_work`]: the students of a class server, and the work that it has received.
-//! - [`Roster`]: reads the list of students. `Class`: finds the student of each submission.
+//! - `Class`: finds the student of each submission on the [`Roster`].
 //! - [`Assignment`]: chooses the variants that a submission is graded with.
 //! - [`Rules`]: the grading policy, with its deadlines resolved. `penalty`: the cost of late work. `terms`: a student's
 //!   deadline and penalty, and the instructor's decision.
@@ -44,7 +44,6 @@ pub mod printing;
 mod protocol;
 mod result_paths;
 mod results;
-mod roster;
 mod rules;
 pub mod run;
 mod sandbox;
@@ -62,11 +61,11 @@ pub use gradebook::{
 };
 pub use grading::{Event, Grading};
 pub use history::counted_submission;
+pub use labkit_roster::{Enrollment, Roster, Student};
 pub use labkit_submission_files::printable::readable;
 pub use limits::Limits;
 pub use pool::{Pool, StartError};
 pub use results::LocatedSubmission;
-pub use roster::{Enrollment, Roster, Student};
 pub use rules::{KnownLab, Rules};
 pub use sandbox::SandboxError;
 pub use variants::Assignment;

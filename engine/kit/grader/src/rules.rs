@@ -8,12 +8,12 @@ use labkit_course::policy::{LatePenalty, Override};
 use labkit_course::{LabFolder, PolicyFile};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::did_you_mean;
+use labkit_roster::{Roster, id_key};
 use labkit_submission_files::sources::program_files;
 use labkit_submission_files::time::WrittenTime;
 use labkit_text::{Text, text};
 
 use crate::penalty::deadline;
-use crate::roster::{Roster, id_key};
 
 /// A lab that a policy or a download may refer to.
 #[derive(Debug, Clone)]

@@ -12,10 +12,9 @@ use labkit_course::variants::{starting_seed, student_seed};
 use labkit_course::{LabFolder, Submission};
 use labkit_replay::GradeOptions;
 use labkit_reports::report::Report;
+use labkit_roster::is_same_alias;
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
-
-use crate::roster::is_same_alias;
 
 /// What a submission says about its variants.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -16,11 +16,11 @@ use std::sync::Arc;
 
 use labkit_course::variants::student_seed;
 use labkit_reports::report::{GradedSubmission, Platform, Source};
+use labkit_roster::{Roster, Student};
 use labkit_submission_files::printable::readable;
 use labkit_text::{Language, Text, text};
 
 use crate::download::{Download, Upload};
-use crate::roster::{Roster, Student};
 use crate::rules::Rules;
 use crate::terms::Terms;
 use crate::variants::Assignment;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use labkit_reports::report::Platform;
+use labkit_roster::{Match, Roster, Student};
 use labkit_text::{Text, text};
 
 use crate::download::Upload;
-use crate::roster::{Match, Roster, Student};
 
 #[derive(Debug)]
 pub(super) enum Owner {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_reports::report::{Platform, Source};
+use labkit_roster::{Roster, Worksheet, contains_name};
 use labkit_submission_files::names::student_of_file;
 use labkit_submission_files::printable::readable;
 use labkit_submission_files::time::WrittenTime;
@@ -11,7 +12,6 @@ use labkit_text::{Text, text};
 use super::Candidate;
 use super::owner::{self, Evidence, Owner};
 use crate::download::Upload;
-use crate::roster::{Roster, Worksheet, contains_name};
 
 struct Member {
     /// The student's index on the roster.

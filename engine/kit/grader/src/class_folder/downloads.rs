@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
 use labkit_reports::report::{Platform, Source};
+use labkit_roster::{Enrollment, Roster, Student};
 use labkit_text::{Text, text};
 use serde::Deserialize;
 
@@ -14,7 +15,6 @@ use crate::class_work;
 use crate::course_downloads::CourseDownloads;
 use crate::download::{Download, Upload};
 use crate::gradebook::ClassTerms;
-use crate::roster::{Enrollment, Roster, Student};
 use crate::rules::KnownLab;
 
 /// The part of `class.json` that grading needs.

@@ -9,8 +9,9 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use labkit_roster::{Column, Enrollment, Roster, Student, id_key, is_same_name};
+
 use super::Member;
-use crate::roster::{Column, Enrollment, Roster, Student, id_key, is_same_name};
 
 /// The members after a roster.
 #[derive(Debug)]

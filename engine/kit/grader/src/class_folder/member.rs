@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use labkit_roster::table::Table;
+use labkit_roster::{Enrollment, Student};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::{LINKS, STUDENT, STUDENT_COPY, WORK, read_json};
-use crate::roster::table::Table;
-use crate::roster::{Enrollment, Student};
 
 /// Length of a key, in hexadecimal digits.
 pub const KEY_LENGTH: usize = 16;

@@ -26,9 +26,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use labkit_notation::diagnostic::Diagnostic;
+use labkit_roster::Roster;
 use labkit_text::{Language, Text};
-
-use crate::roster::Roster;
 
 pub use crate::gradebook::MARKS;
 pub use crate::stored::{lock, read_json, write_synced};

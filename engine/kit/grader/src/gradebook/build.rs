@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Zoned;
 use jiff::tz::TimeZone;
 use labkit_reports::report::{GradedSubmission, Outcome, Platform, Source};
+use labkit_roster::{Roster, Student, id_key};
 use labkit_text::{Text, text};
 
 use super::deadlines::Deadlines;
@@ -12,7 +13,6 @@ use super::files::PreviousGrade;
 use super::platform::PlatformColumn;
 use super::{Context, Grade, Gradebook, GradedLab, Row, Status};
 use crate::penalty::rounded;
-use crate::roster::{Roster, Student, id_key};
 use crate::rules::{Exception, Rules};
 
 impl Gradebook {

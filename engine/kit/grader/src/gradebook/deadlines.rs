@@ -6,13 +6,13 @@ use std::collections::BTreeMap;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 use labkit_reports::report::{GradedSubmission, Platform, Source, WorkChoice};
+use labkit_roster::Receipt;
 use labkit_submission_files::time::WrittenTime;
 use labkit_text::{Text, text};
 
 use super::Grade;
 use crate::class::StudentSubmission;
 use crate::penalty::{days_late, deadline, penalty_percent};
-use crate::roster::Receipt;
 use crate::rules::{Exception, LabRules, Rules, Times};
 
 /// The times of the overrides in one lab, by team.

@@ -10,11 +10,11 @@ use std::collections::BTreeMap;
 use handlebars::html_escape;
 use labkit_reports::report::Platform;
 use labkit_reports::report::csv::line;
+use labkit_roster::{Enrollment, Roster, Student, Worksheet};
 use labkit_text::Language;
 
 use super::platform::PlatformColumn;
 use super::{Grade, Gradebook, GradedLab, Row, Status};
-use crate::roster::{Enrollment, Roster, Student, Worksheet};
 use crate::rules::Rules;
 
 /// The platforms that import files, with the first word of these files' names.

@@ -8,6 +8,7 @@ use jiff::Timestamp;
 use labkit_reports::copies::Finding;
 use labkit_reports::report::GradedSubmission;
 use labkit_reports::report::csv::{id_cell, line};
+use labkit_roster::{Enrollment, Roster, Student};
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use serde::{Deserialize, Serialize};
@@ -17,7 +18,6 @@ use super::{
     AnswerSheet, Change, Grade, Gradebook, GradedLab, LabVersion, LoweredGrade, Marks, Review, Row, Status,
     WrittenMark, versions,
 };
-use crate::roster::{Enrollment, Roster, Student};
 use crate::rules::{KnownLab, Rules};
 use crate::stored::write_together;
 

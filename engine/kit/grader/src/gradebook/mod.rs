@@ -35,12 +35,12 @@ use std::path::PathBuf;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use labkit_reports::report::{ClassReport, GradedSubmission};
+use labkit_roster::Student;
 use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::penalty::rounded;
-use crate::roster::Student;
 
 pub use changes::{Change, Marks};
 pub use class_terms::ClassTerms;

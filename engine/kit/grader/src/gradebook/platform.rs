@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_reports::report::Platform;
+use labkit_roster::table::parse_number;
+use labkit_roster::{Assignment, Receipt, Roster, Student, Worksheet, id_key};
 use labkit_text::{Language, Text, text};
 
 use super::{Grade, GradedLab, Status};
-use crate::roster::table::parse_number;
-use crate::roster::{Assignment, Receipt, Roster, Student, Worksheet, id_key};
 use crate::rules::Rules;
 
 /// What the platforms have for one lab.

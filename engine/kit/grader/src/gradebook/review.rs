@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use labkit_replay::report::other_version_warning;
 use labkit_reports::report::{GradedSubmission, Outcome, Source};
+use labkit_roster::Enrollment;
+use labkit_roster::table::parse_number;
 use labkit_sim::seed::fnv1a;
 use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
@@ -11,8 +13,6 @@ use serde::{Deserialize, Serialize};
 
 use super::pending::remedy;
 use super::{AnswerSheet, Grade, Gradebook, GradedLab, LoweredGrade, Row, Status};
-use crate::roster::Enrollment;
-use crate::roster::table::parse_number;
 
 /// A reason to look at a student's grade in a lab.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

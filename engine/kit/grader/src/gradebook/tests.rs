@@ -3,9 +3,9 @@
 use labkit_course::{MemoryFiles, PolicyFile};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_reports::report::{GradedSubmission, Outcome, Platform, Source};
+use labkit_roster::Roster;
 
 use super::*;
-use crate::roster::Roster;
 use crate::rules::{KnownLab, Rules};
 
 const HEAD: &str = "apiVersion: labkit.dev/v1alpha1\nkind: GradingPolicy\n";

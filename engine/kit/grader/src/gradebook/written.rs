@@ -11,13 +11,13 @@ use std::path::Path;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_reports::report::GradedSubmission;
 use labkit_reports::report::csv::{id_cell, line};
+use labkit_roster::table::{Record, SEPARATORS, Table, parse_number};
 use labkit_sim::seed::fnv1a;
 use labkit_text::{Language, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Grade, Gradebook, GradedLab, Row, StoredGradebook};
-use crate::roster::table::{Record, SEPARATORS, Table, parse_number};
 use crate::stored::{lock, read_json, write_synced};
 
 /// The sheet in the folder of a class.

@@ -3,6 +3,7 @@
 use std::convert::Infallible;
 
 use labkit_reports::report::{Outcome, Report, Source, UnconfirmedClaim};
+use labkit_roster::Roster;
 use labkit_text::Language;
 use labkit_work::{Cause, HomeFiles, Journal, JournalHeader, Work};
 use serde_json::json;
@@ -11,7 +12,6 @@ use super::*;
 use crate::class::Class;
 use crate::download::{Download, Upload};
 use crate::grade_result::{GradeResult, Replay};
-use crate::roster::Roster;
 use crate::rules::Rules;
 
 /// The cause of a version, its claim, and the points of its replay. Without points, the replay exceeds a limit.

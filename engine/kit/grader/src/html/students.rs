@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use handlebars::html_escape;
 use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Verdict, WorkStep};
+use labkit_roster::Student;
 use labkit_text::text;
 use serde_json::{Value, json};
 
 use super::{Page, decimal, percent};
 use crate::gradebook::{Grade, GradedLab, Row, Status};
 use crate::results::read_picture;
-use crate::roster::Student;
 
 /// Total size of the steps, the pictures and the explanations of failed checks in a report, in bytes. Each submission has an equal
 /// share.

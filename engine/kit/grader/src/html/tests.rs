@@ -1,11 +1,11 @@
 //! Tests the content, the escaping and the size of reports.
 
 use labkit_reports::report::{ClassReport, GradedSubmission, Tries, Work, WorkStep};
+use labkit_roster::Roster;
 use labkit_text::{Language, Text};
 use serde_json::json;
 
 use crate::gradebook::{Context, Gradebook, GradedLab};
-use crate::roster::Roster;
 use crate::rules::Rules;
 
 /// A student who has failed the second of two checks if `wrong` has any answers.

@@ -8,13 +8,13 @@ use std::{fs, io};
 
 use labkit_course::variants::student_seed;
 use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
+use labkit_roster::{Roster, Student};
 use labkit_text::text;
 
 use super::{MadeWith, Results, StoredReport, upgrade};
 use crate::class::StudentSubmission;
 use crate::gradebook::GradedLab;
 use crate::result_paths::folder_name;
-use crate::roster::{Roster, Student};
 use crate::rules::Rules;
 use crate::stored::read_if_valid;
 use crate::terms::Terms;

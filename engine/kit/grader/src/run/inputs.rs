@@ -7,6 +7,8 @@ use std::path::{Path, PathBuf};
 
 use labkit_course::{LabFolder, LoadedCourse, MemoryFiles, PolicyFile};
 use labkit_handout::require_checks;
+use labkit_roster::Roster;
+use labkit_roster::table::TABLE_BYTES_MAX;
 use labkit_storage::real_time;
 use labkit_submission_files::printable::readable;
 use labkit_text::{Text, text};
@@ -20,8 +22,6 @@ use crate::class_folder::{GOOD_POLICY, check_settings, is_class_folder};
 use crate::course_downloads::CourseDownloads;
 use crate::download::Download;
 use crate::gradebook::{AnswerSheet, Context, StoredGradebook};
-use crate::roster::Roster;
-use crate::roster::table::TABLE_BYTES_MAX;
 use crate::rules::{KnownLab, Rules};
 
 pub struct Inputs {

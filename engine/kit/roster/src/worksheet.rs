@@ -16,9 +16,9 @@ use std::sync::LazyLock;
 use labkit_reports::report::csv::line;
 use regex::Regex;
 
-use super::columns::TITLE_ROWS_MAX;
-use super::student::team_key;
-use super::table::{Record, parse_number};
+use crate::columns::TITLE_ROWS_MAX;
+use crate::student::team_key;
+use crate::table::{Record, parse_number};
 
 /// The date in a part of a status, such as `Extension granted until: Monday, 12 October 2026, 11:59 PM`.
 static EXTENSION: LazyLock<Regex> =
@@ -29,23 +29,23 @@ static OWN_COMMENT: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"<p>\[labkit: [^\]]*\]</p>|\[labkit: [^\]]*\]").expect("a constant"));
 
 #[derive(Debug)]
-pub(crate) struct Worksheet {
+pub struct Worksheet {
     pub file_name: String,
     /// `None` if the assignment is graded with a scale.
     pub points_max: Option<f64>,
     /// The header, followed by the participants.
-    pub(super) records: Vec<Record>,
-    pub(super) grade: usize,
+    pub(crate) records: Vec<Record>,
+    pub(crate) grade: usize,
     /// The columns with the times of the last submission and of the last grade.
-    pub(super) submitted: usize,
-    pub(super) graded: usize,
+    pub(crate) submitted: usize,
+    pub(crate) graded: usize,
     due: Option<usize>,
     /// The participants' numbers by each value of the columns that can have their team.
     teams: BTreeMap<String, Vec<String>>,
 }
 
 impl Worksheet {
-    pub(super) fn recognize(file: &str, records: &[Record]) -> Option<Worksheet> {
+    pub(crate) fn recognize(file: &str, records: &[Record]) -> Option<Worksheet> {
         let first = records
             .iter()
             .rposition(|row| participant(row).is_none())
@@ -95,7 +95,7 @@ impl Worksheet {
     }
 
     /// Returns a participant's extension, which is a part of the status, or else the due date.
-    pub(super) fn deadline(&self, row: &Record) -> Option<String> {
+    pub(crate) fn deadline(&self, row: &Record) -> Option<String> {
         let details = row.cells.iter().take(self.grade).flat_map(|cell| cell.split(" - ").skip(1));
         let extension =
             details.filter_map(|detail| EXTENSION.find(detail)).last().map(|found| found.as_str());
@@ -161,7 +161,7 @@ fn is_time(cell: &str) -> bool {
 }
 
 /// Returns the number in a first cell such as `Participant 17` or `참가자17`.
-pub(super) fn participant(row: &Record) -> Option<&str> {
+pub(crate) fn participant(row: &Record) -> Option<&str> {
     let cell = row.cell(Some(0));
     let word = cell.trim_end_matches(|c: char| c.is_ascii_digit());
     Some(&cell[word.len()..]).filter(|number| !number.is_empty() && word.chars().count() > 2)

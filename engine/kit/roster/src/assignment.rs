@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use labkit_reports::report::Platform;
 use unicode_normalization::UnicodeNormalization;
 
-use super::id_key;
-use super::table::{Record, parse_number};
+use crate::id_key;
+use crate::table::{Record, parse_number};
 
 /// A column of a platform's gradebook.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Assignment {
+pub struct Assignment {
     pub platform: Platform,
     /// The header that the platform imports: `Lab 1 (4711)` or `Lab 1 Points Grade`.
     pub header: String,
@@ -22,7 +22,7 @@ pub(crate) struct Assignment {
 
 impl Assignment {
     /// Reads a column. `about` are the rows above the students, and `students` the others with their ids.
-    pub(super) fn of_column(
+    pub(crate) fn of_column(
         header: &Record,
         column: usize,
         about: &[Record],
@@ -56,7 +56,7 @@ impl Assignment {
 }
 
 /// Returns the title in a header such as `Lab 1 (4711)`.
-pub(super) fn canvas_title(header: &str) -> Option<&str> {
+pub(crate) fn canvas_title(header: &str) -> Option<&str> {
     let (title, id) = header.strip_suffix(')')?.rsplit_once(" (")?;
     id.parse::<u64>().is_ok().then_some(title)
 }

@@ -5,19 +5,19 @@ use std::collections::BTreeMap;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 
-use super::Receipt;
-use super::assignment::Assignment;
-use super::columns::Columns;
-use super::id_key;
-use super::student::{Column, Student};
-use super::table::{ROWS_MAX, Record, SEPARATORS, Table, parse_number};
-use super::worksheet::{Worksheet, participant};
+use crate::Receipt;
+use crate::assignment::Assignment;
+use crate::columns::Columns;
+use crate::id_key;
+use crate::student::{Column, Student};
+use crate::table::{ROWS_MAX, Record, SEPARATORS, Table, parse_number};
+use crate::worksheet::{Worksheet, participant};
 
 /// Maximum number of problems that are reported for a file.
-pub(super) const PROBLEMS_MAX: usize = 20;
+pub(crate) const PROBLEMS_MAX: usize = 20;
 
 /// The content of a roster file.
-pub(super) struct RosterFile<'a> {
+pub(crate) struct RosterFile<'a> {
     pub table: Table<'a>,
     pub columns: Vec<Column>,
     pub entries: Vec<RosterEntry>,
@@ -28,7 +28,7 @@ pub(super) struct RosterFile<'a> {
 }
 
 /// The row of a student.
-pub(super) struct RosterEntry {
+pub(crate) struct RosterEntry {
     pub record: Record,
     pub student: Student,
     /// The participant number or repository that names the student's submission in a download.

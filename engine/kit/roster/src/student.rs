@@ -52,7 +52,7 @@ pub enum Enrollment {
 
 /// A field of a student that a roster can have a column for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Column {
+pub enum Column {
     Name,
     Number,
     Login,
@@ -64,7 +64,7 @@ pub(crate) enum Column {
 }
 
 impl Student {
-    pub(crate) fn cells(&mut self) -> [(Column, &mut String); 8] {
+    pub fn cells(&mut self) -> [(Column, &mut String); 8] {
         [
             (Column::Name, &mut self.name),
             (Column::Number, &mut self.number),
@@ -101,22 +101,22 @@ impl Student {
         self.section.split(", ").filter(|section| !section.is_empty())
     }
 
-    pub(crate) fn is_in_section(&self, name: &str) -> bool {
+    pub fn is_in_section(&self, name: &str) -> bool {
         self.sections().any(|section| id_key(section) == id_key(name))
     }
 
     /// The identifiers that no other student can have.
-    pub(crate) fn identifiers(&self) -> impl Iterator<Item = &String> {
+    pub fn identifiers(&self) -> impl Iterator<Item = &String> {
         [&self.number, &self.login, &self.email, &self.github].into_iter().filter(|id| !id.is_empty())
     }
 
     /// The part of the email address before the `@`, which is often the login.
-    pub(super) fn mailbox(&self) -> &str {
+    pub(crate) fn mailbox(&self) -> &str {
         self.email.split('@').next().unwrap_or_default()
     }
 
     /// Everything that the student may have passed to `labkit start --student`, with `id` first.
-    pub(crate) fn aliases(&self) -> Vec<String> {
+    pub fn aliases(&self) -> Vec<String> {
         let others = self
             .identifiers()
             .chain(&self.former_ids)
@@ -127,7 +127,7 @@ impl Student {
     }
 
     /// Whether both have an identifier of the same kind, and it differs.
-    pub(crate) fn contradicts(&self, other: &Student) -> bool {
+    pub fn contradicts(&self, other: &Student) -> bool {
         let differ = |a: &str, b: &str| !a.is_empty() && !b.is_empty() && id_key(a) != id_key(b);
         differ(&self.number, &other.number)
             || differ(&self.login, &other.login)
@@ -137,7 +137,7 @@ impl Student {
     }
 
     /// Fills the empty fields from another description of the same person.
-    pub(super) fn complete(&mut self, mut other: Student) {
+    pub(crate) fn complete(&mut self, mut other: Student) {
         for ((_, cell), (_, value)) in self.cells().into_iter().zip(other.cells()) {
             if cell.is_empty() {
                 cell.clone_from(value);
@@ -148,23 +148,23 @@ impl Student {
 
 /// Returns a name without accents, blanks and punctuation, starting at each of its words. `Han, Sora`, `Sora Han` and
 /// Canvas's `hansora` have a key in common.
-pub(super) fn name_keys(name: &str) -> BTreeSet<String> {
+pub(crate) fn name_keys(name: &str) -> BTreeSet<String> {
     let words = plain_words(name);
     let firsts = 0..words.len().min(WORDS_MAX);
     firsts.map(|first| [&words[first..], &words[..first]].concat().concat()).collect()
 }
 
-pub(crate) fn is_same_name(a: &str, b: &str) -> bool {
+pub fn is_same_name(a: &str, b: &str) -> bool {
     !name_keys(a).is_disjoint(&name_keys(b))
 }
 
 /// Returns the name of a team as Canvas spells it in the name of a file: `Team Blue` is `teamblue`.
-pub(crate) fn team_key(name: &str) -> String {
+pub fn team_key(name: &str) -> String {
     plain_words(name).concat()
 }
 
 /// Whether a label has every word of a name. A platform may add a team or a login to the name.
-pub(crate) fn contains_name(label: &str, name: &str) -> bool {
+pub fn contains_name(label: &str, name: &str) -> bool {
     let label = team_key(label);
     plain_words(name).iter().all(|word| label.contains(word))
 }
@@ -175,7 +175,7 @@ fn plain_words(name: &str) -> Vec<String> {
 }
 
 /// Whether two texts are spellings of the same identifier or name.
-pub(crate) fn is_same_alias(a: &str, b: &str) -> bool {
+pub fn is_same_alias(a: &str, b: &str) -> bool {
     // `2021-12` and `12-2021` are different students.
     let is_name = |text: &str| !text.contains(|c: char| c.is_ascii_digit());
     let without_hyphens = |text: &str| id_key(&text.replace('-', ""));

@@ -10,22 +10,22 @@ use labkit_text::{Text, text};
 use unicode_normalization::UnicodeNormalization;
 
 /// Separators of cells. Excel uses `;` where the comma is the decimal separator, and a tab for "Unicode Text".
-pub(crate) const SEPARATORS: [u8; 3] = [b';', b'\t', b','];
+pub const SEPARATORS: [u8; 3] = [b';', b'\t', b','];
 
 /// Maximum size of a file, in bytes.
 pub const TABLE_BYTES_MAX: u64 = 32 << 20;
 /// Maximum number of rows.
-pub(crate) const ROWS_MAX: usize = 50_000;
+pub const ROWS_MAX: usize = 50_000;
 
 /// The text of a CSV file.
-pub(crate) struct Table<'a> {
+pub struct Table<'a> {
     file: &'a str,
     text: Arc<str>,
 }
 
 /// A row with its trimmed cells.
 #[derive(Debug, Clone)]
-pub(crate) struct Record {
+pub struct Record {
     /// Position in the text, in bytes.
     start: usize,
     pub cells: Vec<String>,
@@ -79,7 +79,7 @@ impl<'a> Table<'a> {
 }
 
 /// Parses a number with a decimal point or a decimal comma, and with digits of any width.
-pub(crate) fn parse_number(cell: &str) -> Option<f64> {
+pub fn parse_number(cell: &str) -> Option<f64> {
     let plain: String = cell.nfkc().map(|c| if c == ',' { '.' } else { c }).collect();
     plain.trim().parse().ok().filter(|number: &f64| number.is_finite())
 }

@@ -1,8 +1,8 @@
 //! The students of a course, from the exports of learning platforms or from plain CSV files. Several files may describe
 //! the same student.
 //!
-//! - [`table`]: encodings and separators. [`columns`]: headers. [`worksheet`]: Moodle's grading worksheet.
-//! - [`mod@file`]: the students of one file. [`student`]: their identifiers. [`assignment`]: their grades in a platform.
+//! - [`table`]: encodings and separators. `columns`: headers. `worksheet`: Moodle's grading worksheet.
+//! - `file`: the students of one file. `student`: their identifiers. `assignment`: their grades in a platform.
 //!
 //! Invariant: a name never matches a student who has a different identifier of the same kind.
 
@@ -10,7 +10,7 @@ mod assignment;
 mod columns;
 mod file;
 mod student;
-pub(crate) mod table;
+pub mod table;
 #[cfg(test)]
 mod tests;
 mod worksheet;
@@ -24,16 +24,15 @@ use labkit_text::{Text, text};
 use file::{PROBLEMS_MAX, RosterEntry, RosterFile};
 use student::name_keys;
 
-pub(crate) use assignment::Assignment;
-pub(crate) use labkit_submission_files::names::id_key;
-pub(crate) use student::{Column, contains_name, is_same_alias, is_same_name, team_key};
-pub use student::{Enrollment, Student};
-pub(crate) use worksheet::Worksheet;
+pub use assignment::Assignment;
+pub use labkit_submission_files::names::id_key;
+pub use student::{Column, Enrollment, Student, contains_name, is_same_alias, is_same_name, team_key};
+pub use worksheet::Worksheet;
 
 #[derive(Debug, Default)]
 pub struct Roster {
     /// In a class: the key of the member who has each ID.
-    pub(crate) member_keys: BTreeMap<String, String>,
+    pub member_keys: BTreeMap<String, String>,
     students: Vec<Student>,
     /// The columns of the files that list each student.
     columns: BTreeSet<(usize, Column)>,
@@ -45,14 +44,14 @@ pub struct Roster {
     by_section: BTreeMap<String, BTreeSet<usize>>,
     /// By Moodle's participant number, or by the name of the repository in GitHub Classroom.
     receipts: BTreeMap<String, Receipt>,
-    pub(crate) worksheets: Vec<Worksheet>,
-    pub(crate) assignments: Vec<Assignment>,
-    pub(crate) is_of_brightspace: bool,
+    pub worksheets: Vec<Worksheet>,
+    pub assignments: Vec<Assignment>,
+    pub is_of_brightspace: bool,
 }
 
 /// A platform's record of one submission.
 #[derive(Debug)]
-pub(crate) struct Receipt {
+pub struct Receipt {
     pub student: Option<usize>,
     /// Empty if Moodle hides it.
     name: String,
@@ -79,7 +78,7 @@ impl Receipt {
 
 /// The students who fit a description, as indexes.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Match {
+pub enum Match {
     Id(usize),
     Name(usize),
     /// Nobody, or several students with that name.
@@ -104,7 +103,7 @@ impl Roster {
     }
 
     /// Whether a file is an export of Canvas or Brightspace with grades that no roster has.
-    pub(crate) fn lacks_grades_of(&self, file: &str, bytes: &[u8]) -> bool {
+    pub fn lacks_grades_of(&self, file: &str, bytes: &[u8]) -> bool {
         let is_new = |assignment: &Assignment| !self.assignments.contains(assignment);
         RosterFile::read(file, bytes).is_ok_and(|read| read.assignments.iter().any(is_new))
     }
@@ -122,11 +121,7 @@ impl Roster {
     }
 
     /// Replaces the students by the members of a class. `places` has the new index of each current student.
-    pub(crate) fn replace_students(
-        &mut self,
-        students: impl Iterator<Item = Student>,
-        places: &[Option<usize>],
-    ) {
+    pub fn replace_students(&mut self, students: impl Iterator<Item = Student>, places: &[Option<usize>]) {
         let Roster { mut receipts, worksheets, assignments, is_of_brightspace, .. } = std::mem::take(self);
         for receipt in receipts.values_mut() {
             receipt.student = receipt.student.and_then(|index| places[index]);
@@ -171,7 +166,7 @@ impl Roster {
     }
 
     /// Whether a file has this cell for the student with this index, even if it is empty.
-    pub(crate) fn has_cell(&self, index: usize, column: Column) -> bool {
+    pub fn has_cell(&self, index: usize, column: Column) -> bool {
         self.columns.contains(&(index, column))
     }
 
@@ -241,17 +236,17 @@ impl Roster {
         index
     }
 
-    pub(crate) fn by_id(&self, id: &str) -> Option<usize> {
+    pub fn by_id(&self, id: &str) -> Option<usize> {
         self.by_id.get(&id_key(id)).copied()
     }
 
-    pub(crate) fn receipt(&self, submission: &str) -> Option<&Receipt> {
+    pub fn receipt(&self, submission: &str) -> Option<&Receipt> {
         self.receipts.get(submission)
     }
 
     /// Returns the row of a submission in a Moodle worksheet or in the grades of GitHub Classroom. The number of a team's
     /// folder may equal that of a participant, so the name must match, too.
-    pub(crate) fn receipt_of(&self, source: &Source) -> Option<&Receipt> {
+    pub fn receipt_of(&self, source: &Source) -> Option<&Receipt> {
         let name = &source.name;
         match source.platform {
             Some(Platform::Moodle) => self.receipt(source.number.as_ref()?).filter(|receipt| {
@@ -266,17 +261,17 @@ impl Roster {
     }
 
     /// Returns the members of a team.
-    pub(crate) fn team(&self, name: &str) -> Option<&BTreeSet<usize>> {
+    pub fn team(&self, name: &str) -> Option<&BTreeSet<usize>> {
         self.by_team.get(&team_key(name))
     }
 
     /// Like [`Roster::team`], for a platform's groups, which a roster may list as sections.
-    pub(crate) fn team_or_section(&self, name: &str) -> Option<&BTreeSet<usize>> {
+    pub fn team_or_section(&self, name: &str) -> Option<&BTreeSet<usize>> {
         self.team(name).or_else(|| self.by_section.get(&team_key(name)))
     }
 
     /// Finds a person by any identifier, else by name.
-    pub(crate) fn find(&self, person: &Student) -> Match {
+    pub fn find(&self, person: &Student) -> Match {
         let by_canvas_id = self.by_canvas_id.get(&person.canvas_id).copied();
         if let Some(index) = by_canvas_id.or_else(|| person.identifiers().find_map(|id| self.by_id(id))) {
             return Match::Id(index);
@@ -291,7 +286,7 @@ impl Roster {
 
     /// Finds the student in the name of a folder or file: `203177`, `Sora Han`, `203177_Sora Han`, or a repository such
     /// as `lab-1-sorahan`.
-    pub(crate) fn find_label(&self, label: &str) -> Match {
+    pub fn find_label(&self, label: &str) -> Match {
         if let Some(index) = self.by_id(label) {
             return Match::Id(index);
         }

@@ -9,12 +9,12 @@ use labkit_submission_files::printable::readable;
 use regex::Regex;
 use unicode_normalization::UnicodeNormalization;
 
-use super::assignment::canvas_title;
-use super::student::{Column, Enrollment, Student};
-use super::table::Record;
+use crate::assignment::canvas_title;
+use crate::student::{Column, Enrollment, Student};
+use crate::table::Record;
 
 /// Maximum number of title rows above the header.
-pub(super) const TITLE_ROWS_MAX: usize = 20;
+pub(crate) const TITLE_ROWS_MAX: usize = 20;
 
 // The headers of each field, in lower case and without blanks or punctuation. The first one that a table has is used.
 const NUMBER: &str = "sisuserid orgdefinedid sid studentid studentnumber studentno idnumber 학번 id번호 matrikelnummer idnummer \
@@ -39,7 +39,7 @@ const STAFF_ROLES: [&str; 4] = ["instructor", "teacher", "ta", "reader"];
 
 /// The index of each field's column.
 #[derive(Debug, Default)]
-pub(super) struct Columns {
+pub(crate) struct Columns {
     pub number: Option<usize>,
     login: Option<usize>,
     email: Option<usize>,
