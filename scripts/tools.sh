@@ -8,6 +8,9 @@ missing_packages=""
 
 has() { command -v "$1" >/dev/null; }
 
+# Prints a field of `[workspace.package]`, such as `version`.
+workspace_setting() { sed -n "s/^$1 = \"\(.*\)\"\$/\1/p" Cargo.toml; }
+
 # missing DESCRIPTION [DEBIAN_PACKAGE]
 missing() {
   missing_tools+="  - $1"$'\n'
@@ -16,7 +19,7 @@ missing() {
 
 need_rust() {
   local required installed
-  required=$(sed -n 's/^rust-version = "\(.*\)".*/\1/p' Cargo.toml)
+  required=$(workspace_setting rust-version)
   if ! has cargo || ! installed=$(rustc --version 2>/dev/null | cut -d ' ' -f 2); then
     missing "Rust $required or later, with cargo: see https://rustup.rs"
   elif [ "$(cut -d . -f 2 <<<"$installed")" -lt "$(cut -d . -f 2 <<<"$required")" ]; then
