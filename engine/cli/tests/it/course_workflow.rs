@@ -6,6 +6,7 @@ use labkit_test_host::{has, isolated};
 use serde_yaml::Value;
 
 use crate::home::{CommandOutput, Home};
+use crate::install_script::{BINARY, CHECKOUT, VERSION, release_files};
 
 const FETCH: &str = "Fetch labkit's source";
 
@@ -54,6 +55,26 @@ fn the_source_can_name_a_tag_a_branch_or_a_commit() {
         assert_eq!(home.read("output"), format!("commit={commit}\n"), "{suffix}");
         std::fs::remove_dir_all(home.path().join("labkit-source")).unwrap();
     }
+}
+
+#[test]
+fn only_the_tag_of_a_release_with_a_binary_is_downloaded() {
+    let home = home_with_course();
+    std::os::unix::fs::symlink(CHECKOUT, home.path().join("labkit-source")).unwrap();
+    let repository = format!("file://{}/repository", home.path().display());
+    let download = |reference: &str| {
+        run_step(&home, "Download labkit", &format!("{repository}.git#{reference}")).exits_with(0);
+        home.read("output")
+    };
+    let tag = format!("v{VERSION}");
+    assert_eq!(download(&tag), "missing=true\n");
+
+    for (name, content) in release_files(BINARY) {
+        home.write(&format!("repository/releases/download/{tag}/{name}"), content);
+    }
+    assert_eq!(download("main"), "missing=true\n");
+    assert_eq!(download(&tag), "");
+    assert_eq!(home.read("labkit/bin/labkit"), BINARY);
 }
 
 #[test]

@@ -1,13 +1,14 @@
 # Tests the labs, and publishes the students' edition of the book on GitHub Pages. That edition has no solutions, but
 # this repository does, so keep the repository private.
 #
-# 1. Set LABKIT_SOURCE below.
+# 1. If LABKIT_SOURCE below is empty, set it.
 # 2. In the repository's settings, under Pages, choose "GitHub Actions" as the source.
 name: publish
 
 env:
   # The Git URL of labkit, followed by # and a tag, a branch or a commit: "https://example.org/labkit.git#v@@RELEASE@@"
-  LABKIT_SOURCE: ""
+  # The tag of a release is downloaded. Anything else is built, which can take 45 minutes.
+  LABKIT_SOURCE: "@@SOURCE@@"
 
 on:
   push:
@@ -36,31 +37,47 @@ jobs:
             exit 1
           fi
           IFS='#' read -r url ref <<<"$LABKIT_SOURCE"
-          git clone --quiet -- "$url" "$RUNNER_TEMP/labkit-source"
+          git clone --quiet --no-checkout --filter=blob:none -- "$url" "$RUNNER_TEMP/labkit-source"
           cd "$RUNNER_TEMP/labkit-source"
           git checkout --quiet "${ref:-HEAD}" --
           echo "commit=$(git rev-parse HEAD)" >>"$GITHUB_OUTPUT"
           echo "$RUNNER_TEMP/labkit/bin" >>"$GITHUB_PATH"
 
+      - name: Download labkit
+        id: download
+        run: |
+          IFS='#' read -r url ref <<<"$LABKIT_SOURCE"
+          cd "$RUNNER_TEMP/labkit-source"
+          # The installer exits with 3 if the release has no binary.
+          code=3
+          if grep -Fqx "version = \"${ref#v}\"" Cargo.toml; then
+            code=0
+            LABKIT_REPOSITORY=$url scripts/install --no-build --root "$RUNNER_TEMP/labkit" || code=$?
+          fi
+          [ "$code" = 3 ] || exit "$code"
+          echo "::notice::LABKIT_SOURCE names no release with a binary, so labkit is built or taken from the cache."
+          echo "missing=true" >>"$GITHUB_OUTPUT"
+
       - name: Look for labkit in the cache
         id: cache
+        if: steps.download.outputs.missing
         uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         with:
           path: ${{ runner.temp }}/labkit
           key: labkit-${{ steps.source.outputs.commit }}
 
       - name: Build labkit
-        if: steps.cache.outputs.cache-hit != 'true'
+        if: steps.download.outputs.missing && steps.cache.outputs.cache-hit != 'true'
         run: |
           sudo apt-get update -q
           sudo apt-get install -qy --no-install-recommends clang libdeflate-tools llvm wasi-libc
           cd "$RUNNER_TEMP/labkit-source"
-          rust=$(sed -n 's/^rust-version = "\(.*\)"/\1.0/p' Cargo.toml)
-          rustup run --install "$rust" scripts/install --root "$RUNNER_TEMP/labkit"
+          rustup toolchain install --no-self-update
+          scripts/install --from-source --root "$RUNNER_TEMP/labkit"
 
       # This comes before the tests, so that a failed test does not cost another build.
       - name: Save labkit in the cache
-        if: steps.cache.outputs.cache-hit != 'true'
+        if: steps.download.outputs.missing && steps.cache.outputs.cache-hit != 'true'
         uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         with:
           path: ${{ runner.temp }}/labkit

@@ -19,6 +19,13 @@ static COURSE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/new-course");
 /// Name of the course's first lab.
 const FIRST_LAB: &str = "two-replicas";
 
+/// Where the course's workflow gets this release of labkit. Empty if `Cargo.toml` names no repository.
+const SOURCE: &str = if env!("CARGO_PKG_REPOSITORY").is_empty() {
+    ""
+} else {
+    concat!(env!("CARGO_PKG_REPOSITORY"), "#v", env!("CARGO_PKG_VERSION"))
+};
+
 #[derive(Debug, Args)]
 pub struct NewCourseArguments {
     /// Name of the course. May contain lowercase letters, digits and dashes.
@@ -30,24 +37,25 @@ pub struct NewCourseArguments {
 }
 
 pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
-    let (name, language) =
-        (&arguments.new_name, screen.language.closest(Language::built_in()).unwrap_or_default());
+    let name = &arguments.new_name;
+    let language = screen.language.closest(Language::built_in()).unwrap_or_default();
     let folder = new_folder("course", name, arguments.dir.as_deref())?;
-    let whole = std::path::absolute(&folder).map_err(|error| cannot_read(&folder, &error))?;
+    let absolute_folder = std::path::absolute(&folder).map_err(|error| cannot_read(&folder, &error))?;
     let values = TemplateValues {
         names: &[
             ("@@NAME@@: two replicas", "Two replicas"),
             ("@@NAME@@: 레플리카 두 개", "레플리카 두 개"),
             ("@@LAB@@", FIRST_LAB),
             ("@@RELEASE@@", env!("CARGO_PKG_VERSION")),
+            ("@@SOURCE@@", SOURCE),
         ],
         languages: &[language],
-        schemas: &whole.join("schemas"),
+        schemas: &absolute_folder.join("schemas"),
     };
-    let of_lab = [values.names, &[("@@NAME@@", FIRST_LAB)]].concat();
-    let of_course = [values.names, &[("@@NAME@@", name.as_str())]].concat();
-    let mut written = write(&COURSE, &folder, &TemplateValues { names: &of_course, ..values })?;
-    written.extend(write(&LAB, &folder.join(FIRST_LAB), &TemplateValues { names: &of_lab, ..values })?);
+    let lab_names = [values.names, &[("@@NAME@@", FIRST_LAB)]].concat();
+    let course_names = [values.names, &[("@@NAME@@", name.as_str())]].concat();
+    let mut written = write(&COURSE, &folder, &TemplateValues { names: &course_names, ..values })?;
+    written.extend(write(&LAB, &folder.join(FIRST_LAB), &TemplateValues { names: &lab_names, ..values })?);
     written.extend(schema::write_all(&folder.join("schemas"))?);
     if screen.json {
         screen.print_json(&json!({"course": name, "folder": folder, "lab": FIRST_LAB, "files": written}));
@@ -59,8 +67,7 @@ pub fn course(screen: &Screen, arguments: &NewCourseArguments) -> Outcome {
 
 fn print_next_steps(screen: &Screen, folder: &Path) {
     let shown = folder.display();
-    let said = text!("Wrote {shown}: a course with one working lab.");
-    screen.print_prose(&said);
+    screen.print_prose(&text!("Wrote {shown}: a course with one working lab."));
     screen.print("");
     steps(
         screen,
@@ -74,6 +81,6 @@ fn print_next_steps(screen: &Screen, folder: &Path) {
     );
     screen.print("");
     screen.print_prose(&text!(
-        "To publish the students' edition on GitHub Pages, set LABKIT_SOURCE in .github/workflows/publish.yml, and push the course to a private repository."
+        "To publish the students' edition on GitHub Pages, check LABKIT_SOURCE in .github/workflows/publish.yml, and push the course to a private repository."
     ));
 }
