@@ -1,5 +1,5 @@
 name: Set up Rust
-description: Installs the compiler that labkit is tested with, and restores the compiled dependencies.
+description: Installs the compiler of rust-toolchain.toml, and restores the compiled dependencies.
 
 inputs:
   cache:
@@ -11,11 +11,9 @@ runs:
   steps:
     - shell: bash
       run: |
-        rustup toolchain install "$VERSION" --no-self-update --profile minimal --component clippy,rustfmt
-        rustup default "$VERSION"
-      env:
-        VERSION: 1.95.0
-    - uses: Swatinem/rust-cache@779680da715d629ac1d338a641029a2f4372abb5 # v2.8.2
+        rustup toolchain install --no-self-update
+        rustup component add clippy rustfmt
+    - uses: Swatinem/rust-cache@6323deb102c322ba6fcbdcafc7e3dddab59af2b6 # v2.9.2
       with:
         shared-key: ${{ inputs.cache }}
         # Every branch and tag can read the caches of main, but not each other's.
