@@ -8,6 +8,10 @@ check:
     scripts/check
     cargo run --quiet -p labkit-cli -- schema --check
 
+# Checks the licences, sources and security advisories of the dependencies. Requires cargo-deny and a network.
+deny:
+    cargo deny --workspace check
+
 # Fixes the problems that `check` reports, where that can be automated.
 fix:
     cargo fmt --all
@@ -56,17 +60,17 @@ site *FLAGS:
     scripts/wasm build
     cargo run -- book build --engine "${CARGO_TARGET_DIR:-target}/engine.wasm.gz" {{FLAGS}}
 
-# Builds labkit with its engine for browsers, and installs it. `--root DIR` chooses the folder.
+# Builds this checkout with its engine for browsers, and installs it. `--root DIR` chooses the folder.
 install *FLAGS:
-    scripts/install {{FLAGS}}
+    scripts/install --from-source {{FLAGS}}
 
-# Builds and tests the files of a release in dist/: the binary, its Python wheel, the engine for browsers, and checksums.
+# Builds and tests the files of a release in dist/: the binary, its Python wheel, the engine for browsers, the installer and checksums.
 dist:
     scripts/dist
 
-# Installs labkit into a temporary folder and tests it there: from WHEEL, or else with `cargo install --git`.
-test-install *WHEEL:
-    scripts/release/test-install {{WHEEL}}
+# Installs labkit into a temporary folder and tests it there: from a wheel, from the folder dist/, or else with `cargo install --git`.
+test-install *SOURCE:
+    scripts/release/test-install {{SOURCE}}
 
 # Runs benchmarks: budgets, etcd, api, cluster, course, live and kubectl, or those in NAMES. `browser` measures the page, `class` loads the class server, and `build` times the first build.
 bench *NAMES:

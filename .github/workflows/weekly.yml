@@ -65,3 +65,16 @@ jobs:
       - run: .ci/runner
       - run: go run sigs.k8s.io/kind@v0.30.0 create cluster --wait 5m --kubeconfig "$LABKIT_REAL_KUBECONFIG"
       - run: ./tests/run --thorough real_cluster
+
+  # Finds dependencies with a known vulnerability, and versions that were yanked.
+  advisories:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: EmbarkStudios/cargo-deny-action@91bf2b620e09e18d6eb78b92e7861937469acedb # v2.0.17
+        with:
+          arguments: --workspace
+          command: check advisories
