@@ -28,7 +28,7 @@ jobs:
         with:
           name: engine
           path: ${{ runner.temp }}
-      - name: Build, install the wheel, start a lab, check, grade, and build the book
+      - name: Build, install the wheel and the binary, start a lab, check, grade, and build the book
         run: LABKIT_ENGINE="$RUNNER_TEMP/engine.wasm.gz" scripts/dist
       - name: Build the image, and grade a lab in it with the Job's restrictions
         if: runner.os == 'Linux'
@@ -41,6 +41,8 @@ jobs:
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: dist-${{ inputs.system }}
-          path: dist/labkit*
+          path: |
+            dist/labkit*
+            dist/install.sh
           if-no-files-found: error
           retention-days: 7

@@ -1,4 +1,5 @@
-# A tag such as v0.2.0 creates a release. If you run the workflow on main, it builds the files and publishes nothing.
+# A tag such as v0.3.0 creates a release, uploads its wheels to PyPI, and publishes the students' book.
+# If you run the workflow on main, it builds the files and publishes nothing.
 name: release
 
 on:
@@ -13,6 +14,19 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
 
+  # No release contains a dependency with a known vulnerability, unless deny.toml gives the reason.
+  advisories:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: EmbarkStudios/cargo-deny-action@91bf2b620e09e18d6eb78b92e7861937469acedb # v2.0.17
+        with:
+          arguments: --workspace
+          command: check advisories
+
   # The binaries of all systems contain the same module.
   engine:
     runs-on: ubuntu-24.04
@@ -21,9 +35,12 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - name: Check that the tag matches the version
+      - name: Check the version and the repository in Cargo.toml
         if: github.ref_type == 'tag'
-        run: diff <(echo "version = \"${GITHUB_REF_NAME#v}\"") <(grep '^version = ' Cargo.toml)
+        run: |
+          for line in "version = \"${GITHUB_REF_NAME#v}\"" "repository = \"$GITHUB_SERVER_URL/$GITHUB_REPOSITORY\""; do
+            grep -Fqx "$line" Cargo.toml || { echo "::error::Cargo.toml must have the line: $line" && exit 1; }
+          done
       - uses: ./.github/actions/rust
         with:
           cache: engine
@@ -56,45 +73,64 @@ jobs:
       system: ${{ matrix.system }}
       runner: ${{ matrix.runner }}
 
+  # An experimental system whose build has failed is left out.
   publish:
-    if: github.ref_type == 'tag'
-    needs: [ci, supported]
+    if: >-
+      !cancelled() && github.ref_type == 'tag' &&
+      needs.ci.result == 'success' && needs.advisories.result == 'success' && needs.supported.result == 'success'
+    needs: [ci, advisories, supported, experimental]
     runs-on: ubuntu-24.04
-    timeout-minutes: 10
+    timeout-minutes: 15
     permissions:
+      artifact-metadata: write
+      attestations: write
       contents: write
-    steps:
-      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
-        with:
-          name: dist-linux-x86_64
-      - name: Create the release
-        run: |
-          sha256sum labkit* >SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes labkit* SHA256SUMS
-        env:
-          GH_REPO: ${{ github.repository }}
-          GH_TOKEN: ${{ github.token }}
-
-  publish-experimental:
-    if: ${{ !cancelled() && needs.publish.result == 'success' }}
-    needs: [publish, experimental]
-    runs-on: ubuntu-24.04
-    timeout-minutes: 10
-    permissions:
-      contents: write
+      id-token: write
     steps:
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           pattern: dist-*
           path: built
-      - name: Add the files of the systems whose tests have passed
+      - name: Collect the files of all systems
         run: |
-          gh release download "$GITHUB_REF_NAME"
-          find built -type f | while read -r file; do
-            [ -e "${file##*/}" ] || { cp "$file" . && gh release upload "$GITHUB_REF_NAME" "$file"; }
-          done
-          sha256sum labkit* >SHA256SUMS
-          gh release upload "$GITHUB_REF_NAME" --clobber SHA256SUMS
+          mkdir release
+          find built -type f -exec cp {} release/ ';'
+          cd release
+          sha256sum install.sh labkit* >SHA256SUMS
+      - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2
+        with:
+          subject-checksums: release/SHA256SUMS
+      - name: Create the release
+        run: |
+          installer=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME/install.sh
+          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes release/* \
+            --notes "To install this release, run \`curl -fsSL $installer | sh\`"
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
+
+  # PyPI trusts this workflow in this environment, so no token is stored. The action attests each wheel.
+  pypi:
+    if: ${{ !cancelled() && needs.publish.result == 'success' }}
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    environment: pypi
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - run: gh release download "$GITHUB_REF_NAME" --pattern '*.whl' --dir dist
+        env:
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
+      - uses: pypa/gh-action-pypi-publish@cef221092ed1bacb1cc03d23a2d87d1d172e277b # v1.14.0
+
+  book:
+    if: ${{ !cancelled() && needs.publish.result == 'success' }}
+    needs: publish
+    uses: ./.github/workflows/pages.yml
+    permissions:
+      contents: read
+      id-token: write
+      pages: write
