@@ -8,10 +8,9 @@
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
-use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::entry::{Cause, EntryId, Receipt, Version};
+use crate::entry::{Cause, EntryId, Receipt, Recency, Version};
 use crate::work::Work;
 
 /// Maximum number of replays for the claims of one attempt, and for versions whose points are unknown. All claims together
@@ -47,7 +46,15 @@ pub struct Candidate {
     /// For an estimate, the checks that pass in addition to the claimed points.
     checks_passed: usize,
     pub(crate) answers: usize,
-    recency: (i64, u32, Timestamp),
+    recency: Recency,
+}
+
+/// What a version claims. The first field that differs decides.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Merit {
+    claimed: u32,
+    checks_passed: usize,
+    answers: usize,
 }
 
 pub struct Policy<'a> {
@@ -116,8 +123,8 @@ impl Policy<'_> {
 
 impl Candidate {
     /// Orders versions by their claims. An answer without points may be one that the instructor marks.
-    pub(crate) fn merit(&self) -> (u32, usize, usize) {
-        (self.claimed, self.checks_passed, self.answers)
+    pub(crate) fn merit(&self) -> Merit {
+        Merit { claimed: self.claimed, checks_passed: self.checks_passed, answers: self.answers }
     }
 }
 
@@ -169,7 +176,7 @@ impl Work {
                     is_untouched,
                     checks_passed: if is_estimate { moment.checks_passed() } else { 0 },
                     answers: entry.answers,
-                    recency: (entry.order, entry.depth, moment.date),
+                    recency: Recency { date: moment.date, ..entry.recency() },
                 }));
             }
         }
@@ -207,7 +214,10 @@ pub fn choose(candidates: &[Candidate], policy: &Policy<'_>, replays: &BTreeMap<
     }
     let mut search = Search { claims: &claims, policy, replays, confirmed: Vec::new() };
     let decision = if policy.is_exam { search.last_in_time() } else { search.most_points() };
-    decision.map_or_else(|choice| choice, Choice::Decided)
+    match decision {
+        Ok(decision) => Choice::Decided(decision),
+        Err(undecided) => undecided,
+    }
 }
 
 /// Its methods return the [`Choice`] as an error if they cannot decide yet.
@@ -235,7 +245,8 @@ impl Search<'_> {
         Ok(Decision { counted, better: self.better_than(counted), unconfirmed: None, unjudged: 0 })
     }
 
-    fn most_points(&mut self) -> Result<Decision, Choice> {
+    /// Replays the highest claims until none can beat the best result.
+    fn confirm_promising(&mut self) -> Result<(), Choice> {
         let mut failed: Option<Scored> = None;
         for claim in self.promising() {
             // After a failure, only an equal claim can still decide the grade.
@@ -246,9 +257,15 @@ impl Search<'_> {
                 failed.get_or_insert(claim);
             }
         }
-        if let Some(failed) = failed.filter(|failed| self.would_win(failed)) {
-            return Err(Choice::Open(failed.candidate));
+        match failed {
+            Some(failed) if self.would_win(&failed) => Err(Choice::Open(failed.candidate)),
+            _ => Ok(()),
         }
+    }
+
+    fn most_points(&mut self) -> Result<Decision, Choice> {
+        self.confirm_promising()?;
+        // The versions whose replay has failed, with the most points that they could have earned.
         let mut unknown = Vec::new();
         for claim in self.uncertain() {
             let at_best = Scored { points: self.policy.points_max, ..claim };
@@ -325,7 +342,7 @@ impl Search<'_> {
             let (_, last) = groups.entry(group).or_insert((*claim, *claim));
             *last = std::cmp::max_by(*last, *claim, Scored::compare);
         }
-        let mut claims: Vec<Scored> = groups.into_values().flat_map(<[Scored; 2]>::from).collect();
+        let mut claims: Vec<Scored> = groups.into_values().flat_map(|(first, last)| [first, last]).collect();
         claims.sort_by(|one, other| {
             let by_checks = other.candidate.checks_passed.cmp(&one.candidate.checks_passed);
             other.compare_values(one).then(by_checks).then_with(|| other.compare(one))
@@ -345,10 +362,10 @@ impl Search<'_> {
     /// which is too little during a rollout.
     fn left(&self) -> Vec<Scored> {
         let mut ends = BTreeMap::new();
-        for claim in
-            self.claims.iter().filter(|claim| claim.candidate.was_left && !claim.candidate.is_untouched)
-        {
-            ends.insert(claim.candidate.version.entry, *claim);
+        for claim in self.claims {
+            if claim.candidate.was_left && !claim.candidate.is_untouched {
+                ends.insert(claim.candidate.version.entry, *claim);
+            }
         }
         let mut ends: Vec<Scored> = ends.into_values().collect();
         ends.sort_by(|one, other| other.compare(one));
@@ -360,13 +377,13 @@ impl Search<'_> {
     /// lowest penalty come first, and among them the latest.
     fn outdated(&self) -> Vec<Scored> {
         let mut ends = BTreeMap::new();
-        for claim in
-            self.claims.iter().filter(|claim| claim.candidate.is_outdated && !claim.candidate.is_untouched)
-        {
-            let at_best = Scored { points: self.policy.points_max, ..*claim };
-            ends.insert((claim.candidate.action, claim.share.to_bits()), at_best);
+        for claim in self.claims {
+            if claim.candidate.is_outdated && !claim.candidate.is_untouched {
+                let at_best = Scored { points: self.policy.points_max, ..*claim };
+                ends.insert((claim.candidate.action, claim.share.to_bits()), at_best);
+            }
         }
-        let mut ends = Vec::from_iter(ends.into_values());
+        let mut ends: Vec<Scored> = ends.into_values().collect();
         ends.retain(|end| self.confirmed.iter().all(|confirmed| confirmed.candidate != end.candidate));
         ends.sort_by(|one, other| {
             other.compare_values(one).then(other.candidate.recency.cmp(&one.candidate.recency))
@@ -384,10 +401,8 @@ impl Search<'_> {
         for claim in self.claims.iter().filter(|claim| claim.candidate.is_estimate) {
             ends.insert((claim.share.to_bits(), claim.candidate.attempt), claim);
         }
-        let all = [latest, on_time, highest]
-            .into_iter()
-            .flatten()
-            .chain(ends.into_values().rev().take(REPLAYS_MAX));
-        all.copied().collect()
+        let mut uncertain: Vec<Scored> = [latest, on_time, highest].into_iter().flatten().copied().collect();
+        uncertain.extend(ends.into_values().rev().take(REPLAYS_MAX));
+        uncertain
     }
 }

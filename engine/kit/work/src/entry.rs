@@ -55,6 +55,15 @@ pub struct Entry {
     pub(crate) difference: Json,
 }
 
+/// Orders entries from the oldest to the latest. The first field that differs decides. It is stored as a list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(from = "(i64, u32, Timestamp)", into = "(i64, u32, Timestamp)")]
+pub(crate) struct Recency {
+    pub order: i64,
+    pub depth: u32,
+    pub date: Timestamp,
+}
+
 /// Why an entry was made.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -113,9 +122,20 @@ impl Entry {
         self.tasks <= 1 && self.steps + self.answers == 0
     }
 
-    /// Orders entries from the oldest to the latest.
-    pub(crate) fn recency(&self) -> (i64, u32, Timestamp) {
-        (self.order, self.depth, self.moment.date)
+    pub(crate) fn recency(&self) -> Recency {
+        Recency { order: self.order, depth: self.depth, date: self.moment.date }
+    }
+}
+
+impl From<(i64, u32, Timestamp)> for Recency {
+    fn from((order, depth, date): (i64, u32, Timestamp)) -> Recency {
+        Recency { order, depth, date }
+    }
+}
+
+impl From<Recency> for (i64, u32, Timestamp) {
+    fn from(recency: Recency) -> (i64, u32, Timestamp) {
+        (recency.order, recency.depth, recency.date)
     }
 }
 

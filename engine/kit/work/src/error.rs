@@ -28,8 +28,8 @@ impl WorkError {
         match self {
             WorkError::Malformed(error) => text!("{file} is not a snapshot: {error}"),
             WorkError::Newer(newer) => newer.message(file),
-            WorkError::OtherLab { found: own, expected: name } => {
-                text!("{file} belongs to the lab {own}, not to {name}")
+            WorkError::OtherLab { found, expected } => {
+                text!("{file} belongs to the lab {own}, not to {name}", own = found, name = expected)
             }
             WorkError::TooLarge => text!(
                 "{file} exceeds the limit of {mib} MiB and {RECORDS_MAX} records for the work in one lab",

@@ -90,7 +90,8 @@ impl WorkFile {
     /// Replaces the file atomically. If it has damaged lines, it is kept at [`WorkFile::damaged_path`].
     pub fn rewrite(&self, work: &Work) -> io::Result<()> {
         let old = self.read()?;
-        if let (_, 1..) = parse_lines(&old) {
+        let (_, damaged) = parse_lines(&old);
+        if damaged > 0 {
             write_synced(&self.damaged_path(), &old)?;
         }
         let new = self.path.with_added_extension("new");

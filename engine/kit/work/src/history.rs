@@ -69,6 +69,7 @@ impl Work {
                 Cause::Undo | Cause::Redo => entry.parent,
                 Cause::Goto(_) => entry.left,
                 _ if entry.cause.begins_attempt() => None,
+                // Only the first child continues its parent's attempt. Any other one comes from a second computer.
                 _ => entry.parent.filter(|parent| continued.insert(*parent)),
             };
             let index =

@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::entry::EntryId;
+use crate::entry::{EntryId, Receipt, Recency};
 use crate::error::WorkError;
 use crate::record::{Changes, Key};
 use crate::work::Work;
@@ -22,6 +22,16 @@ pub const RECORDS_MAX: usize = 60_000;
 
 /// Maximum size of a file with work. It may contain replaced lines, or one version in addition to the history.
 pub const FILE_BYTES_MAX: usize = 64 << 20;
+
+/// The last entry of a branch. The least one is pruned first, and the first field that differs decides.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Leaf {
+    is_protected: bool,
+    has_snapshot: bool,
+    receipt: Option<Receipt>,
+    recency: Option<Recency>,
+    id: EntryId,
+}
 
 impl Work {
     /// Fails if the parts that pruning keeps exceed a limit. The student's own computer stores them anyway.
@@ -45,18 +55,26 @@ impl Work {
         }
         let protected = self.protected();
         let named: BTreeSet<_> = self.snapshots().values().map(|version| version.entry).collect();
-        let rank = |work: &Work, id: EntryId| {
-            let recency = work.entry(id).map(|entry| entry.recency());
-            (protected.contains(&id), named.contains(&id), work.receipt(id), recency, id)
+        let leaf_of = |work: &Work, id: EntryId| Leaf {
+            is_protected: protected.contains(&id),
+            has_snapshot: named.contains(&id),
+            receipt: work.receipt(id),
+            recency: work.entry(id).map(|entry| entry.recency()),
+            id,
         };
-        let mut leaves: BTreeSet<_> = leaves.into_iter().map(|id| rank(self, id)).collect();
+        let mut leaves: BTreeSet<Leaf> = leaves.into_iter().map(|id| leaf_of(self, id)).collect();
         while leaves.len() > BRANCHES_MAX || self.is_too_large() {
-            let Some((false, .., id)) = leaves.pop_first() else { return };
+            let Some(leaf) = leaves.pop_first() else { return };
+            // Protected leaves come last, so nothing else is left to prune.
+            if leaf.is_protected {
+                return;
+            }
+            let id = leaf.id;
             if let Some(parent) = self.entry(id).and_then(|entry| entry.parent) {
                 let count = children.get_mut(&parent).expect("a parent has children");
                 *count -= 1;
                 if *count == 0 {
-                    leaves.insert(rank(self, parent));
+                    leaves.insert(leaf_of(self, parent));
                 }
             }
             self.remove(&Key::Entry(id), changes);
@@ -74,6 +92,7 @@ impl Work {
         protected.extend(self.best());
         // A written answer claims no points.
         protected.extend(candidates.iter().max_by_key(|candidate| candidate.answers));
+        // In the order of arrival, each version that claims more than all before it.
         candidates.sort_by_key(|candidate| {
             (candidate.receipt.is_none(), candidate.receipt, Reverse(candidate.merit()))
         });

@@ -266,7 +266,8 @@ impl Work {
 
     /// The version at which the student has left off, on any computer.
     pub fn latest(&self) -> Option<Version> {
-        self.last_version(self.entries().max_by_key(|(_, entry)| entry.recency())?.0)
+        let (id, _) = self.entries().max_by_key(|(_, entry)| entry.recency())?;
+        self.last_version(id)
     }
 
     /// Whether an entry has any work. After a return to the first task, all of it may be set aside for later ones.
@@ -277,9 +278,11 @@ impl Work {
 
     /// The ID that the student has entered last. A correction applies to all earlier work.
     pub fn student(&self) -> Option<&str> {
-        let named = self.entries().filter(|(_, entry)| entry.student.is_some());
-        let latest = named.max_by_key(|(_, entry)| entry.recency());
-        self.named_by_file.as_deref().or_else(|| latest?.1.student.as_deref())
+        if let Some(student) = &self.named_by_file {
+            return Some(student);
+        }
+        let named = self.entries().map(|(_, entry)| entry).filter(|entry| entry.student.is_some());
+        named.max_by_key(|entry| entry.recency())?.student.as_deref()
     }
 
     /// The most points that the lab has shown in any attempt.
