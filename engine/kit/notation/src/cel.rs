@@ -47,7 +47,10 @@ impl Cel {
 
     /// Returns the value of an expression that has no variables.
     pub fn constant(&self) -> Option<Value> {
-        self.0.variables().is_empty().then(|| self.eval(&BTreeMap::new()).ok())?
+        if !self.0.variables().is_empty() {
+            return None;
+        }
+        self.eval(&BTreeMap::new()).ok()
     }
 
     pub fn expression(&self) -> &Expression {

@@ -110,14 +110,10 @@ struct DisplayLine {
 /// `place`.
 fn shortened(line: &str, place: usize) -> DisplayLine {
     const WIDTH_MAX: usize = 160;
-    let plain = |c: char| {
-        if c == '\t' {
-            ' '
-        } else if c.is_control() {
-            '·'
-        } else {
-            c
-        }
+    let plain = |c: char| match c {
+        '\t' => ' ',
+        c if c.is_control() => '·',
+        c => c,
     };
     let skipped = if line.width() > WIDTH_MAX { place.saturating_sub(40) } else { 0 };
     let mut text = String::from(if skipped > 0 { "…" } else { "" });

@@ -83,7 +83,7 @@ impl ObjectName {
             _ if word.starts_with('.') => self.fields.push(word[1..].to_owned()),
             _ if word.starts_with('-') || objects.name.is_some() => return Err(unexpected(word)),
             _ if !objects.kind.is_empty() => objects.name = Some(word.to_owned()),
-            _ => match Vec::from_iter(word.split('/'))[..] {
+            _ => match word.split('/').collect::<Vec<_>>()[..] {
                 [resource] => objects.kind = kind_of(resource),
                 [resource, name] if !name.is_empty() => {
                     objects.kind = kind_of(resource);
@@ -134,8 +134,16 @@ impl ObjectRef {
             ("-l", self.label_selector.as_deref()),
             ("--field-selector", self.field_selector.as_deref()),
         ];
-        let flags = values.into_iter().filter_map(|(flag, value)| Some(format!(" {flag} {}", quote(value?))));
-        self.all_namespaces.then(|| " -A".to_owned()).into_iter().chain(flags).collect()
+        let mut flags = String::new();
+        if self.all_namespaces {
+            flags.push_str(" -A");
+        }
+        for (flag, value) in values {
+            if let Some(value) = value {
+                flags.push_str(&format!(" {flag} {}", quote(value)));
+            }
+        }
+        flags
     }
 }
 

@@ -25,7 +25,8 @@ pub fn pieces(text: &str) -> Result<Vec<Piece>, Text> {
     let mut pieces = Vec::new();
     let mut rest = text;
     while let Some(start) = rest.find("${") {
-        let (before, inner) = (&rest[..start], &rest[start + 2..]);
+        let before = &rest[..start];
+        let inner = &rest[start + 2..];
         if let Some(before) = before.strip_suffix('$') {
             pieces.extend([Piece::Plain(before.to_owned()), Piece::Escape]);
             rest = inner;
@@ -46,7 +47,8 @@ pub fn pieces(text: &str) -> Result<Vec<Piece>, Text> {
 
 /// Index of the `}` that ends a template. Braces in strings and nested braces are skipped.
 fn closing(text: &str) -> Option<usize> {
-    let (mut depth, mut quote) = (0, None);
+    let mut depth = 0;
+    let mut quote = None;
     for (index, c) in text.char_indices() {
         match (quote, c) {
             (Some(open), c) if c == open => quote = None,
@@ -72,14 +74,15 @@ pub fn expressions(value: &Value, pointer: &str, found: &mut Vec<(String, String
             }
         }
         Value::Array(items) => {
-            items
-                .iter()
-                .enumerate()
-                .for_each(|(index, item)| expressions(item, &format!("{pointer}/{index}"), found));
+            for (index, item) in items.iter().enumerate() {
+                expressions(item, &format!("{pointer}/{index}"), found);
+            }
         }
-        Value::Object(fields) => fields.iter().for_each(|(name, field)| {
-            expressions(field, &format!("{pointer}/{}", escaped(name)), found);
-        }),
+        Value::Object(fields) => {
+            for (name, field) in fields {
+                expressions(field, &format!("{pointer}/{}", escaped(name)), found);
+            }
+        }
         _ => {}
     }
 }
@@ -117,8 +120,10 @@ pub fn substitute(value: &mut Value, known: &BTreeMap<String, Value>, pass: Pass
     match value {
         Value::String(text) if text.contains("${") => {
             // Before a variant, `$$` is not an escape: `$${price}` is an amount in dollars.
-            for (name, variant) in known.iter().filter(|_| pass != Pass::Second) {
-                *text = text.replace(&format!("{ESCAPE}{name}}}"), &format!("${}", plain_text(variant)));
+            if pass != Pass::Second {
+                for (name, variant) in known {
+                    *text = text.replace(&format!("{ESCAPE}{name}}}"), &format!("${}", plain_text(variant)));
+                }
             }
             let Ok(pieces) = pieces(text) else { return };
             if let [Piece::Expression(name)] = pieces.as_slice()
@@ -127,24 +132,7 @@ pub fn substitute(value: &mut Value, known: &BTreeMap<String, Value>, pass: Pass
                 *value = known.clone();
                 return;
             }
-            *text = pieces
-                .iter()
-                .map(|piece| match piece {
-                    Piece::Plain(plain) => plain.clone(),
-                    Piece::Escape => if pass == Pass::First { ESCAPE } else { "${" }.to_owned(),
-                    Piece::Expression(name) => match known.get(name) {
-                        Some(known) => plain_text(known),
-                        // An expression can contain variants: `${size(pods) - ${wanted}}`.
-                        None if pass == Pass::First => {
-                            let filled = known.iter().fold(name.clone(), |source, (variant, value)| {
-                                source.replace(&format!("${{{variant}}}"), &plain_text(value))
-                            });
-                            format!("${{{filled}}}")
-                        }
-                        None => format!("${{{name}}}"),
-                    },
-                })
-                .collect();
+            *text = pieces.iter().map(|piece| filled_piece(piece, known, pass)).collect();
         }
         Value::Array(items) => items.iter_mut().for_each(|item| substitute(item, known, pass)),
         Value::Object(fields) => {
@@ -156,6 +144,25 @@ pub fn substitute(value: &mut Value, known: &BTreeMap<String, Value>, pass: Pass
         }
         _ => {}
     }
+}
+
+fn filled_piece(piece: &Piece, known: &BTreeMap<String, Value>, pass: Pass) -> String {
+    let mut source = match piece {
+        Piece::Plain(plain) => return plain.clone(),
+        Piece::Escape if pass == Pass::First => return ESCAPE.to_owned(),
+        Piece::Escape => return "${".to_owned(),
+        Piece::Expression(source) => source.clone(),
+    };
+    if let Some(value) = known.get(&source) {
+        return plain_text(value);
+    }
+    // An expression can contain variants: `${size(pods) - ${wanted}}`.
+    if pass == Pass::First {
+        for (variant, value) in known {
+            source = source.replace(&format!("${{{variant}}}"), &plain_text(value));
+        }
+    }
+    format!("${{{source}}}")
 }
 
 /// Adds the escape as help to the problem of a template, unless the template is clearly meant as an expression.

@@ -38,7 +38,9 @@ pub fn written(stored: &Value) -> Option<Value> {
     let is_of_person =
         |entry: &&Value| !COMPONENTS.contains(&entry["manager"].text()) && entry["subresource"] != "status";
     let mut owned = json!({});
-    entries.iter().filter(is_of_person).for_each(|entry| merge_patch(&mut owned, &entry["fieldsV1"]));
+    for entry in entries.iter().filter(is_of_person) {
+        merge_patch(&mut owned, &entry["fieldsV1"]);
+    }
     let mut manifest = identity(stored);
     if owned == json!({}) {
         // An object with nothing but a name has no managed fields.
@@ -54,11 +56,17 @@ pub fn written(stored: &Value) -> Option<Value> {
     {
         manifest["spec"] = spec;
     }
-    if stored["kind"] == "Namespace" {
+    remove_additions(&mut manifest);
+    Some(manifest)
+}
+
+/// Removes what the API server and kubectl have added to fields that a person owns.
+fn remove_additions(manifest: &mut Value) {
+    if manifest["kind"] == "Namespace" {
         manifest["metadata"]["labels"].remove("kubernetes.io/metadata.name");
     }
     // The API server keeps this former name of the field equal to `serviceAccountName`.
-    if let Some(spec) = pod_pointer(stored).and_then(|pod| manifest.pointer_mut(&format!("{pod}/spec"))) {
+    if let Some(spec) = pod_pointer(manifest).and_then(|pod| manifest.pointer_mut(&format!("{pod}/spec"))) {
         spec.remove("serviceAccount");
     }
     // The list has one owner, although admission has added to it.
@@ -69,9 +77,10 @@ pub fn written(stored: &Value) -> Option<Value> {
         }
     }
     for pointer in ["/metadata", "/spec/template/metadata"] {
-        manifest.pointer_mut(pointer).into_iter().for_each(tidy);
+        if let Some(metadata) = manifest.pointer_mut(pointer) {
+            tidy(metadata);
+        }
     }
-    Some(manifest)
 }
 
 /// An object with nothing but its kind and its name.
@@ -114,19 +123,22 @@ fn owned_part(value: &Value, owned: &Value) -> Value {
     match value {
         _ if members.is_empty() => value.clone(),
         Value::Object(fields) => {
-            let part = |(key, field): (&String, &Value)| {
-                Some((key.clone(), owned_part(field, owned.get(format!("f:{key}"))?)))
-            };
-            Value::Object(Map::from_iter(fields.iter().filter_map(part)))
+            let mut part = Map::new();
+            for (key, field) in fields {
+                if let Some(owned) = owned.get(format!("f:{key}")) {
+                    part.insert(key.clone(), owned_part(field, owned));
+                }
+            }
+            Value::Object(part)
         }
         Value::Array(items) => {
-            let part = |item: &Value| {
-                members
-                    .iter()
-                    .find(|(member, _)| is_member(item, member))
-                    .map(|(_, owned)| owned_part(item, owned))
-            };
-            items.iter().filter_map(part).collect()
+            let mut part = Vec::new();
+            for item in items {
+                if let Some((_, owned)) = members.iter().find(|(member, _)| is_member(item, member)) {
+                    part.push(owned_part(item, owned));
+                }
+            }
+            Value::Array(part)
         }
         _ => value.clone(),
     }

@@ -41,14 +41,19 @@ fn write_value(start: &str, value: &Value, indent: usize, is_long_list: bool, ya
         }
         Value::Array(items) if (!fits || is_long_list) && !items.is_empty() => {
             *yaml += &format!("{start}\n");
-            items.iter().for_each(|item| write_item(item, inner, is_long_list, yaml));
+            for item in items {
+                write_item(item, inner, is_long_list, yaml);
+            }
         }
         Value::String(text)
             if text.contains('\n') && !text.starts_with([' ', '\n']) && !text.ends_with("\n\n") =>
         {
             *yaml += &format!("{start} |{}\n", if text.ends_with('\n') { "" } else { "-" });
             for line in text.lines() {
-                *yaml += &if line.is_empty() { "\n".to_owned() } else { format!("{:inner$}{line}\n", "") };
+                if !line.is_empty() {
+                    *yaml += &format!("{:inner$}{line}", "");
+                }
+                yaml.push('\n');
             }
         }
         _ => *yaml += &line,
@@ -63,6 +68,7 @@ fn write_item(item: &Value, indent: usize, is_long_list: bool, yaml: &mut String
     }
     let mut block = String::new();
     write_block(item, indent + 2, &mut block);
+    // The dash replaces the beginning of the first line's indentation.
     *yaml += &format!("{start}{}", &block[indent + 1..]);
 }
 
@@ -70,11 +76,16 @@ fn write_item(item: &Value, indent: usize, is_long_list: bool, yaml: &mut String
 pub fn to_flow_yaml(value: &Value) -> String {
     match value {
         Value::Object(fields) => {
-            let entries =
-                fields.iter().map(|(key, field)| format!("{}: {}", flow_text(key), to_flow_yaml(field)));
-            format!("{{{}}}", Vec::from_iter(entries).join(", "))
+            let entries: Vec<String> = fields
+                .iter()
+                .map(|(key, field)| format!("{}: {}", flow_text(key), to_flow_yaml(field)))
+                .collect();
+            format!("{{{}}}", entries.join(", "))
         }
-        Value::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(to_flow_yaml)).join(", ")),
+        Value::Array(items) => {
+            let items: Vec<String> = items.iter().map(to_flow_yaml).collect();
+            format!("[{}]", items.join(", "))
+        }
         Value::String(text) => flow_text(text),
         scalar => scalar.to_string(),
     }

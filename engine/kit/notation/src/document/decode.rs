@@ -87,9 +87,10 @@ fn with_plain_line_ends(text: Cow<'_, str>) -> String {
 
 /// Detects UTF-16 text: for ASCII characters, either all even or all odd bytes are zero.
 fn looks_like_utf16(bytes: &[u8]) -> bool {
-    let zeros = |odd: usize| bytes.iter().skip(odd).step_by(2).filter(|byte| **byte == 0).count();
-    let (first, second) = (zeros(0), zeros(1));
-    bytes.len().is_multiple_of(2) && first.min(second) == 0 && first.max(second) > bytes.len() / 8
+    let count_zeros = |start: usize| bytes.iter().skip(start).step_by(2).filter(|byte| **byte == 0).count();
+    let even = count_zeros(0);
+    let odd = count_zeros(1);
+    bytes.len().is_multiple_of(2) && even.min(odd) == 0 && even.max(odd) > bytes.len() / 8
 }
 
 /// Diagnostic for text that is not UTF-8. Korean text in CP949 is recognized; otherwise the first invalid byte is

@@ -14,16 +14,17 @@ use crate::diagnostic::Diagnostic;
 ///
 /// Used only for files that are not valid otherwise: a no-break space in a title may be intended.
 pub fn with_plain_spaces(text: &str) -> Option<String> {
-    let is_odd = |c: char| plain_space(c).is_some();
-    text.contains(is_odd).then(|| {
-        text.chars().fold(String::with_capacity(text.len()), |mut plain, c| {
-            match plain_space(c) {
-                Some(blank) => plain.push_str(blank),
-                None => plain.push(c),
-            }
-            plain
-        })
-    })
+    if !text.contains(|c: char| plain_space(c).is_some()) {
+        return None;
+    }
+    let mut plain = String::with_capacity(text.len());
+    for c in text.chars() {
+        match plain_space(c) {
+            Some(blank) => plain.push_str(blank),
+            None => plain.push(c),
+        }
+    }
+    Some(plain)
 }
 
 fn plain_space(c: char) -> Option<&'static str> {
@@ -59,7 +60,9 @@ fn lookalike(line: &str) -> Option<Lookalike> {
     let found = LOOKALIKE.captures(line)?;
     let names = ["colon", "dash", "bracket", "quote", "inner", "comma"];
     let (name, found) = names.into_iter().find_map(|name| Some((name, found.name(name)?)))?;
-    let (is_quote, sign, plain) = (name == "quote", found.as_str(), intended_character(found.as_str()));
+    let is_quote = name == "quote";
+    let sign = found.as_str();
+    let plain = intended_character(sign);
     let message = if is_quote {
         text!("`{sign}` is a typographic quote; YAML requires a plain {plain}")
     } else {
@@ -107,28 +110,42 @@ pub(crate) fn find_cause(source: &str, at: usize) -> Option<(Range<usize>, Text)
         return Some((start..start + template.len(), message));
     }
     let failed = source[..at.min(source.len())].matches('\n').count();
-    let mut near: Vec<(usize, usize, &str)> = Vec::new();
-    let mut offset = 0;
-    for (number, line) in source.split_inclusive('\n').enumerate().take(failed + 2) {
-        if number + 2 >= failed {
-            near.push((number, offset, line));
+    let near = lines_around(source, failed);
+    for line in &near {
+        let indent = &line.text[..line.text.len() - line.text.trim_start_matches([' ', '\t']).len()];
+        if let Some(column) = indent.find('\t') {
+            let start = line.offset + column;
+            return Some((start..start + 1, text!("a tab is not allowed in indentation; use spaces")));
         }
-        offset += line.len();
     }
-    let tab = near.iter().find_map(|(_, offset, line)| {
-        let indent = &line[..line.len() - line.trim_start_matches([' ', '\t']).len()];
-        let column = indent.find('\t')?;
-        let message = text!("a tab is not allowed in indentation; use spaces");
-        Some((offset + column..offset + column + 1, message))
-    });
-    tab.or_else(|| {
-        near.iter().find_map(|(number, offset, line)| {
-            // A typographic quote causes an error on its own line. The effect of other characters may show up a line
-            // later.
-            let found = lookalike(line).filter(|found| !found.is_quote || *number == failed)?;
-            Some((offset + found.place.start..offset + found.place.end, found.message))
-        })
-    })
+    for line in &near {
+        let Some(found) = lookalike(line.text) else { continue };
+        // A typographic quote causes an error on its own line. The effect of other characters may show up a line later.
+        if !found.is_quote || line.index == failed {
+            return Some((line.offset + found.place.start..line.offset + found.place.end, found.message));
+        }
+    }
+    None
+}
+
+struct Line<'a> {
+    index: usize,
+    /// The position of its first byte in the source.
+    offset: usize,
+    text: &'a str,
+}
+
+/// Returns the line with this index, the two before it and the one after it.
+fn lines_around(source: &str, center: usize) -> Vec<Line<'_>> {
+    let mut lines = Vec::new();
+    let mut offset = 0;
+    for (index, text) in source.split_inclusive('\n').enumerate().take(center + 2) {
+        if index + 2 >= center {
+            lines.push(Line { index, offset, text });
+        }
+        offset += text.len();
+    }
+    lines
 }
 
 /// Describes a syntax error of either YAML parser. English keeps the parser's message, and other languages translate

@@ -23,7 +23,8 @@ impl ManifestError {
     /// Error message for a manifest inside another file. It includes the line number within the manifest, starting at
     /// 1.
     pub fn within(self, text: &str) -> Text {
-        let (line, message) = (text[..self.place.start].matches('\n').count() + 1, self.message);
+        let line = text[..self.place.start].matches('\n').count() + 1;
+        let message = self.message;
         text!("line {line} of the manifest: {message}")
     }
 }
@@ -33,20 +34,7 @@ pub fn parse_manifest(text: &str) -> Result<Vec<Value>, ManifestError> {
     if let Some(message) = exceeded_limit(text) {
         return Err(ManifestError { place: 0..0, message });
     }
-    let parse = |text: &str| -> Result<Vec<Value>, serde_yaml::Error> {
-        let document = |yaml| {
-            let mut document = Value::deserialize(yaml)?;
-            merge_keys::apply(&mut document).map_err(serde_yaml::Error::custom)?;
-            Ok(document)
-        };
-        let mut documents: Vec<Value> = serde_yaml::Deserializer::from_str(text)
-            .map(document)
-            .collect::<Result<_, serde_yaml::Error>>()?;
-        for (document, spellings) in documents.iter_mut().zip(spellings(text)) {
-            read_manifest_as_kubectl(document, &spellings);
-        }
-        Ok(documents)
-    };
+    // Special spaces may be intended, so they are replaced only if the text is invalid or misread with them.
     let parsed = match (parse(text), with_plain_spaces(text)) {
         (Err(error), Some(plain)) => parse(&plain).map_err(|_| error),
         (Ok(documents), Some(plain)) if documents.iter().any(has_special_space) => parse(&plain),
@@ -59,6 +47,19 @@ pub fn parse_manifest(text: &str) -> Result<Vec<Value>, ManifestError> {
         ManifestError { place, message }
     })?;
     Ok(documents.into_iter().filter(|document| !document.is_null()).collect())
+}
+
+fn parse(text: &str) -> Result<Vec<Value>, serde_yaml::Error> {
+    let mut documents = Vec::new();
+    for yaml in serde_yaml::Deserializer::from_str(text) {
+        let mut document = Value::deserialize(yaml)?;
+        merge_keys::apply(&mut document).map_err(serde_yaml::Error::custom)?;
+        documents.push(document);
+    }
+    for (document, spellings) in documents.iter_mut().zip(spellings(text)) {
+        read_manifest_as_kubectl(document, &spellings);
+    }
+    Ok(documents)
 }
 
 /// Whether the parser treated a special space as part of a key or value, because YAML only knows plain spaces.

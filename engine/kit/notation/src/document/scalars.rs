@@ -16,23 +16,23 @@ const FIELD_NAME_MAX: usize = 64;
 /// Returns a tree of the same shape for each document. It has the source text of the ambiguous scalars, and null for
 /// all others. The text must have been parsed before, because this function does not limit aliases.
 pub(super) fn spellings(text: &str) -> Vec<Value> {
-    let (mut documents, mut anchors) = (Vec::new(), BTreeMap::new());
-    // For each open collection: its anchor, whether it is a mapping, and its items or its keys and values.
-    let mut open: Vec<(usize, bool, Vec<Value>)> = Vec::new();
+    let mut documents = Vec::new();
+    let mut anchors = BTreeMap::new();
+    let mut open: Vec<OpenCollection> = Vec::new();
     for (event, _) in yaml_events(text).map_while(Result::ok) {
         let (anchor, node) = match event {
             Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
-                open.push((anchor, matches!(event, Event::MappingStart(..)), Vec::new()));
+                let is_mapping = matches!(event, Event::MappingStart(..));
+                open.push(OpenCollection { anchor, is_mapping, nodes: Vec::new() });
                 continue;
             }
             Event::SequenceEnd | Event::MappingEnd => {
-                let (anchor, is_mapping, nodes) = open.pop().expect("the parser closes what it opened");
+                let OpenCollection { anchor, is_mapping, nodes } =
+                    open.pop().expect("the parser closes what it opened");
                 (anchor, if is_mapping { mapping(nodes) } else { Value::Array(nodes) })
             }
             Event::Scalar(text, style, anchor, tag) => {
-                let is_key = open
-                    .last()
-                    .is_some_and(|(_, is_mapping, nodes)| *is_mapping && nodes.len().is_multiple_of(2));
+                let is_key = open.last().is_some_and(OpenCollection::expects_key);
                 let is_ambiguous = tag.is_none() && is_ambiguous(&text, style);
                 (anchor, if is_key || is_ambiguous { Value::from(text) } else { Value::Null })
             }
@@ -42,9 +42,27 @@ pub(super) fn spellings(text: &str) -> Vec<Value> {
         if anchor != 0 {
             anchors.insert(anchor, node.clone());
         }
-        open.last_mut().map_or(&mut documents, |(_, _, nodes)| nodes).push(node);
+        match open.last_mut() {
+            Some(parent) => parent.nodes.push(node),
+            None => documents.push(node),
+        }
     }
     documents
+}
+
+/// A mapping or a list whose end the parser has not reached.
+struct OpenCollection {
+    /// 0 if it has none.
+    anchor: usize,
+    is_mapping: bool,
+    /// Its items, or its keys and values in turn.
+    nodes: Vec<Value>,
+}
+
+impl OpenCollection {
+    fn expects_key(&self) -> bool {
+        self.is_mapping && self.nodes.len().is_multiple_of(2)
+    }
 }
 
 pub(super) fn is_ambiguous(text: &str, style: ScalarStyle) -> bool {
@@ -59,8 +77,15 @@ fn is_written_as(value: &Value, text: &str) -> bool {
 /// Creates a mapping from alternating keys and values.
 fn mapping(nodes: Vec<Value>) -> Value {
     let mut nodes = nodes.into_iter();
-    let entries = std::iter::from_fn(|| Some((nodes.next()?, nodes.next()?)));
-    Value::Object(entries.filter_map(|(key, value)| Some((key.as_str()?.to_owned(), value))).collect())
+    let mut fields = serde_json::Map::new();
+    while let Some(key) = nodes.next()
+        && let Some(value) = nodes.next()
+    {
+        if let Value::String(key) = key {
+            fields.insert(key, value);
+        }
+    }
+    Value::Object(fields)
 }
 
 /// The keys that lead to a value. `None` stands for an item of a list.
@@ -80,7 +105,9 @@ fn for_each_ambiguous<'a>(
     };
     match (value, spellings) {
         (Value::Array(items), Value::Array(spellings)) => {
-            items.iter_mut().zip(spellings).for_each(|(item, spellings)| descend(None, item, spellings));
+            for (item, spellings) in items.iter_mut().zip(spellings) {
+                descend(None, item, spellings);
+            }
         }
         (Value::Object(fields), Value::Object(spellings)) => {
             for (key, spellings) in spellings {
@@ -106,8 +133,9 @@ pub fn keep_as_written(value: &mut Value, spellings: &Value) {
 /// Gives an object or a list of objects the values that kubectl reads.
 pub fn read_manifest_as_kubectl(manifest: &mut Value, spellings: &Value) {
     if let Value::Array(objects) = manifest {
-        let objects = objects.iter_mut().enumerate();
-        objects.for_each(|(index, object)| read_manifest_as_kubectl(object, &spellings[index]));
+        for (index, object) in objects.iter_mut().enumerate() {
+            read_manifest_as_kubectl(object, &spellings[index]);
+        }
     } else if manifest["kind"] == "List" && manifest["items"].is_array() {
         read_manifest_as_kubectl(&mut manifest["items"], &spellings["items"]);
     } else {
@@ -121,14 +149,16 @@ pub fn read_manifest_as_kubectl(manifest: &mut Value, spellings: &Value) {
 /// submissions for earlier releases have such values. The types of a custom resource are not known here, but a single
 /// letter such as `y` is far more likely to be a string.
 pub fn read_fields_as_kubectl(kind: Option<&GroupVersionKind>, fields: &mut Value, spellings: &Value) {
-    let (mut merged, mut spellings) = (fields.clone(), spellings.clone());
+    let mut merged = fields.clone();
+    let mut spellings = spellings.clone();
     if merge_keys::apply(&mut merged).and_then(|()| merge_keys::apply(&mut spellings)).is_ok() {
         *fields = merged;
     }
     for_each_ambiguous(fields, &spellings, &mut Vec::new(), &mut |path, value, text| {
         let is_custom_letter = kind.is_none() && text.len() == 1;
-        if let Some(read) =
-            yaml_scalar::resolve(text).filter(|read| !is_custom_letter && has_type_of_field(kind, path, read))
+        if let Some(read) = yaml_scalar::resolve(text)
+            && !is_custom_letter
+            && has_type_of_field(kind, path, &read)
         {
             *value = read;
         }
@@ -146,13 +176,21 @@ pub fn kind_of_manifest(names: &Value) -> Option<&'static GroupVersionKind> {
 fn has_type_of_field(kind: Option<&GroupVersionKind>, path: &Path<'_>, value: &Value) -> bool {
     // All kinds have the same metadata.
     let any_kind = GroupVersionKind::parse("v1", "ConfigMap");
-    let Some(kind) = kind.or((path.first() == Some(&Some("metadata"))).then_some(&any_kind)) else {
-        return true;
+    let kind = match kind {
+        Some(kind) => kind,
+        None if path.first() == Some(&Some("metadata")) => &any_kind,
+        None => return true,
     };
-    let mut object = path.iter().rev().fold(value.clone(), |inner, key| match key {
-        Some(key) => Value::from_iter([(key.chars().take(FIELD_NAME_MAX).collect::<String>(), inner)]),
-        None => json!([inner]),
-    });
+    let mut object = value.clone();
+    for key in path.iter().rev() {
+        object = match key {
+            Some(key) => {
+                let name: String = key.chars().take(FIELD_NAME_MAX).collect();
+                json!({name: object})
+            }
+            None => json!([object]),
+        };
+    }
     protobuf::prune_unknown(kind, &mut object).is_ok()
 }
 
@@ -174,6 +212,7 @@ pub fn to_yaml(value: &impl Serialize) -> String {
     });
     let unquoted: Vec<_> = unquoted.collect();
     let mut lines: Vec<String> = yaml.split_inclusive('\n').map(str::to_owned).collect();
+    // From the end, so that a quote does not move the positions that are still to come.
     for (start, length) in unquoted.into_iter().rev() {
         let line = &mut lines[start.line() - 1];
         let at: usize = line.chars().take(start.col()).map(char::len_utf8).sum();

@@ -12,10 +12,11 @@ pub fn did_you_mean<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str
         return None;
     }
     let word = word.to_lowercase();
-    let near = (word.chars().count() / 3).max(1);
+    let distance_max = (word.chars().count() / 3).max(1);
     let scored =
         candidates.into_iter().map(|candidate| (osa_distance(&word, &candidate.to_lowercase()), candidate));
-    scored.filter(|(distance, _)| *distance <= near).min_by_key(|(distance, _)| *distance).map(|(_, c)| c)
+    let (distance, nearest) = scored.min_by_key(|(distance, _)| *distance)?;
+    (distance <= distance_max).then_some(nearest)
 }
 
 /// Suggests the closest candidate, or lists all candidates.
@@ -40,7 +41,8 @@ pub fn list_of<'a>(names: impl IntoIterator<Item = &'a str>) -> Text {
         ([], _) => text!("none"),
         ([one], _) => Text::plain(one.clone()),
         (shown, all) if all > shown.len() => {
-            let (shown, more) = (shown.join(", "), all - shown.len());
+            let more = all - shown.len();
+            let shown = shown.join(", ");
             text!("{shown} and {more} more")
         }
         ([first @ .., last], _) => {

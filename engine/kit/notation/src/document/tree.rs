@@ -78,7 +78,8 @@ impl Document {
         if bytes.len() <= FILE_BYTES_MAX {
             return decode(file, bytes);
         }
-        let (size, most) = (bytes.len() >> 10, FILE_BYTES_MAX >> 10);
+        let size = bytes.len() >> 10;
+        let most = FILE_BYTES_MAX >> 10;
         let size = text!("the file size of {size} KiB exceeds the limit of {most} KiB");
         let help = text!("move unrelated data to another file");
         Err(Diagnostic::of_file(file, size).with_help(help))
@@ -147,7 +148,11 @@ impl Node {
     fn nest(&mut self, path: &[&str], key: &str, others: &[&str]) {
         match (&mut self.kind, path) {
             (Kind::Scalar(..), _) => {}
-            (Kind::Sequence(items), _) => items.iter_mut().for_each(|item| item.nest(path, key, others)),
+            (Kind::Sequence(items), _) => {
+                for item in items {
+                    item.nest(path, key, others);
+                }
+            }
             (Kind::Mapping(entries), [first, rest @ ..]) => {
                 for entry in entries.iter_mut().filter(|entry| entry.key == *first) {
                     entry.value.nest(rest, key, others);
@@ -156,11 +161,11 @@ impl Node {
             (Kind::Mapping(entries), []) => {
                 let is_other = |entry: &Entry| others.contains(&entry.key.as_str());
                 let moved: Vec<Entry> = entries.iter().filter(|&entry| is_other(entry)).cloned().collect();
-                if let Some(own) = entries.iter_mut().find(|entry| entry.key == key)
-                    && matches!(own.value.kind, Kind::Scalar(..))
+                if let Some(outer) = entries.iter_mut().find(|entry| entry.key == key)
+                    && matches!(outer.value.kind, Kind::Scalar(..))
                     && !moved.is_empty()
                 {
-                    own.value.kind = Kind::Mapping([vec![own.clone()], moved].concat());
+                    outer.value.kind = Kind::Mapping([vec![outer.clone()], moved].concat());
                     entries.retain(|entry| !is_other(entry));
                 }
             }
@@ -184,7 +189,9 @@ impl Node {
 /// Checks the limits for a manifest of one or more YAML documents. Returns a message if a limit is exceeded. Syntax
 /// errors are ignored here; the code that reads the manifest reports them.
 pub(crate) fn exceeded_limit(text: &str) -> Option<Text> {
+    // The number of values behind each anchor.
     let mut anchors: BTreeMap<usize, usize> = BTreeMap::new();
+    // The anchor of each open collection, and its number of values so far.
     let mut open: Vec<(usize, usize)> = Vec::new();
     let mut total = 0_usize;
     let too_deep = || text!("nested more than {MANIFEST_DEPTH_MAX} levels deep");
@@ -321,13 +328,13 @@ impl<'a> Reader<'a> {
                 return None;
             }
             if self.open.len() > DEPTH_MAX || self.values > self.values_max {
-                let (bytes, values_max) = (self.bytes(&span), self.values_max);
+                let values_max = self.values_max;
                 let message = if self.values > values_max {
                     text!("more than {values_max} values once aliases are expanded")
                 } else {
                     text!("nested more than {DEPTH_MAX} levels deep")
                 };
-                self.problem(bytes, message);
+                self.problem(self.bytes(&span), message);
                 return None;
             }
         }
@@ -417,31 +424,27 @@ impl<'a> Reader<'a> {
                 items.push(node);
             }
             Kind::Mapping(entries) => match open.key.take() {
-                None => match key_text(&node) {
-                    Some(key) => {
-                        if let Some(earlier) = open.keys.insert(key.clone(), node.span.start) {
-                            let line = self.source[..earlier].matches('\n').count() + 1;
-                            let message = text!("duplicate key `{key}`; first defined on line {line}");
-                            self.problems.push(Diagnostic::new(
-                                self.file,
-                                self.source,
-                                node.span.clone(),
-                                message,
-                            ));
-                        }
-                        open.key = Some((key, node.span));
-                    }
-                    None => {
-                        open.key = Some((String::new(), node.span.clone()));
-                        self.problem(node.span, text!("a key must be a string"));
-                    }
-                },
+                None => self.begin_entry(node),
                 Some((key, key_span)) => {
                     open.values += node.values;
                     entries.push(Entry { key, key_span, value: node });
                 }
             },
             Kind::Scalar(..) => unreachable!("only collections are open"),
+        }
+    }
+
+    /// Takes a node as the next key of the innermost mapping.
+    fn begin_entry(&mut self, node: Node) {
+        let mapping = self.open.last_mut().expect("a key is inside a mapping");
+        let Some(key) = key_text(&node) else {
+            mapping.key = Some((String::new(), node.span.clone()));
+            return self.problem(node.span, text!("a key must be a string"));
+        };
+        mapping.key = Some((key.clone(), node.span.clone()));
+        if let Some(earlier) = mapping.keys.insert(key.clone(), node.span.start) {
+            let line = self.source[..earlier].matches('\n').count() + 1;
+            self.problem(node.span, text!("duplicate key `{key}`; first defined on line {line}"));
         }
     }
 

@@ -31,7 +31,7 @@ pub(super) struct Charts(Vec<String>);
 impl Charts {
     pub fn find(files: &[ManifestFile]) -> Charts {
         let folders = files.iter().filter_map(|file| file.path.strip_suffix("Chart.yaml"));
-        let all = BTreeSet::from_iter(folders.filter(|folder| folder.is_empty() || folder.ends_with('/')));
+        let all: BTreeSet<_> = folders.filter(|folder| folder.is_empty() || folder.ends_with('/')).collect();
         let is_subchart =
             |folder: &str| folder.match_indices("charts/").any(|(end, _)| all.contains(&folder[..end]));
         Charts(all.iter().filter(|folder| !is_subchart(folder)).map(|folder| (*folder).to_owned()).collect())
@@ -72,7 +72,9 @@ impl Charts {
 fn add_chart(manifests: &mut Manifests, folder: &str, all: &[ManifestFile]) -> Result<(), Text> {
     // A report gives each problem one line.
     let of_helm = |error: labkit_helm::Error| {
-        Text::plain(Vec::from_iter(error.to_string().lines().map(str::trim)).join(" "))
+        let message = error.to_string();
+        let lines: Vec<&str> = message.lines().map(str::trim).collect();
+        Text::plain(lines.join(" "))
     };
     let chart = Chart::from_files(files_in(folder, all, &mut manifests.notes)?).map_err(of_helm)?;
     let target = Target {
@@ -125,8 +127,12 @@ fn files_in(folder: &str, all: &[ManifestFile], notes: &mut Vec<Text>) -> Result
                 continue;
             }
         };
-        let text = decode_leniently(file, bytes).ok().filter(|_| !inside.ends_with(".tgz"));
-        files.insert(inside.to_owned(), text.map_or_else(|| bytes.clone(), String::into_bytes));
+        // A packed subchart and other binary files stay as they are.
+        let content = match decode_leniently(file, bytes) {
+            Ok(text) if !inside.ends_with(".tgz") => text.into_bytes(),
+            _ => bytes.clone(),
+        };
+        files.insert(inside.to_owned(), content);
     }
     Ok(files)
 }

@@ -37,18 +37,23 @@ pub fn match_name(wanted: &str, name: &str) -> Option<NameMatch> {
     if wanted == name {
         return Some(NameMatch { again: 0, is_exact: true, copy: 0 });
     }
-    let (wanted, name) = (normalize(wanted), normalize(name));
+    let wanted = normalize(wanted);
+    let name = normalize(name);
     let (stem, extension) = name.rsplit_once('.')?;
     let (wanted_stem, wanted_extension) = wanted.rsplit_once('.')?;
     let copy = COPY.captures(stem)?;
-    let is_it = extension == wanted_extension && (stem == wanted_stem || &copy["stem"] == wanted_stem);
-    let number = |name: &str| copy.name(name).and_then(|number| number.as_str().parse().ok()).unwrap_or(0);
-    let again = if stem == wanted_stem { 0 } else { copy.name("uuid").map_or(number("again"), |_| u32::MAX) };
-    is_it.then(|| NameMatch {
-        again,
-        is_exact: false,
-        copy: number("copy") + number("download") + number("mac"),
-    })
+    if extension != wanted_extension || (stem != wanted_stem && &copy["stem"] != wanted_stem) {
+        return None;
+    }
+    let number = |group: &str| copy.name(group).and_then(|number| number.as_str().parse().ok()).unwrap_or(0);
+    let again = if stem == wanted_stem {
+        0
+    } else if copy.name("uuid").is_some() {
+        u32::MAX
+    } else {
+        number("again")
+    };
+    Some(NameMatch { again, is_exact: false, copy: number("copy") + number("download") + number("mac") })
 }
 
 /// Returns the name that a file had before it was copied or uploaded again: `web.yaml` for `Web (1).yml`.

@@ -95,8 +95,8 @@ impl NeededFiles {
     }
 
     pub fn contains(&self, path: &str) -> bool {
-        let mut own_and_parents = path.match_indices('/').map(|(end, _)| &path[..end]).chain([path]);
-        own_and_parents.any(|path| self.of_overlays.contains(path)) || self.charts.needs(path)
+        let mut ancestors = path.match_indices('/').map(|(end, _)| &path[..end]).chain([path]);
+        ancestors.any(|path| self.of_overlays.contains(path)) || self.charts.needs(path)
     }
 }
 
@@ -220,12 +220,17 @@ impl Manifests {
 
     /// Also sorts the objects, so that neither the names of the files nor the order in them makes a difference.
     fn keep_last_definitions(&mut self) {
-        let mut by_name: BTreeMap<_, FoundObject> = BTreeMap::new();
+        let mut by_name: BTreeMap<ObjectKey, FoundObject> = BTreeMap::new();
         for (index, object) in std::mem::take(&mut self.objects).into_iter().enumerate() {
             let value = &object.value;
-            let names = [value["kind"].text().to_owned(), namespace_of(value), value.name().to_owned()];
-            let nameless = value.name().is_empty().then_some(index);
-            if let Some(earlier) = by_name.insert((stage(value), names, nameless), object.clone())
+            let key = ObjectKey {
+                stage: stage(value),
+                kind: value["kind"].text().to_owned(),
+                namespace: namespace_of(value),
+                name: value.name().to_owned(),
+                position: value.name().is_empty().then_some(index),
+            };
+            if let Some(earlier) = by_name.insert(key, object.clone())
                 && earlier.value != object.value
             {
                 self.notes.push(text!(
@@ -239,6 +244,17 @@ impl Manifests {
         }
         self.objects = by_name.into_values().collect();
     }
+}
+
+/// Identifies an object. Objects are created in the order of their keys.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct ObjectKey {
+    stage: u8,
+    kind: String,
+    namespace: String,
+    name: String,
+    /// Keeps objects without a name apart.
+    position: Option<usize>,
 }
 
 /// Whether a document is no attempt at an object, such as a workflow. The configuration of kind or kubeadm has a kind, but

@@ -37,22 +37,32 @@ impl Origin {
     }
 }
 
+/// Converts a path to a JSON pointer, as far as the value has it.
 fn pointer_of(value: &Value, path: &str) -> String {
     let path = path.trim_start_matches('.');
-    let found = match path.strip_prefix('[').and_then(|inner| inner.split_once(']')) {
-        Some((id, rest)) => in_brackets(value, id).map(|(key, item)| (key, item, rest)),
-        None => {
-            // The key of a label can contain dots.
-            let fields = value.as_object().into_iter().flatten().filter_map(|(key, field)| {
-                let rest = path.strip_prefix(key.as_str())?;
-                (rest.is_empty() || rest.starts_with(['.', '['])).then(|| (key.clone(), field, rest))
-            });
-            fields.max_by_key(|(key, ..)| key.len())
-        }
+    let Some((key, inner)) = first_segment(value, path) else { return String::new() };
+    format!("/{}{}", escaped(&key), pointer_of(inner.value, inner.path))
+}
+
+/// A value, and the rest of a path that leads into it.
+struct Inner<'a> {
+    value: &'a Value,
+    path: &'a str,
+}
+
+/// Follows the first key or index of a path.
+fn first_segment<'a>(value: &'a Value, path: &'a str) -> Option<(String, Inner<'a>)> {
+    if let Some((id, rest)) = path.strip_prefix('[').and_then(|inner| inner.split_once(']')) {
+        let (key, item) = in_brackets(value, id)?;
+        return Some((key, Inner { value: item, path: rest }));
+    }
+    // The key of a label can contain dots, so the longest key wins.
+    let begins_path = |key: &str| {
+        path.strip_prefix(key).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
     };
-    found.map_or_else(String::new, |(key, inner, rest)| {
-        format!("/{}{}", escaped(&key), pointer_of(inner, rest))
-    })
+    let fields = value.as_object()?.iter().filter(|(key, _)| begins_path(key));
+    let (key, field) = fields.max_by_key(|(key, _)| key.len())?;
+    Some((key.clone(), Inner { value: field, path: &path[key.len()..] }))
 }
 
 /// Finds an item by its index or by a field such as `name=web`, or the value of a key.

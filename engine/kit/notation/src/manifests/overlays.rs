@@ -40,30 +40,21 @@ impl<'a> Overlays<'a> {
     /// The overlays are those of `users` that none of the `users` uses.
     pub fn find(files: &'a [ManifestFile], users: &'a [ManifestFile]) -> Overlays<'a> {
         let folder = Folder(files.iter().map(|file| (file.path.as_str(), file)).collect());
-        let directories = BTreeSet::from_iter(files.iter().filter_map(kustomization_directory));
-        let uses = BTreeMap::from_iter(directories.iter().map(|path| (*path, used_paths(&folder, path))));
-        let used = BTreeSet::from_iter(uses.values().flatten().cloned());
-        let bases = BTreeSet::from_iter(
-            users.iter().filter_map(kustomization_directory).flat_map(|path| &uses[path]).map(String::as_str),
-        );
+        let directories: BTreeSet<_> = files.iter().filter_map(kustomization_directory).collect();
+        let uses: BTreeMap<_, _> =
+            directories.iter().map(|path| (*path, used_paths(&folder, path))).collect();
+        let used: BTreeSet<_> = uses.values().flatten().cloned().collect();
+        let bases: BTreeSet<_> = users
+            .iter()
+            .filter_map(kustomization_directory)
+            .flat_map(|path| &uses[path])
+            .map(String::as_str)
+            .collect();
         // A component is no overlay, even if nothing uses it.
         let candidates = users.iter().filter(|file| !is_component(file)).filter_map(kustomization_directory);
         let (unused, others): (Vec<&str>, Vec<&str>) = candidates.partition(|path| !bases.contains(path));
         // If bases form a circle, all are used. One of them is built, which reports the circle.
-        let mut pending = BTreeSet::new();
-        let mut reached = BTreeSet::new();
-        for start in unused.into_iter().chain(others) {
-            if reached.contains(start) {
-                continue;
-            }
-            pending.insert(start);
-            let mut next = vec![start];
-            while let Some(path) = next.pop() {
-                if reached.insert(path) {
-                    next.extend(uses.get(path).into_iter().flatten().map(String::as_str));
-                }
-            }
-        }
+        let pending = roots(unused.into_iter().chain(others), &uses);
         Overlays {
             folder,
             directories,
@@ -85,7 +76,9 @@ impl<'a> Overlays<'a> {
     pub fn add_file(&mut self, file: &ManifestFile, manifests: &mut Manifests) {
         let path = &file.path;
         let directory = kustomization_directory(file);
-        if let Some(directory) = directory.filter(|directory| self.pending.remove(*directory)) {
+        if let Some(directory) = directory
+            && self.pending.remove(directory)
+        {
             return self.add_overlay(path, directory, manifests);
         }
         if !self.used.contains(directory.unwrap_or(path)) && text_of(file).contains("kind") {
@@ -95,10 +88,13 @@ impl<'a> Overlays<'a> {
 
     /// Says which overlays are applied, if there are several.
     pub fn summary(&self) -> Option<Text> {
+        if self.applied.len() < 2 {
+            return None;
+        }
         let overlays = self.applied.join(", ");
-        (self.applied.len() > 1).then(|| {
-            text!("several overlays are applied: {overlays}. If two of them define an object, the later one counts")
-        })
+        Some(text!(
+            "several overlays are applied: {overlays}. If two of them define an object, the later one counts"
+        ))
     }
 
     fn add_overlay(&mut self, path: &str, directory: &str, manifests: &mut Manifests) {
@@ -112,7 +108,7 @@ impl<'a> Overlays<'a> {
             Err(error) => return manifests.problems.push(problem(path, &error)),
         };
         // The summary explains these replacements. The usual note would name the same file of a base twice.
-        let names = BTreeSet::from_iter(built.objects.iter().map(|object| name_of(&object.value)));
+        let names: BTreeSet<_> = built.objects.iter().map(|object| name_of(&object.value)).collect();
         let is_replaced = |object: &FoundObject| {
             let name = name_of(&object.value);
             names.contains(&name) && self.defined.contains(&name)
@@ -129,6 +125,28 @@ impl<'a> Overlays<'a> {
             manifests.add_object(object.value, origin);
         }
     }
+}
+
+/// Returns the candidates that no earlier one reaches through `uses`.
+fn roots<'a>(
+    candidates: impl Iterator<Item = &'a str>,
+    uses: &BTreeMap<&str, Vec<String>>,
+) -> BTreeSet<&'a str> {
+    let mut roots = BTreeSet::new();
+    let mut reached = BTreeSet::new();
+    for candidate in candidates {
+        if reached.contains(candidate) {
+            continue;
+        }
+        roots.insert(candidate);
+        let mut next = vec![candidate];
+        while let Some(path) = next.pop() {
+            if reached.insert(path) {
+                next.extend(uses.get(path).into_iter().flatten().map(String::as_str));
+            }
+        }
+    }
+    roots
 }
 
 fn kustomization_directory(file: &ManifestFile) -> Option<&str> {

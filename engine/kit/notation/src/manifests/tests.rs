@@ -93,7 +93,7 @@ fn read_with_base(more: &[(&str, &str)]) -> (Vec<String>, String) {
     let manifests =
         read(&Vec::from_iter(base.iter().chain(more).map(|(path, text)| (*path, text.as_bytes()))));
     let problems = manifests.problems.iter().map(ToString::to_string);
-    let messages = Vec::from_iter(problems.chain(manifests.notes.iter().map(|note| note.en.to_string())));
+    let messages: Vec<_> = problems.chain(manifests.notes.iter().map(|note| note.en.to_string())).collect();
     let name = |object: &FoundObject| format!("{} {}", object.value.name(), object.origin.place("spec"));
     (manifests.objects.iter().map(name).collect(), messages.join("\n"))
 }

@@ -15,8 +15,14 @@ const LAZY_REF: &str = "x-lazy-ref";
 /// The reference to the schema itself.
 const ROOT: &str = "#";
 
-/// The parts of a schema by their reference, each with its validator.
-pub(super) struct LazySchema(BTreeMap<String, (Value, OnceLock<Validator>)>);
+/// The parts of a schema by their reference.
+pub(super) struct LazySchema(BTreeMap<String, Part>);
+
+struct Part {
+    schema: Value,
+    /// Compiled on first use.
+    validator: OnceLock<Validator>,
+}
 
 impl LazySchema {
     pub fn new(mut schema: Value) -> Arc<LazySchema> {
@@ -25,9 +31,12 @@ impl LazySchema {
             Some(Value::Object(definitions)) => definitions,
             _ => Default::default(),
         };
-        let parts = definitions.into_iter().map(|(name, part)| (format!("#/$defs/{name}"), part));
-        let parts = parts.chain([(ROOT.to_owned(), schema)]);
-        Arc::new(LazySchema(parts.map(|(reference, part)| (reference, (part, OnceLock::new()))).collect()))
+        let mut parts = BTreeMap::new();
+        for (name, schema) in definitions {
+            parts.insert(format!("#/$defs/{name}"), Part { schema, validator: OnceLock::new() });
+        }
+        parts.insert(ROOT.to_owned(), Part { schema, validator: OnceLock::new() });
+        Arc::new(LazySchema(parts))
     }
 
     pub fn is_valid(self: &Arc<Self>, value: &Value) -> bool {
@@ -35,13 +44,14 @@ impl LazySchema {
     }
 
     fn validator(self: &Arc<Self>, reference: &str) -> &Validator {
-        let (part, validator) = &self.0[reference];
-        validator.get_or_init(|| {
+        let part = &self.0[reference];
+        part.validator.get_or_init(|| {
             let schema = Arc::downgrade(self);
             let options = options().with_keyword(LAZY_REF, move |_parent, target, _path| {
-                Ok(Box::new(Reference(schema.clone(), target.as_str().unwrap_or_default().to_owned())))
+                let target = target.as_str().unwrap_or_default().to_owned();
+                Ok(Box::new(Reference { schema: schema.clone(), target }))
             });
-            options.build(part).expect("the schemas are generated from the Rust types")
+            options.build(&part.schema).expect("the schemas are generated from the Rust types")
         })
     }
 }
@@ -59,15 +69,20 @@ fn rename_references(schema: &mut Value) {
     }
 }
 
-struct Reference(Weak<LazySchema>, String);
+/// Validates a value against another part of the schema.
+struct Reference {
+    /// Weak, because the schema owns its validators.
+    schema: Weak<LazySchema>,
+    target: String,
+}
 
 impl Keyword for Reference {
     fn validate<'i>(&self, instance: &'i Value) -> Result<(), ValidationError<'i>> {
-        self.is_valid(instance).then_some(()).ok_or_else(|| ValidationError::custom(&self.1))
+        if self.is_valid(instance) { Ok(()) } else { Err(ValidationError::custom(&self.target)) }
     }
 
     fn is_valid(&self, instance: &Value) -> bool {
-        self.0.upgrade().is_some_and(|schema| schema.validator(&self.1).is_valid(instance))
+        self.schema.upgrade().is_some_and(|schema| schema.validator(&self.target).is_valid(instance))
     }
 }
 
@@ -89,7 +104,7 @@ mod tests {
         }));
         assert!(schema.is_valid(&json!({"size": 1, "next": {"size": 2}})));
         assert!(!schema.is_valid(&json!({"size": 1, "next": {"size": 0}})));
-        assert!(schema.0["#/$defs/Name"].1.get().is_none());
+        assert!(schema.0["#/$defs/Name"].validator.get().is_none());
     }
 
     fn published(name: &str) -> Value {
@@ -127,7 +142,8 @@ mod tests {
             values.extend(variations(&read(testdata.join(good)).unwrap()));
         }
         for schema in ["lab", "submission"].map(published) {
-            let (whole, lazy) = (options().build(&schema).unwrap(), LazySchema::new(schema));
+            let whole = options().build(&schema).unwrap();
+            let lazy = LazySchema::new(schema);
             for value in &values {
                 assert_eq!(lazy.is_valid(value), whole.is_valid(value), "{value}");
             }
@@ -139,7 +155,8 @@ mod tests {
     fn every_reference_of_the_real_schemas_has_a_definition_that_compiles() {
         let target = regex::Regex::new(r#""\$ref":"([^"]*)""#).unwrap();
         for schema in ["cause", "course", "grading", "lab", "submission"].map(published) {
-            let (text, lazy) = (schema.to_string(), LazySchema::new(schema));
+            let text = schema.to_string();
+            let lazy = LazySchema::new(schema);
             for found in target.captures_iter(&text) {
                 lazy.validator(&found[1]);
             }

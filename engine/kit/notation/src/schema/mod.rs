@@ -104,113 +104,99 @@ impl Explainer {
     }
 
     fn explain(&self, document: &Document, error: &ValidationError<'_>, problems: &mut Vec<Diagnostic>) {
-        let pointer = error.instance_path().as_str();
-        let name = field_name(pointer);
-        let found = describe_value(error.instance());
-        let at = |part, message: Text| document.problem(pointer, part, message);
-        let problem = match error.kind() {
+        match error.kind() {
             ValidationErrorKind::AnyOf { context } | ValidationErrorKind::OneOfNotValid { context } => {
-                return self.explain_branches(document, error, context, problems);
+                self.explain_branches(document, error, context, problems);
             }
             ValidationErrorKind::AdditionalProperties { unexpected } => {
-                return problems
-                    .extend(unexpected.iter().map(|field| self.unknown_field(document, error, field)));
-            }
-            ValidationErrorKind::Required { property } => {
-                let property = property.as_str().unwrap_or_default();
-                let description = self.sibling(error, &["properties", property, "description"]);
-                let problem = at(Part::Key, text!("`{property}` is missing"));
-                match description.and_then(Value::as_str).map(translated) {
-                    Some(words) => problem.with_help(text!("`{property}`: {words}")),
-                    None => problem,
-                }
-            }
-            ValidationErrorKind::Type { kind } => {
-                let problem = at(Part::Value, mismatch(&name, self.expected_type(error, kind), found));
-                match kind {
-                    // YAML reads True, without quotes, as a boolean.
-                    TypeKind::Single(kind)
-                        if error.instance().is_boolean() && kind.to_string() == "string" =>
-                    {
-                        problem.with_help(text!("put it in quotes"))
-                    }
-                    _ if error
-                        .instance()
-                        .as_str()
-                        .is_some_and(|text| text.parse::<f64>().is_ok_and(f64::is_finite)) =>
-                    {
-                        problem.with_help(text!("a number in quotes is text; remove the quotes"))
-                    }
-                    _ => problem,
-                }
+                problems.extend(unexpected.iter().map(|field| self.unknown_field(document, error, field)));
             }
             // The type of the value is wrong, too, and is reported.
             ValidationErrorKind::Enum { .. }
                 if !error.instance().is_string()
-                    && self.sibling(error, &["type"]).is_some_and(|kind| kind == "string") =>
-            {
-                return;
+                    && self.sibling(error, &["type"]).is_some_and(|kind| kind == "string") => {}
+            _ => problems.push(self.problem(document, error)),
+        }
+    }
+
+    /// Explains an error that stands for exactly one problem.
+    fn problem(&self, document: &Document, error: &ValidationError<'_>) -> Diagnostic {
+        let pointer = error.instance_path().as_str();
+        let name = field_name(pointer);
+        let found = describe_value(error.instance());
+        let at_key = |message: Text| document.problem(pointer, Part::Key, message);
+        let at_value = |message: Text| document.problem(pointer, Part::Value, message);
+        match error.kind() {
+            ValidationErrorKind::Required { property } => {
+                self.missing_field(document, error, property.as_str().unwrap_or_default())
+            }
+            ValidationErrorKind::Type { kind } => {
+                let problem = at_value(mismatch(&name, self.expected_type(error, kind), found));
+                Diagnostic { help: quoting_help(error.instance(), kind), ..problem }
             }
             ValidationErrorKind::Constant { expected_value } => {
-                at(Part::Value, mismatch(&name, describe_value(expected_value), found))
+                at_value(mismatch(&name, describe_value(expected_value), found))
             }
             ValidationErrorKind::Enum { options } => {
-                if let Some([only]) = options.as_array().map(Vec::as_slice) {
-                    return problems.push(at(Part::Value, mismatch(&name, describe_value(only), found)));
+                match options.as_array().map_or(&[][..], Vec::as_slice) {
+                    [only] => at_value(mismatch(&name, describe_value(only), found)),
+                    options => {
+                        invalid_option(document, error, options.iter().filter_map(Value::as_str).collect())
+                    }
                 }
-                let options = options.as_array().into_iter().flatten().filter_map(Value::as_str);
-                invalid_option(document, error, options.collect())
             }
             ValidationErrorKind::Format { format } => {
-                let text = error.instance().as_str().unwrap_or_default();
-                let why =
-                    FORMATS.iter().find(|(name, _)| name == format).and_then(|(_, check)| check(text).err());
-                let why = why.unwrap_or_else(|| text!("{found} is not a valid {format}"));
-                let why = why.map(|why| why.replace(text, &shortened(text, QUOTED_MAX)));
-                at(Part::Value, text!("{name}{why}"))
+                let why = format_mistake(error.instance(), format);
+                at_value(text!("{name}{why}"))
             }
             ValidationErrorKind::Pattern { .. } => {
                 let hint = self.sibling(error, &["description"]).and_then(Value::as_str).unwrap_or_default();
-                let problem = at(Part::Value, text!("{name}{found} does not match the required format"));
+                let problem = at_value(text!("{name}{found} does not match the required format"));
                 if hint.is_empty() { problem } else { problem.with_help(translated(hint)) }
             }
-            ValidationErrorKind::MinItems { limit: 1 } => {
-                at(Part::Key, text!("{name}the list must not be empty"))
-            }
-            ValidationErrorKind::MinItems { limit } => {
-                at(Part::Key, text!("{name}the list needs {limit} items"))
-            }
+            ValidationErrorKind::MinItems { limit: 1 } => at_key(text!("{name}the list must not be empty")),
+            ValidationErrorKind::MinItems { limit } => at_key(text!("{name}the list needs {limit} items")),
             ValidationErrorKind::MaxItems { limit } => {
-                at(Part::Key, text!("{name}the list has more than {limit} items"))
+                at_key(text!("{name}the list has more than {limit} items"))
             }
             ValidationErrorKind::MaxLength { limit } => {
-                at(Part::Value, text!("{name}{found} is longer than {limit} characters"))
+                at_value(text!("{name}{found} is longer than {limit} characters"))
             }
             ValidationErrorKind::MinProperties { .. } => {
                 let fields = list_of(self.known_fields(error));
-                at(Part::Value, text!("{name}no field is set; add at least one of {fields}"))
+                at_value(text!("{name}no field is set; add at least one of {fields}"))
             }
-            ValidationErrorKind::Minimum { limit } => at(
-                Part::Value,
-                text!("{name}{value} is less than the minimum of {limit}", value = error.instance()),
-            ),
-            ValidationErrorKind::Maximum { limit } => at(
-                Part::Value,
-                text!("{name}{value} is greater than the maximum of {limit}", value = error.instance()),
-            ),
-            ValidationErrorKind::MinLength { .. } => {
-                at(Part::Value, text!("{name}the string must not be empty"))
+            ValidationErrorKind::Minimum { limit } => {
+                let value = error.instance();
+                at_value(text!("{name}{value} is less than the minimum of {limit}"))
             }
+            ValidationErrorKind::Maximum { limit } => {
+                let value = error.instance();
+                at_value(text!("{name}{value} is greater than the maximum of {limit}"))
+            }
+            ValidationErrorKind::MinLength { .. } => at_value(text!("{name}the string must not be empty")),
             ValidationErrorKind::Custom { message, .. } => {
-                let problem = self.sibling(error, &[]).and_then(Value::as_object).and_then(|parent| {
-                    OneOfFields::new(parent, parent.get(ONE_OF_FIELDS)?).problem(error.instance())
-                });
-                at(Part::Key, problem.unwrap_or_else(|| Text::plain(message.clone())))
+                at_key(self.one_of_fields_problem(error).unwrap_or_else(|| Text::plain(message.clone())))
             }
             // The library's own message contains the whole value, which can have megabytes.
-            _ => at(Part::Value, Text::plain(format!("{name}{}", error.masked_with(found.en)))),
-        };
-        problems.push(problem);
+            _ => at_value(Text::plain(format!("{name}{}", error.masked_with(found.en)))),
+        }
+    }
+
+    fn missing_field(&self, document: &Document, error: &ValidationError<'_>, property: &str) -> Diagnostic {
+        let pointer = error.instance_path().as_str();
+        let problem = document.problem(pointer, Part::Key, text!("`{property}` is missing"));
+        let description = self.sibling(error, &["properties", property, "description"]);
+        match description.and_then(Value::as_str).map(translated) {
+            Some(words) => problem.with_help(text!("`{property}`: {words}")),
+            None => problem,
+        }
+    }
+
+    /// Evaluates the custom keyword again, because the library's error has only the English message.
+    fn one_of_fields_problem(&self, error: &ValidationError<'_>) -> Option<Text> {
+        let parent = self.sibling(error, &[])?.as_object()?;
+        OneOfFields::new(parent, parent.get(ONE_OF_FIELDS)?).problem(error.instance())
     }
 
     /// Explains why no branch of `anyOf` or `oneOf` matches. Picks the branch that matches the value's type.
@@ -223,31 +209,33 @@ impl Explainer {
     ) {
         let here = error.instance_path().as_str();
         let constants: Option<Vec<&str>> = branches.iter().map(|branch| constant(branch)).collect();
-        if let Some(constants) = constants.filter(|constants| constants.len() > 1) {
-            return problems.push(invalid_option(document, error, constants));
+        if let Some(constants) = constants
+            && constants.len() > 1
+        {
+            problems.push(invalid_option(document, error, constants));
+            return;
         }
-        let type_here = |error: &&ValidationError<'_>| {
+
+        let is_wrong_type = |error: &ValidationError<'_>| {
             error.instance_path().as_str() == here && matches!(error.kind(), ValidationErrorKind::Type { .. })
         };
-        let intended = branches
-            .iter()
-            .filter(|branch| !branch.iter().any(|error| type_here(&error)))
-            .min_by_key(|b| b.len());
-        match intended {
-            Some(branch) => branch.iter().for_each(|error| self.explain(document, error, problems)),
-            None => {
-                let types =
-                    branches.iter().flatten().filter(type_here).filter_map(|error| match error.kind() {
-                        ValidationErrorKind::Type { kind } => Some(self.expected_type(error, kind)),
-                        _ => None,
-                    });
-                let mut types: Vec<Text> = types.collect();
-                types.dedup();
-                let message =
-                    mismatch(&field_name(here), join_with_or(&types), describe_value(error.instance()));
-                problems.push(document.problem(here, Part::Value, message));
+        let of_same_type = branches.iter().filter(|branch| !branch.iter().any(is_wrong_type));
+        if let Some(intended) = of_same_type.min_by_key(|branch| branch.len()) {
+            for error in intended {
+                self.explain(document, error, problems);
+            }
+            return;
+        }
+
+        let mut types = Vec::new();
+        for error in branches.iter().flatten().filter(|error| is_wrong_type(error)) {
+            if let ValidationErrorKind::Type { kind } = error.kind() {
+                types.push(self.expected_type(error, kind));
             }
         }
+        types.dedup();
+        let message = mismatch(&field_name(here), join_with_or(&types), describe_value(error.instance()));
+        problems.push(document.problem(here, Part::Value, message));
     }
 
     /// Known fields that unknown fields probably refer to, each with the JSON pointer of its mapping.
@@ -312,13 +300,35 @@ impl Explainer {
     }
 }
 
+/// Suggests adding or removing quotes, if that would give a value its expected type.
+fn quoting_help(value: &Value, expected: &TypeKind) -> Option<Text> {
+    let expects_string = matches!(expected, TypeKind::Single(kind) if kind.to_string() == "string");
+    match value {
+        // YAML reads True, without quotes, as a boolean.
+        Value::Bool(_) if expects_string => Some(text!("put it in quotes")),
+        Value::String(text) if text.parse::<f64>().is_ok_and(f64::is_finite) => {
+            Some(text!("a number in quotes is text; remove the quotes"))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the message of the format's parser.
+fn format_mistake(value: &Value, format: &str) -> Text {
+    let text = value.as_str().unwrap_or_default();
+    let parser = FORMATS.iter().find(|(name, _)| *name == format);
+    let mistake = match parser.map(|(_, check)| check(text)) {
+        Some(Err(mistake)) => mistake,
+        _ => text!("{found} is not a valid {format}", found = describe_value(value)),
+    };
+    mistake.map(|mistake| mistake.replace(text, &shortened(text, QUOTED_MAX)))
+}
+
 /// The constant that a branch expects, if the branch is a string constant.
 fn constant<'a>(branch: &'a [ValidationError<'static>]) -> Option<&'a str> {
-    match branch {
-        [error] => match error.kind() {
-            ValidationErrorKind::Constant { expected_value } => expected_value.as_str(),
-            _ => None,
-        },
+    let [error] = branch else { return None };
+    match error.kind() {
+        ValidationErrorKind::Constant { expected_value } => expected_value.as_str(),
         _ => None,
     }
 }
@@ -326,8 +336,9 @@ fn constant<'a>(branch: &'a [ValidationError<'static>]) -> Option<&'a str> {
 /// Reports a value that is not one of the allowed options.
 fn invalid_option(document: &Document, error: &ValidationError<'_>, options: Vec<&str>) -> Diagnostic {
     let pointer = error.instance_path().as_str();
-    let (name, found, known) =
-        (field_name(pointer), describe_value(error.instance()), list_of(options.clone()));
+    let name = field_name(pointer);
+    let found = describe_value(error.instance());
+    let known = list_of(options.clone());
     let message = text!("{name}found {found}; expected one of {known}");
     let problem = document.problem(pointer, Part::Value, message);
     match error.instance().as_str().and_then(|text| did_you_mean(text, options)) {
@@ -415,7 +426,8 @@ impl OneOfFields {
                 Some(text!("this {what} is incomplete; add one of {names}"))
             }
             several => {
-                let (count, names) = (several.len(), list_of(several.iter().copied()));
+                let count = several.len();
+                let names = list_of(several.iter().copied());
                 Some(text!("this {what} has {count} verbs ({names}), but only one is allowed"))
             }
         }
@@ -448,7 +460,8 @@ mod tests {
 
     #[test]
     fn a_refusal_names_the_limit_and_does_not_repeat_a_large_value() {
-        let (list, long) = (json!(vec!["step"; 10_001]), "x".repeat(10_000));
+        let list = json!(vec!["step"; 10_001]);
+        let long = "x".repeat(10_000);
         check(json!({"maxItems": 10_000}), list.clone(), "more than 10000 items");
         check(json!({"uniqueItems": true}), list, "a list has non-unique elements");
         check(json!({"maxLength": 63}), json!(long), "longer than 63 characters");
