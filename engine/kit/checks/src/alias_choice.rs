@@ -1,5 +1,5 @@
-//! Decides which of the student's objects each alias stands for: those with which the checks of the task find the least
-//! to object to. Two aliases never stand for the same object.
+//! Decides which of the student's objects each alias stands for: those for which the fewest checks of the task
+//! fail. Two aliases never stand for the same object.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,20 +21,20 @@ use crate::some::{Choice, alias_in};
 pub(crate) struct Aliases {
     /// Each alias with the objects that it selects from, in the order of the lab file.
     definitions: Vec<(String, ObjectRef)>,
-    clues: Vec<Clue>,
+    constraints: Vec<Constraint>,
 }
 
 /// A check, or a part of one, that tells candidates apart. A trial would be too expensive for that.
 #[derive(Debug, PartialEq)]
-struct Clue {
+struct Constraint {
     aliases: BTreeSet<String>,
     check: Check,
 }
 
 /// How badly a choice fits. Earlier fields weigh more.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Misfit {
-    failed_clues: usize,
+struct Cost {
+    failed_constraints: usize,
     aliases_without_object: usize,
     facts: usize,
 }
@@ -42,23 +42,28 @@ struct Misfit {
 /// The objects of each alias, in the order of their keys.
 type Candidates = BTreeMap<String, Vec<ObjectRef>>;
 
-/// The last choice, and the stored objects that it was made for.
-type LastChoice = Option<(Vec<Bytes>, Choice)>;
+/// A choice, with the stored objects that it was made for.
+struct CachedChoice {
+    state: Vec<Bytes>,
+    choice: Choice,
+}
 
 impl Aliases {
     pub fn new(definitions: Vec<(String, ObjectRef)>, checks: &[Check]) -> Aliases {
-        let mut aliases = Aliases { definitions, clues: Vec::new() };
+        let mut aliases = Aliases { definitions, constraints: Vec::new() };
         for check in checks {
             let conditions = check.all.as_ref().map_or(std::slice::from_ref(check), |all| &all.0);
             for condition in conditions.iter().filter(|condition| !condition.has_trial()) {
-                aliases.clues.push(Clue { aliases: aliases.used_by(condition), check: condition.clone() });
+                aliases
+                    .constraints
+                    .push(Constraint { aliases: aliases.used_by(condition), check: condition.clone() });
             }
         }
         aliases
     }
 
     /// The aliases that a check defines or refers to.
-    pub fn used_by(&self, check: &Check) -> BTreeSet<String> {
+    pub(crate) fn used_by(&self, check: &Check) -> BTreeSet<String> {
         let mut templates = Vec::new();
         template::expressions(&json!(check), "", &mut templates);
         let is_used = |alias: &&String| {
@@ -72,24 +77,26 @@ impl Aliases {
     pub async fn choose(&self, run: &Arc<Run>) -> Result<Choice, Text> {
         let state = stored_objects(run);
         let folds = run.trace_folds();
-        let if_current = |last: &mut LastChoice, _| {
-            last.as_ref().filter(|(last_state, _)| *last_state == state).map(|(_, choice)| choice.clone())
-        };
-        if let Some(choice) = folds.update(&self.definitions, if_current) {
+        let cached = folds.update(&self.definitions, |cached: &mut Option<CachedChoice>, _| {
+            cached.as_ref().filter(|cached| cached.state == state).map(|cached| cached.choice.clone())
+        });
+        if let Some(choice) = cached {
             return Ok(choice);
         }
         let mut candidates = Candidates::new();
         for (alias, objects) in &self.definitions {
             candidates.insert(alias.clone(), run.own_objects(objects)?);
         }
-        let first = self.first_come(&candidates);
+        let first = self.first_free(&candidates);
         let choice = Search::new(self, run, candidates).improve(first).await;
-        folds.update(&self.definitions, |last: &mut LastChoice, _| *last = Some((state, choice.clone())));
+        folds.update(&self.definitions, |cached, _| {
+            *cached = Some(CachedChoice { state, choice: choice.clone() })
+        });
         Ok(choice)
     }
 
     /// Gives each alias the first of its objects that is still free.
-    fn first_come(&self, candidates: &Candidates) -> Choice {
+    fn first_free(&self, candidates: &Candidates) -> Choice {
         let mut choice = Choice::new();
         for (alias, _) in &self.definitions {
             let is_free = |object: &&ObjectRef| !choice.values().any(|taken| taken == *object);
@@ -123,12 +130,12 @@ impl Aliases {
 
 /// Improves a choice by one exchange at a time. Trying all choices would take exponential time.
 struct Search<'a> {
-    /// The clues about aliases that have a choice of objects, or a rival.
-    clues: Vec<&'a Clue>,
+    /// The constraints about aliases that have several candidates, or share one with another alias.
+    constraints: Vec<&'a Constraint>,
     run: &'a Arc<Run>,
     candidates: Candidates,
-    /// The results so far, by the index of the clue and the objects that it refers to.
-    misfits: BTreeMap<(usize, Choice), Misfit>,
+    /// The results so far, by the index of the constraint and the objects that it refers to.
+    costs: BTreeMap<(usize, Choice), Cost>,
 }
 
 impl<'a> Search<'a> {
@@ -138,8 +145,9 @@ impl<'a> Search<'a> {
         let is_open = |alias: &String| {
             candidates[alias].len() > 1 || candidates[alias].iter().any(|object| claims(object) > 1)
         };
-        let clues = aliases.clues.iter().filter(|clue| clue.aliases.iter().any(is_open)).collect();
-        Search { clues, run, candidates, misfits: BTreeMap::new() }
+        let constraints =
+            aliases.constraints.iter().filter(|constraint| constraint.aliases.iter().any(is_open)).collect();
+        Search { constraints, run, candidates, costs: BTreeMap::new() }
     }
 
     async fn improve(mut self, mut choice: Choice) -> Choice {
@@ -147,18 +155,18 @@ impl<'a> Search<'a> {
         for (alias, objects) in &self.candidates {
             exchanges.extend(objects.iter().map(|object| (alias.clone(), object.clone())));
         }
-        let mut misfit = self.misfit(&choice).await;
-        while misfit != Misfit::default() {
-            let misfit_before = misfit;
+        let mut cost = self.cost(&choice).await;
+        while cost != Cost::default() {
+            let cost_before = cost;
             for (alias, object) in &exchanges {
                 let other = self.exchanged(&choice, alias, object);
-                let other_misfit = self.misfit(&other).await;
-                if other_misfit < misfit {
+                let other_cost = self.cost(&other).await;
+                if other_cost < cost {
                     choice = other;
-                    misfit = other_misfit;
+                    cost = other_cost;
                 }
             }
-            if misfit == misfit_before {
+            if cost == cost_before {
                 break;
             }
         }
@@ -180,34 +188,35 @@ impl<'a> Search<'a> {
         other
     }
 
-    async fn misfit(&mut self, choice: &Choice) -> Misfit {
+    async fn cost(&mut self, choice: &Choice) -> Cost {
         let aliases_without_object = self.candidates.len() - choice.len();
-        let mut sum = Misfit { aliases_without_object, ..Misfit::default() };
-        for (index, clue) in self.clues.iter().enumerate() {
+        let mut sum = Cost { aliases_without_object, ..Cost::default() };
+        for (index, constraint) in self.constraints.iter().enumerate() {
             let mut objects = choice.clone();
-            objects.retain(|alias, _| clue.aliases.contains(alias));
-            let key = (index, objects);
-            if !self.misfits.contains_key(&key) {
-                let misfit = clue.misfit(self.run, &key.1).await;
-                self.misfits.insert(key.clone(), misfit);
-            }
-            sum.failed_clues += self.misfits[&key].failed_clues;
-            sum.facts += self.misfits[&key].facts;
+            objects.retain(|alias, _| constraint.aliases.contains(alias));
+            let key = (index, objects.clone());
+            let cost = match self.costs.get(&key) {
+                Some(known) => *known,
+                None => constraint.cost(self.run, &objects).await,
+            };
+            self.costs.insert(key, cost);
+            sum.failed_constraints += cost.failed_constraints;
+            sum.facts += cost.facts;
         }
         sum
     }
 }
 
-impl Clue {
-    async fn misfit(&self, run: &Arc<Run>, objects: &Choice) -> Misfit {
+impl Constraint {
+    async fn cost(&self, run: &Arc<Run>, objects: &Choice) -> Cost {
         if objects.len() < self.aliases.len() {
-            return Misfit { failed_clues: 1, ..Misfit::default() };
+            return Cost { failed_constraints: 1, ..Cost::default() };
         }
-        let result = self.check.with_objects(objects).verb().1.evaluate(run).await;
+        let result = self.check.with_objects(objects).as_verb().evaluate(run).await;
         if result.holds() {
-            return Misfit::default();
+            return Cost::default();
         }
         let facts = result.finding.subjects.iter().map(|subject| subject.facts.len()).sum();
-        Misfit { failed_clues: 1, facts, ..Misfit::default() }
+        Cost { failed_constraints: 1, facts, ..Cost::default() }
     }
 }

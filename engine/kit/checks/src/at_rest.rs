@@ -30,12 +30,19 @@ const CLOSE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Ends when the cluster is at rest, or with the objects that keep it from resting.
 type RestReached<'a> = Shared<BoxFuture<'a, Vec<Value>>>;
 
+/// The verdict at which [`follow`] returns early.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Until {
+    Passes,
+    Fails,
+}
+
 impl Check {
     /// Whether the check is about a state that has to last.
     pub fn must_last(&self) -> bool {
         let by_default = match self.timing() {
-            Timing::AtTheEnd | Timing::Eventually(_) => self.verb().1.is_state(),
-            Timing::Always(_) => self.settles && self.verb().1.is_state(),
+            Timing::AtTheEnd | Timing::Eventually(_) => self.as_verb().is_state(),
+            Timing::Always(_) => self.settles && self.as_verb().is_state(),
             Timing::Never(_) | Timing::Throughout | Timing::Sometime => false,
         };
         self.at_rest.unwrap_or(by_default)
@@ -66,8 +73,8 @@ impl Check {
 pub async fn last_in_copy(copy: &Arc<Run>, checks: &[Check]) -> bool {
     let lasts = async |check: &Check| {
         let condition = check.without_trials();
-        follow(copy, &condition, true, COPY_WAIT).await.passed
-            && follow(copy, &condition, false, check.holding_time(copy)).await.passed
+        follow(copy, &condition, Until::Passes, COPY_WAIT).await.passed
+            && follow(copy, &condition, Until::Fails, check.holding_time(copy)).await.passed
     };
     !join_all(checks.iter().map(lasts)).await.contains(&false)
 }
@@ -87,24 +94,29 @@ pub async fn judge_at_rest(
         present = judge_now(run, task, watches).await;
     }
     let rest = await_rest(run).boxed().shared();
-    let mut arrivals = Vec::new();
-    let mut endings = Vec::new();
+    let mut first_results = Vec::new();
+    let mut later_failures = Vec::new();
     for (check, judged) in task.checks.iter().zip(&present) {
-        let arrival = arrive(run, check, judged, rest.clone()).boxed().shared();
-        arrivals.push(arrival.clone());
-        endings.push(async { stay(run, check, arrival.await, rest.clone()).await }.boxed());
+        let first_result = await_first_pass(run, check, judged, rest.clone()).boxed().shared();
+        first_results.push(first_result.clone());
+        later_failures
+            .push(async { lasting_failure(run, check, first_result.await, rest.clone()).await }.boxed());
     }
-    let on_arrival = async { judge_others(run, task, watches, &present, join_all(arrivals).await).await };
+    let all_results =
+        async { judge_others(run, task, watches, &present, join_all(first_results).await).await };
     // The observation has to begin now, and to go on while no check waits for it.
     let observation = rest.clone().then(|_| std::future::pending());
-    let (arrived, failures) = tokio::select! {
+    let (results, failures) = tokio::select! {
         biased;
-        both = futures::future::join(on_arrival, join_all(endings)) => both,
+        both = futures::future::join(all_results, join_all(later_failures)) => both,
         never = observation => never,
     };
-    let judged = failures.into_iter().zip(arrived).map(|(failure, arrived)| failure.unwrap_or(arrived));
-    // The report's timeline is that of the student's cluster, which may never get this far.
-    judged.zip(&present).map(|(judged, present)| Judgement { at: present.at, ..judged }).collect()
+    let mut verdicts = Vec::new();
+    for ((failure, result), present) in failures.into_iter().zip(results).zip(&present) {
+        // The report's timeline is that of the student's cluster, which may never get this far.
+        verdicts.push(Judgement { at: present.at, ..failure.unwrap_or(result) });
+    }
+    verdicts
 }
 
 /// At the end of a trial, fails the workloads that do not keep running. Its other checks are about the moment after its
@@ -118,8 +130,8 @@ pub(crate) async fn judge_workloads(
         return judged;
     }
     for (check, judged) in task.checks.iter().zip(&mut judged) {
-        if check.at_rest.unwrap_or(check.verb().1.lasts_in_trial() && check.must_last())
-            && let Some(failure) = lapse_within(run, check, run.cluster.times().rest_period).await
+        if check.at_rest.unwrap_or(check.as_verb().lasts_in_trial() && check.must_last())
+            && let Some(failure) = failure_within(run, check, run.cluster.times().rest_period).await
         {
             *judged = failure;
         }
@@ -128,9 +140,9 @@ pub(crate) async fn judge_workloads(
 }
 
 /// Returns the failure of a check that passes now, if it fails within this time.
-async fn lapse_within(run: &Arc<Run>, check: &Check, time: Duration) -> Option<Judgement> {
+async fn failure_within(run: &Arc<Run>, check: &Check, time: Duration) -> Option<Judgement> {
     let began = run.now();
-    let failure = follow(run, &check.without_trials(), false, time).await;
+    let failure = follow(run, &check.without_trials(), Until::Fails, time).await;
     if failure.passed {
         return None;
     }
@@ -146,7 +158,12 @@ async fn lapse_within(run: &Arc<Run>, check: &Check, time: Duration) -> Option<J
 }
 
 /// Gives a check that fails the time to pass.
-async fn arrive(run: &Arc<Run>, check: &Check, present: &Judgement, rest: RestReached<'_>) -> Judgement {
+async fn await_first_pass(
+    run: &Arc<Run>,
+    check: &Check,
+    present: &Judgement,
+    rest: RestReached<'_>,
+) -> Judgement {
     if present.passed || !check.is_undecided(present) {
         return present.clone();
     }
@@ -154,7 +171,7 @@ async fn arrive(run: &Arc<Run>, check: &Check, present: &Judgement, rest: RestRe
     let deadline = run.now() + window;
     let condition = check.without_trials();
     let judged = if check.at_rest == Some(false) {
-        follow(run, &condition, true, window).await
+        follow(run, &condition, Until::Passes, window).await
     } else {
         await_pass(run, &condition, deadline, &rest).await
     };
@@ -162,24 +179,31 @@ async fn arrive(run: &Arc<Run>, check: &Check, present: &Judgement, rest: RestRe
         return judged;
     }
     let mut failure = check.explained(run, judged).await;
-    failure.result.finding.notes.extend(rest.peek().and_then(|restless| restless_pod(run, check, restless)));
+    if let Some(restless) = rest.peek() {
+        failure.result.finding.notes.extend(restless_pod(run, check, restless));
+    }
     failure
 }
 
 /// Returns the first failure of a check that has passed, unless it holds for its whole time sooner or later.
-async fn stay(run: &Arc<Run>, check: &Check, arrived: Judgement, rest: RestReached<'_>) -> Option<Judgement> {
-    if !arrived.passed || !check.is_undecided(&arrived) {
+async fn lasting_failure(
+    run: &Arc<Run>,
+    check: &Check,
+    first: Judgement,
+    rest: RestReached<'_>,
+) -> Option<Judgement> {
+    if !first.passed || !check.is_undecided(&first) {
         return None;
     }
     let condition = check.without_trials();
-    let mut failure = lapse_within(run, check, check.holding_time(run)).await?;
+    let mut failure = failure_within(run, check, check.holding_time(run)).await?;
     let mut has_returned = false;
     while rest.peek().is_none() {
         // A result can change with each evaluation, and time must pass even then.
         tokio::time::sleep(Duration::from_secs(1)).await;
         if await_pass(run, &condition, Duration::ZERO, &rest).await.passed {
             has_returned = true;
-            if follow(run, &condition, false, check.holding_time(run)).await.passed {
+            if follow(run, &condition, Until::Fails, check.holding_time(run)).await.passed {
                 return None;
             }
         }
@@ -200,12 +224,12 @@ async fn judge_others(
     task: &Task,
     watches: &Watches,
     present: &[Judgement],
-    mut arrived: Vec<Judgement>,
+    mut results: Vec<Judgement>,
 ) -> Vec<Judgement> {
     let has_waited =
         task.checks.iter().zip(present).any(|(check, was)| !was.passed && check.is_undecided(was));
-    let has_improved = present.iter().zip(&arrived).any(|(was, judged)| judged.passed && !was.passed);
-    for ((check, was), judged) in task.checks.iter().zip(present).zip(&mut arrived) {
+    let has_improved = present.iter().zip(&results).any(|(was, judged)| judged.passed && !was.passed);
+    for ((check, was), judged) in task.checks.iter().zip(present).zip(&mut results) {
         let is_outdated = if check.answer.is_some() || check.has_trial() {
             has_improved && !was.passed
         } else {
@@ -215,7 +239,7 @@ async fn judge_others(
             *judged = check.explained(run, judge_once(run, check, watches).await).await;
         }
     }
-    arrived
+    results
 }
 
 /// Evaluates a check until it passes, or until the cluster is at rest and `deadline` has come.
@@ -223,23 +247,30 @@ async fn await_pass(run: &Arc<Run>, check: &Check, deadline: Duration, rest: &Re
     tokio::select! {
         biased;
         _ = rest.clone() => {}
-        judged = follow(run, check, true, 2 * REST_WAIT_MAX) => return judged,
+        judged = follow(run, check, Until::Passes, 2 * REST_WAIT_MAX) => return judged,
     }
-    follow(run, check, true, deadline.saturating_sub(run.now())).await
+    follow(run, check, Until::Passes, deadline.saturating_sub(run.now())).await
 }
 
-/// Evaluates a check after each change until its verdict is `awaited`, or the time is over. Returns the last result.
-async fn follow(run: &Arc<Run>, check: &Check, awaited: bool, at_most: Duration) -> Judgement {
+/// Evaluates a check after each change until it has the awaited verdict, or the time is over. Returns the last result.
+async fn follow(run: &Arc<Run>, check: &Check, until: Until, at_most: Duration) -> Judgement {
     let deadline = run.now() + at_most;
     let is_declared = check.always.or(check.never).is_some() || check.at_rest == Some(true);
-    let interval =
-        if is_declared && !awaited { CLOSE_POLL_INTERVAL } else { run.cluster.times().poll_interval };
+    let interval = if is_declared && until == Until::Fails {
+        CLOSE_POLL_INTERVAL
+    } else {
+        run.cluster.times().poll_interval
+    };
     loop {
         let is_over = run.now() >= deadline;
         let seen = run.change_count();
         let state = observed_state(run, check);
         let judged = evaluate_once(run, check).await;
-        if judged.passed == awaited || is_over {
+        let is_awaited = match until {
+            Until::Passes => judged.passed,
+            Until::Fails => !judged.passed,
+        };
+        if is_awaited || is_over {
             return judged;
         }
         let pause = interval.min(deadline.saturating_sub(run.now()));
@@ -259,6 +290,9 @@ async fn await_change(run: &Run, check: &Check, mut seen: u64, state: Option<Vec
 
 /// What a check depends on, as far as that is cheap to read. For a state, these are at most the stored objects.
 fn observed_state(run: &Run, check: &Check) -> Option<Vec<Bytes>> {
-    let is_state = check.verb().1.is_state() && check.during.is_none();
-    check.deciding_state(run).or_else(|| is_state.then(|| stored_objects(run)))
+    let is_state = check.as_verb().is_state() && check.during.is_none();
+    match check.deciding_state(run) {
+        None if is_state => Some(stored_objects(run)),
+        state => state,
+    }
 }

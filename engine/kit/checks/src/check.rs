@@ -222,23 +222,23 @@ impl Check {
         match self.timing() {
             Timing::Throughout => true,
             Timing::Sometime => false,
-            _ => self.verb().1.is_prohibition(),
+            _ => self.as_verb().is_prohibition(),
         }
     }
 
     /// Whether something must happen during the task, as opposed to a state at its end.
     pub fn asks_for_deed(&self) -> bool {
-        self.timing() == Timing::Sometime || (self.verb().1.deed().is_some() && !self.is_rule())
+        self.timing() == Timing::Sometime || (self.as_verb().deed().is_some() && !self.is_rule())
     }
 
     /// The objects that the check reads in the student's cluster. For an alias, the name is a template.
     pub fn objects(&self) -> Vec<&ObjectRef> {
-        self.verb().1.objects()
+        self.as_verb().objects()
     }
 
     /// Everything that the check selects in the student's cluster.
     pub fn selectors(&self) -> Vec<ObjectRef> {
-        let mut selectors = self.verb().1.selectors();
+        let mut selectors = self.as_verb().selectors();
         if self.aliases.is_some() {
             selectors.retain(|objects| !contains_template(&serde_json::json!(objects)));
         }
@@ -258,7 +258,7 @@ impl Check {
 
     /// How often to evaluate a check whose result can change without a message in the cluster, as a log or a file can.
     pub fn poll_interval(&self) -> Option<Duration> {
-        match self.verb().1.input() {
+        match self.as_verb().input() {
             Input::Clock => Some(Duration::from_millis(100)),
             Input::Containers => Some(Duration::from_secs(1)),
             Input::State | Input::Store | Input::ComponentMessages | Input::AllMessages => None,
@@ -270,17 +270,17 @@ impl Check {
         if self.during.is_some() || self.aliases.is_some() {
             return None;
         }
-        self.verb().1.deciding_state(run)
+        self.as_verb().deciding_state(run)
     }
 
     /// Whether the check looks at the messages of its task.
     pub(crate) fn reads_trace(&self) -> bool {
-        matches!(self.verb().1.input(), Input::ComponentMessages | Input::AllMessages)
+        matches!(self.as_verb().input(), Input::ComponentMessages | Input::AllMessages)
     }
 
     /// Whether the check looks for messages that the student's requests may be among.
     pub fn expects_messages(&self) -> bool {
-        self.verb().1.input() == Input::AllMessages
+        self.as_verb().input() == Input::AllMessages
     }
 
     /// Whether an expression of the check, or of a check in it, reads a variable such as `answers`.
@@ -293,7 +293,7 @@ impl Check {
 
     /// Whether the expected value is an expression or a command.
     pub fn expects_code(&self) -> bool {
-        self.verb().1.code().is_some()
+        self.as_verb().code().is_some()
     }
 
     /// Lets the findings of the check show everything, as they do after an exam.
@@ -313,7 +313,7 @@ impl Check {
 
     /// Returns references to all Events that the check looks at. Most verbs can refer to objects of this kind.
     pub fn events(&self) -> Vec<ObjectRef> {
-        let mut events = Vec::from_iter(self.verb().1.events());
+        let mut events: Vec<ObjectRef> = self.as_verb().events().into_iter().collect();
         events.extend(self.parts().iter().flat_map(Check::events));
         if self.trial.is_none() && self.parts().is_empty() {
             collect_events(&serde_json::json!(self), &mut events);
@@ -322,13 +322,18 @@ impl Check {
     }
 
     pub fn timing(&self) -> Timing {
-        match (self.eventually, self.always, self.never, self.throughout) {
-            (Some(span), ..) => Timing::Eventually(span),
-            (_, Some(span), ..) => Timing::Always(span),
-            (_, _, Some(span), _) => Timing::Never(span),
-            (.., Some(Period::Task)) => Timing::Throughout,
-            _ if self.sometime.is_some() => Timing::Sometime,
-            _ => Timing::AtTheEnd,
+        if let Some(span) = self.eventually {
+            Timing::Eventually(span)
+        } else if let Some(span) = self.always {
+            Timing::Always(span)
+        } else if let Some(span) = self.never {
+            Timing::Never(span)
+        } else if self.throughout.is_some() {
+            Timing::Throughout
+        } else if self.sometime.is_some() {
+            Timing::Sometime
+        } else {
+            Timing::AtTheEnd
         }
     }
 }

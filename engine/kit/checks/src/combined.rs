@@ -29,7 +29,7 @@ macro_rules! combination {
 
             /// The loader refuses parts that read the history of a task.
             fn input(&self) -> Input {
-                let inputs = Vec::from_iter(self.0.iter().map(|part| part.verb().1.input()));
+                let inputs: Vec<_> = self.0.iter().map(|part| part.as_verb().input()).collect();
                 [Input::Clock, Input::Containers]
                     .into_iter()
                     .find(|input| inputs.contains(input))
@@ -42,7 +42,7 @@ macro_rules! combination {
             }
 
             fn lasts_in_trial(&self) -> bool {
-                self.0.iter().any(|part| part.verb().1.lasts_in_trial())
+                self.0.iter().any(|part| part.as_verb().lasts_in_trial())
             }
 
             fn is_outcome(&self) -> bool {
@@ -58,7 +58,7 @@ macro_rules! combination {
             }
 
             fn place_in(&self, manifest: &serde_json::Value) -> Option<String> {
-                self.0.iter().filter_map(|part| part.verb().1.place_in(manifest)).max_by_key(String::len)
+                self.0.iter().filter_map(|part| part.as_verb().place_in(manifest)).max_by_key(String::len)
             }
 
             fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
@@ -67,7 +67,7 @@ macro_rules! combination {
 
             fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
                 let states: Option<Vec<_>> =
-                    self.0.iter().map(|part| part.verb().1.deciding_state(run)).collect();
+                    self.0.iter().map(|part| part.as_verb().deciding_state(run)).collect();
                 Some(states?.concat())
             }
         }
@@ -109,10 +109,12 @@ impl Check {
             if part.has_hidden_part() {
                 return;
             }
-            let is_consequence = is_blocked && part.verb().1.input() == Input::Containers;
-            if !std::mem::take(&mut is_first) && !is_consequence {
-                *finding = std::mem::take(finding).and(as_further(result.finding));
+            let is_consequence = is_blocked && part.as_verb().input() == Input::Containers;
+            // The finding already has the first failure.
+            if !is_first && !is_consequence {
+                *finding = std::mem::take(finding).and(as_further_failure(result.finding));
             }
+            is_first = false;
         }
     }
 
@@ -130,9 +132,9 @@ impl Check {
     }
 }
 
-/// What precedes the facts of a part must not seem to be about those of the first part. An author's sentence may
-/// assume that the earlier parts hold, so it would be false here.
-fn as_further(mut finding: Finding) -> Finding {
+/// Moves the context of a later part into its notes, where it cannot be mistaken for that of the first part. Drops the
+/// author's sentence, which may assume that the earlier parts hold.
+fn as_further_failure(mut finding: Finding) -> Finding {
     finding.says = None;
     finding.notes.append(&mut finding.context);
     finding
@@ -149,19 +151,19 @@ async fn any(parts: &[Check], run: &Arc<Run>) -> CheckResult {
         finding = finding.and(result.finding);
         error = error.or(result.error);
     }
-    CheckResult { error, ..CheckResult::one(false, finding.in_context(text!("One of these is enough:"))) }
+    CheckResult { error, ..CheckResult::unmet(finding.in_context(text!("One of these is enough:"))) }
 }
 
 async fn evaluate_part(part: &Check, run: &Arc<Run>) -> CheckResult {
-    let (_, verb) = part.verb();
+    let verb = part.as_verb();
     let result = verb.evaluate(run).await;
     if result.holds() {
-        return CheckResult::one(true, result.finding);
+        return CheckResult::met(result.finding);
     }
     let says = part.sentence(run, &result).await;
     let mut failure = match verb.explain(&result) {
-        Some(facts) => CheckResult::one(false, facts),
-        None => CheckResult { error: result.error, ..CheckResult::one(false, result.finding) },
+        Some(facts) => CheckResult::unmet(facts),
+        None => CheckResult { error: result.error, ..CheckResult::unmet(result.finding) },
     };
     failure.finding.says = says.or(failure.finding.says);
     if let Some(hide) = part.hide {

@@ -61,16 +61,25 @@ impl Check {
         }
         let parts = self.all.iter().flat_map(|all| &all.0).filter(|part| !part.has_trial());
         let all = Some(All(parts.cloned().collect()));
-        Cow::Owned(Check { all, eventually: self.eventually, aliases: self.aliases.clone(), ..self.hiding() })
+        Cow::Owned(Check {
+            all,
+            eventually: self.eventually,
+            aliases: self.aliases.clone(),
+            ..self.empty_with_same_secrets()
+        })
     }
 
     /// Passes `of` on to the verb, the parts and the steps that name no object.
     pub fn pass_on_object(&mut self, outer: Option<&ObjectRef>) {
         let object = self.of.clone().or_else(|| outer.cloned());
         fill_in(self.object_mut(), object.as_ref());
-        self.inner_mut().iter_mut().for_each(|inner| inner.pass_on_object(object.as_ref()));
+        for inner in self.inner_mut() {
+            inner.pass_on_object(object.as_ref());
+        }
         let object = object.or_else(|| self.objects().first().copied().cloned());
-        self.when.iter_mut().for_each(|step| fill_in(step.object_mut(), object.as_ref()));
+        for step in &mut self.when {
+            fill_in(step.object_mut(), object.as_ref());
+        }
     }
 
     fn object_mut(&mut self) -> Option<&mut ObjectRef> {
@@ -82,11 +91,12 @@ impl Check {
         }
     }
 
-    /// The check must have its titles and its secrets.
+    /// Gives the check its time to settle, and turns it into a trial if it needs one.
+    /// It must have its titles and its secrets.
     pub fn complete(&mut self, settling: Settling) {
         let tries_program = self.trial.as_ref().is_some_and(|trial| trial.program.is_some());
         let inner_settling = if tries_program { Settling::None } else { settling };
-        let hiding = self.hiding();
+        let hiding = self.empty_with_same_secrets();
         let is_trial = self.trial.is_some();
         for (number, inner) in (1..).zip(self.inner_mut()) {
             hiding.pass_on_hiding(inner);
@@ -117,17 +127,20 @@ impl Check {
         }
     }
 
-    fn account(&self) -> Text {
+    /// Says what the trial for `when` or for a script does.
+    fn trial_description(&self) -> Text {
         let subject = self.objects().first().copied();
-        let accounts = self.when.iter().map(|step| step.0.verb().1.account(subject));
-        let of_script = self.script.iter().map(|script| text!("We ran `{command}`.", command = script.file));
-        let account = Text::joined(&Vec::from_iter(accounts.chain(of_script)), " ");
+        let mut sentences: Vec<Text> =
+            self.when.iter().map(|step| step.0.as_verb().account(subject)).collect();
+        if let Some(script) = &self.script {
+            sentences.push(text!("We ran `{command}`.", command = script.file));
+        }
         // A step keeps its escapes until it runs.
-        account.map(|account| self.secrets.written(&account.replace("$${", "${")))
+        Text::joined(&sentences, " ").map(|text| self.secrets.written(&text.replace("$${", "${")))
     }
 
     /// An empty check that hides the same.
-    fn hiding(&self) -> Check {
+    fn empty_with_same_secrets(&self) -> Check {
         let mut empty = Check::default();
         self.pass_on_hiding(&mut empty);
         empty
@@ -143,11 +156,11 @@ impl Check {
             after: std::mem::take(&mut self.after),
             waived_for: std::mem::take(&mut self.waived_for),
             hint: self.hint.take(),
-            ..self.hiding()
+            ..self.empty_with_same_secrets()
         };
         // A finding does not repeat the title of the outer check.
         self.has_generated_title = true;
-        let does = self.account();
+        let does = self.trial_description();
         let steps = self.when.drain(..).map(|step| step.0).collect();
         Check {
             trial: Some(TrialCheck { does, steps, checks: vec![self], ..TrialCheck::default() }),

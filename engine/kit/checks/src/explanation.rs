@@ -17,9 +17,10 @@ use crate::timing::Judgement;
 impl Check {
     /// Explains a failure by the cluster as it is now, unless it was explained at its own moment.
     pub(crate) async fn explained(&self, run: &Arc<Run>, mut judged: Judgement) -> Judgement {
-        if judged.passed || std::mem::replace(&mut judged.is_explained, true) {
+        if judged.passed || judged.is_explained {
             return judged;
         }
+        judged.is_explained = true;
         match self.as_evaluated(&judged.result.evidence) {
             Some(check) => check.explain(run, &mut judged.result).await,
             None => {
@@ -78,7 +79,8 @@ async fn add_problem_of_work(run: &Run, finding: &mut Finding, secrets: &Secrets
         if !links.is_empty() {
             let problem =
                 Text::joined(links.iter().map(|link| &link.text), " ").map(|text| secrets.found(text));
-            return subject.facts.push(Fact::new(text!("problem", context = "of an object"), problem));
+            subject.facts.push(Fact::new(text!("problem", context = "of an object"), problem));
+            return;
         }
     }
 }

@@ -61,18 +61,18 @@ impl Task {
 pub async fn judge_in_place(run: &Arc<Run>, task: &Task, watches: &Watches) -> Vec<Judgement> {
     let states = task.without_trials();
     let present = judge_now(run, &states, watches).await;
-    let mut all = judge_at_rest(run, &states, watches, present).await;
-    let mut good = Vec::new();
-    for (check, judged) in task.checks.iter().zip(&mut all) {
-        let is_skipped = !check.after_in_task().all(|id| good.contains(&id));
+    let mut judgements = judge_at_rest(run, &states, watches, present).await;
+    let mut passed_ids = Vec::new();
+    for (check, judged) in task.checks.iter().zip(&mut judgements) {
+        let is_skipped = !check.after_in_task().all(|id| passed_ids.contains(&id));
         if check.has_trial() && is_skipped {
-            *judged = judgement(run, CheckResult::one(false, Finding::default()));
+            *judged = judgement(run, CheckResult::unmet(Finding::default()));
         } else if check.has_trial() && judged.passed {
             *judged = check.explained(run, judge_once(run, check, watches).await).await;
         }
         if judged.passed && !is_skipped {
-            good.push(&check.id);
+            passed_ids.push(&check.id);
         }
     }
-    all
+    judgements
 }

@@ -45,10 +45,10 @@ impl MessagePattern {
         if !self.matches_envelope(record) {
             return None;
         }
-        timeline_of([record]).pop().filter(|entry| {
-            self.text.as_ref().is_none_or(|text| entry.text.contains(text.as_str()))
-                && self.fields.as_ref().is_none_or(|fields| compare(fields, &entry.fields).0.is_empty())
-        })
+        let entry = timeline_of([record]).pop()?;
+        let matches = self.text.as_ref().is_none_or(|text| entry.text.contains(text.as_str()))
+            && self.fields.as_ref().is_none_or(|fields| compare(fields, &entry.fields).is_match());
+        matches.then_some(entry)
     }
 
     /// Whether a record has the sender, the receiver and the kind.

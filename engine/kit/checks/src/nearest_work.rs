@@ -2,7 +2,7 @@
 //! far from its mistake, which is in something that the student has written or run.
 //!
 //! The choice is the same for all verbs. The objects that the check involves come first. If the check hides something,
-//! the choice does not depend on what the check reads, because that would tell.
+//! the choice does not depend on what the check reads, because that would give it away.
 
 use std::collections::BTreeSet;
 
@@ -43,7 +43,7 @@ impl Check {
         // The student of a live lab has seen each command and its error in the terminal.
         let steps = if run.is_replay() { Vec::new() } else { run.student_steps() };
         if let Some(step) = step_at_time_limit(run, &steps)
-            && (self.answer.as_ref()).is_none_or(|answer| run.answered(&answer.id).is_none())
+            && self.answer.as_ref().is_none_or(|answer| run.answered(&answer.id).is_none())
         {
             return vec![subject_of_step(step)];
         }
@@ -56,11 +56,12 @@ impl Check {
         let changes = run.student_changes();
         let mut work = Vec::new();
         if distance == Distance::Far {
-            let nearest = if is_secret { Vec::new() } else { self.involved_changes(run, &changes, &objects) };
-            work = subjects_of_changes(nearest);
+            if !is_secret {
+                work = subjects_of_changes(self.involved_changes(run, &changes, &objects));
+            }
             if work.is_empty() {
-                work =
-                    subjects_of_changes(changes.iter().filter(|change| change.is_of_current_task).collect());
+                let of_task = changes.iter().filter(|change| change.is_of_current_task).collect();
+                work = subjects_of_changes(of_task);
             }
         }
         let failed = failed_step(&steps, &objects, distance);
@@ -76,20 +77,16 @@ impl Check {
     }
 
     fn distance(&self, finding: &Finding) -> Distance {
-        if finding.cause.is_some() || self.verb().1.input() == Input::Store {
+        if finding.cause.is_some() || self.as_verb().input() == Input::Store {
             return Distance::Near;
         }
-        match finding.subjects.first() {
-            Some(subject) if subject.is_missing() => Distance::Missing,
-            Some(subject) if subject.object.is_some() && finding.stuck.is_none() => {
-                if subject.facts.iter().any(|fact| fact.wanted.is_some()) {
-                    Distance::Near
-                } else {
-                    Distance::Far
-                }
-            }
-            _ => Distance::Far,
+        let Some(subject) = finding.subjects.first() else { return Distance::Far };
+        if subject.is_missing() {
+            return Distance::Missing;
         }
+        let names_wrong_field =
+            subject.object.is_some() && subject.facts.iter().any(|fact| fact.wanted.is_some());
+        if names_wrong_field && finding.stuck.is_none() { Distance::Near } else { Distance::Far }
     }
 
     /// What the check selects, and what its finding is about.
@@ -110,7 +107,7 @@ impl Check {
     ) -> Vec<&'a Change> {
         let candidates = changes.iter().filter(|change| change.is_of_current_task || !self.hides_cause);
         let (mut involved, others): (Vec<&Change>, Vec<&Change>) = candidates.partition(|change| {
-            self.verb().1.place_in(&change.object).is_some()
+            self.as_verb().place_in(&change.object).is_some()
                 || objects.iter().any(|of| of.names(&change.object))
         });
         let pods: Vec<_> = objects.iter().flat_map(|of| run.pods(of).unwrap_or_default()).collect();

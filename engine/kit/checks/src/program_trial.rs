@@ -19,14 +19,14 @@ use crate::tested_program::baseline;
 use crate::trial::TrialCheck;
 use crate::trial_run::{Outcome, carry_out, key_of, result_of, stopped_unexpectedly};
 
-/// The verdicts of this process, by all that they depend on. A live lab replays its work, and `lint` repeats it.
+/// Caches the verdicts of this process, keyed by all their inputs. A live lab replays its work, and `lint` repeats it.
 static VERDICTS: Mutex<BTreeMap<String, (Case, CheckResult)>> = Mutex::new(BTreeMap::new());
 const VERDICTS_MAX: usize = 200;
 
 /// Returns the start of a run, or the reason why there is none.
 pub(super) fn start(run: &Run, name: &str) -> Result<Arc<TrialStart>, Text> {
-    let Some(program) = run.trials.unstarted(name).or_else(|| run.simulation().programs().all().remove(name))
-    else {
+    let loaded = run.trials.unstarted(name).or_else(|| run.simulation().programs().all().remove(name));
+    let Some(program) = loaded else {
         return Err(match run.trials.rejection(name) {
             Some(error) => text!("{name}.js could not be loaded: {error}"),
             None => text!("no program is loaded yet; run labkit load {name}.js"),
@@ -36,7 +36,8 @@ pub(super) fn start(run: &Run, name: &str) -> Result<Arc<TrialStart>, Text> {
 }
 
 fn start_of(run: &Run, name: &str, program: Program) -> Arc<TrialStart> {
-    let (spec, name) = (Box::new(run.simulation().spec().clone()), name.to_owned());
+    let spec = Box::new(run.simulation().spec().clone());
+    let name = name.to_owned();
     let origin = Origin::Program { spec, name, program, case: Case::default() };
     Arc::new(TrialStart { origin, answers: run.answers() })
 }
@@ -48,16 +49,16 @@ pub(super) async fn evaluate_versions(
     name: &str,
     trial: &TrialCheck,
 ) -> Result<(Arc<TrialStart>, CheckResult), Text> {
-    let own = start(run, name);
+    let loaded = start(run, name);
     let Some(last) = run.trials.last_version(name) else {
-        return Ok(evaluate(run, &own?, trial).await);
+        return Ok(evaluate(run, &loaded?, trial).await);
     };
     let (last_start, last_result) = evaluate(run, &start_of(run, name, last), trial).await;
     if !last_result.holds()
-        && let Ok(own) = own
-        && own.program() != last_start.program()
+        && let Ok(loaded) = loaded
+        && loaded.program() != last_start.program()
     {
-        let (start, result) = evaluate(run, &own, trial).await;
+        let (start, result) = evaluate(run, &loaded, trial).await;
         if result.holds() || start.grading_seed().is_none() {
             return Ok((start, result));
         }
@@ -95,10 +96,11 @@ pub(super) async fn evaluate(
         Some(known) => known,
         None => try_cases(run, undisturbed, trial, seeds).await,
     };
-    if VERDICTS.lock().len() >= VERDICTS_MAX {
-        VERDICTS.lock().clear();
+    let mut verdicts = VERDICTS.lock();
+    if verdicts.len() >= VERDICTS_MAX {
+        verdicts.clear();
     }
-    VERDICTS.lock().insert(key, (case.clone(), result.clone()));
+    verdicts.insert(key, (case.clone(), result.clone()));
     (with_case(undisturbed, case), result)
 }
 
@@ -142,8 +144,11 @@ async fn simplest_failure(
 /// Returns the start of the run with a seed.
 pub async fn start_with_seed(run: &Run, trial: &TrialCheck, seed: u64) -> Result<Arc<TrialStart>, Text> {
     let is_random = !trial.faults.is_empty() || trial.inputs.is_some();
-    let name = if is_random { trial.program.as_ref() } else { None };
-    let undisturbed = start(run, name.ok_or_else(|| text!("this trial has no seeds"))?)?;
+    let name = match &trial.program {
+        Some(name) if is_random => name,
+        _ => return Err(text!("this trial has no seeds")),
+    };
+    let undisturbed = start(run, name)?;
     let (_, baseline) = try_case(run, undisturbed.clone(), trial).await;
     let case = baseline.random_case(&trial.faults, seed);
     let failure = simplest_failure(run, &undisturbed, trial, case.clone()).await;
@@ -152,8 +157,8 @@ pub async fn start_with_seed(run: &Run, trial: &TrialCheck, seed: u64) -> Result
 
 fn with_case(start: &TrialStart, case: Case) -> Arc<TrialStart> {
     let mut start = start.clone();
-    if let Origin::Program { case: own, .. } = &mut start.origin {
-        *own = case;
+    if let Origin::Program { case: previous, .. } = &mut start.origin {
+        *previous = case;
     }
     Arc::new(start)
 }

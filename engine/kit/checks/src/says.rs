@@ -49,10 +49,11 @@ impl Check {
 
     /// `at` is the JSON pointer of the check.
     pub fn validate_says(&self, at: &str, validator: &mut Validator<'_>) {
-        let (own, output) = (self.conditions(), self.exec.as_ref().map(|_| OUTPUT.to_owned()));
+        let conditions = self.conditions();
+        let output = self.exec.as_ref().map(|_| OUTPUT.to_owned());
         for (index, sentence) in self.says.iter().enumerate() {
             let at = format!("{at}/says/{index}");
-            let of_check = own.iter().flat_map(Condition::bound_names);
+            let of_check = conditions.iter().flat_map(Condition::bound_names);
             let bound: Vec<&String> = of_check.chain(sentence.objects.keys()).chain(&output).collect();
             for (name, object) in &sentence.objects {
                 validator.object(&format!("{at}/objects/{}", escaped(name)), object);
@@ -111,11 +112,12 @@ impl Sentence {
         {
             return None;
         }
-        let (sources, mut values) = (self.expressions().ok()?, BTreeMap::new());
+        let sources = self.expressions().ok()?;
+        let mut values = BTreeMap::new();
         for source in sources {
             let cel = Cel::compile(&source).ok()?;
             let shown = match self.value(cel, run, check, result).await? {
-                Value::Array(items) => Vec::from_iter(items.iter().map(plain_text)).join(", "),
+                Value::Array(items) => items.iter().map(plain_text).collect::<Vec<_>>().join(", "),
                 value => plain_text(&value),
             };
             // The values come from the student, and are printed in a terminal.
@@ -134,9 +136,9 @@ impl Sentence {
 
     async fn value(&self, cel: Cel, run: &Run, check: &Check, result: &CheckResult) -> Option<Value> {
         let mut condition = Condition::alone(cel);
-        for own in check.conditions() {
-            condition.objects.extend(own.objects);
-            condition.history.extend(own.history);
+        for of_check in check.conditions() {
+            condition.objects.extend(of_check.objects);
+            condition.history.extend(of_check.history);
         }
         condition.objects.extend(self.objects.clone());
         let mut variables = run.variables(&condition).await.ok()?.copied();

@@ -86,7 +86,7 @@ impl Check {
         let mut choice = of_task.choose(run).await.map_err(CheckResult::failed)?;
         choice.retain(|alias, _| names.contains(alias));
         match names.iter().find(|alias| !choice.contains_key(*alias)) {
-            Some(alias) => Err(CheckResult::one(false, of_task.shortage(run, alias))),
+            Some(alias) => Err(CheckResult::unmet(of_task.shortage(run, alias))),
             None => Ok(choice),
         }
     }
@@ -94,7 +94,7 @@ impl Check {
     /// What is wrong with the objects that exist, if another alias of the check has none.
     pub(crate) async fn finding_despite_shortage(&self, run: &Arc<Run>) -> Option<Finding> {
         let UsedAliases { names, of_task } = self.aliases.as_ref()?;
-        if self.has_trial() || self.has_hidden_part() || self.verb().1.input() != Input::State {
+        if self.has_trial() || self.has_hidden_part() || self.as_verb().input() != Input::State {
             return None;
         }
         let mut choice = of_task.choose(run).await.ok()?;
@@ -102,18 +102,18 @@ impl Check {
         if choice.is_empty() || choice.len() == names.len() {
             return None;
         }
-        let result = self.with_objects(&choice).verb().1.evaluate(run).await;
+        let result = self.with_objects(&choice).as_verb().evaluate(run).await;
         if result.holds() {
             return None;
         }
         // The templates of the other aliases have stayed, and so cause differences of their own.
-        let has_template = |text: &Text| text.en.contains("${");
         let mut subjects = result.finding.subjects;
         subjects.retain(|subject| !has_template(&subject.name));
         for subject in &mut subjects {
-            subject.facts.retain(|fact| {
-                !has_template(&fact.label) && !fact.wanted.iter().any(|wanted| has_template(&wanted.text()))
-            });
+            subject.facts.retain(|fact| !has_template(&fact.label));
+            subject
+                .facts
+                .retain(|fact| fact.wanted.as_ref().is_none_or(|wanted| !has_template(&wanted.text())));
         }
         Some(Finding { subjects, ..Finding::default() })
     }
@@ -124,7 +124,7 @@ impl Check {
             Ok(choice) => choice,
             Err(shortage) => return shortage,
         };
-        let mut result = self.with_objects(&choice).verb().1.evaluate(run).await;
+        let mut result = self.with_objects(&choice).as_verb().evaluate(run).await;
         if !choice.is_empty() && (result.evidence.is_null() || result.evidence.is_object()) {
             Arc::make_mut(&mut result.evidence)[CHOICE_EVIDENCE] = json!(choice);
         }
@@ -182,4 +182,8 @@ fn filled_in<T: Clone + Serialize + DeserializeOwned>(part: &T, values: &BTreeMa
     let mut written = json!(part);
     template::substitute(&mut written, values, Pass::First);
     serde_json::from_value(written).unwrap_or_else(|_| part.clone())
+}
+
+fn has_template(text: &Text) -> bool {
+    text.en.contains("${")
 }

@@ -115,7 +115,10 @@ impl Task {
         let penalty = checks().filter_map(|answer| answer.penalty).reduce(u32::saturating_add);
         let free_tries = checks().map(|answer| answer.free_tries.unwrap_or(0)).min()?;
         let survives_reset = tries.is_some() && checks().any(|answer| answer.form.is_some());
-        tries.or(penalty).map(|_| AnswerLimit { tries, penalty, free_tries, survives_reset })
+        if tries.is_none() && penalty.is_none() {
+            return None;
+        }
+        Some(AnswerLimit { tries, penalty, free_tries, survives_reset })
     }
 
     /// The questions that have limits, in order.
@@ -131,12 +134,14 @@ impl Task {
 
     /// Appends the task's rule and the limits of its questions to its instructions. `wrong` counts a question's wrong answers.
     pub fn with_limits(&self, instructions: Text, wrong: impl Fn(&str) -> u32) -> Text {
-        let line = |id: &str| {
+        let mut limits = Vec::new();
+        if let Some(rule) = &self.rule {
+            limits.push(rule.map(|rule| format!("{rule}.")));
+        }
+        for id in self.limited_questions() {
             let limit = self.answer_limit(id).map(|limit| limit.describe(wrong(id))).unwrap_or_default();
-            text!("Question `{id}`: {limit}")
-        };
-        let rule = self.rule.iter().map(|rule| rule.map(|rule| format!("{rule}.")));
-        let limits: Vec<Text> = rule.chain(self.limited_questions().into_iter().map(line)).collect();
+            limits.push(text!("Question `{id}`: {limit}"));
+        }
         if limits.is_empty() {
             return instructions;
         }

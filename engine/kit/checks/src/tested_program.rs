@@ -39,6 +39,7 @@ const COMMAND_SETTLE_SECONDS_MAX: u64 = 90;
 /// Frameworks watch these to learn what exists.
 const WATCHED_BY_FRAMEWORKS: [&str; 2] = ["customresourcedefinitions", "namespaces"];
 
+/// Returns what the program has done in its undisturbed run. The faults of the other runs are derived from it.
 pub fn baseline(run: &Run, trial: &TrialCheck) -> Baseline {
     let mut baseline = Baseline::default();
     let name = trial.program.as_deref().unwrap_or_default();
@@ -46,7 +47,7 @@ pub fn baseline(run: &Run, trial: &TrialCheck) -> Baseline {
         let info = RequestInfo::of(request.method.as_str(), &request.target);
         match info.verb {
             "watch" if run.simulation().is_command(name) && WATCHED_BY_FRAMEWORKS.contains(&info.plural) => {}
-            "watch" if !baseline.watched.iter().any(|own| own == info.plural) => {
+            "watch" if !baseline.watched.iter().any(|plural| plural == info.plural) => {
                 baseline.watched.push(info.plural.to_owned())
             }
             "watch" | "get" | "list" => {}
@@ -54,9 +55,11 @@ pub fn baseline(run: &Run, trial: &TrialCheck) -> Baseline {
         }
     }
     let waits = |index: usize| trial.steps[index].wait.is_some();
-    baseline
-        .step_groups
-        .extend((0..trial.steps.len()).filter(|&index| !waits(index) && (index == 0 || waits(index - 1))));
+    for index in 0..trial.steps.len() {
+        if !waits(index) && (index == 0 || waits(index - 1)) {
+            baseline.step_groups.push(index);
+        }
+    }
     baseline
 }
 
@@ -92,16 +95,20 @@ impl Tested<'_> {
         for mishap in &self.case.mishaps {
             let fault = match mishap.clone() {
                 Mishap::Write { number, effect } => {
-                    let (target, number) = (target.clone(), Some(number));
-                    let fault =
-                        WriteFault { target, effect, number, resource: None, probability: None, by: None };
+                    let mut fault = WriteFault {
+                        target: target.clone(),
+                        effect,
+                        number: Some(number),
+                        resource: None,
+                        probability: None,
+                        by: None,
+                    };
                     // The other threads of a command go on while its write is held.
-                    let is_held = effect == WriteEffect::Pause && self.is_command();
-                    Fault::Api(if is_held {
-                        WriteFault { effect: WriteEffect::Delay, by: Some(PAUSE), ..fault }
-                    } else {
-                        fault
-                    })
+                    if effect == WriteEffect::Pause && self.is_command() {
+                        fault.effect = WriteEffect::Delay;
+                        fault.by = Some(PAUSE);
+                    }
+                    Fault::Api(fault)
                 }
                 Mishap::StaleCache { resource } => {
                     let by = Duration::from_secs(STALE_SECONDS);
@@ -122,7 +129,9 @@ impl Tested<'_> {
     pub async fn catch_up(&self) {
         let cluster = self.run.simulation();
         let component = cluster.world().find(&format!("program/{}", self.name));
-        if self.is_command() && component.is_some_and(|own| own.state() == ComponentState::Running) {
+        if self.is_command()
+            && component.is_some_and(|component| component.state() == ComponentState::Running)
+        {
             // The checks report a command that never rests.
             let _ = timeout(CATCH_UP_MAX, cluster.command_silent_for(COMMAND_CAUGHT_UP)).await;
         }
@@ -133,15 +142,18 @@ impl Tested<'_> {
         let is_stale = self.case.mishaps.iter().any(|mishap| matches!(mishap, Mishap::StaleCache { .. }));
         let span = span + Duration::from_secs(if is_stale { STALE_SECONDS } else { 0 });
         let limit = span + Duration::from_secs(COMMAND_SETTLE_SECONDS_MAX);
-        timeout(limit, self.run.simulation().command_silent_for(span)).await.map_err(|_| {
-            let writes = requests(self.run, self.name, 0).into_iter().rfind(|request| !request.method.is_safe());
-            let last = writes.map(|write| format!("{} {}", write.method, write.target)).unwrap_or_default();
-            text!("the objects were still changing after {COMMAND_SETTLE_SECONDS_MAX} seconds; the command's last write: {last}")
-        })
+        if timeout(limit, self.run.simulation().command_silent_for(span)).await.is_ok() {
+            return Ok(());
+        }
+        let write = requests(self.run, self.name, 0).into_iter().rfind(|request| !request.method.is_safe());
+        let last = write.map(|write| format!("{} {}", write.method, write.target)).unwrap_or_default();
+        Err(text!(
+            "the objects were still changing after {COMMAND_SETTLE_SECONDS_MAX} seconds; the command's last write: {last}"
+        ))
     }
 
     /// A command's first verdicts only show when it is worth looking again. After a failure, it gets as much time as a source.
-    pub async fn settle_again(&self, has_passed: bool) -> Result<(), Text> {
+    pub(crate) async fn settle_again(&self, has_passed: bool) -> Result<(), Text> {
         let is_disturbed = !self.run.simulation().disturbed_writes().is_empty();
         let enough = if is_disturbed { COMMAND_RETRIED } else { COMMAND_SETTLED };
         self.command_settled(if has_passed { enough } else { TICK * SETTLED_TICKS }).await
@@ -152,7 +164,8 @@ impl Tested<'_> {
             return;
         }
         for (index, replica) in self.run.simulation().replicas_of(self.name).into_iter().enumerate() {
-            let (run, id) = (self.run.clone(), format!("downtime-{step}-{index}"));
+            let run = self.run.clone();
+            let id = format!("downtime-{step}-{index}");
             // The replica may be down already.
             if run.inject(&id, "kill", &Fault::Kill(replica.to_string())).await.is_err() {
                 run.forget_failed_fault(&id);
@@ -170,19 +183,16 @@ impl Tested<'_> {
         if self.is_command() {
             return self.catch_up().await;
         }
-        let (cluster, mut quiet_ticks) = (self.run.simulation(), 0);
+        let cluster = self.run.simulation();
+        let mut quiet_ticks = 0;
         for _ in 0..SETTLE_TICKS_MAX {
             if quiet_ticks == SETTLED_TICKS || self.program.spec.role == Role::Process {
                 return;
             }
             let seen = self.run.last_message();
             tokio::time::sleep(TICK).await;
-            let mut replicas = self
-                .program
-                .spec
-                .components(self.name)
-                .into_iter()
-                .filter_map(|name| cluster.world().find(&name));
+            let names = self.program.spec.components(self.name);
+            let mut replicas = names.into_iter().filter_map(|name| cluster.world().find(&name));
             let is_quiet = replicas.all(|replica| replica.state() == ComponentState::Running)
                 && self.first_write(seen).is_none();
             quiet_ticks = if is_quiet { quiet_ticks + 1 } else { 0 };
@@ -190,7 +200,7 @@ impl Tested<'_> {
     }
 
     /// Restarts the program, which makes it look at every object. Fails if it then writes.
-    pub async fn stay_quiet(&self) -> Result<(), Text> {
+    pub(crate) async fn stay_quiet(&self) -> Result<(), Text> {
         let seen = self.run.last_message();
         self.run.simulation().start_program(self.name, self.program.clone()).await;
         if self.is_command() {
@@ -198,12 +208,11 @@ impl Tested<'_> {
         } else {
             tokio::time::sleep(QUIET_TIME).await;
         }
-        self.first_write(seen).map_or(Ok(()), |HttpRequest { method, target, .. }| {
-            Err(text!(
-                "when all was well, we restarted the program, and it sent a write although nothing had changed: {method} {target}",
-                target = target.to_string()
-            ))
-        })
+        let Some(HttpRequest { method, target, .. }) = self.first_write(seen) else { return Ok(()) };
+        Err(text!(
+            "when all was well, we restarted the program, and it sent a write although nothing had changed: {method} {target}",
+            target = target.to_string()
+        ))
     }
 
     fn first_write(&self, after: RecordId) -> Option<HttpRequest> {
@@ -219,8 +228,8 @@ impl Tested<'_> {
                 "Every change to {resource} reached the program's cache {STALE_SECONDS} seconds late."
             )),
             Mishap::Downtime { step } => {
-                let step =
-                    self.run.steps().get(*step)?.with_objects().lines().next().unwrap_or_default().to_owned();
+                let command = self.run.steps().get(*step)?.with_objects();
+                let step = command.lines().next().unwrap_or_default();
                 Some(text!("{name} was down for {DOWN_SECONDS} seconds, from just before `{step}`."))
             }
         });

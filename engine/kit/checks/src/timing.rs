@@ -53,27 +53,36 @@ pub struct Watch {
 #[derive(Debug)]
 struct AbortOnDrop(AbortHandle);
 
+/// The result at which [`evaluate_until`] returns early.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Until {
+    Holds,
+    Fails,
+}
+
 /// Evaluates a check by its timing, starting at this moment.
 pub(crate) async fn judge(run: &Arc<Run>, check: &Check) -> Judgement {
     match check.timing() {
         Timing::AtTheEnd | Timing::Throughout | Timing::Sometime => evaluate_once(run, check).await,
         Timing::Eventually(span) => {
-            let judged = evaluate_until(run, check, span.0, true).await;
+            let judged = evaluate_until(run, check, span.0, Until::Holds).await;
             Judgement { is_final: check.at_rest == Some(false), ..judged }
         }
         Timing::Always(span) => {
             // In a trial, the time right after the steps is the point of the check.
             if check.settles && !run.is_trial() {
-                let first = evaluate_until(run, check, SETTLING_TIME.0, true).await;
+                let first = evaluate_until(run, check, SETTLING_TIME.0, Until::Holds).await;
                 if !first.passed {
                     return first;
                 }
             }
-            let judged = lasting(run, check, evaluate_until(run, check, span.0, false).await).await;
+            let judged = evaluate_until(run, check, span.0, Until::Fails).await;
+            let judged = explain_violation(run, check, judged).await;
             Judgement { is_final: !check.must_last(), ..judged }
         }
         Timing::Never(span) => {
-            let judged = lasting(run, check, negated(evaluate_until(run, check, span.0, true).await)).await;
+            let judged = negated(evaluate_until(run, check, span.0, Until::Holds).await);
+            let judged = explain_violation(run, check, judged).await;
             Judgement { is_final: true, ..judged }
         }
     }
@@ -103,7 +112,7 @@ async fn evaluate(run: &Arc<Run>, check: &Check) -> CheckResult {
         Some(found) => found.in_context(text!("The last result {situation}:", situation = during.clause())),
         None => Finding::of_note(during.absence()),
     };
-    CheckResult::one(false, Finding { stuck: None, ..finding })
+    CheckResult::unmet(Finding { stuck: None, ..finding })
 }
 
 /// Starts what the checks of the task that has just begun need in the background. Returns the watches by check id.
@@ -119,12 +128,12 @@ pub fn begin_checks(run: &Arc<Run>, task: &Task, unread_time_max: Duration) -> W
 /// Lets these checks read each write to etcd from now on.
 pub(super) fn follow_writes(run: &Arc<Run>, checks: &[Check]) {
     let readers: Vec<Check> =
-        checks.iter().filter(|check| check.verb().1.input() == Input::Store).cloned().collect();
+        checks.iter().filter(|check| check.as_verb().input() == Input::Store).cloned().collect();
     if !readers.is_empty() {
-        let own = Arc::downgrade(run);
+        let weak_run = Arc::downgrade(run);
         run.store.follow(&*run.cluster, move || {
-            let Some(run) = own.upgrade() else { return };
-            readers.iter().for_each(|check| check.verb().1.read_writes(&run));
+            let Some(run) = weak_run.upgrade() else { return };
+            readers.iter().for_each(|check| check.as_verb().read_writes(&run));
         });
     }
 }
@@ -135,10 +144,10 @@ pub(super) fn watch_until_achieved(run: &Arc<Run>, check: Check) -> Watch {
     let slot = verdict.clone();
     let shared = run.clone();
     let task = run.component().spawn(async move {
-        if check.verb().1.deed().is_none() {
-            evaluate_until(&shared, &check, Duration::MAX, false).await;
+        if check.as_verb().deed().is_none() {
+            evaluate_until(&shared, &check, Duration::MAX, Until::Fails).await;
         }
-        let judged = evaluate_until(&shared, &check, Duration::MAX, true).await;
+        let judged = evaluate_until(&shared, &check, Duration::MAX, Until::Holds).await;
         *slot.lock() = judged.passed.then_some(judged);
     });
     Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
@@ -148,14 +157,16 @@ pub(super) fn watch_until_achieved(run: &Arc<Run>, check: Check) -> Watch {
 fn watch(run: &Arc<Run>, check: &Check) -> Watch {
     let verdict = Arc::new(Mutex::new(None));
     let component = run.component().clone();
-    let (run, check, slot) = (run.clone(), check.clone(), verdict.clone());
-    let ends_when_it_holds = check.timing() == Timing::Sometime;
+    let run = run.clone();
+    let check = check.clone();
+    let slot = verdict.clone();
+    let until = if check.timing() == Timing::Sometime { Until::Holds } else { Until::Fails };
     let task = component.spawn(async move {
-        let judged = evaluate_until(&run, &check, Duration::MAX, ends_when_it_holds).await;
+        let judged = evaluate_until(&run, &check, Duration::MAX, until).await;
         // The violation counts at once. Its sentence may have to wait for the API server.
         let violated_after = Some(time_in_task(&run, &judged));
         *slot.lock() = Some(Judgement { violated_after, is_explained: true, ..judged.clone() });
-        let judged = lasting(&run, &check, judged).await;
+        let judged = explain_violation(&run, &check, judged).await;
         *slot.lock() = Some(judged);
     });
     Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
@@ -167,8 +178,11 @@ fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
     if checks.is_empty() {
         return;
     }
-    let (run, folds, trace) = (run.clone(), run.trace_folds(), run.cluster.world().trace().clone());
-    let (mut read, mut read_at) = (trace.last_id(), run.now());
+    let run = run.clone();
+    let folds = run.trace_folds();
+    let trace = run.cluster.world().trace().clone();
+    let mut read = trace.last_id();
+    let mut read_at = run.now();
     let sleep = run.cluster.world().sleep();
     let keep_awake = checks.iter().any(looks_for_routine_messages).then(|| sleep.keep_awake());
     run.component().clone().spawn(async move {
@@ -178,10 +192,11 @@ fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
             if trace.last_id() - read > UNREAD_RECORDS_MAX
                 || run.now().saturating_sub(read_at) > unread_time_max
             {
-                (read, read_at) = (trace.last_id(), run.now());
+                read = trace.last_id();
+                read_at = run.now();
                 // A check also reads outside the situation in its `while`, because it counts from the start of the task.
                 for check in &checks {
-                    check.verb().1.evaluate(&run).await;
+                    check.as_verb().evaluate(&run).await;
                 }
             }
             tokio::time::sleep(FOLLOW_INTERVAL).await;
@@ -197,8 +212,8 @@ fn looks_for_routine_messages(check: &Check) -> bool {
     NAMES.iter().any(|name| patterns.contains(name))
 }
 
-/// Evaluates a check until its result equals `holds` or the time is over. Returns the last result.
-async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds: bool) -> Judgement {
+/// Evaluates a check until it has the awaited result or the time is over. Returns the last result.
+async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, until: Until) -> Judgement {
     // Longer than any run, but small enough for tokio's timer.
     const FOREVER: Duration = Duration::from_secs(365 * 24 * 3600);
     let deadline = Instant::now() + at_most.min(FOREVER);
@@ -208,7 +223,11 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, holds:
         let state = check.deciding_state(run);
         if state.is_none() || state != evaluated || Instant::now() >= deadline {
             let result = evaluate(run, check).await;
-            if result.holds() == holds || Instant::now() >= deadline {
+            let is_awaited = match until {
+                Until::Holds => result.holds(),
+                Until::Fails => !result.holds(),
+            };
+            if is_awaited || Instant::now() >= deadline {
                 return judgement(run, result);
             }
             evaluated = state;
@@ -224,7 +243,7 @@ pub(crate) fn judgement(run: &Run, result: CheckResult) -> Judgement {
 }
 
 /// Adds the time and the explanation to the violation of a check that had to hold for some time.
-async fn lasting(run: &Arc<Run>, check: &Check, judged: Judgement) -> Judgement {
+async fn explain_violation(run: &Arc<Run>, check: &Check, judged: Judgement) -> Judgement {
     if judged.passed {
         return judged;
     }

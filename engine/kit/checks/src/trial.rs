@@ -172,6 +172,6 @@ impl CheckVerb for TrialCheck {
     }
 
     fn place_in(&self, manifest: &serde_json::Value) -> Option<String> {
-        self.checks.iter().find_map(|check| check.verb().1.place_in(manifest))
+        self.checks.iter().find_map(|check| check.as_verb().place_in(manifest))
     }
 }

@@ -22,7 +22,7 @@ use crate::check::Check;
 use crate::program_trial;
 use crate::task::Task;
 use crate::tested_program::Tested;
-use crate::timing::{Judgement, begin_checks};
+use crate::timing::{Judgement, Watches, begin_checks};
 use crate::trial::{NodeFile, TrialCheck};
 use crate::verdicts::{judge_after_windows, verdicts};
 
@@ -56,27 +56,18 @@ pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck) -> CheckResult 
     let key = key_of(trial);
     let mut last = run.trials.last(&key);
     for _ in 0..RUNS_MAX {
-        let fingerprint = || {
-            let of_cluster = match &trial.program {
-                Some(name) => {
-                    run.simulation().programs().source(name).map_or(0, |source| fnv1a(source.as_bytes()))
-                }
-                None => run.cluster.fingerprint(),
-            };
-            of_cluster ^ fnv1a(json!(run.answers()).to_string().as_bytes())
-        };
-        if last
-            .as_ref()
-            .is_some_and(|last| run.trials.is_put_off(last, run.now()) || last.fingerprint == fingerprint())
+        if let Some(last) = &last
+            && (run.trials.is_put_off(last, run.now()) || last.fingerprint == fingerprint(run, trial))
         {
             break;
         }
-        let (fingerprint, at) = (fingerprint(), run.now());
+        let fingerprint = fingerprint(run, trial);
+        let at = run.now();
         let (start, result) = match try_now(run, trial).await {
             Ok(tried) => tried,
             Err(why) => {
                 run.trials.forget(&key);
-                return CheckResult::one(false, Finding::of_note(why));
+                return CheckResult::unmet(Finding::of_note(why));
             }
         };
         let has_passed = result.holds();
@@ -88,6 +79,15 @@ pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck) -> CheckResult 
     let last = last.expect("the trial has run");
     run.trials.add(key, last.clone());
     last.result
+}
+
+/// Returns a number that changes with the inputs of a trial: the cluster or the program's source, and the answers.
+fn fingerprint(run: &Run, trial: &TrialCheck) -> u64 {
+    let of_subject = match &trial.program {
+        Some(name) => run.simulation().programs().source(name).map_or(0, |source| fnv1a(source.as_bytes())),
+        None => run.cluster.fingerprint(),
+    };
+    of_subject ^ fnv1a(json!(run.answers()).to_string().as_bytes())
 }
 
 /// A real cluster has no copies, so the trial runs in the cluster itself, each time that it is evaluated.
@@ -119,7 +119,10 @@ pub async fn start_to_open(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialSta
             return Ok(start);
         }
     }
-    last.map_or_else(|| start(run, trial), |last| Ok(last.start))
+    match last {
+        Some(last) => Ok(last.start),
+        None => start(run, trial),
+    }
 }
 
 /// Says which version an opened run has used, if the program has changed since its task ended.
@@ -186,7 +189,9 @@ async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome 
         }
     };
     let run = Run::of_trial(cluster);
-    start.answers.iter().for_each(|(id, answer)| run.answer(id, answer.clone()));
+    for (id, answer) in &start.answers {
+        run.answer(id, answer.clone());
+    }
     let tested = match &start.origin {
         Origin::Cluster(_) => None,
         Origin::Program { name, program, case, .. } => Some(Tested { run: &run, name, program, case }),
@@ -202,9 +207,9 @@ pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<Tested<'
         run.keep_events(events);
     }
     let limit = Duration::from_secs(MINUTES_MAX * 60);
-    let mut is_played_out = false;
+    let mut has_reached_last_step = false;
     let task = Task { checks: trial.checks.clone(), ..Task::default() };
-    let checks = steps_and_checks(run, trial, &task, tested.as_ref(), &mut is_played_out);
+    let checks = steps_and_checks(run, trial, &task, tested.as_ref(), &mut has_reached_last_step);
     let checks = match tokio::time::timeout(limit, checks).await {
         Ok(Ok(judged)) if tested.is_some() => Ok(verdicts(&task, judged)),
         Ok(Ok(judged)) => Ok(verdicts(&task, judge_workloads(run, &task, judged).await)),
@@ -220,9 +225,15 @@ pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<Tested<'
         }
         _ => None,
     };
-    let checks = end.map_or(checks, |end| Err(Text::joined([end].iter().chain(&failed), "\n")));
+    // A program that has ended is the cause of whatever else has failed.
+    let checks = match end {
+        Some(end) => Err(Text::joined([end].iter().chain(&failed), "\n")),
+        None => checks,
+    };
     let mut does = vec![trial.does.clone()];
-    does.extend((!is_played_out).then(|| text!("That was the plan, but the run did not get that far.")));
+    if !has_reached_last_step {
+        does.push(text!("That was the plan, but the run did not get that far."));
+    }
     does.extend(tested.iter().flat_map(Tested::happened));
     Outcome { run: Some(run.clone()), checks, does: Text::joined(&does, " "), lasting_error }
 }
@@ -246,7 +257,7 @@ async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Clus
 
 pub async fn set_up(run: &Arc<Run>, steps: &[Step]) -> Result<(), Text> {
     for step in steps {
-        let verb = step.verb().0;
+        let verb = step.verb_name();
         run_unlisted(run, step)
             .await
             .map_err(|error| text!("the setup of the trial failed: {verb}: {error}"))?;
@@ -254,13 +265,13 @@ pub async fn set_up(run: &Arc<Run>, steps: &[Step]) -> Result<(), Text> {
     Ok(())
 }
 
-/// Sets `is_played_out` when the last step other than a wait begins, unless an earlier one has waited in vain.
+/// Sets `has_reached_last_step` when the last step other than a wait begins, unless an earlier one has timed out.
 async fn steps_and_checks(
     run: &Arc<Run>,
     trial: &TrialCheck,
     task: &Task,
     tested: Option<&Tested<'_>>,
-    is_played_out: &mut bool,
+    has_reached_last_step: &mut bool,
 ) -> Result<Vec<Judgement>, Text> {
     set_up(run, &trial.setup).await?;
     run.begin_task();
@@ -268,16 +279,27 @@ async fn steps_and_checks(
     if let Some(tested) = tested {
         tested.start().await?;
     }
-    let (mut has_waited_in_vain, last) = (false, trial.steps.iter().rposition(|step| step.wait.is_none()));
-    *is_played_out = last.is_none();
+    run_steps(run, trial, tested, has_reached_last_step).await?;
+    judge_after_steps(run, trial, task, tested, &watches).await
+}
+
+async fn run_steps(
+    run: &Arc<Run>,
+    trial: &TrialCheck,
+    tested: Option<&Tested<'_>>,
+    has_reached_last_step: &mut bool,
+) -> Result<(), Text> {
+    let mut has_failed_wait = false;
+    let last = trial.steps.iter().rposition(|step| step.wait.is_none());
+    *has_reached_last_step = last.is_none();
     for (index, step) in trial.steps.iter().enumerate() {
         if let Some(tested) = tested {
             tested.before_step(index).await;
         }
-        *is_played_out |= Some(index) == last && !has_waited_in_vain;
+        *has_reached_last_step |= Some(index) == last && !has_failed_wait;
         match run_step(run, step, true, None).await {
             Ok(_) => {}
-            Err(_) if trial.may_fail => has_waited_in_vain |= step.wait.is_some(),
+            Err(_) if trial.may_fail => has_failed_wait |= step.wait.is_some(),
             Err(_) if step.wait.is_some() => {
                 return Err(text!("the cluster did not reach the state that the next step needs"));
             }
@@ -297,28 +319,38 @@ async fn steps_and_checks(
             tested.catch_up().await;
         }
     }
-    let judge = async || judge_after_windows(run, task, &watches).await;
+    Ok(())
+}
+
+/// Lets the cluster or the program react to the last step, and then evaluates the checks.
+async fn judge_after_steps(
+    run: &Arc<Run>,
+    trial: &TrialCheck,
+    task: &Task,
+    tested: Option<&Tested<'_>>,
+    watches: &Watches,
+) -> Result<Vec<Judgement>, Text> {
     let have_passed = |checks: &[Judgement]| checks.iter().all(|check| check.passed);
     match tested {
         Some(tested) => tested.settle().await,
         None if task.has_check_that_settles() => await_reaction(run).await,
         None => {}
     }
-    let mut checks = judge().await;
-    if let Some(tested) = tested.filter(|tested| tested.is_command()) {
+    let mut checks = judge_after_windows(run, task, watches).await;
+    let Some(tested) = tested else { return Ok(checks) };
+    if tested.is_command() {
         tested.settle_again(have_passed(&checks)).await?;
-        checks = judge().await;
+        checks = judge_after_windows(run, task, watches).await;
     }
-    if let Some(tested) =
-        tested.filter(|tested| trial.quiet && have_passed(&checks) && tested.case.mishaps.is_empty())
-    {
+    if trial.quiet && have_passed(&checks) && tested.case.mishaps.is_empty() {
         tested.stay_quiet().await?;
     }
     Ok(checks)
 }
 
 /// Says what was done and what followed.
-pub fn result_of(trial: &TrialCheck, Outcome { run, checks, does, lasting_error }: Outcome) -> CheckResult {
+pub fn result_of(trial: &TrialCheck, outcome: Outcome) -> CheckResult {
+    let Outcome { run, checks, does, lasting_error } = outcome;
     let bug = run.as_ref().and_then(|run| run.cluster.world().bugs().pop());
     let is_in_place = run.as_ref().is_some_and(|run| run.cluster.simulation().is_none());
     let trial_text = if is_in_place {
@@ -334,7 +366,7 @@ pub fn result_of(trial: &TrialCheck, Outcome { run, checks, does, lasting_error 
     };
     let Some(mut finding) = failure else {
         let passed = Finding::of_note(text!("Everything went as expected.")).in_context(trial_text);
-        return CheckResult { error: bug.map(Text::plain), ..CheckResult::one(true, passed) };
+        return CheckResult { error: bug.map(Text::plain), ..CheckResult::met(passed) };
     };
     let simulation = run.as_ref().and_then(|run| run.cluster.simulation());
     let programs = simulation.map(Cluster::programs).zip(trial.program.as_ref());
@@ -344,10 +376,8 @@ pub fn result_of(trial: &TrialCheck, Outcome { run, checks, does, lasting_error 
         finding.notes.push(text!("The program's last error, which may be unrelated: {error}"));
     }
     finding.cause = lasting_error.or(finding.cause);
-    let result = CheckResult {
-        error: bug.map(Text::plain),
-        ..CheckResult::one(false, finding.in_context(trial_text))
-    };
+    let result =
+        CheckResult { error: bug.map(Text::plain), ..CheckResult::unmet(finding.in_context(trial_text)) };
     if has_error { result.with_evidence(json!({PROGRAM_ERROR: true})) } else { result }
 }
 

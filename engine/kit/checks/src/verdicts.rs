@@ -24,30 +24,30 @@ use crate::trial_run::PROGRAM_ERROR;
 
 /// Evaluates a check at this moment, unless its watch has a final verdict.
 pub async fn judge_once(run: &Arc<Run>, check: &Check, watches: &Watches) -> Judgement {
-    match foregone(run, check).or_else(|| watches.get(&check.id)?.final_verdict()) {
+    match predetermined(run, check).or_else(|| watches.get(&check.id)?.final_verdict()) {
         Some(judged) => judged,
         None => evaluate_once(run, check).await,
     }
 }
 
 /// Returns the verdict of a check that is waived, or that needs a failed check of an earlier task.
-fn foregone(run: &Run, check: &Check) -> Option<Judgement> {
+fn predetermined(run: &Run, check: &Check) -> Option<Judgement> {
     let result = if run.played_version().is_some_and(|version| check.waived_for.contains(&version)) {
         let note = text!("waived: the work was done with a version of the lab that did not check this");
-        CheckResult::one(true, Finding::of_note(note))
+        CheckResult::met(Finding::of_note(note))
     } else {
         let (task, title) = check.after.iter().find_map(|name| run.failed_earlier(name))?;
         let actual = text!(
             "this needs “{title}” from task {task}, which has not passed; to go back, run labkit reset --task {task}"
         );
-        CheckResult::one(false, Finding::of_note(actual))
+        CheckResult::unmet(Finding::of_note(actual))
     };
     Some(Judgement { is_explained: true, is_final: true, ..judgement(run, result) })
 }
 
 /// Evaluates all checks of a task at this moment.
 pub async fn judge_now(run: &Arc<Run>, task: &Task, watches: &Watches) -> Vec<Judgement> {
-    judge_rest(run, task, watches, BTreeMap::new()).await
+    judge_remaining(run, task, watches, BTreeMap::new()).await
 }
 
 /// Evaluates a task after a script's last step: first the checks with a time window, all at once, then the others. The window of an
@@ -69,21 +69,22 @@ pub async fn judge_after_windows(run: &Arc<Run>, task: &Task, watches: &Watches)
         }
         let window = async move {
             // A trial is too expensive to be repeated after each change.
-            let untried = check.without_trials();
-            let is_in_vain = check.settles && check.eventually.is_some() && !earlier.await;
+            let condition = check.without_trials();
+            // If an earlier check has failed, this one will be skipped, so it need not wait.
+            let is_skipped = check.settles && check.eventually.is_some() && !earlier.await;
             let judged =
-                if is_in_vain { evaluate_once(run, &untried).await } else { judge(run, &untried).await };
+                if is_skipped { evaluate_once(run, &condition).await } else { judge(run, &condition).await };
             (check, judged)
         };
         let window = window.boxed().shared();
-        if check.eventually.is_some() && foregone(run, check).is_none() {
+        if check.eventually.is_some() && predetermined(run, check).is_none() {
             settled.insert(&check.id, window.clone().map(|(_, judged)| judged.passed).boxed().shared());
         }
         windows.push(window);
     }
     let known = join_all(windows).await.into_iter().filter(|(check, _)| !check.has_trial());
     let known = known.map(|(check, judged)| (check.id.clone(), judged)).collect();
-    judge_rest(run, task, watches, known).await
+    judge_remaining(run, task, watches, known).await
 }
 
 /// Explains the failed checks. That comes last, so that its requests delay no check.
@@ -99,23 +100,24 @@ async fn explained(run: &Arc<Run>, task: &Task, all: Vec<Judgement>) -> Vec<Judg
 }
 
 /// Evaluates the checks that are not in `known`. A trial does not run if it will be skipped.
-async fn judge_rest(
+async fn judge_remaining(
     run: &Arc<Run>,
     task: &Task,
     watches: &Watches,
     mut known: BTreeMap<String, Judgement>,
 ) -> Vec<Judgement> {
-    let (mut all, mut good) = (Vec::new(), BTreeSet::new());
+    let mut all = Vec::new();
+    let mut passed_ids = BTreeSet::new();
     for check in &task.checks {
-        let is_skipped = !check.after_in_task().all(|id| good.contains(id));
-        let judged = match foregone(run, check).or_else(|| known.remove(&check.id)) {
+        let is_skipped = !check.after_in_task().all(|id| passed_ids.contains(id));
+        let judged = match predetermined(run, check).or_else(|| known.remove(&check.id)) {
             Some(judged) => judged,
-            None if is_skipped && check.has_trial() => {
-                judgement(run, CheckResult::one(false, Finding::default()))
-            }
+            None if is_skipped && check.has_trial() => judgement(run, CheckResult::unmet(Finding::default())),
             None => judge_once(run, check, watches).await,
         };
-        good.extend((judged.passed && !is_skipped).then_some(&check.id));
+        if judged.passed && !is_skipped {
+            passed_ids.insert(&check.id);
+        }
         all.push(judged);
     }
     explained(run, task, all).await
@@ -127,45 +129,50 @@ pub fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> {
     for (check, judged) in task.checks.iter().zip(judged) {
         let good = |id: &String| reports.iter().any(|report| report.id == *id && report.verdict.is_good());
         let skipped_for: Vec<&String> = check.after_in_task().filter(|id| !good(id)).collect();
-        let report = if skipped_for.is_empty() {
-            report_of(task, check, judged)
-        } else {
-            let awaited = task.checks.iter().filter(|other| skipped_for.contains(&&other.id));
-            let titles = Vec::from_iter(awaited.map(|other| other.title.map(|title| format!("“{title}”"))));
-            let titles = Text::joined(&titles, ", ");
-            let report = report_of(task, check, judged);
-            let expected = match &check.answer {
-                // A skipped check must not give a verdict that costs no try.
-                Some(answer) if !check.is_revealed => answer.expected_without_verdict(),
-                _ => report.values().0,
-            };
-            let actual = text!("this check waits for {titles}");
-            CheckReport {
-                verdict: Verdict::Skipped,
-                points: 0,
-                expects_code: check.answer.is_none(),
-                hint: None,
-                evidence: Value::Null,
-                ..report
-            }
-            .with_values(&expected, &actual, None)
-        };
+        let mut report = report_of(task, check, judged);
+        if !skipped_for.is_empty() {
+            report = as_skipped(report, task, check, &skipped_for);
+        }
         reports.push(report);
     }
     show_work_once(&mut reports);
     reports
 }
 
+/// Replaces the result in a report with the titles of the checks that have to pass first.
+fn as_skipped(report: CheckReport, task: &Task, check: &Check, skipped_for: &[&String]) -> CheckReport {
+    let awaited = task.checks.iter().filter(|other| skipped_for.contains(&&other.id));
+    let titles: Vec<_> = awaited.map(|other| other.title.map(|title| format!("“{title}”"))).collect();
+    let titles = Text::joined(&titles, ", ");
+    let expected = match &check.answer {
+        // A skipped check must not give a verdict that costs no try.
+        Some(answer) if !check.is_revealed => answer.expected_without_verdict(),
+        _ => report.values().0,
+    };
+    let actual = text!("this check waits for {titles}");
+    let skipped = CheckReport {
+        verdict: Verdict::Skipped,
+        points: 0,
+        expects_code: check.answer.is_none(),
+        hint: None,
+        evidence: Value::Null,
+        ..report
+    };
+    skipped.with_values(&expected, &actual, None)
+}
+
 fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let points = points_of(check, &judged);
     let Judgement { mut result, passed, at, violated_after, .. } = judged;
-    if !passed && let Some(facts) = check.verb().1.explain(&result) {
+    if !passed && let Some(facts) = check.as_verb().explain(&result) {
         result.finding = result.finding.and(facts);
-        result.error.take_if(|_| !check.is_revealed);
+        if !check.is_revealed {
+            result.error = None;
+        }
     }
     let CheckResult { mut finding, error, evidence, .. } = result;
     // What an `answer` check has found is the answer itself, so the sentence about it is advice.
-    let advice = finding.says.take_if(|_| check.answer.is_some());
+    let advice = if check.answer.is_some() { finding.says.take() } else { None };
     if let Some(after) = violated_after
         && !passed
     {
@@ -193,12 +200,13 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     CheckReport { finding: Some(finding), ..report.with_values(&expected, &actual, error) }
 }
 
-fn points_of(check: &Check, Judgement { result, passed, .. }: &Judgement) -> u32 {
-    if *passed {
-        return check
-            .answer
-            .as_ref()
-            .map_or(check.points, |answer| answer.points_after_penalty(check.points, result));
+fn points_of(check: &Check, judged: &Judgement) -> u32 {
+    let result = &judged.result;
+    if judged.passed {
+        return match &check.answer {
+            Some(answer) => answer.points_after_penalty(check.points, result),
+            None => check.points,
+        };
     }
     let partial =
         if check.partial && result.total > 0 { check.points * result.held / result.total } else { 0 };
@@ -224,7 +232,7 @@ fn as_shown(check: &Check, mut finding: Finding, passed: bool) -> (Finding, Text
     }
     check.secrets.knowing(&finding.known_words).hide_in(&mut finding);
     let mut finding = finding.finished();
-    let expected = match check.verb().1.code() {
+    let expected = match check.as_verb().code() {
         Some(code) if check.hide.is_none() => Text::plain(check.secrets.written(code)),
         _ => finding.summary_of_wanted(),
     };

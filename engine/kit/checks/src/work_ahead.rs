@@ -22,21 +22,24 @@ impl WorkAhead {
     /// Whether there is anything to watch. `tasks` begins with the current one.
     pub fn is_possible(tasks: &[Task]) -> bool {
         let Some((current, next)) = with_quiet_next(tasks) else { return false };
-        !deeds(current, next).is_empty() || next.answer_checks().any(|answer| answer.measured_when.is_some())
+        !event_checks(current, next).is_empty()
+            || next.answer_checks().any(|answer| answer.measured_when.is_some())
     }
 
     pub fn begin(run: &Arc<Run>, tasks: &[Task]) -> WorkAhead {
         let Some((current, next)) = with_quiet_next(tasks) else { return WorkAhead::default() };
         next.answer_checks().for_each(|answer| answer.start_measuring(run));
-        let checks: Vec<Check> = deeds(current, next).into_iter().cloned().collect();
+        let checks: Vec<Check> = event_checks(current, next).into_iter().cloned().collect();
         let writes = run.store.writes().count();
-        for key in checks.iter().filter_map(|check| check.verb().1.deed()) {
+        for key in checks.iter().filter_map(|check| check.as_verb().deed()) {
             run.trace_folds().start_late(key, writes);
         }
         follow_writes(run, &checks);
-        WorkAhead(
-            checks.into_iter().map(|check| (check.id.clone(), watch_until_achieved(run, check))).collect(),
-        )
+        let mut watches = BTreeMap::new();
+        for check in checks {
+            watches.insert(check.id.clone(), watch_until_achieved(run, check));
+        }
+        WorkAhead(watches)
     }
 
     /// Stops watching, and returns the watches of the checks that have passed.
@@ -46,6 +49,8 @@ impl WorkAhead {
     }
 }
 
+/// Returns the current task and the next one, if that has no setup, no faults and no rules.
+///
 /// Any other task is about a situation that does not exist yet, or has rules that earlier work would evade.
 fn with_quiet_next(tasks: &[Task]) -> Option<(&Task, &Task)> {
     match tasks {
@@ -54,13 +59,14 @@ fn with_quiet_next(tasks: &[Task]) -> Option<(&Task, &Task)> {
     }
 }
 
-fn deeds<'a>(current: &Task, next: &'a Task) -> Vec<&'a Check> {
-    let current_deeds: Vec<_> = current.checks.iter().filter_map(|check| check.verb().1.deed()).collect();
-    let counts = |check: &&Check| match (check.timing(), check.verb().1.deed()) {
+/// Returns the checks of the next task that ask whether something has happened, unless the current task asks the same.
+fn event_checks<'a>(current: &Task, next: &'a Task) -> Vec<&'a Check> {
+    let current_keys: Vec<_> = current.checks.iter().filter_map(|check| check.as_verb().deed()).collect();
+    let counts = |check: &&Check| match (check.timing(), check.as_verb().deed()) {
         (Timing::AtTheEnd | Timing::Eventually(_) | Timing::Sometime, Some(deed)) => {
-            !current_deeds.contains(&deed)
+            !current_keys.contains(&deed)
         }
-        (Timing::Sometime, None) => matches!(check.verb().1.input(), Input::State | Input::Containers),
+        (Timing::Sometime, None) => matches!(check.as_verb().input(), Input::State | Input::Containers),
         _ => false,
     };
     next.checks.iter().filter(counts).collect()

@@ -89,7 +89,8 @@ impl ObjectRef {
     /// Requests the object, or without a name the objects that match the selectors.
     pub async fn request(&self, client: &Client) -> Result<Response, Text> {
         let resource = discover(client, &self.kind, self.api_version.as_deref()).await?;
-        let (client, namespace) = (self.reader(client), namespace(&resource, self.namespace.as_deref()));
+        let client = self.reader(client);
+        let namespace = namespace(&resource, self.namespace.as_deref());
         let Some(name) = &self.name else {
             let params = ListParams {
                 namespace: if self.all_namespaces { String::new() } else { namespace },
@@ -127,17 +128,18 @@ pub enum Response {
 
 impl Response {
     /// Returns null, the object, or an array of the objects.
-    pub fn decode(&self) -> Result<Value, String> {
-        let decoded = match self {
+    pub fn decode(&self) -> Result<Value, Error> {
+        match self {
             Response::NotFound => Ok(Value::Null),
-            Response::Object(json) => Object::decode(json).map(Object::into_value),
-            Response::List(gvk, json) => ObjectList::decode(json).map(|list| {
+            Response::Object(json) => Ok(Object::decode(json)?.into_value()),
+            Response::List(gvk, json) => {
+                // The items of a list do not name their kind.
                 let with_kind =
                     |object| Object { api_version: gvk.api_version(), kind: gvk.kind.clone(), ..object };
-                list.items.into_iter().map(|object| with_kind(object).into_value()).collect()
-            }),
-        };
-        decoded.map_err(|error| error.to_string())
+                let objects = ObjectList::decode(json)?.items;
+                Ok(objects.into_iter().map(|object| with_kind(object).into_value()).collect())
+            }
+        }
     }
 
     /// Whether both responses contain the same objects. The resource version of a list, which comes before its items,
@@ -191,10 +193,13 @@ pub fn built_in_kind(resource: &str) -> Option<&'static Kind> {
 /// Finds the resource of a built-in kind.
 pub fn resource(kind: &str, api_version: Option<&str>) -> Result<Resource, Text> {
     built_in(kind, api_version).ok_or_else(|| {
-        let (mut kinds, mut versions) = (BTreeSet::new(), Vec::new());
+        let mut kinds = BTreeSet::new();
+        let mut versions = Vec::new();
         for resource in labkit_kinds::stored::resources() {
             kinds.insert(resource.gvk.kind.as_str());
-            versions.extend((resource.gvk.kind == kind).then(|| resource.gvk.api_version()));
+            if resource.gvk.kind == kind {
+                versions.push(resource.gvk.api_version());
+            }
         }
         if versions.is_empty() {
             let help = suggestion(kind, kinds);
@@ -220,9 +225,10 @@ pub async fn discover(client: &Client, kind: &str, api_version: Option<&str>) ->
     }
     let versions = match api_version {
         Some(version) => vec![version.to_owned()],
-        None => custom_versions(client).await?,
+        None => custom_versions(client).await.map_err(|error| error.to_string())?,
     };
-    match (find_served(client, &versions, |entry| entry["kind"] == kind).await?, api_version) {
+    let served = discovery::find(client, &versions, &|entry| entry["kind"] == kind).await;
+    match (served.map_err(|error| error.to_string())?, api_version) {
         (Some(found), _) => Ok(found),
         (None, Some(version)) => Err(format!("no matches for kind {kind:?} in version {version:?}").into()),
         (None, None) => resource(kind, None),
@@ -235,7 +241,7 @@ pub async fn discover_plural(
     client: &Client,
     plural: &str,
     group: Option<&str>,
-) -> Result<Option<Resource>, String> {
+) -> Result<Option<Resource>, Error> {
     let is_meant = |resource: &&Resource| {
         resource.plural == plural && group.is_none_or(|group| resource.gvk.group == group)
     };
@@ -243,24 +249,14 @@ pub async fn discover_plural(
         return Ok(Some(found.clone()));
     }
     let mut versions = custom_versions(client).await?;
-    versions.retain(|version| {
-        group.is_none_or(|group| version.split('/').next().is_some_and(|own| own == group))
-    });
-    find_served(client, &versions, |entry| entry["name"] == plural).await
+    if let Some(group) = group {
+        versions.retain(|version| version.split('/').next() == Some(group));
+    }
+    discovery::find(client, &versions, &|entry| entry["name"] == plural).await
 }
 
-async fn find_served(
-    client: &Client,
-    versions: &[String],
-    is_meant: impl Fn(&Value) -> bool + Sync,
-) -> Result<Option<Resource>, String> {
-    discovery::find(client, versions, &is_meant).await.map_err(|error| error.to_string())
-}
-
-async fn custom_versions(client: &Client) -> Result<Vec<String>, String> {
-    discovery::custom_versions(client, labkit_kinds::stored::resources())
-        .await
-        .map_err(|error| error.to_string())
+async fn custom_versions(client: &Client) -> Result<Vec<String>, Error> {
+    discovery::custom_versions(client, labkit_kinds::stored::resources()).await
 }
 
 /// Whether the group of an API version contains built-in kinds.
@@ -291,10 +287,9 @@ pub fn collect_custom_kinds(value: &Value, custom: &mut CustomKinds) {
         Value::Array(items) => items.iter().for_each(|value| collect_custom_kinds(value, custom)),
         Value::String(text) if text.contains(DEFINITION) => {
             let documents = parse_manifest(text).unwrap_or_default();
-            documents
-                .iter()
-                .filter(|document| document.is_object())
-                .for_each(|value| collect_custom_kinds(value, custom));
+            for document in documents.iter().filter(|document| document.is_object()) {
+                collect_custom_kinds(document, custom);
+            }
         }
         _ => {}
     }
@@ -305,8 +300,11 @@ pub fn collect_events(value: &Value, events: &mut Vec<ObjectRef>) {
     if value["kind"] == EVENT {
         events.push(ObjectRef::deserialize(value).unwrap_or_else(|_| ObjectRef::all_events()));
     }
-    let fields = value.as_object().into_iter().flat_map(|fields| fields.values());
-    fields.chain(value.as_array().into_iter().flatten()).for_each(|value| collect_events(value, events));
+    match value {
+        Value::Object(fields) => fields.values().for_each(|field| collect_events(field, events)),
+        Value::Array(items) => items.iter().for_each(|item| collect_events(item, events)),
+        _ => {}
+    }
 }
 
 /// The namespace of a request: empty for cluster-scoped resources, `default` if none is given.

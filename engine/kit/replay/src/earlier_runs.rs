@@ -29,10 +29,10 @@ pub(crate) fn credit_earlier_runs(
             if result.points == result.points_max {
                 continue;
             }
-            let item = check
-                .answer
-                .as_ref()
-                .map_or(WorkItem::Steps(&task.id), |answer| WorkItem::Answer(&answer.id));
+            let item = match &check.answer {
+                Some(answer) => WorkItem::Answer(&answer.id),
+                None => WorkItem::Steps(&task.id),
+            };
             let Some(origin) = origin_of(item, &played.earlier_runs, &present) else { continue };
             let earlier = reports
                 .entry(origin)

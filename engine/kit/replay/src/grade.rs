@@ -67,17 +67,22 @@ impl<'a> Grading<'a> {
         let (script, variants) = self.script();
         let script = Arc::new(script);
         // The live run's random seed is used again, so that generated names refer to the same objects.
-        let chance = submission.played.as_ref().map_or(options.seed, |played| played.chance);
+        let world_seed = submission.played.as_ref().map_or(options.seed, |played| played.chance);
         let play = || {
-            labkit_sim::run(Pace::Virtual, chance, |world| self.play(world, &script, variants.clone(), keep))
+            labkit_sim::run(Pace::Virtual, world_seed, |world| {
+                self.play(world, &script, variants.clone(), keep)
+            })
         };
-        let (mut graded, implied) = catch_unwind(AssertUnwindSafe(play)).unwrap_or_else(|panic| {
-            (failed_run(&script, format!("the grader: {}", message_of(&*panic))), None)
-        });
-        if let Some(dated) = implied.map(|date| self.run_at(date, keep))
-            && dated.report.points > graded.report.points
-        {
-            return dated;
+        let (mut graded, implied_date) = match catch_unwind(AssertUnwindSafe(play)) {
+            Ok(played) => played,
+            Err(panic) => (failed_run(&script, format!("the grader: {}", message_of(&*panic))), None),
+        };
+        // Work without a recorded date is graded again at the date that its steps imply, and keeps the better result.
+        if let Some(date) = implied_date {
+            let dated = self.run_at(date, keep);
+            if dated.report.points > graded.report.points {
+                return dated;
+            }
         }
         credit_earlier_runs(&script.lab, submission, &mut graded.report, |earlier| {
             grade(lab, earlier, options)
@@ -119,7 +124,9 @@ impl<'a> Grading<'a> {
 
     fn run_at(self, date: Timestamp, keep: Keep) -> GradedRun {
         let mut dated = self.submission.clone();
-        dated.played.iter_mut().for_each(|played| played.date = Some(date));
+        if let Some(played) = &mut dated.played {
+            played.date = Some(date);
+        }
         Grading { submission: &dated, ..self }.run(keep)
     }
 

@@ -19,7 +19,7 @@ impl Grading<'_> {
             check.shorten_default_windows();
         }
         let run = Run::on(cluster, self.options.trusted, self.options.reveal_answers, self.until);
-        script.state_circumstances(&run);
+        script.configure(&run);
         let mut report = empty(&script.lab, self.options.seed, &self.options.submission);
         let mut replay = Replay::begin(&script, &run, &mut report.bugs).await;
         // After a failed setup, the verdicts would mean nothing, and each would take its real time.

@@ -65,9 +65,8 @@ pub async fn look_ahead(run: &Arc<Run>, ending: Ending) -> Option<Vec<Judgement>
     let world = run.cluster.world();
     let now = run.now();
     let has_diverged = run.divergence().is_some();
-    world
-        .aside(world.seed().0, move |world| judge_in_replay(world, ending, now, has_diverged).boxed())
-        .await?
+    let in_replay = move |world| judge_in_replay(world, ending, now, has_diverged).boxed();
+    world.aside(world.seed().0, in_replay).await.flatten()
 }
 
 async fn is_confirmed_by_copy(run: &Arc<Run>, task: &Task, present: &[Judgement]) -> bool {
@@ -78,7 +77,7 @@ async fn is_confirmed_by_copy(run: &Arc<Run>, task: &Task, present: &[Judgement]
         checks.push(check);
     }
     // A copy has neither the faults nor the history of its original.
-    if run.has_active_fault() || !checks.iter().all(|check| check.verb().1.is_state()) {
+    if run.has_active_fault() || !checks.iter().all(|check| check.as_verb().is_state()) {
         return false;
     }
     let Some(image) = run.simulation().image() else { return false };
@@ -113,7 +112,7 @@ async fn judge_in_replay(
     let index = replay.play_task(&mut || {}).await?;
     run.sleep_until(now).await;
     let task = &script.lab.tasks[index];
-    // A replay that has gone another way says nothing against a state that only the original has.
+    // A replay that has diverged cannot refute a state that only the original has, so such a pass is final.
     if !is_fully_recorded || (run.divergence().is_some() && !has_diverged) {
         for (original, replayed) in present.iter_mut().zip(judge_now(&run, task, &replay.watches).await) {
             original.is_final |= original.passed && !replayed.passed;

@@ -1,7 +1,5 @@
 //! Names the lines of a student's manifests that a failed check is about.
 
-use std::collections::BTreeSet;
-
 use labkit_course::{Lab, Submission};
 use labkit_reports::finding::Finding;
 use labkit_reports::report::{Report, Verdict};
@@ -11,15 +9,24 @@ use labkit_steps::Step;
 const PLACES_MAX: usize = 3;
 
 pub(crate) fn add_places(report: &mut Report, lab: &Lab, submission: &Submission) {
-    let objects = Vec::from_iter(submission.steps.iter().filter_map(Step::found_object));
+    let objects: Vec<_> = submission.steps.iter().filter_map(Step::found_object).collect();
     let reports = report.tasks.iter_mut().flat_map(|task| &mut task.checks);
     for (check, report) in lab.checks().zip(reports).filter(|(_, report)| report.verdict == Verdict::Failed) {
         let Some(check) = check.as_evaluated(&report.evidence) else { continue };
-        let places = objects
-            .iter()
-            .filter_map(|(object, origin)| Some(origin.place(&check.verb().1.place_in(object)?)));
-        let places = BTreeSet::from_iter(places.take(PLACES_MAX));
-        let Some(finding) = report.finding.take_if(|_| !places.is_empty()) else { continue };
-        report.replace_finding(Finding { places: places.into_iter().collect(), ..finding });
+        let mut places = Vec::new();
+        for (object, origin) in &objects {
+            if places.len() < PLACES_MAX
+                && let Some(field) = check.as_verb().place_in(object)
+            {
+                places.push(origin.place(&field));
+            }
+        }
+        if places.is_empty() {
+            continue;
+        }
+        places.sort();
+        places.dedup();
+        let Some(finding) = report.finding.take() else { continue };
+        report.replace_finding(Finding { places, ..finding });
     }
 }

@@ -36,17 +36,24 @@ pub enum Cue {
     End(usize),
 }
 
+struct TimedCue {
+    /// The time since the start of the task. Without one, the cue is due at once.
+    at: Option<Duration>,
+    cue: Cue,
+}
+
 pub struct Player<'a> {
     run: &'a Run,
     work: &'a [TaskWork],
     task: usize,
-    /// The remaining cues of the task, each with its time since the task's start.
-    cues: VecDeque<(Option<Duration>, Cue)>,
+    /// The remaining cues of the task.
+    cues: VecDeque<TimedCue>,
     previous: Option<Cue>,
     /// When the previous cue was given.
     previous_at: Duration,
     /// When the task began, according to the work.
     began: Duration,
+    /// How far the replay is behind the recorded times.
     delay: Duration,
 }
 
@@ -62,7 +69,7 @@ impl<'a> Player<'a> {
         if let Some(Cue::Open(index)) = self.previous {
             self.enter(index);
         }
-        let (at, mut cue) = self.cues.pop_front()?;
+        let TimedCue { at, mut cue } = self.cues.pop_front()?;
         if let Some(at) = at {
             if matches!(self.previous, Some(Cue::Open(_) | Cue::End(_))) {
                 self.delay = self.run.now().saturating_sub(self.began + at);
@@ -111,7 +118,7 @@ impl<'a> Player<'a> {
         {
             await_deletion(self.run, previous, step).await;
         }
-        let next = self.cues.front()?.0?;
+        let next = self.cues.front()?.at?;
         // A task can end while time is being skipped. A jump that suspends the machines also sets the date, so it stays whole.
         if let Some(skipped) = &mut step.fast_forward
             && !skipped.suspends_machines()
@@ -128,23 +135,30 @@ fn time_of_leaving(played: &PlayedTask) -> Duration {
     played.lasted.0 + played.pause.map_or(Duration::ZERO, |pause| pause.0)
 }
 
-fn cues_of(work: &TaskWork, index: usize) -> VecDeque<(Option<Duration>, Cue)> {
-    let cue =
-        |step: &Step| (step.at.map(|at| at.0), Cue::Step { step: Box::new(step.clone()), timeout: None });
+/// Returns the cues of the task with this index, in order, up to the opening of the next one.
+fn cues_of(work: &TaskWork, index: usize) -> VecDeque<TimedCue> {
     let played = work.played.as_ref();
     let lasted = played.map(|played| played.lasted.0);
     let count = work.steps.iter().take_while(|step| !step.after_task).count();
-    let mut cues: VecDeque<_> = work.steps[..count].iter().map(cue).collect();
-    cues.push_back((lasted, Cue::End(index)));
-    match played.and_then(|played| played.ahead) {
-        Some(ahead) if Some(ahead.0) < lasted => {
-            let place = cues.iter().take_while(|(at, _)| *at < Some(ahead.0)).count();
-            cues.insert(place, (Some(ahead.0), Cue::WorkAhead(index)));
+    let (during_task, after_task) = work.steps.split_at(count);
+
+    let mut cues: VecDeque<TimedCue> = during_task.iter().map(cue_of_step).collect();
+    cues.push_back(TimedCue { at: lasted, cue: Cue::End(index) });
+    if let Some(ahead) = played.and_then(|played| played.ahead) {
+        let at = Some(ahead.0);
+        let cue = Cue::WorkAhead(index);
+        if at < lasted {
+            let position = cues.iter().take_while(|earlier| earlier.at < at).count();
+            cues.insert(position, TimedCue { at, cue });
+        } else {
+            cues.push_back(TimedCue { at: None, cue });
         }
-        Some(_) => cues.push_back((None, Cue::WorkAhead(index))),
-        None => {}
     }
-    cues.extend(work.steps[count..].iter().map(cue));
-    cues.push_back((played.map(time_of_leaving), Cue::Open(index + 1)));
+    cues.extend(after_task.iter().map(cue_of_step));
+    cues.push_back(TimedCue { at: played.map(time_of_leaving), cue: Cue::Open(index + 1) });
     cues
+}
+
+fn cue_of_step(step: &Step) -> TimedCue {
+    TimedCue { at: step.at.map(|at| at.0), cue: Cue::Step { step: Box::new(step.clone()), timeout: None } }
 }

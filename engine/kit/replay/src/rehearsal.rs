@@ -73,7 +73,7 @@ fn steps_of(script: &Script) -> Vec<(StepPlace, &Step)> {
         steps.extend(work.map(|step| (StepPlace::Work { task: index }, step)));
     }
     for (pointer, check) in script.lab.written_checks() {
-        let place = StepPlace::Lab { pointer, verb: check.verb().0 };
+        let place = StepPlace::Lab { pointer, verb: check.verb_name() };
         steps.extend(trial_steps(check).into_iter().map(|step| (place.clone(), step)));
     }
     steps
@@ -82,7 +82,7 @@ fn steps_of(script: &Script) -> Vec<(StepPlace, &Step)> {
 fn setup_steps<'a>(pointer: &str, setup: &'a [Step]) -> Vec<(StepPlace, &'a Step)> {
     let mut steps = Vec::new();
     for (index, step) in setup.iter().enumerate() {
-        steps.push((StepPlace::Lab { pointer: format!("{pointer}/{index}"), verb: step.verb().0 }, step));
+        steps.push((StepPlace::Lab { pointer: format!("{pointer}/{index}"), verb: step.verb_name() }, step));
     }
     steps
 }

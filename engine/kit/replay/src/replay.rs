@@ -56,14 +56,15 @@ impl Script {
         let played = submission.played.as_ref().map(|played| &played.tasks);
         let begun = played.map_or(usize::MAX, Vec::len).min(lab.tasks.len());
         let first_of_sources = first_task_of_sources(&lab, &submission, &options);
-        let work = |index| {
+        let mut tasks = Vec::new();
+        for index in 0..begun {
             let steps = steps.remove(&index).unwrap_or_default();
             if first_of_sources.is_some_and(|first| first <= index) {
-                return TaskWork { steps: source_steps(&steps), played: None };
+                tasks.push(TaskWork { steps: source_steps(&steps), played: None });
+            } else {
+                tasks.push(TaskWork { steps, played: played.map(|played| played[index].clone()) });
             }
-            TaskWork { steps, played: played.map(|tasks| tasks[index].clone()) }
-        };
-        let tasks = (0..begun).map(work).collect();
+        }
         Script { lab, submission, tasks, options, until }
     }
 
@@ -85,21 +86,21 @@ impl Script {
         let cluster = boot_at(world, &self.lab.cluster, date, boot).await?;
         cluster.allow_sleep();
         let run = Run::new(cluster, self.options.trusted, self.options.reveal_answers, self.until);
-        self.state_circumstances(&run);
+        self.configure(&run);
         Ok(run)
     }
 
     /// Tells the run what the submission reports besides its steps.
-    pub(crate) fn state_circumstances(&self, run: &Run) {
+    pub(crate) fn configure(&self, run: &Run) {
         let Script { lab, submission, options, .. } = self;
         if !options.live_seeds_only {
             run.trials.add_grading_seeds();
         }
         let mut observed = submission.observed.clone();
-        observed.retain(|id, _| {
-            lab.checks()
-                .any(|check| check.live && check.answer.as_ref().is_some_and(|answer| answer.id == *id))
-        });
+        // Only the checks with `live` accept a value from the student's own run.
+        let live_questions =
+            || lab.checks().filter(|check| check.live).filter_map(|check| check.answer.as_ref());
+        observed.retain(|id, _| live_questions().any(|question| question.id == *id));
         run.observe(observed, submission.played.as_ref().map(|played| played.lab_version.clone()));
         for (question, tries) in submission.played.iter().flat_map(|played| &played.tries) {
             run.change_try_log(question, |log| log.recorded = tries.counted);

@@ -22,9 +22,12 @@ pub(crate) fn difference_warnings(lab: &LabFolder, played: &Played, student: Opt
             "this is attempt {attempt} at the exam: the student started it again after the time was up"
         ));
     }
-    let (Some(own), Some(student)) = (&played.student, student) else { return warnings };
-    if student_seed(name, own) != student_seed(name, student) {
-        warnings.push(text!("the submission was created by `{own}` but is being graded for `{student}`"));
+    let (Some(author), Some(student)) = (&played.student, student) else { return warnings };
+    if student_seed(name, author) != student_seed(name, student) {
+        warnings.push(text!(
+            "the submission was created by `{own}` but is being graded for `{student}`",
+            own = author
+        ));
     }
     warnings
 }

@@ -52,7 +52,7 @@ pub async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>) {
     run.object_names.follow(&*run.cluster, prefixes);
     for (index, step) in lab.setup.iter().enumerate() {
         if let Err(error) = Gaps::silent().collect(run_step(run, step, true, None)).await {
-            bugs.push(format!("setup step {}: {}: {}", index + 1, step.verb().0, error.en));
+            bugs.push(format!("setup step {}: {}: {}", index + 1, step.verb_name(), error.en));
         }
     }
     if lab.mode().has_tasks() {
@@ -63,7 +63,8 @@ pub async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>) {
 /// Runs the setup of a task, and returns its first failure, which the student's earlier work may have caused. The report
 /// does not list these steps, because they would reveal the task's solution.
 pub async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> Option<Text> {
-    let (id, steps) = (&lab.tasks[index].id, &lab.tasks[index].setup);
+    let id = &lab.tasks[index].id;
+    let steps = &lab.tasks[index].setup;
     run.as_setup(async {
         if index > 0 && !steps.is_empty() {
             run.recover().await;
@@ -71,8 +72,11 @@ pub async fn run_task_setup(run: &Arc<Run>, lab: &Lab, index: usize) -> Option<T
         let first_revision = if index == 0 { 0 } else { run.cluster.revision() + 1 };
         let mut failure = None;
         for step in steps {
-            if let (Err(error), None) = (run_unlisted(run, step).await, &failure) {
-                let verb = step.verb().0;
+            let result = run_unlisted(run, step).await;
+            if failure.is_none()
+                && let Err(error) = result
+            {
+                let verb = step.verb_name();
                 failure = Some(text!("the setup of task {id} failed: {verb}: {error}"));
             }
         }

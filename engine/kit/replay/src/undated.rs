@@ -23,7 +23,11 @@ pub(crate) async fn implied_date(run: &Run, submission: &Submission) -> Option<T
         return None;
     }
     let job = ScheduledJob::named_in(&submission.steps, submission.answers.values())?;
-    run.steps().iter().filter_map(|step| step.error.as_deref()).find(|error| job.is_named_in(error))?;
+    let steps = run.steps();
+    let mut errors = steps.iter().filter_map(|step| step.error.as_deref());
+    if !errors.any(|error| job.is_named_in(error)) {
+        return None;
+    }
     job.start_as_oldest(run).await
 }
 

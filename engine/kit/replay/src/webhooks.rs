@@ -50,13 +50,14 @@ impl WebhookLog {
         let position = (self.task, *calls);
         *calls = calls.saturating_add(1);
         let mut known = self.answers.iter().filter(|recorded| recorded.answer.is_for(url, &about));
-        let latest = if request["kind"] == "AdmissionReview" {
-            known.clone().rfind(|recorded| (recorded.task, recorded.answer.after) <= position)
-        } else {
-            known
-                .clone()
-                .rfind(|recorded| (recorded.task, recorded.at_ms) <= (self.task, at_ms + ANSWER_TIME_MS))
-        };
+        let is_admission = request["kind"] == "AdmissionReview";
+        let latest = known.clone().rfind(|recorded| {
+            if is_admission {
+                (recorded.task, recorded.answer.after) <= position
+            } else {
+                (recorded.task, recorded.at_ms) <= (self.task, at_ms + ANSWER_TIME_MS)
+            }
+        });
         // A controller's call can fall into an earlier task than it did live.
         Some(latest.or_else(|| known.next())?.answer.to_answer(request))
     }

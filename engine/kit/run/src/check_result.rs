@@ -30,21 +30,31 @@ impl CheckResult {
         CheckResult { held: u32::from(holds), total: 1, finding, error: None, evidence: Arc::default() }
     }
 
+    /// Result for a single condition that holds.
+    pub fn met(finding: Finding) -> CheckResult {
+        CheckResult::one(true, finding)
+    }
+
+    /// Result for a single condition that does not hold.
+    pub fn unmet(finding: Finding) -> CheckResult {
+        CheckResult::one(false, finding)
+    }
+
     pub fn passed() -> CheckResult {
-        CheckResult::one(true, Finding::default())
+        CheckResult::met(Finding::default())
     }
 
     /// Result for a check that could not be evaluated.
     pub fn failed(error: impl Into<Text>) -> CheckResult {
         let finding = Finding::of_note(text!("labkit could not check this"));
-        CheckResult { error: Some(error.into()), ..CheckResult::one(false, finding) }
+        CheckResult { error: Some(error.into()), ..CheckResult::unmet(finding) }
     }
 
     /// Result for an outcome, from its problem.
     pub fn of_outcome(problem: Result<Option<Finding>, Text>) -> CheckResult {
         match problem {
             Ok(None) => CheckResult::passed(),
-            Ok(Some(problem)) => CheckResult::one(false, problem),
+            Ok(Some(problem)) => CheckResult::unmet(problem),
             Err(error) => CheckResult::failed(error),
         }
     }

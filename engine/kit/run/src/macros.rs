@@ -31,7 +31,14 @@ macro_rules! verbs {
             pub const VERBS: &[&str] = &[$($name),*];
 
             pub fn verb_name(&self) -> &'static str {
-                self.verb().0
+                let (name, _) = self.verb();
+                    name
+                }
+
+            /// Returns the verb that is set.
+            pub fn as_verb(&self) -> &dyn $Verb {
+                let (_, verb) = self.verb();
+                verb
             }
 
             /// Takes the verb of `other`, and keeps the common fields.

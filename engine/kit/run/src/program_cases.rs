@@ -1,4 +1,4 @@
-//! Generates the runs of a program's trial from its undisturbed run. Pure.
+//! Generates the runs of a program's trial from its undisturbed run.
 
 use labkit_cluster::WriteEffect;
 use labkit_sim::Seed;
@@ -82,8 +82,8 @@ impl Baseline {
     /// or has inputs.
     pub fn cases(&self, faults: &[ProgramFault], seeds: u64, has_inputs: bool) -> Vec<Case> {
         let mishaps = faults.iter().flat_map(|fault| self.mishaps(*fault));
-        let mut cases =
-            Vec::from_iter(mishaps.map(|mishap| Case { mishaps: vec![mishap], ..Case::default() }));
+        let mut cases: Vec<_> =
+            mishaps.map(|mishap| Case { mishaps: vec![mishap], ..Case::default() }).collect();
         for case in (1..=seeds).map(|seed| self.random_case(faults, seed)) {
             let repeats = |other: &Case| case.mishaps.iter().all(|mishap| other.mishaps.contains(mishap));
             if has_inputs || (case.mishaps.len() > 1 && !cases.iter().any(repeats)) {
@@ -103,7 +103,7 @@ impl Baseline {
             };
         }
         let mut rng = Seed(seed).stream("mishaps");
-        let mut kinds = Vec::from_iter(faults.iter().map(|fault| self.mishaps(*fault)));
+        let mut kinds: Vec<_> = faults.iter().map(|fault| self.mishaps(*fault)).collect();
         let mut mishaps = Vec::new();
         for _ in 0..FAULTS_PER_SEED {
             kinds.retain(|kind| !kind.is_empty());
@@ -136,13 +136,13 @@ impl Baseline {
             ProgramFault::TooManyRequests => WriteEffect::TooManyRequests,
             ProgramFault::Pause => WriteEffect::Pause,
         };
+        // Only an update can have a conflict.
         let writes =
             (1..).zip(&self.writes).filter(|(_, is_update)| **is_update || effect != WriteEffect::Conflict);
         let numbers: Vec<u32> = writes.map(|(number, _)| number).collect();
         let count = numbers.len().min(WRITES_MAX);
-        (0..count)
-            .map(|index| Mishap::Write { number: numbers[index * numbers.len() / count], effect })
-            .collect()
+        let evenly_spread = (0..count).map(|index| numbers[index * numbers.len() / count]);
+        evenly_spread.map(|number| Mishap::Write { number, effect }).collect()
     }
 }
 

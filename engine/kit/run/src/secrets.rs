@@ -19,10 +19,18 @@ pub const MASK: &str = "***";
 /// The secret variants that a check uses.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Secrets {
-    /// Each value with the adjacent characters of its template, such as `web-7` for `web-${n}`, and its masked form.
-    words: Vec<(String, String)>,
+    words: Vec<SecretWord>,
     /// The words that the student has written. Masking one where it is found would confirm that it is the right one.
     known: Vec<String>,
+}
+
+/// The value of a variant with the adjacent characters of its template.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct SecretWord {
+    /// Such as `web-7` for `web-${n}`.
+    plain: String,
+    /// Such as `web-***`.
+    masked: String,
 }
 
 impl Secrets {
@@ -34,13 +42,18 @@ impl Secrets {
         used.retain(|(pointer, _)| !["/answer", "/hint"].iter().any(|field| pointer.starts_with(field)));
         used.retain(|(pointer, _)| !pointer.contains("/says/"));
         let texts = used.iter().filter_map(|(pointer, _)| check.pointer(pointer)?.as_str());
-        let mut words: Vec<(String, String)> = texts
-            .flat_map(|text| words(&pieces(text).unwrap_or_default(), |name| values.get(name)))
-            .collect();
+        let mut words = Vec::new();
+        for text in texts {
+            words.extend(secret_words(&pieces(text).unwrap_or_default(), values));
+        }
         // A finding shows the data of a Secret decoded.
         for (_, name) in used.iter().filter(|(_, name)| name.starts_with("base64(")) {
-            let bytes = values.get(name).and_then(|value| BASE64_STANDARD.decode(plain_text(value)).ok());
-            words.extend(bytes.map(|bytes| (String::from_utf8_lossy(&bytes).into_owned(), MASK.to_owned())));
+            if let Some(value) = values.get(name)
+                && let Ok(bytes) = BASE64_STANDARD.decode(plain_text(value))
+            {
+                let plain = String::from_utf8_lossy(&bytes).into_owned();
+                words.push(SecretWord { plain, masked: MASK.to_owned() });
+            }
         }
         Secrets { words, known: Vec::new() }
     }
@@ -60,7 +73,7 @@ impl Secrets {
             texts.push(ObjectRef::of(&change.object).to_string());
             texts.extend(change.fields().into_iter().map(|(path, value)| format!("{path} {value}")));
         }
-        let words = self.words.iter().map(|(word, _)| word);
+        let words = self.words.iter().map(|word| &word.plain);
         words.filter(|word| texts.iter().any(|text| has_word(text, word))).cloned().collect()
     }
 
@@ -71,19 +84,23 @@ impl Secrets {
 
     /// Masks a text from the check, such as a name, a selector or a key.
     pub fn written(&self, text: &str) -> String {
-        self.words.iter().fold(text.to_owned(), |text, (word, masked)| replace_word(&text, word, masked))
+        self.words.iter().fold(text.to_owned(), |text, word| replace_word(&text, &word.plain, &word.masked))
     }
 
     /// Masks a text from the cluster, such as a value or a log. A number by itself stays, because masking it would show
     /// that it equals the variant. In `app=17` and `/orders/17`, it is a part of a name.
     pub fn found(&self, text: &str) -> String {
-        let unknown = self.words.iter().filter(|(word, _)| !self.known.contains(word));
-        unknown.fold(text.to_owned(), |text, (word, masked)| {
-            let signs: &[&str] = if word.parse::<i64>().is_ok() { &["=", "/"] } else { &[""] };
-            signs.iter().fold(text, |text, sign| {
-                replace_word(&text, &format!("{sign}{word}"), &format!("{sign}{masked}"))
-            })
-        })
+        let mut text = text.to_owned();
+        for SecretWord { plain, masked } in &self.words {
+            if self.known.contains(plain) {
+                continue;
+            }
+            let prefixes: &[&str] = if plain.parse::<i64>().is_ok() { &["=", "/"] } else { &[""] };
+            for prefix in prefixes {
+                text = replace_word(&text, &format!("{prefix}{plain}"), &format!("{prefix}{masked}"));
+            }
+        }
+        text
     }
 
     /// Masks names, values and sentences. A wanted value with a secret is hidden, and a command with one is left out.
@@ -186,21 +203,25 @@ fn kind_only(object: ObjectRef) -> String {
     ObjectRef { kind: object.kind, name: Some(MASK.to_owned()), ..ObjectRef::default() }.to_string()
 }
 
-/// Returns the words of a text that contain a secret, each with its masked form.
-fn words<'a>(pieces: &[Piece], secret: impl Fn(&str) -> Option<&'a Value>) -> Vec<(String, String)> {
+/// Returns the words of a text that contain one of the secret `values`.
+fn secret_words(pieces: &[Piece], values: &BTreeMap<String, Value>) -> Vec<SecretWord> {
     let ends_word = |letter: char| !letter.is_ascii_alphanumeric() && !"-_".contains(letter);
     let plain = |index: Option<usize>| match index.and_then(|index| pieces.get(index)) {
         Some(Piece::Plain(text)) => text.as_str(),
         _ => "",
     };
-    let word = |(index, piece): (usize, &Piece)| {
-        let Piece::Expression(name) = piece else { return None };
-        let value = plain_text(secret(name)?);
-        let before = plain(index.checked_sub(1)).rsplit(ends_word).next()?;
-        let after = plain(Some(index + 1)).split(ends_word).next()?;
-        Some((format!("{before}{value}{after}"), format!("{before}{MASK}{after}")))
-    };
-    pieces.iter().enumerate().filter_map(word).collect()
+    let mut words = Vec::new();
+    for (index, piece) in pieces.iter().enumerate() {
+        let Piece::Expression(name) = piece else { continue };
+        let Some(value) = values.get(name).map(plain_text) else { continue };
+        let before = plain(index.checked_sub(1)).rsplit(ends_word).next().unwrap_or("");
+        let after = plain(Some(index + 1)).split(ends_word).next().unwrap_or("");
+        words.push(SecretWord {
+            plain: format!("{before}{value}{after}"),
+            masked: format!("{before}{MASK}{after}"),
+        });
+    }
+    words
 }
 
 /// Whether a text has `word`, other than as a part of a longer word or number.

@@ -33,17 +33,12 @@ impl StepContext<'_> {
     /// API client with the step's identity.
     pub fn client(self, run: &Run) -> Result<Client, Text> {
         let client = run.kubectl()?;
-        Ok(match self.identity {
-            Some(identity) => {
-                let client = client.with_user(identity.user_info());
-                identity
-                    .0
-                    .impersonated_by
-                    .as_ref()
-                    .map_or(client.clone(), |user| client.impersonated_by(user))
-            }
-            None => client,
-        })
+        let Some(identity) = self.identity else { return Ok(client) };
+        let client = client.with_user(identity.user_info());
+        match &identity.0.impersonated_by {
+            Some(user) => Ok(client.impersonated_by(user)),
+            None => Ok(client),
+        }
     }
 }
 

@@ -61,7 +61,7 @@ impl CheckVerb for AvailableCheck {
         Box::pin(async move {
             let pods = match self.pods(run) {
                 Ok(Some(pods)) => pods,
-                Ok(None) => return CheckResult::one(false, missing(run, &self.of)),
+                Ok(None) => return CheckResult::unmet(missing(run, &self.of)),
                 Err(error) => return CheckResult::failed(error),
             };
             let least = self.at_least.unwrap_or(1);
@@ -69,15 +69,16 @@ impl CheckVerb for AvailableCheck {
             let fact = Fact::new(text!("ready pods"), ready).wanting(text!("at least {least}"));
             let tally = Finding::about(self.of.to_string(), vec![fact]);
             match pods.iter().find(|pod| !is_ready(pod)) {
-                Some(pod) if ready < least => CheckResult::one(false, tally.and(unready(pod))),
+                Some(pod) if ready < least => CheckResult::unmet(tally.and(unready(pod))),
                 _ => CheckResult::one(ready >= least, tally),
             }
         })
     }
 
     fn deciding_state(&self, run: &Run) -> Option<Vec<Bytes>> {
-        let [owners, pods] = self.keys().map(|prefix| run.cluster.stored(&prefix));
-        Some(owners?.into_iter().chain(pods?).flat_map(|kv| [kv.key, kv.value]).collect())
+        let mut stored = run.cluster.stored(&self.key())?;
+        stored.extend(run.cluster.stored(&self.pod_prefix())?);
+        Some(stored.into_iter().flat_map(|kv| [kv.key, kv.value]).collect())
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -95,17 +96,25 @@ impl CheckVerb for AvailableCheck {
 }
 
 impl AvailableCheck {
-    /// Returns the key of the object, and the prefix of the pods in its namespace.
-    fn keys(&self) -> [String; 2] {
-        let namespace = self.of.namespace.as_deref().unwrap_or("default");
+    fn namespace(&self) -> &str {
+        self.of.namespace.as_deref().unwrap_or("default")
+    }
+
+    /// The object's key in etcd.
+    fn key(&self) -> String {
         let folder = KINDS.iter().find(|(kind, _)| *kind == self.of.kind).map_or("", |(_, folder)| folder);
         let name = self.of.name.as_deref().unwrap_or_default();
-        [format!("/registry/{folder}/{namespace}/{name}"), format!("/registry/pods/{namespace}/")]
+        format!("/registry/{folder}/{}/{name}", self.namespace())
+    }
+
+    /// The prefix of the keys of the pods in the object's namespace.
+    fn pod_prefix(&self) -> String {
+        format!("/registry/pods/{}/", self.namespace())
     }
 
     /// Returns the selected pods that are not being deleted, or `None` if the object does not exist.
     fn pods(&self, run: &Run) -> Result<Option<Vec<Arc<Value>>>, Text> {
-        let [key, pods] = self.keys();
+        let key = self.key();
         let Some(found) = run.stored_keys(&key)?.into_iter().find(|kv| kv.key == key) else {
             return Ok(None);
         };
@@ -114,7 +123,7 @@ impl AvailableCheck {
             ("Service", labels) => LabelSelector::from_value(&json!({"matchLabels": labels}))?,
             (_, selector) => LabelSelector::from_value(selector)?,
         };
-        let pods = run.stored_keys(&pods)?;
+        let pods = run.stored_keys(&self.pod_prefix())?;
         let counts = |pod: &Arc<Value>| {
             pod["metadata"]["deletionTimestamp"].is_null()
                 && selector.matches(&labels(pod))

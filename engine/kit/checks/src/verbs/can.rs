@@ -84,6 +84,14 @@ const VERBS: &[&str] = &[
 
 const REVIEWS: &str = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
 
+/// The authorizer's decision in a SubjectAccessReview.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct ReviewStatus {
+    allowed: bool,
+    reason: Option<String>,
+}
+
 impl CheckVerb for CanCheck {
     fn is_portable(&self) -> bool {
         true
@@ -98,33 +106,7 @@ impl CheckVerb for CanCheck {
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
-        Box::pin(async move {
-            let groups = if self.groups.is_empty() {
-                run.cluster.certified_groups(&self.user)
-            } else {
-                self.groups.clone()
-            };
-            let names = match self.names(run).await {
-                Ok(names) => names,
-                Err(error) => return CheckResult::failed(error),
-            };
-            let (mut shown, mut status) = ((self.verb.as_str(), self.name.as_deref()), Value::Null);
-            'reviews: for name in names.iter().map(Option::as_deref) {
-                for verb in self.verbs() {
-                    status = match self.review(run, verb, name, groups.clone()).await {
-                        Ok(status) => status,
-                        Err(error) => return CheckResult::failed(error),
-                    };
-                    if (status["allowed"] == true) != self.is {
-                        shown = (verb, name);
-                        break 'reviews;
-                    }
-                }
-            }
-            let may = status["allowed"] == true;
-            let finding = self.finding(shown.0, shown.1, may, &groups);
-            CheckResult::one(may == self.is, finding).with_evidence(json!({"reason": status["reason"]}))
-        })
+        Box::pin(async move { self.judge(run).await.unwrap_or_else(CheckResult::failed) })
     }
 
     fn place_in(&self, manifest: &Value) -> Option<String> {
@@ -133,7 +115,9 @@ impl CheckVerb for CanCheck {
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.authorization(at);
-        self.verbs().for_each(|verb| validator.one_of(&format!("{at}/verb"), &text!("verb"), verb, VERBS));
+        for verb in self.verbs() {
+            validator.one_of(&format!("{at}/verb"), &text!("verb"), verb, VERBS);
+        }
         if self.name.is_some() && !self.except.is_empty() {
             validator.report(at, exclusive_fields("name", "except"));
         }
@@ -148,6 +132,30 @@ impl CheckVerb for CanCheck {
 }
 
 impl CanCheck {
+    /// Reviews each verb for each name, and stops at the first wrong decision.
+    async fn judge(&self, run: &Arc<Run>) -> Result<CheckResult, Text> {
+        let groups = if self.groups.is_empty() {
+            run.cluster.certified_groups(&self.user)
+        } else {
+            self.groups.clone()
+        };
+        let result = |verb: &str, name: Option<&str>, status: &ReviewStatus| {
+            let finding = self.finding(verb, name, status.allowed, &groups);
+            CheckResult::one(status.allowed == self.is, finding)
+                .with_evidence(json!({"reason": status.reason}))
+        };
+        let mut status = ReviewStatus::default();
+        for name in self.names(run).await? {
+            for verb in self.verbs() {
+                status = self.review(run, verb, name.as_deref(), groups.clone()).await?;
+                if status.allowed != self.is {
+                    return Ok(result(verb, name.as_deref(), &status));
+                }
+            }
+        }
+        Ok(result(&self.verb, self.name.as_deref(), &status))
+    }
+
     fn verbs(&self) -> impl Iterator<Item = &str> {
         self.verb.split(',').map(str::trim)
     }
@@ -179,19 +187,20 @@ impl CanCheck {
         verb: &str,
         name: Option<&str>,
         groups: Vec<String>,
-    ) -> Result<Value, Text> {
+    ) -> Result<ReviewStatus, Text> {
         let client = &run.grader()?;
         let identity = Identity::new(&self.user, groups);
         let mut spec = json!({"user": self.user, "groups": identity.user_info().groups});
         match RbacTarget::of(&self.resource) {
             RbacTarget::Path(path) => spec["nonResourceAttributes"] = json!({"path": path, "verb": verb}),
             RbacTarget::Resource { plural, group, .. } => {
-                let found = match plural {
-                    "*" => None,
-                    _ => Some(discover_plural(client, plural, group).await?.ok_or_else(|| {
-                        format!("the server doesn't have a resource type {:?}", self.resource)
-                    })?),
-                };
+                let mut found = None;
+                if plural != "*" {
+                    let unknown = || format!("the server doesn't have a resource type {:?}", self.resource);
+                    let served =
+                        discover_plural(client, plural, group).await.map_err(|error| error.to_string())?;
+                    found = Some(served.ok_or_else(unknown)?);
+                }
                 let (group, namespace) = match &found {
                     Some(found) => (found.gvk.group.as_str(), namespace(found, self.namespace.as_deref())),
                     None => ("*", self.namespace.clone().unwrap_or_default()),
@@ -207,15 +216,16 @@ impl CanCheck {
         let answer = client.raw(Method::POST, REVIEWS, Some(review)).await;
         let (_, body) = answer.map_err(|error| error.to_string())?;
         let body: Value = serde_json::from_slice(&body).map_err(|error| error.to_string())?;
-        match &body["status"] {
-            status @ Value::Object(_) => Ok(status.clone()),
-            _ => Err(body["message"]
-                .as_str()
-                .map_or_else(|| text!("the SubjectAccessReview returned no status"), Text::plain)),
+        if body["status"].is_object() {
+            return Ok(ReviewStatus::deserialize(&body["status"]).map_err(|error| error.to_string())?);
+        }
+        match body["message"].as_str() {
+            Some(message) => Err(Text::plain(message)),
+            None => Err(text!("the SubjectAccessReview returned no status")),
         }
     }
 
-    fn finding(&self, verb: &str, name: Option<&str>, may: bool, groups: &[String]) -> Finding {
+    fn finding(&self, verb: &str, name: Option<&str>, is_allowed: bool, groups: &[String]) -> Finding {
         let namespace =
             self.namespace.as_ref().map_or_else(String::new, |namespace| format!(" -n {namespace}"));
         let resource = match &self.subresource {
@@ -223,7 +233,7 @@ impl CanCheck {
             None => self.resource.clone(),
         };
         let label = permission(verb, &resource, name) + &namespace;
-        let permission = Fact::new(label, access(may)).evidently_wanting(access(self.is));
+        let permission = Fact::new(label, access(is_allowed)).evidently_wanting(access(self.is));
         let mut facts = vec![Fact { label_kind: LabelKind::Goal, ..permission }];
         if groups != self.groups {
             facts.push(Fact::new(text!("groups in the certificate"), listed(groups)));

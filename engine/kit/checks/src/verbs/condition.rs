@@ -77,7 +77,7 @@ impl CheckVerb for ConditionCheck {
         Box::pin(async move {
             match run.read(&self.of).await.as_deref().map(objects_of) {
                 Err(error) => CheckResult::failed(error.clone()),
-                Ok([]) => CheckResult::one(false, missing(run, &self.of)),
+                Ok([]) => CheckResult::unmet(missing(run, &self.of)),
                 Ok(objects) => self.judge(objects),
             }
         })
@@ -94,13 +94,16 @@ impl ConditionCheck {
         let broken: Vec<&Value> = objects.iter().filter(|object| !self.holds(object)).collect();
         let mut finding = broken.first().map_or_else(Finding::default, |object| self.found(object));
         finding.omitted = broken.len().saturating_sub(1);
-        let [held, total] = [objects.len() - broken.len(), objects.len()]
-            .map(|count| u32::try_from(count).unwrap_or(u32::MAX));
-        CheckResult { held, total, ..CheckResult::one(false, finding) }
+        let held = u32::try_from(objects.len() - broken.len()).unwrap_or(u32::MAX);
+        let total = u32::try_from(objects.len()).unwrap_or(u32::MAX);
+        CheckResult { held, total, ..CheckResult::unmet(finding) }
     }
 
     fn condition_of<'a>(&self, object: &'a Value) -> Option<&'a Value> {
-        object["status"]["conditions"].as_array()?.iter().find(|one| one["type"] == self.condition_type)
+        object["status"]["conditions"]
+            .as_array()?
+            .iter()
+            .find(|condition| condition["type"] == self.condition_type)
     }
 
     fn holds(&self, object: &Value) -> bool {

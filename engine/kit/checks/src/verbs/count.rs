@@ -59,7 +59,9 @@ impl CheckVerb for Count {
             let holds = within(objects.len() as u64, self.is, self.at_least, self.at_most);
             let mut facts =
                 vec![Fact::new("", objects.len()).wanting(wanted(self.is, self.at_least, self.at_most))];
-            facts.extend((!objects.is_empty()).then(|| Fact::new(text!("names"), names(objects))));
+            if !objects.is_empty() {
+                facts.push(Fact::new(text!("names"), names(objects)));
+            }
             let all_names: Vec<_> = objects.iter().map(|object| &object["metadata"]["name"]).collect();
             CheckResult::one(holds, about_selection(&self.of, facts))
                 .with_evidence(json!({"names": all_names}))

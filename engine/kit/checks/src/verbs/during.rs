@@ -1,7 +1,8 @@
-//! `while`: a situation, such as a stopped scheduler, to which a check or a deed is limited.
+//! `while`: a situation, such as a stopped scheduler, to which a check is limited.
 
 use std::collections::BTreeMap;
 
+use labkit_reports::report::FaultReport;
 use labkit_run::Validator;
 use labkit_run::state::Run;
 use labkit_sim::{ComponentState, RecordId};
@@ -69,26 +70,20 @@ impl During {
     /// Whether this was the situation when a message was recorded.
     pub(super) fn held_at(&self, run: &Run, record: RecordId) -> bool {
         if let Some(name) = &self.down {
-            let changes =
-                run.simulation().state_changes(0).into_iter().take_while(|change| change.after < record);
-            let states: BTreeMap<_, _> = changes.map(|change| (change.component, change.state)).collect();
-            let down = states
-                .iter()
-                .filter(|(component, state)| **state != ComponentState::Running && names(name, component));
-            return down.count() >= self.at_least.unwrap_or(1);
+            return count_down(run, name, record) >= self.at_least.unwrap_or(1);
         }
         if self.fault.as_deref() == Some(HOLD) {
             return run.was_holding(record);
         }
-        run.fault_reports().iter().any(|fault| {
-            let mut targets =
-                fault.target.split(|letter: char| !letter.is_alphanumeric() && !"/-".contains(letter));
-            [&fault.id, &fault.verb].into_iter().any(|name| Some(name) == self.fault.as_ref())
-                && self.on.as_ref().is_none_or(|on| targets.any(|target| names(on, target)))
-                && fault.error.is_none()
-                && fault.after < record
-                && fault.healed_ms.is_none_or(|_| record <= fault.healed_after)
-        })
+        run.fault_reports().iter().any(|fault| self.selects(fault) && was_active(fault, record))
+    }
+
+    fn selects(&self, fault: &FaultReport) -> bool {
+        let is_named = self.fault.as_ref().is_some_and(|name| *name == fault.id || *name == fault.verb);
+        // The target of a partition names several components.
+        let mut targets =
+            fault.target.split(|letter: char| !letter.is_alphanumeric() && !"/-".contains(letter));
+        is_named && self.on.as_ref().is_none_or(|on| targets.any(|target| names(on, target)))
     }
 
     /// For example `while scheduler was down`.
@@ -141,9 +136,10 @@ impl During {
 
     pub fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         for (field, name) in [("down", &self.down), ("on", &self.on)] {
-            if let Some(kind) =
-                name.as_ref().and_then(|name| name.split('/').next()).filter(|kind| !kind.contains('$'))
-            {
+            let Some(name) = name else { continue };
+            let kind = name.split_once('/').map_or(name.as_str(), |(kind, _)| kind);
+            // A template has no value yet.
+            if !kind.contains('$') {
                 validator.one_of(&format!("{at}/{field}"), &text!("component"), kind, &COMPONENTS);
             }
         }
@@ -153,6 +149,21 @@ impl During {
             validator.one_of(&format!("{at}/fault"), &text!("fault"), fault, &known);
         }
     }
+}
+
+/// Counts the replicas of a component that were not running when a message was recorded.
+fn count_down(run: &Run, name: &str, record: RecordId) -> usize {
+    let changes = run.simulation().state_changes(0).into_iter().take_while(|change| change.after < record);
+    let states: BTreeMap<_, _> = changes.map(|change| (change.component, change.state)).collect();
+    states
+        .iter()
+        .filter(|(component, state)| **state != ComponentState::Running && names(name, component))
+        .count()
+}
+
+fn was_active(fault: &FaultReport, record: RecordId) -> bool {
+    let was_healed = fault.healed_ms.is_some() && fault.healed_after < record;
+    fault.error.is_none() && fault.after < record && !was_healed
 }
 
 /// Limits the name of a finding's subject to a situation.

@@ -88,7 +88,9 @@ impl CheckVerb for EtcdCheck {
                 let fact = Fact::new(text!("running members"), count).wanting(json!(wanted));
                 conditions.push(condition(count as u64 == wanted, fact));
             }
-            conditions.extend(self.in_sync.then(|| in_sync(&members)));
+            if self.in_sync {
+                conditions.push(in_sync(&members));
+            }
             if let Some(has_leader) = self.leader {
                 let wanted = has_leader.then(|| text!("any member"));
                 conditions.push(condition(leader.is_some() == has_leader, leader_fact().wanting(wanted)));
@@ -112,14 +114,19 @@ impl CheckVerb for EtcdCheck {
                 conditions.push(keys.evaluate(run).await);
             }
             let evidence = json!({
-                "leader": leader, "term": term, "leaderBefore": began.leader, "termBefore": began.term,
-                "members": members.iter().map(|member| json!({
-                    "name": member.name, "running": member.state == ComponentState::Running, "term": member.term
-                })).collect::<Vec<Value>>(),
+                "leader": leader,
+                "term": term,
+                "leaderBefore": began.leader,
+                "termBefore": began.term,
+                "members": members.iter().map(member_evidence).collect::<Vec<Value>>(),
             });
             CheckResult::all(conditions).with_evidence(evidence)
         })
     }
+}
+
+fn member_evidence(member: &MemberStatus) -> Value {
+    json!({"name": member.name, "running": member.state == ComponentState::Running, "term": member.term})
 }
 
 fn condition(holds: bool, fact: Fact) -> CheckResult {
@@ -144,8 +151,9 @@ fn in_sync(members: &[MemberStatus]) -> CheckResult {
 /// Names a key of the student that looks like a mistyped `wanted`.
 fn similar_key(run: &Run, wanted: &str) -> Option<Fact> {
     let stored = run.simulation().etcd().peek("")?;
-    let own = stored.iter().filter(|kv| !run.store.is_given(kv) && !kv.key.starts_with(REGISTRY.as_bytes()));
-    let keys = Vec::from_iter(own.map(|kv| String::from_utf8_lossy(&kv.key)));
+    let students =
+        stored.iter().filter(|kv| !run.store.is_given(kv) && !kv.key.starts_with(REGISTRY.as_bytes()));
+    let keys: Vec<_> = students.map(|kv| String::from_utf8_lossy(&kv.key)).collect();
     // Any two keys of one letter differ by only one letter.
     if wanted.len() == 1 {
         return None;
@@ -169,10 +177,9 @@ impl KeysCheck {
         let found = match run.simulation().etcd_client(GRADER).range(request).await {
             Ok(found) => found,
             Err(_) if run.simulation().etcd().leader().is_none() => {
-                return CheckResult::one(
-                    false,
-                    Finding::of_note(text!("etcd has no leader, so its keys cannot be read")),
-                );
+                return CheckResult::unmet(Finding::of_note(text!(
+                    "etcd has no leader, so its keys cannot be read"
+                )));
             }
             Err(error) => return CheckResult::failed(error.to_string()),
         };
@@ -184,13 +191,18 @@ impl KeysCheck {
             let any_value = (self.count != Some(0)).then(|| text!("any value").into());
             let wanted = self.value.as_deref().map(Datum::from).or(any_value);
             facts.push(Fact::new("", first.as_deref()).wanting(wanted));
-            facts.extend(if is_count_right || count > 0 { None } else { similar_key(run, self.name()) });
+            if !is_count_right && count == 0 {
+                facts.extend(similar_key(run, self.name()));
+            }
         } else {
             facts.push(Fact::new("", json!(count)).wanting(wanted(self.count, self.at_least(), None)));
             let keys = found.kvs.iter().map(|kv| String::from_utf8_lossy(&kv.key));
-            facts.extend((count > 0).then(|| Fact::new(text!("names"), listed(keys))));
-            let value = |wanted| Fact::new(text!("first value"), first.as_deref()).wanting(wanted);
-            facts.extend(self.value.as_deref().map(value));
+            if count > 0 {
+                facts.push(Fact::new(text!("names"), listed(keys)));
+            }
+            if let Some(wanted) = self.value.as_deref() {
+                facts.push(Fact::new(text!("first value"), first.as_deref()).wanting(wanted));
+            }
         }
         CheckResult::one(is_count_right && (self.value.is_none() || self.value == first), self.finding(facts))
     }

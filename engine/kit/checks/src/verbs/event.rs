@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use labkit_api::json::Json;
+
 use labkit_notation::objects::ObjectRef;
 use labkit_run::findings::bounds::{like, wanted};
 use labkit_run::findings::{Fact, Finding};
@@ -14,6 +14,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::check_verb::{CheckVerb, Input};
+
+/// The most messages in the evidence.
+const MESSAGES_MAX: usize = 3;
 
 /// `event: {reason: NodeNotReady, regarding: {kind: Node, name: worker2}}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -32,6 +35,31 @@ pub struct EventCheck {
     pub source: Option<String>,
 }
 
+/// The fields of an Event that the check reads.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Event<'a> {
+    reason: Option<&'a str>,
+    message: Option<&'a str>,
+    #[serde(borrow)]
+    involved_object: InvolvedObject<'a>,
+    #[serde(borrow)]
+    source: Option<EventSource<'a>>,
+    reporting_component: Option<&'a str>,
+}
+
+#[derive(Default, Deserialize)]
+struct InvolvedObject<'a> {
+    kind: Option<&'a str>,
+    namespace: Option<&'a str>,
+    name: Option<&'a str>,
+}
+
+#[derive(Deserialize)]
+struct EventSource<'a> {
+    component: Option<&'a str>,
+}
+
 impl CheckVerb for EventCheck {
     fn is_portable(&self) -> bool {
         true
@@ -47,24 +75,10 @@ impl CheckVerb for EventCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let events = match run.read(&ObjectRef::all_events()).await {
-                Ok(events) => events,
-                Err(error) => return CheckResult::failed(error),
-            };
-            let events = objects_of(&events);
-            let matching: Vec<&Value> = events.iter().filter(|event| self.matches(event)).collect();
-            let mut facts =
-                vec![Fact::new("", matching.len()).wanting(like(&wanted(None, None, None), &self.pattern()))];
-            let nearest =
-                matching.first().copied().or(events.iter().rfind(|event| event["reason"] == self.reason));
-            if let Some(event) = nearest {
-                let about = &event["involvedObject"];
-                let object = format!("{}/{}", about["kind"].text().to_lowercase(), about["name"].text());
-                facts.push(Fact::new(format!("{} {object}", self.reason), event["message"].clone()));
+            match run.read(&ObjectRef::all_events()).await {
+                Ok(events) => self.judge(objects_of(&events)),
+                Err(error) => CheckResult::failed(error),
             }
-            let finding = Finding::about("events", facts).with_command("kubectl get events -A".to_owned());
-            let messages: Vec<&Value> = matching.iter().take(3).map(|event| &event["message"]).collect();
-            CheckResult::one(!matching.is_empty(), finding).with_evidence(json!({"events": messages}))
         })
     }
 
@@ -77,22 +91,40 @@ impl CheckVerb for EventCheck {
 }
 
 impl EventCheck {
-    fn matches(&self, event: &Value) -> bool {
-        let about = &event["involvedObject"];
+    fn judge(&self, events: &[Value]) -> CheckResult {
+        let mut with_reason: Vec<Event<'_>> =
+            events.iter().filter_map(|event| Event::deserialize(event).ok()).collect();
+        with_reason.retain(|event| event.reason == Some(self.reason.as_str()));
+        let matching: Vec<&Event<'_>> = with_reason.iter().filter(|event| self.matches(event)).collect();
+
+        let at_least_one = wanted(None, Some(1), None);
+        let mut facts = vec![Fact::new("", matching.len()).wanting(like(&at_least_one, &self.pattern()))];
+        // Without a match, the last Event with the same reason is the nearest one.
+        if let Some(event) = matching.first().copied().or(with_reason.last()) {
+            let kind = event.involved_object.kind.unwrap_or("").to_lowercase();
+            let name = event.involved_object.name.unwrap_or("");
+            facts.push(Fact::new(format!("{} {kind}/{name}", self.reason), json!(event.message)));
+        }
+        let finding = Finding::about("events", facts).with_command("kubectl get events -A".to_owned());
+        let messages: Vec<Option<&str>> =
+            matching.iter().take(MESSAGES_MAX).map(|event| event.message).collect();
+        CheckResult::one(!matching.is_empty(), finding).with_evidence(json!({"events": messages}))
+    }
+
+    /// Compares the fields other than the reason.
+    fn matches(&self, event: &Event<'_>) -> bool {
+        let involved = &event.involved_object;
         let regards = |object: &ObjectRef| {
-            about["kind"] == object.kind
-                && object.name.as_ref().is_none_or(|name| about["name"] == *name)
-                && object.namespace.as_ref().is_none_or(|namespace| about["namespace"] == *namespace)
+            involved.kind == Some(object.kind.as_str())
+                && object.name.as_deref().is_none_or(|name| involved.name == Some(name))
+                && object.namespace.as_deref().is_none_or(|namespace| involved.namespace == Some(namespace))
         };
-        let contains =
-            |text: &String| event["message"].as_str().is_some_and(|message| message.contains(text.as_str()));
-        let component = |source: &String| {
-            event["source"]["component"] == *source || event["reportingComponent"] == *source
-        };
-        event["reason"] == self.reason
-            && self.regarding.as_ref().is_none_or(regards)
-            && self.message_contains.as_ref().is_none_or(contains)
-            && self.source.as_ref().is_none_or(component)
+        let contains = |text: &str| event.message.is_some_and(|message| message.contains(text));
+        let components =
+            [event.source.as_ref().and_then(|source| source.component), event.reporting_component];
+        self.regarding.as_ref().is_none_or(regards)
+            && self.message_contains.as_deref().is_none_or(contains)
+            && self.source.as_deref().is_none_or(|source| components.contains(&Some(source)))
     }
 
     /// The check as a lab file has it.

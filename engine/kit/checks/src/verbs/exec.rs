@@ -91,11 +91,8 @@ impl CheckVerb for ExecCheck {
 }
 
 impl ExecCheck {
-    fn judge(
-        &self,
-        CommandOutput { code, stdout, stderr }: &CommandOutput,
-        place: &PodOrNode,
-    ) -> CheckResult {
+    fn judge(&self, output: &CommandOutput, place: &PodOrNode) -> CheckResult {
+        let CommandOutput { code, stdout, stderr } = output;
         let conditions = self.output.clone().unwrap_or_default();
         let is_code_right = *code == i32::from(self.exit_code);
         let mut facts = Vec::new();

@@ -53,7 +53,10 @@ impl CheckVerb for LoadCheck {
             let counts = load.counts(run.cluster.world().clock().elapsed());
             let mut conditions = Vec::new();
             let mut evidence = json!({
-                "acknowledged": counts.acknowledged, "failed": counts.failed, "unknown": counts.unknown, "outageMs": counts.outage_ms,
+                "acknowledged": counts.acknowledged,
+                "failed": counts.failed,
+                "unknown": counts.unknown,
+                "outageMs": counts.outage_ms,
             });
             let acknowledged = |least: u64| {
                 let fact = Fact::new(text!("acknowledged writes"), json!(counts.acknowledged));
@@ -67,11 +70,8 @@ impl CheckVerb for LoadCheck {
                         evidence["lost"] = json!(lost.iter().take(20).collect::<Vec<_>>());
                         let found =
                             text!("{failed} of {all}", failed = lost.len(), all = counts.acknowledged);
-                        let fact = Fact::new(text!("acknowledged, but lost"), found).wanting(wanted(
-                            None,
-                            None,
-                            Some(most),
-                        ));
+                        let at_most = wanted(None, None, Some(most));
+                        let fact = Fact::new(text!("acknowledged, but lost"), found).wanting(at_most);
                         // A load without acknowledged writes proves nothing.
                         if counts.acknowledged == 0 {
                             acknowledged(1)

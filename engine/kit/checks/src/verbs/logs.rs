@@ -64,9 +64,9 @@ impl CheckVerb for LogsCheck {
             }
             match logs.iter().find_map(|log| log.as_ref().err()) {
                 Some(why) => {
-                    CheckResult::one(false, finding(vec![Fact::new(label, text!("cannot be read: {why}"))]))
+                    CheckResult::unmet(finding(vec![Fact::new(label, text!("cannot be read: {why}"))]))
                 }
-                None => CheckResult::one(false, self.of.not_running(run)),
+                None => CheckResult::unmet(self.of.not_running(run)),
             }
         })
     }

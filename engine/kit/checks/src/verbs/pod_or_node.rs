@@ -72,12 +72,16 @@ impl PodOrNode {
 
     /// The arguments with which `kubectl exec` and `kubectl logs` select the container, if this is one pod.
     pub(super) fn arguments(&self) -> Option<String> {
-        let flags = [
-            ("-n", self.namespace.as_ref().filter(|name| *name != "default")),
-            ("-c", self.container.as_ref()),
-        ];
-        let flags = flags.into_iter().filter_map(|(flag, value)| Some(format!(" {flag} {}", value?)));
-        Some([self.pod.clone()?].into_iter().chain(flags).collect())
+        let mut arguments = self.pod.clone()?;
+        if let Some(namespace) = &self.namespace
+            && namespace != "default"
+        {
+            arguments += &format!(" -n {namespace}");
+        }
+        if let Some(container) = &self.container {
+            arguments += &format!(" -c {container}");
+        }
+        Some(arguments)
     }
 
     /// The same container in one of the pods.
@@ -108,20 +112,15 @@ impl PodOrNode {
     /// The selected container of each matching pod that is on a node.
     pub(super) fn containers(&self, run: &Run) -> Vec<PodContainer> {
         if let Some(of) = &self.of {
-            let keys = Vec::from_iter(run.pods(of).iter().flatten().map(|pod| key_of(pod)));
-            let namespaces = BTreeSet::from_iter(keys.iter().map(|key| &key.namespace));
-            let in_namespace = |namespace: &String| {
-                run.cluster.find_containers(
-                    namespace,
-                    &LabelSelector::everything(),
-                    self.container.as_deref(),
-                )
-            };
-            return namespaces
-                .into_iter()
-                .flat_map(in_namespace)
-                .filter(|found| keys.contains(&found.pod))
-                .collect();
+            let keys: Vec<_> = run.pods(of).iter().flatten().map(|pod| key_of(pod)).collect();
+            let namespaces: BTreeSet<_> = keys.iter().map(|key| &key.namespace).collect();
+            let everything = LabelSelector::everything();
+            let mut found = Vec::new();
+            for namespace in namespaces {
+                found.extend(run.cluster.find_containers(namespace, &everything, self.container.as_deref()));
+            }
+            found.retain(|container| keys.contains(&container.pod));
+            return found;
         }
         let labels = LabelSelector::parse(self.label_selector.as_deref().unwrap_or_default());
         let labels = labels.unwrap_or_else(|_| LabelSelector::nothing());
@@ -150,10 +149,10 @@ impl PodOrNode {
                 _ => self.clone(),
             };
             let failure = |found: Text| {
-                CheckResult::one(
-                    false,
-                    Finding::about(place.name(), vec![Fact::new(text!("labkit's test"), found)]),
-                )
+                CheckResult::unmet(Finding::about(
+                    place.name(),
+                    vec![Fact::new(text!("labkit's test"), found)],
+                ))
             };
             let result = match preview(&host).await {
                 Ok(result) => judge(result, &place),
@@ -168,7 +167,7 @@ impl PodOrNode {
             }
             last = Some(result);
         }
-        last.unwrap_or_else(|| CheckResult::one(false, self.not_running(run)))
+        last.unwrap_or_else(|| CheckResult::unmet(self.not_running(run)))
     }
 
     pub(super) fn not_running(&self, run: &Run) -> Finding {
@@ -187,7 +186,9 @@ impl PodOrNode {
     }
 
     pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {
-        self.of.iter().for_each(|of| validator.workload(at, of));
+        if let Some(of) = &self.of {
+            validator.workload(at, of);
+        }
         validator.selectors(at, self.label_selector.as_deref(), None);
         let Some(node) = &self.node else {
             if validator.node_names().is_empty() {

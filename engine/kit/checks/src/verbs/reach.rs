@@ -85,33 +85,7 @@ impl CheckVerb for ReachCheck {
             if let Some(ingresses) = &self.through {
                 return self.evaluate_routes(run, ingresses).await;
             }
-            let pods = self.server.iter().flat_map(|server| run.pods(server).unwrap_or_default());
-            let addresses =
-                Vec::from_iter(pods.filter_map(|pod| pod["status"]["podIP"].as_str()?.parse().ok()));
-            if let Some(server) = &self.server
-                && addresses.is_empty()
-            {
-                let server = PodOrNode { of: Some(server.clone()), ..PodOrNode::default() };
-                return CheckResult::one(false, server.not_running(run));
-            }
-            let (targets, message) = match self.targets(&addresses) {
-                Ok(found) => found,
-                Err(problem) => return CheckResult::failed(problem),
-            };
-            let preview = |host: &PreviewHost| {
-                let send = |target: &Target| run.cluster.send(host, target.clone(), message.clone());
-                one_after_another(targets.iter().map(send).collect())
-            };
-            let judge = |probe: Replies, from: &PodOrNode| {
-                let (mut holds, mut facts) = self.judge_endpoints(&probe.replies);
-                if holds && let Some(detour) = self.missed_server(run, &probe, &addresses) {
-                    holds = false;
-                    facts = vec![detour];
-                }
-                let finding = Finding::about(format!("{} → {}", from.name(), self.destination()), facts);
-                CheckResult::one(holds, if holds { finding } else { finding.and(service_of(run, &probe)) })
-            };
-            self.from.judge_each(run, preview, judge).await
+            self.evaluate_target(run).await
         })
     }
 
@@ -120,8 +94,10 @@ impl CheckVerb for ReachCheck {
     }
 
     fn place_in(&self, manifest: &Value) -> Option<String> {
-        let service_name = self.service().and_then(|service| service.name);
-        let host = service_name.or_else(|| Some(parse_target(&self.to)?.0.0)).unwrap_or_default();
+        let host = match self.service().and_then(|service| service.name) {
+            Some(name) => name,
+            None => parse_target(&self.to).map(|((host, _), _)| host).unwrap_or_default(),
+        };
         match manifest["kind"].text() {
             "Service" if !self.blocked && host.split('.').next() == Some(manifest.name()) => {
                 Some("spec".to_owned())
@@ -134,7 +110,9 @@ impl CheckVerb for ReachCheck {
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         self.from.validate(&format!("{at}/from"), validator);
-        self.server.iter().for_each(|server| validator.workload(&format!("{at}/server"), server));
+        if let Some(server) = &self.server {
+            validator.workload(&format!("{at}/server"), server);
+        }
         let target = parse_target(&self.to);
         let has_no_host = self.port_of_server().is_some() || self.service().is_some();
         let is_port = has_no_host || matches!(target, Some((_, Message::Connect)));
@@ -175,12 +153,55 @@ impl ReachCheck {
         ObjectRef::parse(&self.to).ok().filter(|object| object.kind == "Service" && object.name.is_some())
     }
 
+    /// Sends the request from each client.
+    async fn evaluate_target(&self, run: &Run) -> CheckResult {
+        let mut addresses: Vec<Ipv4Addr> = Vec::new();
+        if let Some(server) = &self.server {
+            let pods = run.pods(server).unwrap_or_default();
+            addresses = pods.iter().filter_map(|pod| pod["status"]["podIP"].as_str()?.parse().ok()).collect();
+            if addresses.is_empty() {
+                let server = PodOrNode { of: Some(server.clone()), ..PodOrNode::default() };
+                return CheckResult::unmet(server.not_running(run));
+            }
+        }
+        let (targets, message) = match self.targets(&addresses) {
+            Ok(found) => found,
+            Err(problem) => return CheckResult::failed(problem),
+        };
+        let preview = |host: &PreviewHost| {
+            let send = |target: &Target| run.cluster.send(host, target.clone(), message.clone());
+            one_after_another(targets.iter().map(send).collect())
+        };
+        let judge = |probe: Replies, from: &PodOrNode| self.judge_probe(run, &probe, from, &addresses);
+        self.from.judge_each(run, preview, judge).await
+    }
+
+    /// Judges the replies that one client has received. `addresses` are those of the server's pods.
+    fn judge_probe(
+        &self,
+        run: &Run,
+        probe: &Replies,
+        from: &PodOrNode,
+        addresses: &[Ipv4Addr],
+    ) -> CheckResult {
+        let (mut holds, mut facts) = self.judge_endpoints(&probe.replies);
+        if holds && let Some(wrong_server) = self.missed_server(run, probe, addresses) {
+            holds = false;
+            facts = vec![wrong_server];
+        }
+        let mut finding = Finding::about(format!("{} → {}", from.name(), self.destination()), facts);
+        if !holds {
+            finding = finding.and(service_of(run, probe));
+        }
+        CheckResult::one(holds, finding)
+    }
+
     async fn evaluate_ports(&self, run: &Arc<Run>, service: &ObjectRef) -> CheckResult {
         let found = match run.workloads(service) {
             Ok(found) => found,
             Err(error) => return CheckResult::failed(error),
         };
-        let Some(stored) = found.first() else { return CheckResult::one(false, missing(run, service)) };
+        let Some(stored) = found.first() else { return CheckResult::unmet(missing(run, service)) };
         let ports = Service::from_value(&stored.object).ok().and_then(|service| service.spec?.ports);
         let mut results = Vec::new();
         for port in ports.iter().flatten().filter(|port| port.protocol.as_deref() == Some("TCP")) {
@@ -189,7 +210,7 @@ impl ReachCheck {
         }
         if results.is_empty() {
             let fact = Fact::new(".spec.ports", Datum::Nothing).wanting(Datum::plain("TCP"));
-            return CheckResult::one(false, about(&stored.object, vec![fact]));
+            return CheckResult::unmet(about(&stored.object, vec![fact]));
         }
         CheckResult::all(results)
     }
@@ -211,27 +232,25 @@ impl ReachCheck {
             }
             finding = finding.and(result.finding);
         }
-        CheckResult::one(false, if finding.is_empty() { missing(run, ingresses) } else { finding })
+        CheckResult::unmet(if finding.is_empty() { missing(run, ingresses) } else { finding })
     }
 
     /// The port, if the check connects to the addresses of the server's pods.
     fn port_of_server(&self) -> Option<u16> {
-        self.server.as_ref().and(self.to.strip_prefix(':')?.parse().ok())
+        let port = self.to.strip_prefix(':')?.parse().ok()?;
+        self.server.is_some().then_some(port)
     }
 
     /// `addresses` are those of the server's pods.
     fn targets(&self, addresses: &[Ipv4Addr]) -> Result<(Vec<Target>, Message), Text> {
         if let Some(port) = self.port_of_server() {
-            return Ok((
-                addresses.iter().map(|address| (address.to_string(), port)).collect(),
-                Message::Connect,
-            ));
+            let targets = addresses.iter().map(|address| (address.to_string(), port)).collect();
+            return Ok((targets, Message::Connect));
         }
         let (target, mut message) = parse_target(&self.to).ok_or_else(|| invalid_target(&self.to))?;
         if let (Some(host), Message::Http { request, .. }) = (&self.host, &mut message) {
-            request
-                .headers_mut()
-                .insert(HOST, HeaderValue::from_str(host).map_err(|_| invalid_target(host))?);
+            let header = HeaderValue::from_str(host).map_err(|_| invalid_target(host))?;
+            request.headers_mut().insert(HOST, header);
         }
         Ok((vec![target], message))
     }
@@ -262,7 +281,10 @@ impl ReachCheck {
             Ok(Reply::Http(response)) if !response.status().is_success() => Some(response.status()),
             _ => None,
         });
-        let found = status.map_or(found.clone(), |status| text!("{found}, with the status {status}"));
+        let found = match status {
+            Some(status) => text!("{found}, with the status {status}"),
+            None => found,
+        };
         Some(Fact::new(text!("answered by"), found).wanting(Datum::plain(server)))
     }
 

@@ -141,11 +141,11 @@ impl RequestsCheck {
 
     /// Compares the user and the status code, which the server determines.
     fn accepts(&self, request: &HttpRequest, code: u16) -> bool {
-        let is_theirs = match self.by.as_deref() {
+        let is_from_sender = match self.by.as_deref() {
             Some(by) => by == request.user_name() || by == &*request.user_agent,
             None => is_external_user(request.user_name()),
         };
-        is_theirs && self.code.is_none_or(|expected| expected == code)
+        is_from_sender && self.code.is_none_or(|expected| expected == code)
     }
 
     fn add(&self, run: &Run, exchanges: &mut Exchanges, record: &Record) {
@@ -175,12 +175,13 @@ impl RequestsCheck {
         }
     }
 
-    fn judge(&self, Exchanges { counted, recent, nearest }: &Exchanges) -> CheckResult {
+    fn judge(&self, exchanges: &Exchanges) -> CheckResult {
+        let Exchanges { counted, recent, nearest } = exchanges;
         let (recent, others): (Vec<_>, Vec<_>) =
             recent.values().partition(|sent| self.accepts(&sent.request, sent.code));
         let all: Vec<&Exchange> = counted.iter().chain(recent).collect();
-        let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
-        let at_least = if is_any { Some(1) } else { self.at_least };
+        let has_no_bound = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
+        let at_least = if has_no_bound { Some(1) } else { self.at_least };
         let holds = within(all.len() as u64, self.is, at_least, self.at_most);
         let filter = RequestsCheck { during: None, is: None, at_least: None, at_most: None, ..self.clone() };
         let number = like(&wanted(self.is, at_least, self.at_most), &json!(filter));

@@ -55,12 +55,12 @@ impl CheckVerb for ResourceCheck {
             };
             match (&*found, &self.object) {
                 (Value::Null, _) if self.absent => CheckResult::passed(),
-                (Value::Null, _) => CheckResult::one(false, missing(run, &self.of)),
+                (Value::Null, _) => CheckResult::unmet(missing(run, &self.of)),
                 (object, Some(pattern)) => compare_object(pattern, object),
-                (object, None) if self.absent => CheckResult::one(
-                    false,
-                    about(object, vec![Fact::new("", text!("this object")).wanting(Datum::Nothing)]),
-                ),
+                (object, None) if self.absent => CheckResult::unmet(about(
+                    object,
+                    vec![Fact::new("", text!("this object")).wanting(Datum::Nothing)],
+                )),
                 (_, None) => CheckResult::passed(),
             }
         })
@@ -76,16 +76,26 @@ impl CheckVerb for ResourceCheck {
             validator.report(at, exclusive_fields("absent", "object"));
         }
         validator.object(&of, &self.of);
-        self.object.iter().for_each(|pattern| validator.pattern(&format!("{at}/object"), pattern));
+        if let Some(pattern) = &self.object {
+            validator.pattern(&format!("{at}/object"), pattern);
+        }
     }
 }
 
 fn compare_object(pattern: &Value, object: &Value) -> CheckResult {
-    let (found, leaves) = compare(pattern, object);
-    let evidence = |difference: &Difference| json!({"path": difference.path, "expected": difference.expected.to_string(), "actual": difference.actual_text()});
-    let evidence = json!({"differences": found.iter().map(evidence).collect::<Vec<_>>()});
+    let comparison = compare(pattern, object);
+    let found = comparison.differences;
+    let evidence = json!({"differences": found.iter().map(evidence_of).collect::<Vec<_>>()});
     let finding = if found.is_empty() { Finding::default() } else { differences(object, &found) };
-    let total = leaves.max(1);
+    let total = comparison.value_count.max(1);
     let held = total - u32::try_from(found.len()).unwrap_or(total).min(total);
     CheckResult { held, total, finding, error: None, evidence: evidence.into() }
+}
+
+fn evidence_of(difference: &Difference) -> Value {
+    json!({
+        "path": difference.path,
+        "expected": difference.expected.to_string(),
+        "actual": difference.actual_text(),
+    })
 }

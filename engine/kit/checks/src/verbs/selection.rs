@@ -56,7 +56,7 @@ impl Selection {
 
     pub(crate) fn matches(&self, object: &Value) -> bool {
         let is_in = |namespace: &str| match object["metadata"]["namespace"].as_str() {
-            Some(own) => own == namespace,
+            Some(actual) => actual == namespace,
             // As for kubectl, `node/worker1` is not limited by the default namespace.
             None => namespace == DEFAULT && self.kind != ALL_KINDS,
         };
@@ -108,7 +108,7 @@ pub(super) fn covers(field: &str, path: &str) -> bool {
 /// `containers[name=web].image`.
 pub(super) fn differences(before: &Value, after: &Value) -> BTreeMap<String, String> {
     let mut found = BTreeMap::new();
-    collect_differences(("", ""), before, after, &mut found);
+    collect_differences("", "", before, after, &mut found);
     found
 }
 
@@ -131,8 +131,10 @@ pub(super) fn value_at<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
     })
 }
 
+/// `path` leaves out the items of lists, and `item_path` names them.
 fn collect_differences(
-    (path, exact): (&str, &str),
+    path: &str,
+    item_path: &str,
     before: &Value,
     after: &Value,
     found: &mut BTreeMap<String, String>,
@@ -145,16 +147,18 @@ fn collect_differences(
             for name in names.collect::<BTreeSet<_>>() {
                 let below =
                     |path: &str| if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
-                collect_differences((&below(path), &below(exact)), &before[name], &after[name], found);
+                collect_differences(&below(path), &below(item_path), &before[name], &after[name], found);
             }
         }
         (Value::Array(before), Value::Array(after)) if before.len() == after.len() => {
             for (index, (before, after)) in before.iter().zip(after).enumerate() {
                 let item = before["name"].as_str().map_or(index.to_string(), |name| format!("name={name}"));
-                collect_differences((path, &format!("{exact}[{item}]")), before, after, found);
+                collect_differences(path, &format!("{item_path}[{item}]"), before, after, found);
             }
         }
-        _ => drop(found.insert(path.to_owned(), exact.to_owned())),
+        _ => {
+            found.insert(path.to_owned(), item_path.to_owned());
+        }
     }
 }
 

@@ -60,7 +60,8 @@ impl Search {
     /// A pattern that names no party stands for a message between the parties of the last match, such as its response.
     fn is_near(&self, next: &MessagePattern, record: &Record) -> bool {
         let is_between_same_parties = |last: &TimelineEntry| {
-            [&record.from, &record.to].iter().all(|party| last.from == ***party || last.to == ***party)
+            let takes_part = |party: &str| last.from == party || last.to == party;
+            takes_part(&record.from) && takes_part(&record.to)
         };
         let names_party = next.from.is_some() || next.to.is_some();
         next.kind.is_some()
@@ -71,19 +72,58 @@ impl Search {
 }
 
 impl TraceCheck {
-    fn add(&self, Messages { searched, recent }: &mut Messages, record: &Record) {
+    fn add(&self, messages: &mut Messages, record: &Record) {
+        let Messages { searched, recent } = messages;
         let mut fields = self.order.iter().filter_map(|pattern| pattern.fields.as_ref());
         if !fields.any(|fields| fields.get("user").is_some()) {
             return self.advance(searched, record);
         }
         let settled = recent.partition_point(|old| old.at + AUTHENTICATION_MAX < record.at);
-        recent.drain(..settled).for_each(|old| self.advance(searched, &old));
+        for old in recent.drain(..settled) {
+            self.advance(searched, &old);
+        }
         recent.push_back(record.clone());
+    }
+
+    /// Whether a matching message was sent outside the situation in `while`. The situation is expensive to determine, so
+    /// the patterns are tested first.
+    fn is_outside_situation(&self, run: &Run, record: &Record) -> bool {
+        let Some(during) = &self.during else { return false };
+        self.order.iter().any(|pattern| pattern.matching_entry(record).is_some())
+            && !during.held_at(run, record.id)
+    }
+
+    fn judge(&self, search: Search) -> CheckResult {
+        let Search { matched, nearest, .. } = search;
+        let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
+        let held = u32::try_from(matched.len()).unwrap_or(total);
+        let label = |number: usize| text!("message {number} of {total}");
+
+        let mut facts = Vec::new();
+        if let Some(last) = matched.last() {
+            facts.push(Fact::new(label(matched.len()), Datum::plain(line_of(last))));
+        }
+        if let Some(next) = self.order.get(matched.len()) {
+            let wanted = datum_of_pattern(&json!(next));
+            facts.push(Fact::new(label(matched.len() + 1), text!("no such message")).wanting(wanted));
+        }
+        for entry in timeline_of(&nearest) {
+            facts.push(Fact::new(text!("the nearest one"), Datum::plain(line_of(&entry))));
+        }
+        let finding = Finding::about(limited(text!("messages in this task"), self.during.as_ref()), facts);
+
+        let met: Vec<_> = matched
+            .iter()
+            .map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line_of(entry)}))
+            .collect();
+        CheckResult { held, total, finding, error: None, evidence: json!({"met": met}).into() }
     }
 
     fn search(&self, messages: &Messages) -> Search {
         let mut search = messages.searched.clone();
-        messages.recent.iter().for_each(|record| self.advance(&mut search, record));
+        for record in &messages.recent {
+            self.advance(&mut search, record);
+        }
         search
     }
 
@@ -124,37 +164,17 @@ impl CheckVerb for TraceCheck {
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
             let add = |messages: &mut Messages, record: &Record| {
-                let is_outside = |during: &During| {
-                    self.order.iter().any(|pattern| pattern.matching_entry(record).is_some())
-                        && !during.held_at(run, record.id)
-                };
-                if !self.during.as_ref().is_some_and(is_outside) {
+                if !self.is_outside_situation(run, record) {
                     self.add(messages, record);
                 }
             };
-            let Search { matched, nearest, .. } =
-                run.trace_folds().fold(self, add, |messages| self.search(messages));
-            let total = u32::try_from(self.order.len()).unwrap_or(u32::MAX);
-            let held = u32::try_from(matched.len()).unwrap_or(total);
-            let line = |entry: &TimelineEntry| format!("{} → {}: {}", entry.from, entry.to, entry.text);
-            let label = |number: usize| text!("message {number} of {total}");
-            let mut facts = Vec::from_iter(
-                matched.last().map(|entry| Fact::new(label(matched.len()), Datum::plain(line(entry)))),
-            );
-            let next = self.order.get(matched.len());
-            if let Some(pattern) = next {
-                let wanted = datum_of_pattern(&json!(pattern));
-                facts.push(Fact::new(label(matched.len() + 1), text!("no such message")).wanting(wanted));
-            }
-            for entry in timeline_of(&nearest) {
-                facts.push(Fact::new(text!("the nearest one"), Datum::plain(line(&entry))));
-            }
-            let finding =
-                Finding::about(limited(text!("messages in this task"), self.during.as_ref()), facts);
-            let evidence = json!({"met": matched.iter().map(|entry| json!({"id": entry.id, "atMs": entry.at_ms, "line": line(entry)})).collect::<Vec<_>>()});
-            CheckResult { held, total, finding, error: None, evidence: evidence.into() }
+            self.judge(run.trace_folds().fold(self, add, |messages| self.search(messages)))
         })
     }
+}
+
+fn line_of(entry: &TimelineEntry) -> String {
+    format!("{} → {}: {}", entry.from, entry.to, entry.text)
 }
 
 #[cfg(test)]
@@ -169,10 +189,12 @@ mod tests {
         let record = |id: RecordId, caller: &Caller| {
             let request = http::Request::get("/api").extension(caller.clone()).body(Default::default());
             let payload = Arc::new(HttpRequest::of(&request.unwrap(), "system:anonymous"));
-            let (from, to) = ("curl".into(), "apiServer/0".into());
+            let from = "curl".into();
+            let to = "apiServer/0".into();
             Record { id, at: Duration::from_secs(60 * id), from, to, cause: None, payload }
         };
-        let (mut messages, caller) = (Messages::default(), Caller::default());
+        let mut messages = Messages::default();
+        let caller = Caller::default();
         check.add(&mut messages, &record(1, &caller));
         assert!(check.search(&messages).matched.is_empty());
         caller.set_user("robot");

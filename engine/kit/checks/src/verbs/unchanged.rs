@@ -71,10 +71,10 @@ impl CheckVerb for UnchangedCheck {
         Box::pin(async move {
             let mut changes = self.changes(run).into_iter().map(|(finding, _)| finding);
             let Some(mut finding) = changes.by_ref().take(SHOWN_MAX).reduce(Finding::and) else {
-                return CheckResult::one(true, Finding::of_note(text!("nothing has changed")));
+                return CheckResult::met(Finding::of_note(text!("nothing has changed")));
             };
             finding.omitted = changes.count();
-            CheckResult::one(false, finding)
+            CheckResult::unmet(finding)
         })
     }
 
@@ -104,17 +104,36 @@ impl UnchangedCheck {
     /// Describes each forbidden change, with the time of the student's first write to its object.
     fn changes(&self, run: &Run) -> Vec<(Finding, Option<Duration>)> {
         let writes = run.store.writes();
-        let counted =
-            writes.net_changes().filter(|change| change.students_write_at.is_some() || !self.of.is_empty());
-        let counted = counted.filter(|change| {
-            !self.protects_given_only
-                || change.before.as_ref().is_some_and(|before| run.store.is_given(before))
-        });
-        let change = |NetChange { before, after, students_write_at }: &NetChange| {
-            let [before, after] = [before, after].map(|kv| kv.as_ref().map(|kv| run.store.decode(kv)));
-            Some((self.change(before.as_deref(), after.as_deref())?, *students_write_at))
-        };
-        counted.filter_map(change).collect()
+        let mut changes = Vec::new();
+        for NetChange { before, after, students_write_at } in writes.net_changes() {
+            // Without `of`, only the student's changes count.
+            if self.of.is_empty() && students_write_at.is_none() {
+                continue;
+            }
+            if self.protects_given_only && !before.as_ref().is_some_and(|before| run.store.is_given(before)) {
+                continue;
+            }
+            let before = before.as_ref().map(|stored| run.store.decode(stored));
+            let after = after.as_ref().map(|stored| run.store.decode(stored));
+            if let Some(finding) = self.change(before.as_deref(), after.as_deref()) {
+                changes.push((finding, *students_write_at));
+            }
+        }
+        changes
+    }
+
+    /// Whether the field at `path` must not change.
+    fn protects(&self, object: &Value, path: &str) -> bool {
+        let selects = |selection: &Selection| selection.matches(object) && selection.has_field(path);
+        let is_selected = if self.of.is_empty() { !is_managed(object) } else { self.of.iter().any(selects) };
+        is_selected && !self.except.iter().any(selects)
+    }
+
+    /// An object that has lost its protected fields has changed, whichever fields they are.
+    fn protects_existence(&self, object: &Value) -> bool {
+        let selections = self.of.iter().filter(|selection| selection.matches(object));
+        let mut fields = selections.flat_map(|selection| &selection.fields);
+        self.protects(object, DELETION) || fields.any(|field| self.protects(object, field))
     }
 
     fn change(&self, before: Option<&Value>, after: Option<&Value>) -> Option<Finding> {
@@ -124,38 +143,25 @@ impl UnchangedCheck {
             return None;
         }
         let known = before.or(after)?;
-        let is_protected = |path: &str| {
-            let selects = |selection: &Selection| selection.matches(known) && selection.has_field(path);
-            let is_selected =
-                if self.of.is_empty() { !is_managed(known) } else { self.of.iter().any(selects) };
-            is_selected && !self.except.iter().any(selects)
-        };
-        // An object that has lost its protected fields has changed, whichever fields they are.
-        let must_exist = || {
-            is_protected(DELETION)
-                || self
-                    .of
-                    .iter()
-                    .any(|of| of.matches(known) && of.fields.iter().any(|field| is_protected(field)))
-        };
         let whole = |found: Text, wanted: Datum| about(known, vec![Fact::new("", found).wanting(wanted)]);
         let as_before = || Datum::from(text!("as it was"));
         let (before, after) = match (before, after) {
             (None, _) => {
-                return (self.nothing_added && must_exist())
-                    .then(|| whole(text!("a new object"), Datum::Nothing));
+                let is_forbidden = self.nothing_added && self.protects_existence(known);
+                return is_forbidden.then(|| whole(text!("a new object"), Datum::Nothing));
             }
             (Some(before), None) => {
-                let was_leaving = !before["metadata"]["deletionTimestamp"].is_null();
-                return (!was_leaving && must_exist()).then(|| Finding {
-                    command: None,
-                    ..whole(text!("deleted", context = "object"), as_before())
-                });
+                let was_terminating = !before["metadata"]["deletionTimestamp"].is_null();
+                if was_terminating || !self.protects_existence(known) {
+                    return None;
+                }
+                let finding = whole(text!("deleted", context = "object"), as_before());
+                return Some(Finding { command: None, ..finding });
             }
             (Some(before), Some(after)) => (without_state_taints(before), without_state_taints(after)),
         };
         let mut paths = differences(&before, &after);
-        paths.retain(|path, _| is_compared(path) && is_protected(path));
+        paths.retain(|path, _| is_compared(path) && self.protects(known, path));
         if paths.contains_key(UID) {
             return Some(whole(text!("deleted and created again"), as_before()));
         }
@@ -163,12 +169,8 @@ impl UnchangedCheck {
             return Some(whole(text!("being deleted"), as_before()));
         }
         let fact = |path: &String| {
-            field_fact(
-                known,
-                path,
-                value_at(&after, path),
-                Some(value_at(&before, path).unwrap_or(&Value::Null)),
-            )
+            let original = value_at(&before, path).unwrap_or(&Value::Null);
+            field_fact(known, path, value_at(&after, path), Some(original))
         };
         (!paths.is_empty()).then(|| about(known, paths.values().map(fact).collect()))
     }

@@ -82,11 +82,8 @@ impl CheckVerb for WroteCheck {
             let count = writes.len() as u64;
             let holds = within(count, self.is, self.at_least, self.at_most);
             let evidence = json!({"writes": writes.iter().take(SHOWN_MAX).collect::<Vec<_>>()});
-            let mut facts = vec![Fact::new(self.period(), writes.len()).wanting(wanted(
-                self.is,
-                self.at_least,
-                self.at_most,
-            ))];
+            let bounds = wanted(self.is, self.at_least, self.at_most);
+            let mut facts = vec![Fact::new(self.period(), writes.len()).wanting(bounds)];
             facts.extend(writes.last().map(|write| Fact::new(text!("the last one"), Datum::plain(write))));
             let writer = self.writer(run).unwrap_or_else(|_| self.by.clone());
             CheckResult::one(holds, Finding::about(writer, facts)).with_evidence(evidence)
@@ -112,16 +109,17 @@ impl CheckVerb for WroteCheck {
 
 impl WroteCheck {
     fn period(&self) -> Text {
-        match self.since.strip_prefix("faults.").map(|fault| fault.split_once('.').ok_or(fault)) {
-            None => text!("API writes in this task"),
-            Some(Ok((id, _))) => text!("API writes since the fault {id} was healed"),
-            Some(Err(id)) => text!("API writes since the fault {id} was injected"),
+        let Some(id) = self.since.strip_prefix("faults.") else { return text!("API writes in this task") };
+        match id.split_once('.') {
+            Some((id, _)) => text!("API writes since the fault {id} was healed"),
+            None => text!("API writes since the fault {id} was injected"),
         }
     }
 
     /// Returns the requests of the writes that the check counts.
     fn select(&self, run: &Run, writes: &[Write]) -> Result<Vec<String>, Text> {
-        let (writer, since) = (self.writer(run)?, self.since(run)?);
+        let writer = self.writer(run)?;
+        let since = self.since(run)?;
         let counted = writes.iter().filter(|write| write.at >= since && *write.writer == *writer);
         Ok(counted.map(|write| write.request.clone()).collect())
     }

@@ -54,24 +54,26 @@ pub(super) fn of(lab: &LabFolder, submission: &Submission, report: &Report) -> F
 
 /// Returns the last source of each program.
 fn last_sources(submission: &Submission) -> Vec<&str> {
-    let named =
-        submission.programs().filter_map(|step| Some((step.name.as_deref(), step.source.as_deref()?)));
     let mut last = BTreeMap::new();
-    last.extend(named);
+    for step in submission.programs() {
+        if let Some(source) = step.source.as_deref() {
+            last.insert(step.name.as_deref(), source);
+        }
+    }
     last.into_values().collect()
 }
 
 /// Returns the passages of the programs, except those that the lab gives to every student.
 fn passages(lab: &LabFolder, submission: &Submission) -> Passages {
-    let own = last_sources(submission);
-    if own.is_empty() {
+    let submitted = last_sources(submission);
+    if submitted.is_empty() {
         return Passages::default();
     }
     let pages: Vec<_> = lab.readme.values().map(|page| Page::parse(page)).collect();
     let mut given = last_sources(&lab.start);
     given.extend(lab.skeletons.values().map(String::as_str));
     given.extend(pages.iter().flat_map(|page| page.fenced_code()).map(|(_, code)| code));
-    Passages::of(&own, &given)
+    Passages::of(&submitted, &given)
 }
 
 fn time_of(step: &Step) -> Option<StepTime<'_>> {
@@ -87,22 +89,30 @@ fn seed_of(submission: &Submission) -> Option<u64> {
 }
 
 fn is_recorded(step: &Step) -> bool {
-    step.at.is_some() && step.task.is_some() && !TYPED_VERBS.contains(&step.verb().0)
+    step.at.is_some() && step.task.is_some() && !TYPED_VERBS.contains(&step.verb_name())
 }
 
-/// Returns the IDs in the steps and answers, except those that the lab itself shows to every student.
+/// Returns the IDs in the steps and answers, except those that the lab itself shows to every student. Each is mapped to
+/// whether the submission's own run has used it.
 fn ids(lab: &LabFolder, submission: &Submission, report: &Report, has_run: bool) -> BTreeMap<String, bool> {
     let found_in = |text: String| -> BTreeSet<String> {
         ID.find_iter(&text.to_lowercase()).map(|id| id.as_str().to_owned()).collect()
     };
     let accepted = report.checks().filter(|(_, check)| check.verdict.is_good());
     let accepted: Vec<_> = accepted.filter_map(|(_, check)| check.evidence.get("answer")).collect();
-    let own = found_in(json!([submission.steps, accepted]).to_string());
-    let mut all = &own | &found_in(json!(submission.answers).to_string());
+    let used = found_in(json!([submission.steps, accepted]).to_string());
+    let mut all = found_in(json!(submission.answers).to_string());
+    all.extend(used.iter().cloned());
     if !all.is_empty() {
-        all = &all - &found_in(json!([lab.lab, lab.start, lab.readme, lab.skeletons]).to_string());
+        let given = found_in(json!([lab.lab, lab.start, lab.readme, lab.skeletons]).to_string());
+        all.retain(|id| !given.contains(id));
     }
-    all.into_iter().take(IDS_MAX).map(|id| (id.clone(), has_run && own.contains(&id))).collect()
+    let mut ids = BTreeMap::new();
+    for id in all.into_iter().take(IDS_MAX) {
+        let is_from_run = has_run && used.contains(&id);
+        ids.insert(id, is_from_run);
+    }
+    ids
 }
 
 /// Whether a submission has two thirds of the solution's steps, its program, or an answer that only works in a solution.
@@ -118,7 +128,7 @@ fn contains_solution(lab: &LabFolder, submission: &Submission) -> bool {
     let sources = last_sources(submission);
     let is_given = |source: &str| lab.skeletons.values().any(|skeleton| skeleton == source);
     let has_program =
-        last_sources(&lab.solution).into_iter().any(|own| sources.contains(&own) && !is_given(own));
+        last_sources(&lab.solution).into_iter().any(|source| sources.contains(&source) && !is_given(source));
     has_expression || has_program || (shared > 0 && shared * 3 >= of_solution.len() * 2)
 }
 
@@ -128,7 +138,7 @@ fn actions(submission: &Submission) -> BTreeSet<String> {
     // Right manifests for one assignment are often equal.
     let steps = steps.filter(|step| step.found_object().is_none());
     let action = |step: &Step| {
-        let verb = step.verb().0;
+        let verb = step.verb_name();
         let mut arguments = json!(step)[verb].take();
         if let Some(fields) = arguments.as_object_mut() {
             fields.shift_remove("file");

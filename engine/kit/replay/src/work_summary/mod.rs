@@ -18,76 +18,104 @@ const STEPS_MAX: usize = 40;
 pub fn summarize_work(lab: &LabFolder, submission: &Submission, report: &Report) -> Work {
     let variants: BTreeMap<String, Value> =
         serde_json::from_value(report.tables.variants.clone()).unwrap_or_default();
-    let setup = lab.lab.setup.iter().filter(|step| step.applies_to(&variants)).count();
-    let steps = report.steps.get(setup..).unwrap_or_default();
-    let began = steps.first().map_or(0, |step| step.at_ms);
-    let step = |step: &StepReport| WorkStep {
-        at_ms: step.at_ms.saturating_sub(began),
-        command: one_line(&action(step)),
-        error: step.error.as_deref().map(one_line),
-        localized_error: step.localized_error.as_ref().map(|error| error.map(one_line)),
-    };
+    // The report lists the steps of the lab's setup first.
+    let setup_count = lab.lab.setup.iter().filter(|step| step.applies_to(&variants)).count();
+    let steps = report.steps.get(setup_count..).unwrap_or_default();
+    let began_ms = steps.first().map_or(0, |step| step.at_ms);
+
     let played = submission.played.as_ref();
     let hints =
         played.iter().flat_map(|played| &played.hints).filter(|(task, _)| lab.lab.task(task).is_some());
+    let mut tries = BTreeMap::new();
+    for id in lab.lab.answer_ids() {
+        if let Some(of_question) = tries_of(&lab.lab, submission, report, id) {
+            tries.insert(id.to_owned(), of_question);
+        }
+    }
+    let has_only_programs =
+        !submission.steps.is_empty() && submission.steps.iter().all(|step| step.program.is_some());
+
     Work {
-        steps: steps.iter().take(STEPS_MAX).map(step).collect(),
+        steps: steps.iter().take(STEPS_MAX).map(|step| summarize_step(step, began_ms)).collect(),
         steps_total: steps.len(),
         hints: hints.map(|(task, count)| (task.clone(), *count)).collect(),
-        tries: lab.lab.answer_ids().into_iter().filter_map(|id| tries(lab, submission, report, id)).collect(),
+        tries,
         written: written_answers(&lab.lab, &submission.answers),
         exam: played.and_then(|played| played.exam),
-        is_only_source: played.is_none()
-            && !submission.steps.is_empty()
-            && submission.steps.iter().all(|step| step.program.is_some()),
+        is_only_source: played.is_none() && has_only_programs,
         fingerprint: fingerprint::of(lab, submission, report),
         variants: variants.iter().map(|(name, value)| (name.clone(), plain_text(value))).collect(),
         differences: Vec::new(),
     }
 }
 
+/// `began_ms` is the time of the student's first step.
+fn summarize_step(step: &StepReport, began_ms: u64) -> WorkStep {
+    // For a recorded request, kubectl's message such as `pod/web created` says more than the URL.
+    let has_message = step.kind == StepKind::Request && !step.output.is_empty();
+    let command = if has_message { &step.output } else { &step.command };
+    WorkStep {
+        at_ms: step.at_ms.saturating_sub(began_ms),
+        command: one_line(command),
+        error: step.error.as_deref().map(one_line),
+        localized_error: step.localized_error.as_ref().map(|error| error.map(one_line)),
+    }
+}
+
 /// Returns the answers that a person grades, by question.
 pub fn written_answers(lab: &Lab, answers: &BTreeMap<String, Value>) -> BTreeMap<String, WrittenAnswer> {
-    answers.iter().filter_map(|(id, answer)| written(lab, id, answer)).collect()
+    let mut written = BTreeMap::new();
+    for (id, answer) in answers {
+        let Some(check) = lab.written_question(id) else { continue };
+        let text = printable(&plain_text(answer));
+        if answer.is_null() || text.is_empty() {
+            continue;
+        }
+        let question = check.title.clone();
+        written.insert(id.clone(), WrittenAnswer { question, points_max: check.instructor_points(), text });
+    }
+    written
 }
 
-fn written(lab: &Lab, id: &str, answer: &Value) -> Option<(String, WrittenAnswer)> {
-    let check = lab.written_question(id)?;
-    let whole = plain_text(answer);
-    let plain = whole.trim().chars().filter(|c| !c.is_control() || matches!(c, '\n' | '\t'));
-    let mut text: String = plain.take(WRITTEN_MAX).collect();
-    if whole.trim().chars().count() > WRITTEN_MAX {
+/// Removes the control characters from a written answer, and shortens it to [`WRITTEN_MAX`].
+fn printable(answer: &str) -> String {
+    let answer = answer.trim();
+    let is_printable = |character: &char| !character.is_control() || matches!(character, '\n' | '\t');
+    let mut text: String = answer.chars().filter(is_printable).take(WRITTEN_MAX).collect();
+    if answer.chars().count() > WRITTEN_MAX {
         text.push('…');
     }
-    let written =
-        WrittenAnswer { question: check.title.clone(), points_max: check.instructor_points(), text };
-    (!answer.is_null() && !written.text.is_empty()).then(|| (id.to_owned(), written))
+    text
 }
 
-/// Returns the tries for a question. An answer without recorded tries counts as one.
-fn tries(lab: &LabFolder, submission: &Submission, report: &Report, id: &str) -> Option<(String, Tries)> {
-    let submitted =
-        answer_text(report.tables.answers.get(id).filter(|_| lab.lab.written_question(id).is_none())?);
-    let recorded = submission.played.as_ref().and_then(|played| played.tries.get(id));
-    let earlier = recorded.iter().flat_map(|tries| &tries.wrong).take(Tries::WRONG_MAX);
-    let mut wrong: Vec<String> =
-        earlier.map(|answer| one_line(answer)).filter(|answer| *answer != submitted).collect();
-    let checks = lab.lab.checks().zip(report.checks());
-    let verdicts: Vec<Verdict> = checks
-        .filter(|(check, _)| check.answer.as_ref().is_some_and(|answer| answer.id == id))
-        .map(|(_, (_, graded))| graded.verdict)
-        .collect();
-    if verdicts.contains(&Verdict::Failed) && !verdicts.contains(&Verdict::Passed) {
-        wrong.push(submitted);
+/// Returns the tries for a question that labkit grades. An answer without recorded tries counts as one.
+fn tries_of(lab: &Lab, submission: &Submission, report: &Report, id: &str) -> Option<Tries> {
+    if lab.written_question(id).is_some() {
+        return None;
     }
-    let (count, counted) = recorded.map_or((1, 0), |tries| (tries.count, tries.counted));
-    Some((id.to_owned(), Tries { count, wrong, counted }))
+    let submitted = answer_text(report.tables.answers.get(id)?);
+    let mut tries = Tries { count: 1, wrong: Vec::new(), counted: 0 };
+    if let Some(recorded) = submission.played.as_ref().and_then(|played| played.tries.get(id)) {
+        tries.count = recorded.count;
+        tries.counted = recorded.counted;
+        tries.wrong = recorded.wrong.iter().take(Tries::WRONG_MAX).map(|answer| one_line(answer)).collect();
+        tries.wrong.retain(|answer| *answer != submitted);
+    }
+    if is_wrong(lab, report, id) {
+        tries.wrong.push(submitted);
+    }
+    Some(tries)
 }
 
-/// Describes a step. For a recorded request, kubectl's message such as `pod/web created` says more than the URL.
-fn action(step: &StepReport) -> String {
-    let is_request = step.kind == StepKind::Request;
-    if is_request && !step.output.is_empty() { step.output.clone() } else { step.command.clone() }
+/// Whether the submitted answer has failed a check of its question, and has passed none.
+fn is_wrong(lab: &Lab, report: &Report, id: &str) -> bool {
+    let mut verdicts = Vec::new();
+    for (check, (_, graded)) in lab.checks().zip(report.checks()) {
+        if check.answer.as_ref().is_some_and(|answer| answer.id == id) {
+            verdicts.push(graded.verdict);
+        }
+    }
+    verdicts.contains(&Verdict::Failed) && !verdicts.contains(&Verdict::Passed)
 }
 
 /// Formats an answer for the record of tries.

@@ -64,11 +64,11 @@ impl Change {
         if manifest.to_string().len() <= MANIFEST_BYTES_MAX {
             manifest = without_defaults(&manifest);
         }
-        let brief = content(&manifest);
+        let explicit = content(&manifest);
         let after =
-            if matches!(self.action, Action::Created) { brief.clone() } else { content(&self.object) };
+            if matches!(self.action, Action::Created) { explicit.clone() } else { content(&self.object) };
         let mut fields = Vec::new();
-        Versions { before: &before, after: &after, brief: &brief }.collect("", &mut fields);
+        Versions { before: &before, after: &after, explicit: &explicit }.collect("", &mut fields);
         if self.object["kind"] == "Secret" {
             for (_, value) in fields.iter_mut().filter(|(path, _)| path.starts_with(".data")) {
                 hide_data(value);
@@ -115,31 +115,35 @@ fn removal(last: &Value) -> Fact {
     Fact::new(text!("since then"), Datum::Words(found))
 }
 
-/// The same place in two versions of an object, and in the second one without its defaults.
+/// The value at one path in two versions of an object.
 #[derive(Clone, Copy)]
 struct Versions<'a> {
     before: &'a Value,
     after: &'a Value,
-    brief: &'a Value,
+    /// `after` without the defaults.
+    explicit: &'a Value,
 }
 
 impl Versions<'_> {
+    /// Adds the fields that differ. A short new value is shown whole, and any other one by its parts.
     fn collect(self, path: &str, fields: &mut Vec<Field>) {
-        let Versions { before, after, brief } = self;
+        let Versions { before, after, explicit } = self;
         if before == after || (is_blank(before) && is_blank(after) && path.starts_with(".metadata")) {
             return;
         }
-        let shown = if brief.is_null() { after } else { brief };
+        let shown = if explicit.is_null() { after } else { explicit };
         let is_new = before.is_null() && path != ".metadata";
         if is_new && to_flow_yaml(shown).len() <= VALUE_WIDTH_MAX {
-            return fields.push((path.to_owned(), shown.clone()));
+            fields.push((path.to_owned(), shown.clone()));
+            return;
         }
         match after {
             Value::Object(entries) if !entries.is_empty() => {
                 let removed = before.entries().into_iter().filter(|(name, _)| !entries.contains_key(*name));
                 let names = entries.keys().map(String::as_str).chain(removed.map(|(name, _)| name));
                 for name in names {
-                    let field = Versions { before: &before[name], after: &after[name], brief: &brief[name] };
+                    let field =
+                        Versions { before: &before[name], after: &after[name], explicit: &explicit[name] };
                     field.collect(&format!("{path}.{name}"), fields);
                 }
             }
@@ -155,26 +159,26 @@ impl Versions<'_> {
     /// Items are paired by their names, or else by their positions.
     fn collect_items(self, path: &str, fields: &mut Vec<Field>) {
         for (index, after) in self.after.items().iter().enumerate() {
+            if self.before.items().contains(after) {
+                continue;
+            }
             let name = after["name"].as_str();
             let counterpart = |list: &'_ Value| match name {
                 Some(name) => list.items().iter().position(|item| item["name"] == name),
                 None => Some(index),
             };
-            if self.before.items().contains(after) {
-                continue;
-            }
             let before = counterpart(self.before).map_or(&Value::Null, |index| &self.before[index]);
-            let brief = counterpart(self.brief).map_or(&Value::Null, |index| &self.brief[index]);
+            let explicit = counterpart(self.explicit).map_or(&Value::Null, |index| &self.explicit[index]);
             let id = name.map_or_else(|| index.to_string(), |name| format!("name={name}"));
             let place = format!("{path}[{id}]");
-            let shown = if brief.is_null() { after } else { brief };
+            let shown = if explicit.is_null() { after } else { explicit };
             if before.is_null() && to_flow_yaml(shown).len() <= VALUE_WIDTH_MAX {
                 fields.push((format!("{path}[{index}]"), shown.clone()));
             } else if before.is_null() {
                 // The path already has the name.
-                Versions { before: &json!({"name": name}), after: shown, brief }.collect(&place, fields);
+                Versions { before: &json!({"name": name}), after: shown, explicit }.collect(&place, fields);
             } else {
-                Versions { before, after, brief }.collect(&place, fields);
+                Versions { before, after, explicit }.collect(&place, fields);
             }
         }
     }

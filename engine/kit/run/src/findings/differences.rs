@@ -40,9 +40,11 @@ fn facts(object: &Value, difference: &Difference) -> Vec<Fact> {
     }
     // A Secret without any data has a fact for each key, so that each is decoded.
     if let (None, "data", Some(keys)) = (actual, path.as_str(), plain_fields(expected)) {
-        let missing =
-            |(key, wanted): (&String, _)| field_fact(object, &format!("data.{key}"), None, Some(wanted));
-        return keys.iter().map(missing).collect();
+        let mut facts = Vec::new();
+        for (key, wanted) in keys {
+            facts.push(field_fact(object, &format!("data.{key}"), None, Some(wanted)));
+        }
+        return facts;
     }
     if actual.is_none()
         && has_operator(expected)
@@ -63,7 +65,7 @@ fn facts(object: &Value, difference: &Difference) -> Vec<Fact> {
 fn facts_of_missing_fields(object: &Value, path: &str, fields: &Map<String, Value>) -> Vec<Fact> {
     let mut missing = Vec::new();
     for (name, expected) in fields {
-        if !compare(&json!({name: expected}), &json!({})).0.is_empty() {
+        if !compare(&json!({name: expected}), &json!({})).is_match() {
             let field =
                 Difference { path: format!("{path}.{name}"), expected: expected.clone(), actual: None };
             missing.extend(facts(object, &field));
@@ -87,10 +89,17 @@ fn narrowed(found: &Value, pattern: &Value) -> Value {
             items.iter().map(|item| narrowed(item, of_item)).collect()
         }
         (Value::Object(fields), Some(wanted)) if fields.keys().any(|name| wanted.contains_key(name)) => {
-            let kept =
-                |(name, pattern): (&String, _)| Some((name.clone(), narrowed(fields.get(name)?, pattern)));
-            let name = fields.get("name").map(|name| ("name".to_owned(), name.clone()));
-            name.into_iter().chain(wanted.iter().filter_map(kept)).collect()
+            let mut kept = Map::new();
+            // The name identifies the item, so it stays even if the pattern does not mention it.
+            if let Some(name) = fields.get("name") {
+                kept.insert("name".to_owned(), name.clone());
+            }
+            for (name, pattern) in wanted {
+                if let Some(field) = fields.get(name) {
+                    kept.insert(name.clone(), narrowed(field, pattern));
+                }
+            }
+            Value::Object(kept)
         }
         _ => found.clone(),
     }
@@ -115,7 +124,7 @@ mod tests {
     #[track_caller]
     fn check(kind: &str, pattern: Value, mut object: Value, expected: &str) {
         object["kind"] = json!(kind);
-        let facts = facts_of_differences(&object, &compare(&pattern, &object).0);
+        let facts = facts_of_differences(&object, &compare(&pattern, &object).differences);
         assert_eq!(Finding::about("it", facts).finished().summary().en, format!("it: {expected}"));
     }
 

@@ -32,7 +32,7 @@ pub fn missing(run: &Run, of: &ObjectRef) -> Finding {
     Finding::about_object(of, facts).with_command(format!("{}{labels}", all.kubectl("get")))
 }
 
-/// Names an object. Beside one in another namespace, `default` does not go without saying.
+/// Names an object. The namespace `default` is spelled out if the other object is in a different one.
 fn beside(object: &ObjectRef, other: &ObjectRef) -> Datum {
     let is_in_default = |object: &ObjectRef| object.namespace.as_deref().is_none_or(|name| name == "default");
     let namespace = if is_in_default(object) && !is_in_default(other) { " -n default" } else { "" };

@@ -67,9 +67,9 @@ pub(super) fn means_absent(path: &str, value: &Value) -> bool {
     }
 }
 
-/// Whether a mapping says nothing by being there, unlike `emptyDir` or a probe.
+/// Whether a mapping only groups fields. The mere presence of others, such as `emptyDir` or a probe, has a meaning.
 pub(super) fn only_groups_fields(path: &str) -> bool {
-    matches!(last_names(path).1, "metadata" | "spec" | "status" | "affinity")
+    matches!(field_name(path), "metadata" | "spec" | "status" | "affinity")
         || means_absent(path, &Value::Object(serde_json::Map::new()))
 }
 
@@ -80,15 +80,15 @@ pub(super) fn empty_selects_all(path: &str) -> bool {
         || (parent == "spec" && (name.starts_with("ingress[") || name.starts_with("egress[")))
 }
 
-/// Whether the place of an item in its list has a meaning. That of a long flag has none.
+/// Whether the position of an item in its list matters. Long flags can be in any order.
 pub(super) fn has_place(list: &str, item: &Value) -> bool {
-    matches!(last_names(list).1, "args" | "command" | "initContainers" | "nameservers" | "searches")
+    matches!(field_name(list), "args" | "command" | "initContainers" | "nameservers" | "searches")
         && !item.as_str().is_some_and(|word| word.starts_with("--"))
 }
 
 /// Whether each item of a list is of one of several types, as a volume is a `secret` or a `hostPath`.
 pub(super) fn has_variants(list: &str) -> bool {
-    matches!(last_names(list).1, "envFrom" | "volumes")
+    matches!(field_name(list), "envFrom" | "volumes")
 }
 
 pub(super) fn scalars_equal(path: &str, expected: &Value, actual: &Value) -> bool {
@@ -105,7 +105,8 @@ pub(super) fn scalars_equal(path: &str, expected: &Value, actual: &Value) -> boo
 fn is_same_schedule(one: &str, other: &str) -> bool {
     let without_stars = |schedule: &str| {
         let fields = schedule.split_whitespace().zip(["0-59", "0-23", "*", "1-12", "*"]);
-        CronSchedule::parse(&Vec::from_iter(fields.map(|(field, all)| field.replace('*', all))).join(" "))
+        let fields: Vec<String> = fields.map(|(field, range)| field.replace('*', range)).collect();
+        CronSchedule::parse(&fields.join(" "))
     };
     CronSchedule::parse(one).is_ok_and(|parsed| {
         CronSchedule::parse(other) == Ok(parsed) || without_stars(one) == without_stars(other)
@@ -125,4 +126,8 @@ fn last_names(path: &str) -> (&str, &str) {
     let mut names = path.rsplit('.');
     let name = names.next().unwrap_or_default();
     (names.next().unwrap_or_default(), name)
+}
+
+fn field_name(path: &str) -> &str {
+    path.rsplit_once('.').map_or(path, |(_, name)| name)
 }

@@ -25,20 +25,28 @@ impl Comparison {
     pub(super) fn list(&mut self, path: &str, expected: &[Value], actual: &[Value]) {
         let item_path = format!("{path}[0]");
         let fits = |item: &Value, found: &Value| matches_at(&item_path, item, Some(found));
-        let candidates = |item| (0..actual.len()).filter(|place| fits(item, &actual[*place])).collect();
-        let partners = assign(&Vec::from_iter(expected.iter().map(candidates)), actual.len());
-        let mut rest = actual.iter();
-        let mut placed = expected.iter().filter(|item| has_place(path, item));
+        let mut candidates: Vec<Vec<usize>> = Vec::new();
+        for item in expected {
+            candidates.push((0..actual.len()).filter(|place| fits(item, &actual[*place])).collect());
+        }
+        let partners = assign(&candidates, actual.len());
         let is_complete = partners.iter().flatten().count() == expected.len();
-        let is_disordered = is_complete && !placed.all(|item| rest.any(|found| fits(item, found)));
+
+        // The items whose position matters must form a subsequence of the actual list.
+        let mut rest = actual.iter();
+        let mut ordered = expected.iter().filter(|item| has_place(path, item));
+        let is_disordered = is_complete && !ordered.all(|item| rest.any(|found| fits(item, found)));
         if is_disordered || (expected.is_empty() && !actual.is_empty()) {
             return self.differs(path, &expected.into(), Some(&actual.into()));
         }
         for (index, item) in expected.iter().enumerate() {
+            // An item without a match is compared with the most similar item that is still free.
             let free = (0..actual.len()).filter(|place| partners[*place].is_none());
-            let meant = free.filter(|place| is_meant(path, item, &actual[*place]));
-            let closest = || meant.min_by_key(|place| compare(item, &actual[*place]).0.len());
-            match partners.iter().position(|partner| *partner == Some(index)).or_else(closest) {
+            let counterparts = free.filter(|place| is_counterpart(path, item, &actual[*place]));
+            let closest =
+                || counterparts.min_by_key(|place| compare(item, &actual[*place]).differences.len());
+            let matched = partners.iter().position(|partner| *partner == Some(index));
+            match matched.or_else(closest) {
                 Some(place) => self.value(&path_of(path, &actual[place], place), item, Some(&actual[place])),
                 None => self.differs(&path_of(path, item, index), item, Some(&actual.into())),
             }
@@ -51,7 +59,7 @@ fn key_of(item: &Value) -> Option<(&'static str, &Value)> {
 }
 
 /// Whether the differences from this item explain why nothing matches.
-fn is_meant(list: &str, expected: &Value, actual: &Value) -> bool {
+fn is_counterpart(list: &str, expected: &Value, actual: &Value) -> bool {
     let (Some(fields), Some(found)) = (expected.as_object(), actual.as_object()) else { return false };
     match key_of(expected) {
         Some((key, id)) => actual[key] == *id,
@@ -75,7 +83,7 @@ fn assign(candidates: &[Vec<usize>], length: usize) -> Vec<Option<usize>> {
     partners
 }
 
-/// Takes a place that is free, or whose item can move to another one.
+/// Takes a place that is free, or whose item can move to another one. This is the augmenting path of a bipartite matching.
 fn find_place(
     item: usize,
     candidates: &[Vec<usize>],
@@ -83,9 +91,11 @@ fn find_place(
     tried: &mut [bool],
 ) -> bool {
     for &place in &candidates[item] {
-        if !std::mem::replace(&mut tried[place], true)
-            && partners[place].is_none_or(|other| find_place(other, candidates, partners, tried))
-        {
+        if tried[place] {
+            continue;
+        }
+        tried[place] = true;
+        if partners[place].is_none_or(|other| find_place(other, candidates, partners, tried)) {
             partners[place] = Some(item);
             return true;
         }

@@ -41,47 +41,54 @@ impl Difference {
     }
 }
 
-/// Returns all differences, and the number of values that were compared.
-pub fn compare(expected: &Value, actual: &Value) -> (Vec<Difference>, u32) {
-    let mut found = Comparison::default();
-    found.value("", expected, Some(actual));
-    (found.differences, found.leaves)
+/// Compares `actual` with the pattern `expected`.
+pub fn compare(expected: &Value, actual: &Value) -> Comparison {
+    let mut comparison = Comparison::default();
+    comparison.value("", expected, Some(actual));
+    comparison
 }
 
 fn matches_at(path: &str, expected: &Value, actual: Option<&Value>) -> bool {
-    let mut found = Comparison::default();
-    found.value(path, expected, actual);
-    found.differences.is_empty()
+    let mut comparison = Comparison::default();
+    comparison.value(path, expected, actual);
+    comparison.is_match()
 }
 
+/// The result of comparing a value with a pattern.
 #[derive(Default)]
-struct Comparison {
-    differences: Vec<Difference>,
-    leaves: u32,
+pub struct Comparison {
+    pub differences: Vec<Difference>,
+    /// The number of values that were compared.
+    pub value_count: u32,
 }
 
 impl Comparison {
+    pub fn is_match(&self) -> bool {
+        self.differences.is_empty()
+    }
     fn value(&mut self, path: &str, expected: &Value, actual: Option<&Value>) {
         let actual = actual.filter(|actual| !actual.is_null());
         let holds = match (expected, actual) {
             (Value::Object(fields), _) if fields.keys().any(|name| Operator::named(name).is_some()) => {
                 fields.iter().all(|(name, operand)| match Operator::named(name) {
                     Some(operator) => operator.holds(path, operand, actual),
-                    None => {
-                        matches_at(&below(path, name), operand, actual.and_then(|actual| actual.get(name)))
-                    }
+                    None => matches_at(
+                        &child_path(path, name),
+                        operand,
+                        actual.and_then(|actual| actual.get(name)),
+                    ),
                 })
             }
             (Value::Object(fields), Some(Value::Object(found)))
                 if fields.is_empty() && empty_selects_all(path) =>
             {
-                found.iter().all(|(name, value)| means_absent(&below(path, name), value))
+                found.iter().all(|(name, value)| means_absent(&child_path(path, name), value))
             }
             (Value::Object(fields), Some(Value::Object(found))) => return self.fields(path, fields, found),
             (Value::Object(fields), None)
                 if !fields.is_empty() && (only_groups_fields(path) || leads_to_operator(expected)) =>
             {
-                fields.iter().all(|(name, field)| matches_at(&below(path, name), field, None))
+                fields.iter().all(|(name, field)| matches_at(&child_path(path, name), field, None))
             }
             (Value::Array(items), Some(Value::Array(found))) => return self.list(path, items, found),
             (_, None) => means_absent(path, expected),
@@ -89,7 +96,7 @@ impl Comparison {
             (_, Some(actual)) => scalars_equal(path, expected, actual),
         };
         if holds {
-            self.leaves += 1;
+            self.value_count += 1;
         } else {
             self.differs(path, expected, actual);
         }
@@ -98,9 +105,9 @@ impl Comparison {
     fn fields(&mut self, path: &str, expected: &Map<String, Value>, actual: &Map<String, Value>) {
         for (name, field) in expected {
             if name == "command" && searches_text(field) {
-                self.command_line(&below(path, name), field, actual);
+                self.command_line(&child_path(path, name), field, actual);
             } else {
-                self.value(&below(path, name), field, actual.get(name));
+                self.value(&child_path(path, name), field, actual.get(name));
             }
         }
     }
@@ -124,7 +131,7 @@ impl Comparison {
     }
 
     fn differs(&mut self, path: &str, expected: &Value, actual: Option<&Value>) {
-        self.leaves += 1;
+        self.value_count += 1;
         self.differences.push(Difference {
             path: path.to_owned(),
             expected: expected.clone(),
@@ -145,6 +152,6 @@ pub(crate) fn has_operator(pattern: &Value) -> bool {
         || pattern.items().iter().any(has_operator)
 }
 
-fn below(path: &str, name: &str) -> String {
+fn child_path(path: &str, name: &str) -> String {
     if path.is_empty() { name.to_owned() } else { format!("{path}.{name}") }
 }

@@ -76,16 +76,23 @@ impl Operator {
 
 /// A command is one text, whichever way it is quoted and divided into words.
 fn contains(path: &str, found: &Value, part: &str) -> bool {
-    let texts = Vec::from_iter([found].into_iter().chain(found.items()).filter_map(Value::as_str));
+    let texts: Vec<_> = [found].into_iter().chain(found.items()).filter_map(Value::as_str).collect();
     if path.rsplit('.').next() == Some("command") {
-        let plain = |line: &str| Vec::from_iter(line.replace(['"', '\''], "").split_whitespace()).join(" ");
-        let (line, part) = (plain(&texts.join(" ")), plain(part));
+        let line = without_quotes(&texts.join(" "));
+        let part = without_quotes(part);
         // `sleep 600` is not a part of `sleep 6000`.
-        let goes_on =
+        let number_continues =
             |end: usize| part.ends_with(char::is_numeric) && line[end..].starts_with(char::is_numeric);
-        return line.match_indices(&part).any(|(start, _)| !goes_on(start + part.len()));
+        return line.match_indices(&part).any(|(start, _)| !number_continues(start + part.len()));
     }
     texts.iter().any(|text| text.contains(part))
+}
+
+/// Removes the quotes from a command line, and leaves one space between its words.
+fn without_quotes(line: &str) -> String {
+    let unquoted = line.replace(['"', '\''], "");
+    let words: Vec<&str> = unquoted.split_whitespace().collect();
+    words.join(" ")
 }
 
 /// Whether a pattern looks for a text, or rules one out.

@@ -5,7 +5,7 @@ use serde_json::json;
 
 #[track_caller]
 fn check(expected: Value, actual: Value, differences: &[&str]) {
-    let (found, _) = compare(&expected, &actual);
+    let found = compare(&expected, &actual).differences;
     let found: Vec<String> =
         found.iter().map(|d| format!("{}: {} != {}", d.path, d.expected, d.actual_text())).collect();
     assert_eq!(found, differences);
@@ -168,7 +168,7 @@ fn schedules_match_by_their_times() {
 
 #[test]
 fn a_mapping_that_has_a_meaning_must_exist() {
-    let holds = |pattern| super::compare(&pattern, &json!({"name": "data"})).0.is_empty();
+    let holds = |pattern| super::compare(&pattern, &json!({"name": "data"})).differences.is_empty();
     assert!(!holds(json!({"emptyDir": {"medium": ""}})));
     assert!(holds(json!({"resources": {"limits": null}})));
     assert!(!holds(json!({"name": {"$each": "data"}})));

@@ -7,7 +7,7 @@ use std::time::Duration;
 use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_reports::clients::{GRADER, is_from_student};
 use labkit_sim::watch;
-use labkit_sim::{Component, Record, RecordId};
+use labkit_sim::{Component, Record, RecordId, World};
 
 use crate::cluster::LabCluster;
 
@@ -33,52 +33,62 @@ impl ChangeNotifier {
     pub fn start(grader: &Component) -> ChangeNotifier {
         let notifier =
             ChangeNotifier { changes: watch::Sender::new(0), last_activity: watch::Sender::new(0) };
-        let sender = notifier.clone();
-        let (trace, clock) = (grader.world().trace().clone(), grader.world().clock().clone());
-        let mut seen = trace.last_id();
         let world = grader.world().clone();
-        grader.spawn(async move {
-            let (mut own, mut active_at, mut counted_at) = (BTreeSet::new(), clock.elapsed(), Duration::ZERO);
-            loop {
-                // A skipped renewal counts like one that is sent, so that sleep does not delay a check.
-                let is_renewal = tokio::select! {
-                    biased;
-                    () = world.sleep().renewals().next_skipped() => true,
-                    _ = trace.after(seen) => false,
-                };
-                if is_renewal && !counts(clock.elapsed() + SETTLE_TIME, active_at, counted_at) {
-                    continue;
-                }
-                tokio::select! {
-                    biased;
-                    () = clock.frozen() => {}
-                    () = tokio::time::sleep(SETTLE_TIME) => {}
-                }
-                let mut is_changed = is_renewal;
-                let now = clock.elapsed();
-                for record in trace.since(seen) {
-                    seen = record.id;
-                    if is_relevant(&record, &mut own) {
-                        is_changed = true;
-                        if !is_routine(&record) {
-                            active_at = now;
-                        }
-                    }
-                }
-                if own.len() > GRADER_RECORDS_MAX {
-                    own = own.split_off(&seen.saturating_sub(GRADER_RECORDS_MAX as u64 / 2));
-                }
-                if is_changed && counts(now, active_at, counted_at) {
-                    counted_at = now;
-                    if now < active_at + IDLE_TIME {
-                        sender.notify();
-                    } else {
-                        sender.changes.send_modify(|count| *count += 1);
+        let seen = world.trace().last_id();
+        grader.spawn(notifier.clone().follow_trace(world, seen));
+        notifier
+    }
+
+    /// Counts the changes that the records after `seen` show.
+    async fn follow_trace(self, world: World, mut seen: RecordId) {
+        let trace = world.trace();
+        let clock = world.clock();
+        let mut grader_records = BTreeSet::new();
+        let mut active_at = clock.elapsed();
+        let mut counted_at = Duration::ZERO;
+        loop {
+            // A skipped renewal counts like one that is sent, so that sleep does not delay a check.
+            let is_renewal = tokio::select! {
+                biased;
+                () = world.sleep().renewals().next_skipped() => true,
+                _ = trace.after(seen) => false,
+            };
+            if is_renewal && !counts(clock.elapsed() + SETTLE_TIME, active_at, counted_at) {
+                continue;
+            }
+            tokio::select! {
+                biased;
+                () = clock.frozen() => {}
+                () = tokio::time::sleep(SETTLE_TIME) => {}
+            }
+
+            let mut is_changed = is_renewal;
+            let now = clock.elapsed();
+            for record in trace.since(seen) {
+                seen = record.id;
+                if is_caused_by_grader(&record, &grader_records) {
+                    grader_records.insert(record.id);
+                } else if !is_replication(&record) {
+                    is_changed = true;
+                    if !is_routine(&record) {
+                        active_at = now;
                     }
                 }
             }
-        });
-        notifier
+            if grader_records.len() > GRADER_RECORDS_MAX {
+                let oldest_kept = seen.saturating_sub(GRADER_RECORDS_MAX as u64 / 2);
+                grader_records = grader_records.split_off(&oldest_kept);
+            }
+
+            if is_changed && counts(now, active_at, counted_at) {
+                counted_at = now;
+                if now < active_at + IDLE_TIME {
+                    self.notify();
+                } else {
+                    self.changes.send_modify(|count| *count += 1);
+                }
+            }
+        }
     }
 
     /// Counts the writes to a real cluster, whose components send no message through the trace.
@@ -114,15 +124,14 @@ fn counts(now: Duration, active_at: Duration, counted_at: Duration) -> bool {
     now < active_at + IDLE_TIME || now >= counted_at + IDLE_TIME
 }
 
-fn is_relevant(record: &Record, own: &mut BTreeSet<RecordId>) -> bool {
-    let is_own = &*record.from == GRADER
+fn is_caused_by_grader(record: &Record, grader_records: &BTreeSet<RecordId>) -> bool {
+    &*record.from == GRADER
         || &*record.to == GRADER
-        || record.cause.is_some_and(|cause| own.contains(&cause));
-    if is_own {
-        own.insert(record.id);
-        return false;
-    }
-    !matches!(record.payload.kind(), "AppendEntries" | "AppendEntriesResponse")
+        || record.cause.is_some_and(|cause| grader_records.contains(&cause))
+}
+
+fn is_replication(record: &Record) -> bool {
+    matches!(record.payload.kind(), "AppendEntries" | "AppendEntriesResponse")
 }
 
 /// Whether an idle cluster has such messages. Of a write through the API, the request counts and etcd's part does not.

@@ -1,6 +1,6 @@
 //! Injects and heals faults, and stops and starts components.
 
-use labkit_cluster::Fault;
+use labkit_cluster::{Fault, InjectedFault};
 use labkit_sim::RecordId;
 use labkit_text::{Text, text};
 
@@ -73,7 +73,9 @@ impl Run {
     /// counts as healed.
     pub async fn record_restart(&self, id: &str) {
         loop {
-            let (seen, now, after) = (self.changes.count(), self.now(), self.last_message());
+            let seen = self.changes.count();
+            let now = self.now();
+            let after = self.last_message();
             {
                 let mut state = self.state.lock();
                 let Some(fault_state) = state.faults.get_mut(id) else { return };
@@ -90,21 +92,8 @@ impl Run {
 
     /// Heals a fault. Returns its target.
     pub async fn heal(&self, id: &str) -> Result<String, Text> {
-        let (injected, target) = {
-            let mut state = self.state.lock();
-            let known: Vec<String> = state.faults.keys().cloned().collect();
-            let fault_state = state.faults.get_mut(id).ok_or_else(|| {
-                if known.is_empty() {
-                    text!("there is no fault {id} to heal")
-                } else {
-                    text!("there is no fault {id}; available: {ids}", ids = known.join(", "))
-                }
-            })?;
-            (
-                fault_state.injected.take().ok_or_else(|| text!("the fault {id} is not active"))?,
-                fault_state.target.clone(),
-            )
-        };
+        let injected = self.take_injected(id)?;
+        let target = injected.target.clone();
         injected.heal().await.map_err(|error| error.text())?;
         let healed = (self.now(), self.last_message());
         if let Some(fault_state) = self.state.lock().faults.get_mut(id) {
@@ -114,10 +103,26 @@ impl Run {
         Ok(target)
     }
 
+    /// Takes the handle with which an active fault is healed.
+    fn take_injected(&self, id: &str) -> Result<InjectedFault, Text> {
+        let faults = &mut self.state.lock().faults;
+        if let Some(fault_state) = faults.get_mut(id) {
+            return fault_state.injected.take().ok_or_else(|| text!("the fault {id} is not active"));
+        }
+        if faults.is_empty() {
+            return Err(text!("there is no fault {id} to heal"));
+        }
+        let known: Vec<&str> = faults.keys().map(String::as_str).collect();
+        Err(text!("there is no fault {id}; available: {ids}", ids = known.join(", ")))
+    }
+
     /// Notes whether Raft messages are held from now on.
     pub fn note_holding(&self) {
-        let (next, holds) = (self.last_message() + 1, &mut self.state.lock().holds);
-        match (holds.last_mut().filter(|hold| hold.end == RecordId::MAX), self.holds_messages()) {
+        let next = self.last_message() + 1;
+        let holds = &mut self.state.lock().holds;
+        // A hold that has not ended is open-ended.
+        let current = holds.last_mut().filter(|hold| hold.end == RecordId::MAX);
+        match (current, self.holds_messages()) {
             (None, true) => holds.push(next..RecordId::MAX),
             (Some(hold), false) => hold.end = next,
             _ => {}

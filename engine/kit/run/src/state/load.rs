@@ -131,7 +131,7 @@ impl Load {
 
     /// Returns the acknowledged writes that are missing in etcd, as `key=value`.
     pub async fn lost(&self, client: &etcd::Client) -> Result<Vec<String>, Text> {
-        let acknowledged = Vec::from_iter(self.log.lock().writes.iter().filter_map(Acknowledged::of));
+        let acknowledged: Vec<_> = self.log.lock().writes.iter().filter_map(Acknowledged::of).collect();
         let mut lost = Vec::new();
         for batch in acknowledged.chunks(READS_PER_TXN) {
             let missing = missing_writes(client, batch).await;

@@ -156,7 +156,7 @@ impl Run {
             boot_time: cluster.world().clock().elapsed(),
             ..State::default()
         };
-        Arc::new(Run { trusted, reveal_answers, until, ..Run::with(cluster, grader, changes, state) })
+        Arc::new(Run { trusted, reveal_answers, until, ..Run::from_parts(cluster, grader, changes, state) })
     }
 
     /// Creates the run of a trial, whose steps are the author's.
@@ -172,7 +172,7 @@ impl Run {
         self.work.pause();
         self.store.pause();
         let state = State { is_trial: true, answers: self.answers(), ..State::default() };
-        let trial = Run::with(self.cluster.clone(), self.grader.clone(), self.changes.clone(), state);
+        let trial = Run::from_parts(self.cluster.clone(), self.grader.clone(), self.changes.clone(), state);
         Arc::new(Run { trusted: true, store: self.store.for_trial(), ..trial })
     }
 
@@ -181,7 +181,12 @@ impl Run {
         self.store.resume();
     }
 
-    fn with(cluster: Arc<dyn LabCluster>, grader: Component, changes: ChangeNotifier, state: State) -> Run {
+    fn from_parts(
+        cluster: Arc<dyn LabCluster>,
+        grader: Component,
+        changes: ChangeNotifier,
+        state: State,
+    ) -> Run {
         Run {
             cluster,
             trusted: false,
@@ -434,9 +439,10 @@ impl Run {
 
     /// Notes the verdicts of a finished task, on which later checks may depend.
     pub fn note_verdicts(&self, index: usize, task: &str, checks: &[CheckReport]) {
-        let failed = checks.iter().filter(|check| !check.verdict.is_good());
-        let failed = failed.map(|check| (format!("{task}/{}", check.id), (index + 1, check.title.clone())));
-        self.state.lock().failed.extend(failed);
+        let failed = &mut self.state.lock().failed;
+        for check in checks.iter().filter(|check| !check.verdict.is_good()) {
+            failed.insert(format!("{task}/{}", check.id), (index + 1, check.title.clone()));
+        }
     }
 
     /// Returns the task's number and the title, if `task/check` has not passed.
@@ -496,21 +502,18 @@ impl Run {
     /// Results of all loads, by id.
     pub fn load_table(&self) -> Value {
         let now = self.now();
-        let table = self
-            .state.lock()
-            .loads
-            .iter()
-            .map(|(id, load)| {
-                let counts = load.counts(now);
-                (
-                    id.clone(),
-                    json!({
-                        "acknowledged": counts.acknowledged, "failed": counts.failed,
-                        "unknown": counts.unknown, "outageMs": counts.outage_ms, "outage": counts.outage_ms as f64 / 1000.0,
-                    }),
-                )
-            })
-            .collect();
+        let mut table = serde_json::Map::new();
+        for (id, load) in &self.state.lock().loads {
+            let counts = load.counts(now);
+            let results = json!({
+                "acknowledged": counts.acknowledged,
+                "failed": counts.failed,
+                "unknown": counts.unknown,
+                "outageMs": counts.outage_ms,
+                "outage": counts.outage_ms as f64 / 1000.0,
+            });
+            table.insert(id.clone(), results);
+        }
         Value::Object(table)
     }
 }

@@ -40,7 +40,8 @@ impl Run {
         {
             return Ok(last.value.clone());
         }
-        let value = Arc::new(self.removed_events.added_to(response.decode()?, wanted));
+        let present = response.decode().map_err(|error| error.to_string())?;
+        let value = Arc::new(self.removed_events.added_to(present, wanted));
         if reads.len() == READS_MAX {
             reads.clear();
         }

@@ -66,7 +66,7 @@ impl RemovedEvents {
             if let Ok(mut watch) = etcd.watch(request.clone()).await {
                 while let Some(Ok(response)) = watch.next().await {
                     let removed = response.events.iter().filter_map(|event| event.prev_kv.as_ref());
-                    for event in removed.filter(may_be_wanted).filter_map(without_managers) {
+                    for event in removed.filter(may_be_wanted).filter_map(without_managed_fields) {
                         self.0.lock().add(event);
                     }
                     // A watch ends only if its next revision was compacted.
@@ -115,7 +115,8 @@ impl RemovedEvents {
                 && labels.matches(&serde_json::from_value(metadata["labels"].clone()).unwrap_or_default())
         };
         let version = wanted.api_version.as_deref().unwrap_or("v1");
-        let (texts, collected) = (required_texts(wanted), self.0.lock());
+        let texts = required_texts(wanted);
+        let collected = self.0.lock();
         let candidates = collected.events.values().filter(|json| contains_all(json, &texts));
         candidates
             .filter_map(|json| serde_json::from_str(json).ok())
@@ -137,7 +138,7 @@ fn contains_all(json: &str, texts: &[String]) -> bool {
     texts.iter().all(|text| json.contains(text))
 }
 
-fn without_managers(stored: &KeyValue) -> Option<(i64, Box<str>)> {
+fn without_managed_fields(stored: &KeyValue) -> Option<(i64, Box<str>)> {
     let mut event: Value = serde_json::from_slice(&stored.value).ok()?;
     event.get_mut("metadata")?.as_object_mut()?.shift_remove("managedFields");
     Some((stored.create_revision, event.to_string().as_str().into()))

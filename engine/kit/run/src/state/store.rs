@@ -101,12 +101,15 @@ impl Store {
     /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
     pub fn follow(&self, cluster: &dyn LabCluster, read: impl Fn() + Send + 'static) {
         self.read.lock().push(Box::new(read));
-        let (world, writes) = (cluster.world(), self.writes.clone());
-        let (trace, clock) = (world.trace().clone(), world.clock().clone());
+        let world = cluster.world();
+        let writes = self.writes.clone();
+        let trace = world.trace().clone();
+        let clock = world.clock().clone();
         let collect = move |write: &KeyWrite, author: &dyn Fn() -> Author| {
             let KeyWrite { before, after, .. } = write.clone();
             let Author { through, client, .. } = author();
-            let (at, record) = (clock.elapsed(), trace.last_id());
+            let at = clock.elapsed();
+            let record = trace.last_id();
             writes.lock().add(Write { at, record, through, client, before, after });
         };
         cluster.observe_writes(self.observer(), Box::new(collect));
@@ -135,7 +138,8 @@ impl Store {
 
     /// Returns the object in a key. Any other value, such as an encrypted one, is returned as `{value: TEXT}`.
     pub fn decode(&self, kv: &KeyValue) -> Arc<Value> {
-        let (version, mut decoded) = ((kv.key.clone(), kv.mod_revision), self.decoded.lock());
+        let version = (kv.key.clone(), kv.mod_revision);
+        let mut decoded = self.decoded.lock();
         // A restored store repeats revisions.
         if let Some((_, value)) = decoded.get(&version).filter(|(bytes, _)| *bytes == kv.value) {
             return value.clone();
@@ -166,8 +170,8 @@ impl Writes {
 
     /// Returns the writes that follow the first `count`.
     pub fn after(&self, count: usize) -> &[Write] {
-        &self.kept
-            [count.checked_sub(self.forgotten).expect("a write is kept until every check has read it")..]
+        let start = count.checked_sub(self.forgotten).expect("a write is kept until every check has read it");
+        &self.kept[start..]
     }
 
     /// Sorted by key.
@@ -177,19 +181,21 @@ impl Writes {
 
     fn add(&mut self, write: Write) {
         let is_students = write.through != Through::Component && !self.is_paused;
-        if !is_routine_key(write.key()) {
-            let own_at = is_students.then_some(write.at);
-            let (before, students_write_at) = match self.net.remove(write.key()) {
-                Some(earlier) => (earlier.before, earlier.students_write_at.or(own_at)),
-                None => (write.before.clone(), own_at),
-            };
-            // An object that components have created and deleted again leaves nothing behind.
-            if students_write_at.is_some() || before.is_some() || write.after.is_some() {
-                let change = NetChange { before, after: write.after.clone(), students_write_at };
-                self.net.insert(write.key().clone(), change);
+        if is_routine_key(write.key()) {
+            if is_students {
+                self.kept.push(write);
             }
-        } else if !is_students {
             return;
+        }
+        let written_at = is_students.then_some(write.at);
+        let (before, students_write_at) = match self.net.remove(write.key()) {
+            Some(earlier) => (earlier.before, earlier.students_write_at.or(written_at)),
+            None => (write.before.clone(), written_at),
+        };
+        // An object that components have created and deleted again leaves nothing behind.
+        if students_write_at.is_some() || before.is_some() || write.after.is_some() {
+            let change = NetChange { before, after: write.after.clone(), students_write_at };
+            self.net.insert(write.key().clone(), change);
         }
         self.kept.push(write);
     }

@@ -123,7 +123,7 @@ impl Screen {
 
 impl Terminal {
     /// Returns whether a prompt has followed the keys in time. An editor that opens meanwhile fails.
-    async fn press(&self, keys: String, patience: Duration) -> bool {
+    async fn press(&self, keys: String, timeout: Duration) -> bool {
         self.screen.send_modify(|screen| screen.text.clear());
         // The shell may have exited, which the screen shows.
         let _ = self.keys.send(Input::Stdin(keys.into())).await;
@@ -138,7 +138,7 @@ impl Terminal {
                 self.screen.send_modify(|screen| screen.is_editing = false);
             }
         };
-        tokio::time::timeout(patience, prompt).await.is_ok()
+        tokio::time::timeout(timeout, prompt).await.is_ok()
     }
 
     async fn interrupt(&self) -> bool {
@@ -203,31 +203,32 @@ impl Run {
         let has_several_lines = text.trim_ascii_end().contains(&b'\n');
         let mut screen = terminal.screen.subscribe();
         loop {
-            let idle =
-                screen.wait_for(Screen::is_idle).await.map(|screen| (screen.is_editing, screen.output()));
-            match idle.map_err(|_| closed())? {
+            let (is_editing, output) = match screen.wait_for(Screen::is_idle).await {
+                Ok(idle) => (idle.is_editing, idle.output()),
+                Err(_) => return Err(closed()),
+            };
+            if is_editing && has_several_lines {
                 // The step's other lines must not wait for a later step.
-                (true, _) if has_several_lines => {
-                    terminal.screen.send_modify(|screen| screen.is_editing = false)
-                }
-                (_, output) => return terminal.screen.borrow().edit_error.clone().map_or(Ok(output), Err),
+                terminal.screen.send_modify(|screen| screen.is_editing = false);
+                continue;
             }
+            return terminal.screen.borrow().edit_error.clone().map_or(Ok(output), Err);
         }
     }
 
-    /// Enters each line at a prompt, as a person does. Ctrl-C ends a command that takes longer than `patience`, and one
+    /// Enters each line at a prompt, as a person does. Ctrl-C ends a command that takes longer than `timeout`, and one
     /// that the lines leave unfinished. A new shell replaces one that has exited or hangs. Returns the commands' output.
     pub async fn enter_lines(
         &self,
         node: &str,
         number: u32,
         lines: &str,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<String, Text> {
         let mut outputs = Vec::new();
         for line in lines.lines() {
             let terminal = self.responding_terminal(node, number).await?;
-            let has_prompt = terminal.press(format!("{line}\r"), patience).await;
+            let has_prompt = terminal.press(format!("{line}\r"), timeout).await;
             outputs.push(terminal.screen.borrow().output());
             if !has_prompt && !terminal.interrupt().await {
                 self.close_terminal(number);

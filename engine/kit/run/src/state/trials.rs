@@ -62,8 +62,8 @@ pub struct Trials(Mutex<State>);
 struct State {
     /// By the trial's definition.
     runs: BTreeMap<String, TrialRun>,
-    /// In a live lab: the number of the student's actions, and the time at which it last rose.
-    actions: Option<(u64, Duration)>,
+    /// Only a live lab counts them.
+    actions: Option<Actions>,
     is_grading: bool,
     /// Why the last source of each program did not load.
     rejections: BTreeMap<String, Text>,
@@ -71,6 +71,14 @@ struct State {
     last_versions: BTreeMap<String, Program>,
     /// Set once a replay needs only sources: the versions that it has loaded without starting them.
     unstarted: Option<BTreeMap<String, Program>>,
+}
+
+/// The student's actions so far.
+#[derive(Debug, Clone, Copy)]
+struct Actions {
+    count: u64,
+    /// The time at which the count last changed.
+    last_at: Duration,
 }
 
 impl Trials {
@@ -130,17 +138,19 @@ impl Trials {
     /// Notes how many actions the student has taken. With `None`, no trial is put off.
     pub fn note_actions(&self, count: Option<u64>, now: Duration) {
         let actions = &mut self.0.lock().actions;
-        if actions.map(|(count, _)| count) != count {
-            *actions = count.map(|count| (count, now));
+        if actions.map(|actions| actions.count) != count {
+            *actions = count.map(|count| Actions { count, last_at: now });
         }
     }
 
     /// Whether a failed trial waits, whatever has changed. Some clusters change all the time, such as one with a crashing
     /// pod. So the pauses double until the student acts again.
     pub fn is_put_off(&self, run: &TrialRun, now: Duration) -> bool {
-        let Some((_, acted)) = self.0.lock().actions.filter(|(_, acted)| *acted < run.at) else {
+        let Some(actions) = self.0.lock().actions else { return false };
+        if run.result.holds() || run.at <= actions.last_at {
             return false;
-        };
-        !run.result.holds() && now < run.at + (run.at - acted).min(PAUSE_MAX)
+        }
+        let pause = (run.at - actions.last_at).min(PAUSE_MAX);
+        now < run.at + pause
     }
 }

@@ -28,7 +28,9 @@ impl TryLog {
     /// answer that passes one more of them is accepted.
     pub fn note(&mut self, answer: String, passed: BTreeSet<String>, has_failed: bool) {
         let is_excused = has_failed && self.premature.as_ref() == Some(&answer);
-        if is_excused || !passed.is_subset(&self.passed) || !(has_failed || passed.is_empty()) {
+        let passes_new_check = !passed.is_subset(&self.passed);
+        let passes_all = !has_failed && !passed.is_empty();
+        if is_excused || passes_new_check || passes_all {
             self.rejected.remove(&answer);
             self.accepted.insert(answer);
         } else if has_failed && !self.accepted.contains(&answer) {

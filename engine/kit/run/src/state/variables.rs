@@ -105,18 +105,18 @@ impl Run {
         if !condition.objects.is_empty() || !condition.history.is_empty() {
             return None;
         }
-        let role = |own: MemberStatus| {
-            (own.name, own.id, own.state == ComponentState::Running, own.is_leader, own.role, own.term)
-        };
-        let state = |name: &String| match name.as_str() {
-            "etcd" if !reads_progress(condition) => {
-                serde_json::to_vec(&Vec::from_iter(self.simulation().etcd().members().into_iter().map(role)))
-                    .ok()
-            }
-            "faults" => serde_json::to_vec(&self.faults_value()).ok(),
-            _ => None,
-        };
-        condition.cel.expression().variables().iter().map(|name| state(name).map(Bytes::from)).collect()
+        let mut state = Vec::new();
+        for name in condition.cel.expression().variables() {
+            let value = match name.as_str() {
+                "etcd" if !reads_progress(condition) => {
+                    self.simulation().etcd().members().iter().map(role_of).collect()
+                }
+                "faults" => self.faults_value(),
+                _ => return None,
+            };
+            state.push(Bytes::from(value.to_string()));
+        }
+        Some(state)
     }
 
     pub async fn evaluate(&self, condition: &Condition) -> Result<Value, Text> {
@@ -134,9 +134,10 @@ impl Run {
             let variables = self.variables(condition).await;
             let held = match last.take() {
                 Some((before, held)) if before == variables => held,
-                _ => {
-                    variables.as_ref().map_err(Text::clone).and_then(|variables| judge(condition, variables))
-                }
+                _ => match &variables {
+                    Ok(variables) => judge(condition, variables),
+                    Err(error) => Err(error.clone()),
+                },
             };
             if held == Ok(true) {
                 return Ok(());
@@ -169,55 +170,67 @@ impl Run {
         let members = self.simulation().etcd().members();
         let leader = self.simulation().etcd().leader();
         let running = || members.iter().filter(|member| member.state == ComponentState::Running);
-        let leader_id = leader.as_ref().and_then(|name| members.iter().find(|member| member.name == *name));
-        let mut fields = Map::new();
-        let mut put = |name: &str, value: &dyn Fn() -> Value| {
-            if expressions.iter().any(|expression| expression.reads("etcd", name)) {
-                fields.insert(name.to_owned(), value());
-            }
-        };
-        put("leader", &|| {
-            let id = leader_id.map(|member| hexadecimal(member.id)).unwrap_or_default();
-            json!({"name": leader.clone().unwrap_or_default(), "id": id})
-        });
-        let shown = |member: &MemberStatus| {
-            json!({
-                "name": member.name,
-                "id": hexadecimal(member.id),
-                "running": member.state == ComponentState::Running,
-                "isLeader": member.is_leader,
-                "role": member.role,
-                "term": member.term,
-                "lastIndex": member.raft_index,
-                "commitIndex": member.commit_index,
-                "appliedIndex": member.applied_index,
-                "revision": member.revision,
-            })
-        };
-        put("members", &|| members.iter().map(shown).collect());
-        put("term", &|| json!(running().map(|member| member.term).max().unwrap_or_default()));
-        put("revision", &|| json!(running().map(|member| member.revision).max().unwrap_or_default()));
-        put("termAtTaskStart", &|| json!(self.task_start().term));
-        put("leaderAtTaskStart", &|| json!(self.task_start().leader.unwrap_or_default()));
-        Value::Object(fields)
+        let is_read = |field: &str| expressions.iter().any(|expression| expression.reads("etcd", field));
+        let mut fields = json!({});
+        if is_read("leader") {
+            let member = members.iter().find(|member| Some(&member.name) == leader.as_ref());
+            let id = member.map(|member| hexadecimal(member.id)).unwrap_or_default();
+            fields["leader"] = json!({"name": leader.unwrap_or_default(), "id": id});
+        }
+        if is_read("members") {
+            fields["members"] = members.iter().map(member_value).collect();
+        }
+        if is_read("term") {
+            fields["term"] = json!(running().map(|member| member.term).max().unwrap_or(0));
+        }
+        if is_read("revision") {
+            fields["revision"] = json!(running().map(|member| member.revision).max().unwrap_or(0));
+        }
+        if is_read("termAtTaskStart") {
+            fields["termAtTaskStart"] = json!(self.task_start().term);
+        }
+        if is_read("leaderAtTaskStart") {
+            fields["leaderAtTaskStart"] = json!(self.task_start().leader.unwrap_or_default());
+        }
+        fields
     }
 
+    /// The `faults` variable, which has the injected faults by id.
     fn faults_value(&self) -> Value {
-        let faults: Map<String, Value> = self
-            .fault_reports()
-            .into_iter()
-            .filter(|fault| fault.error.is_none())
-            .map(|fault| {
-                let at = self.since_task_began(Duration::from_millis(fault.at_ms));
-                let healed =
-                    fault.healed_ms.map(|healed| self.since_task_began(Duration::from_millis(healed)));
-                // The name without its kind, as used by etcdctl and kubectl.
-                let name = fault.target.rsplit('/').next().unwrap_or_default().to_owned();
-                (fault.id, json!({"target": fault.target, "name": name, "at": at, "healedAt": healed}))
-            })
-            .collect();
+        let seconds_into_task = |millis: u64| self.since_task_began(Duration::from_millis(millis));
+        let mut faults = Map::new();
+        for fault in self.fault_reports().into_iter().filter(|fault| fault.error.is_none()) {
+            // The name without its kind, as used by etcdctl and kubectl.
+            let name = fault.target.rsplit('/').next().unwrap_or_default();
+            let at = seconds_into_task(fault.at_ms);
+            let healed_at = fault.healed_ms.map(seconds_into_task);
+            let value = json!({"target": fault.target, "name": name, "at": at, "healedAt": healed_at});
+            faults.insert(fault.id, value);
+        }
         Value::Object(faults)
     }
+}
+
+/// An item of `etcd.members`.
+fn member_value(member: &MemberStatus) -> Value {
+    json!({
+        "name": member.name,
+        "id": hexadecimal(member.id),
+        "running": member.state == ComponentState::Running,
+        "isLeader": member.is_leader,
+        "role": member.role,
+        "term": member.term,
+        "lastIndex": member.raft_index,
+        "commitIndex": member.commit_index,
+        "appliedIndex": member.applied_index,
+        "revision": member.revision,
+    })
+}
+
+/// The fields of a member that a write does not change.
+fn role_of(member: &MemberStatus) -> Value {
+    let is_running = member.state == ComponentState::Running;
+    json!([member.name, member.id, is_running, member.is_leader, member.role, member.term])
 }
 
 fn evaluate(condition: &Condition, variables: &SharedVariables) -> Result<Value, Text> {

@@ -36,13 +36,15 @@ impl Run {
         let mut objects = self.stored(&of.kind, of)?;
         objects.retain(|object| selects(of, object));
         let pods = self.stored("Pod", of)?;
-        let between =
-            kind_between(&of.kind).map(|kind| self.stored(kind, of)).transpose()?.unwrap_or_default();
+        let intermediates = match intermediate_kind(&of.kind) {
+            Some(kind) => self.stored(kind, of)?,
+            None => Vec::new(),
+        };
         let with_pods = |object: Arc<Value>| {
             let pods = if of.kind == "Pod" {
                 vec![object.clone()]
             } else {
-                pods.iter().filter(|pod| has_pod(&object, pod, &between)).cloned().collect()
+                pods.iter().filter(|pod| has_pod(&object, pod, &intermediates)).cloned().collect()
             };
             Workload { object, pods }
         };
@@ -58,7 +60,7 @@ impl Run {
     /// Returns all that [`Run::workloads`] reads, without decoding it.
     pub fn workload_state(&self, of: &ObjectRef) -> Option<Vec<Bytes>> {
         let mut state = Vec::new();
-        for kind in [of.kind.as_str(), "Pod"].into_iter().chain(kind_between(&of.kind)) {
+        for kind in [of.kind.as_str(), "Pod"].into_iter().chain(intermediate_kind(&of.kind)) {
             state.extend(self.cluster.stored(&prefix(kind, of)?)?.into_iter().map(|stored| stored.value));
         }
         Some(state)
@@ -78,7 +80,7 @@ impl Run {
     }
 
     /// Returns the objects of a kind in all namespaces that the lab has not created. Only their keys are read.
-    pub fn created_by_student(&self, kind: &str) -> Vec<ObjectRef> {
+    pub(crate) fn created_by_student(&self, kind: &str) -> Vec<ObjectRef> {
         let Some(folder) = self.folder_of(kind) else { return Vec::new() };
         let object = |stored: KeyValue| {
             let key = String::from_utf8_lossy(&stored.key[folder.len()..]).into_owned();
@@ -143,7 +145,9 @@ pub fn selects(of: &ObjectRef, object: &Value) -> bool {
             .is_ok_and(|selector| selector.matches(&metadata["labels"].string_map()))
     };
     let field = |path: &str| {
-        Some(object.pointer(&format!("/{}", path.replace('.', "/"))).map(plain_text).unwrap_or_default())
+        let pointer = format!("/{}", path.replace('.', "/"));
+        // A field selector treats an absent field as empty.
+        Some(object.pointer(&pointer).map(plain_text).unwrap_or_default())
     };
     let has_fields =
         |selector: &str| FieldSelector::parse(selector).is_ok_and(|selector| selector.matches(field));
@@ -162,7 +166,7 @@ fn prefix(kind: &str, of: &ObjectRef) -> Option<String> {
 }
 
 /// The kind through which a workload owns its pods.
-fn kind_between(kind: &str) -> Option<&'static str> {
+fn intermediate_kind(kind: &str) -> Option<&'static str> {
     match kind {
         "Deployment" => Some("ReplicaSet"),
         "CronJob" => Some("Job"),
@@ -170,7 +174,7 @@ fn kind_between(kind: &str) -> Option<&'static str> {
     }
 }
 
-fn has_pod(object: &Value, pod: &Value, between: &[Arc<Value>]) -> bool {
+fn has_pod(object: &Value, pod: &Value, intermediates: &[Arc<Value>]) -> bool {
     match object["kind"].text() {
         "Node" => pod["spec"]["nodeName"] == object["metadata"]["name"],
         "Service" => {
@@ -180,7 +184,7 @@ fn has_pod(object: &Value, pod: &Value, between: &[Arc<Value>]) -> bool {
                 && pod["metadata"]["namespace"] == object["metadata"]["namespace"]
                 && selector.iter().all(|(key, value)| pod["metadata"]["labels"][key] == **value)
         }
-        _ => owns(object, pod) || between.iter().any(|child| owns(object, child) && owns(child, pod)),
+        _ => owns(object, pod) || intermediates.iter().any(|child| owns(object, child) && owns(child, pod)),
     }
 }
 

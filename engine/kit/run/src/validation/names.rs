@@ -36,9 +36,8 @@ impl KnownNames {
         }
         let faults = [&self.faults[..], &self.earlier_faults[..], more_faults].concat();
         for (of, known) in [("faults", &faults), ("load", &self.loads), ("answers", &self.answers)] {
-            if let Some(name) =
-                cel.expression().fields(of).into_iter().find(|name| known.iter().all(|known| known != name))
-            {
+            let fields = cel.expression().fields(of);
+            if let Some(name) = fields.into_iter().find(|name| known.iter().all(|known| known != name)) {
                 let help = suggestion(name, known.iter().map(String::as_str));
                 return Some(text!("`{of}.{name}` is not defined; {help}"));
             }

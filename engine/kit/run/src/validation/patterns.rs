@@ -56,16 +56,13 @@ impl Validator<'_> {
             let at = format!("{at}/{}", escaped(name));
             match Operator::named(name) {
                 Some(operator) => {
-                    operator.mistake(value).into_iter().for_each(|mistake| self.report(&at, mistake))
+                    if let Some(mistake) = operator.mistake(value) {
+                        self.report(&at, mistake);
+                    }
                 }
                 None if name.starts_with('$') && !name.starts_with("${") && !FIELDS.contains(&name) => {
-                    self.report_unknown(
-                        &at,
-                        Part::Key,
-                        &text!("operator"),
-                        name,
-                        &OPERATORS.map(|(name, _)| name),
-                    );
+                    let known = OPERATORS.map(|(name, _)| name);
+                    self.report_unknown(&at, Part::Key, &text!("operator"), name, &known);
                 }
                 None => {}
             }

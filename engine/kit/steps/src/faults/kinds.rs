@@ -88,12 +88,9 @@ pub struct Api {
 
 impl FaultVerb for Api {
     fn arguments(&self) -> Option<String> {
-        Some(format!(
-            "api {} {}{}",
-            plain_text(&json!(self.effect)),
-            self.target,
-            flags(json!(self), &["effect", "target"])
-        ))
+        let effect = plain_text(&json!(self.effect));
+        let flags = flags(json!(self), &["effect", "target"]);
+        Some(format!("api {effect} {}{flags}", self.target))
     }
 
     fn fault(&self) -> Fault {

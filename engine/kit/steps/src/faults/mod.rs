@@ -96,7 +96,7 @@ impl FaultSpec {
 
     /// Description for messages, such as `kill etcd/leader`.
     pub fn description(&self) -> String {
-        let (verb, _) = self.verb();
+        let verb = self.verb_name();
         let value = serde_json::to_value(self).expect("a fault is plain data");
         match &value[verb] {
             serde_json::Value::Object(fields) => {

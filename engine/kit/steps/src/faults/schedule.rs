@@ -17,7 +17,7 @@ pub fn schedule_faults(run: &Arc<Run>, faults: &[FaultSpec]) {
         let run = run.clone();
         run.component().clone().spawn(async move {
             if let Err(error) = wait_for_trigger(&run, &fault).await {
-                run.record_failed_fault(&fault.id, fault.verb().0, error);
+                run.record_failed_fault(&fault.id, fault.verb_name(), error);
             } else if inject(&run, &fault).await.is_ok() {
                 schedule_healing(&run, &fault);
             }
@@ -44,7 +44,8 @@ async fn wait_for_trigger(run: &Run, fault: &FaultSpec) -> Result<(), Text> {
 pub(crate) async fn inject(run: &Arc<Run>, fault: &FaultSpec) -> Result<String, Text> {
     let (name, verb) = fault.verb();
     let target = run.inject(&fault.id, name, &verb.fault()).await?;
-    let (run, id) = (run.clone(), fault.id.clone());
+    let run = run.clone();
+    let id = fault.id.clone();
     run.component().clone().spawn(async move { run.record_restart(&id).await });
     Ok(target)
 }
@@ -56,7 +57,8 @@ pub(crate) fn schedule_healing(run: &Arc<Run>, fault: &FaultSpec) {
         (None, Some(at)) => (run.task_start().at + at.0).saturating_sub(run.now()),
         (None, None) => return,
     };
-    let (run, id) = (run.clone(), fault.id.clone());
+    let run = run.clone();
+    let id = fault.id.clone();
     run.component().clone().spawn(async move {
         tokio::time::sleep(after).await;
         // This fails if the fault was healed manually in the meantime.

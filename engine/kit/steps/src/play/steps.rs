@@ -41,8 +41,9 @@ pub async fn run_step(
     templates: bool,
     timeout: Option<Duration>,
 ) -> Result<(), Text> {
-    let (at, after) = (run.now(), run.last_message());
-    let mut waits = None;
+    let at = run.now();
+    let after = run.last_message();
+    let mut pending = None;
     let evaluated = if templates {
         with_templates_evaluated(run, step).await
     } else if step.only.is_empty() {
@@ -55,8 +56,8 @@ pub async fn run_step(
             let left = run.until.saturating_sub(at);
             let outcome = match tokio::time::timeout(left, perform(run, &step, timeout)).await {
                 Ok(StepProgress::Done(outcome)) => outcome,
-                Ok(StepProgress::Waiting(answer)) => {
-                    waits = Some(answer);
+                Ok(StepProgress::Waiting(task)) => {
+                    pending = Some(task);
                     Ok(PENDING_OUTPUT.to_owned())
                 }
                 Err(_elapsed) => {
@@ -78,11 +79,11 @@ pub async fn run_step(
     };
     set_outcome(&mut report, outcome);
     let index = run.record_step(report);
-    if let Some(answer) = waits {
+    if let Some(task) = pending {
         let run = run.clone();
         run.component().clone().spawn(async move {
             // The world already reports a panic as a bug.
-            if let Ok(outcome) = answer.await {
+            if let Ok(outcome) = task.await {
                 run.complete_step(index, outcome);
             }
         });
@@ -113,32 +114,31 @@ pub async fn await_deletion(run: &Run, previous: &Step, step: &Step) {
 /// Runs a step. If Raft messages are held, a request to the cluster cannot finish before later steps release them, so
 /// it continues in the background. The same applies to a request or a jump of days that takes longer than `timeout`.
 pub async fn perform(run: &Arc<Run>, step: &Step, timeout: Option<Duration>) -> StepProgress {
-    let (_, verb) = step.verb();
     let is_held = run.holds_messages();
     let is_jump = step.fast_forward.is_some_and(SkippedTime::suspends_machines)
         && run.cluster.world().edition().has(Difference::StepsDuringDateJumps);
-    let may_continue = is_jump || verb.request_target() != RequestTarget::None;
+    let may_continue = is_jump || step.as_verb().request_target() != RequestTarget::None;
     if !may_continue || (!is_held && timeout.is_none()) {
         return StepProgress::Done(run_and_compare(run, step).await);
     }
-    let mut answer = {
-        let (run, step) = (run.clone(), step.clone());
+    let mut task = {
+        let run = run.clone();
+        let step = step.clone();
         run.component().clone().spawn(async move { run_and_compare(&run, &step).await })
     };
-    match timeout.filter(|_| !is_held) {
-        None => run.cluster.world().settle().await,
-        Some(timeout) => {
-            tokio::select! {
-                biased;
-                done = &mut answer => return StepProgress::Done(done.unwrap_or_else(panicked)),
-                () = tokio::time::sleep(timeout.max(STEP_TIMEOUT_MIN)) => {}
-            }
+    if !is_held && let Some(timeout) = timeout {
+        tokio::select! {
+            biased;
+            done = &mut task => return StepProgress::Done(done.unwrap_or_else(panicked)),
+            () = tokio::time::sleep(timeout.max(STEP_TIMEOUT_MIN)) => {}
         }
-    }
-    if answer.is_finished() {
-        StepProgress::Done(answer.await.unwrap_or_else(panicked))
     } else {
-        StepProgress::Waiting(answer)
+        run.cluster.world().settle().await;
+    }
+    if task.is_finished() {
+        StepProgress::Done(task.await.unwrap_or_else(panicked))
+    } else {
+        StepProgress::Waiting(task)
     }
 }
 

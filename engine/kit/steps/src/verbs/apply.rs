@@ -45,19 +45,19 @@ impl StepVerb for Apply {
             let mut printed = Vec::new();
             for item in self.0.items()? {
                 let (resource, object) =
-                    item.resolve(&client).await.map_err(|error| self.located("", error))?;
+                    item.resolve(&client).await.map_err(|error| self.with_place("", error))?;
                 let namespace = &object.metadata.namespace;
                 if self.0.create_namespace && create_namespace(&client, namespace).await {
                     printed.push(namespace_created(namespace));
                 }
-                let done = if self.0.force {
+                let action = if self.0.force {
                     apply_by_force(&client, &resource, &object).await
                 } else {
                     apply(&client, &resource, &object).await
                 };
-                let done =
-                    done.map_err(|error| self.located(&refused_field(&error), error.to_string().into()))?;
-                printed.push(format!("{} {done}", kubectl_name(&resource, &object.metadata.name)));
+                let action = action
+                    .map_err(|error| self.with_place(&refused_field(&error), error.to_string().into()))?;
+                printed.push(format!("{} {action}", kubectl_name(&resource, &object.metadata.name)));
             }
             Ok(printed.join("\n"))
         })
@@ -80,7 +80,8 @@ impl Apply {
         is_created.then_some(namespace)
     }
 
-    fn located(&self, field: &str, error: Text) -> Text {
+    /// Prefixes an error with the file and the line of a field, if the object is from a folder of manifests.
+    fn with_place(&self, field: &str, error: Text) -> Text {
         match &self.0.origin {
             Some(origin) => error.map(|error| format!("{}: {error}", origin.place(field))),
             None => error,
@@ -122,8 +123,8 @@ async fn apply_by_force(
 ) -> Result<&'static str, Error> {
     let metadata = &object.metadata;
     // The manifest of an existing object may lack required fields, so only the decoding counts here.
-    let trial = create_as_dry_run(client, resource, object).await?;
-    let is_valid = match trial {
+    let refusal = create_as_dry_run(client, resource, object).await?;
+    let is_valid = match refusal {
         Some(status) if status.code == StatusCode::BAD_REQUEST => return Err(Error::Api(status.into())),
         Some(status) => status.code == StatusCode::CONFLICT,
         None => true,
@@ -131,13 +132,13 @@ async fn apply_by_force(
     if metadata.name.is_empty() {
         return client.create(resource, object).await.map(|_| "created");
     }
-    let mut done = apply(client, resource, object).await;
-    let status = done.as_ref().err().and_then(Error::status);
+    let mut action = apply(client, resource, object).await;
+    let status = action.as_ref().err().and_then(Error::status);
     if is_valid && status.is_some_and(|status| status.code == StatusCode::UNPROCESSABLE_ENTITY) {
         client.delete(resource, &metadata.namespace, &metadata.name, &DeleteOptions::default()).await?;
         for _ in 0..DELETION_SECONDS_MAX {
             if client.get(resource, &metadata.namespace, &metadata.name).await.is_err() {
-                done = apply(client, resource, object).await.map(|_| "replaced");
+                action = apply(client, resource, object).await.map(|_| "replaced");
                 break;
             }
             tokio::time::sleep(Duration::from_secs(1)).await;
@@ -146,7 +147,7 @@ async fn apply_by_force(
     if PREPARED_KINDS.contains(&object.kind.as_str()) {
         tokio::time::sleep(PREPARATION_TIME).await;
     }
-    done
+    action
 }
 
 /// Returns the refusal, if there is one.
@@ -161,8 +162,10 @@ async fn create_as_dry_run(
     Ok(if code < 300 { None } else { serde_json::from_slice(&body).ok() })
 }
 
+/// Returns the word that kubectl prints, such as `created`.
 async fn apply(client: &Client, resource: &Resource, object: &Object) -> Result<&'static str, Error> {
-    let (namespace, name) = (&object.metadata.namespace, &object.metadata.name);
+    let namespace = &object.metadata.namespace;
+    let name = &object.metadata.name;
     let modified = with_last_applied(object.to_value());
     let live = match client.get(resource, namespace, name).await {
         Ok(live) => live.to_value(),

@@ -84,7 +84,8 @@ impl StepVerb for Delete {
             let selected = self.selected().request(&client).await?.decode()?;
             let names = selected.as_array().into_iter().flatten();
             let names = names.filter_map(|object| object["metadata"]["name"].as_str());
-            let (mut deleted, mut errors) = (Vec::new(), Vec::new());
+            let mut deleted = Vec::new();
+            let mut errors = Vec::new();
             for name in names {
                 match self.delete(&client, &resource, &namespace, name).await {
                     Ok(line) => deleted.push(line),
@@ -102,13 +103,22 @@ impl StepVerb for Delete {
 
     fn command(&self) -> String {
         let mut command = format!("kubectl delete {}", self.kind.to_lowercase());
-        let flags = [("-l", &self.label_selector), ("--field-selector", &self.field_selector)];
-        command.extend(self.name.iter().map(|name| format!(" {name}")));
-        for (flag, selector) in flags {
-            command.extend(selector.iter().map(|selector| format!(" {flag} {selector}")));
+        if let Some(name) = &self.name {
+            command.push_str(&format!(" {name}"));
         }
-        command.extend(self.namespace.iter().map(|namespace| format!(" -n {namespace}")));
-        command.push_str(if self.all { " --all" } else { "" });
+        let flags = [
+            ("-l", &self.label_selector),
+            ("--field-selector", &self.field_selector),
+            ("-n", &self.namespace),
+        ];
+        for (flag, value) in flags {
+            if let Some(value) = value {
+                command.push_str(&format!(" {flag} {value}"));
+            }
+        }
+        if self.all {
+            command.push_str(" --all");
+        }
         if let Some(propagation) = self.propagation {
             command.push_str(&format!(" --cascade={}", propagation.name().to_lowercase()));
         }
@@ -157,8 +167,10 @@ impl Delete {
         };
         client.delete(resource, namespace, name, &options).await?;
         let kind = resource.gvk.kind.to_lowercase();
-        let group = Some(&resource.gvk.group).filter(|group| !group.is_empty());
-        let group = group.map_or_else(String::new, |group| format!(".{group}"));
+        let group = match resource.gvk.group.as_str() {
+            "" => String::new(),
+            group => format!(".{group}"),
+        };
         let forced = if self.grace_period_seconds == Some(0) { "force " } else { "" };
         Ok(format!("{kind}{group} \"{name}\" {forced}deleted"))
     }

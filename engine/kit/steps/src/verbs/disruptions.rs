@@ -1,7 +1,7 @@
 //! `replacePods`, `hang`, `leak` and `loseNode`: the things that happen to the pods of a workload. With them, a check
 //! tries a template, a probe or a limit instead of reading it.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ use crate::faults::{FaultSpec, schedule};
 use crate::step_verb::{StepContext, StepVerb};
 
 /// How long pods get to start or to stop.
-const PATIENCE: Duration = Duration::from_secs(90);
+const POD_TIMEOUT: Duration = Duration::from_secs(90);
 
 macro_rules! disruption {
     ($Name:ident, $verb:literal, $act:ident, portable: $is_portable:literal, $account:expr) => {
@@ -72,7 +72,9 @@ async fn replace_pods(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     let pods = resource("Pod", None)?;
     for key in old.iter().map(|pod| key_of(pod)) {
         let deleted = client.delete(&pods, &key.namespace, &key.name, &DeleteOptions::default()).await;
-        if let Some(error) = deleted.err().filter(|error| !error.is_not_found()) {
+        if let Err(error) = deleted
+            && !error.is_not_found()
+        {
             return Err(error.to_string().into());
         }
     }
@@ -97,11 +99,13 @@ async fn leak(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
 /// Takes the node with the most of the pods, which is the worst case.
 async fn lose_node(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     let pods = ready_pods(run, of).await?;
-    let nodes = || pods.iter().map(|pod| pod["spec"]["nodeName"].text());
-    let busiest = BTreeSet::from_iter(nodes())
-        .into_iter()
-        .max_by_key(|name| nodes().filter(|node| node == name).count());
-    schedule::inject(run, &FaultSpec::loss_of_node(busiest.expect("there is a pod"))).await.map(drop)
+    let mut pods_by_node: BTreeMap<&str, usize> = BTreeMap::new();
+    for pod in &pods {
+        *pods_by_node.entry(pod["spec"]["nodeName"].text()).or_default() += 1;
+    }
+    let (busiest, _) = pods_by_node.into_iter().max_by_key(|(_, count)| *count).expect("there is a pod");
+    schedule::inject(run, &FaultSpec::loss_of_node(busiest)).await?;
+    Ok(())
 }
 
 /// Returns at least one pod.
@@ -117,7 +121,7 @@ async fn wait_for_pods(
     of: &ObjectRef,
     is_done: impl Fn(&[Arc<Value>]) -> bool,
 ) -> Result<Vec<Arc<Value>>, Text> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + POD_TIMEOUT;
     loop {
         let pods = run.pods(of)?;
         if is_done(&pods) || Instant::now() >= deadline {

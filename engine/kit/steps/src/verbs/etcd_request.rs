@@ -52,19 +52,13 @@ pub struct EtcdRequest {
 impl EtcdRequest {
     /// Creates the step that repeats a request. `succeeded` is the result of a transaction.
     pub fn of(request: &Request, members: Vec<String>, succeeded: Option<bool>) -> EtcdRequest {
-        let succeeded = succeeded.filter(|_| match request {
-            Request::Txn(txn) => compares_revisions(txn),
-            _ => false,
-        });
+        let succeeded = match request {
+            Request::Txn(txn) if compares_revisions(txn) => succeeded,
+            _ => None,
+        };
         let mut value = json!(request);
         abbreviate(&mut value);
-        let (method, body) = match value {
-            Value::Object(fields) => fields.into_iter().next().map(|(method, body)| (method, Some(body))),
-            other => other.as_str().map(|method| (method.to_owned(), None)),
-        }
-        .expect("a request is an enum");
-        // A body is always an object, also for `Auth: Enable`.
-        let body = body.map(|body| body.as_str().map_or_else(|| body.clone(), |name| json!({name: null})));
+        let (method, body) = split_variant(value);
         EtcdRequest { method, body, members, succeeded, ..EtcdRequest::default() }
     }
 
@@ -75,7 +69,8 @@ impl EtcdRequest {
         if fields["startRevision"] != 0 {
             body["revision"] = fields["startRevision"].clone();
         }
-        let (method, members) = (WATCH.to_owned(), vec![member.to_owned()]);
+        let method = WATCH.to_owned();
+        let members = vec![member.to_owned()];
         EtcdRequest { method, body: Some(body), members, ..EtcdRequest::default() }
     }
 
@@ -89,15 +84,29 @@ impl EtcdRequest {
     }
 
     /// Parses the request. A watch is returned as the read of its keys.
-    fn request(&self) -> Result<Request, String> {
+    fn request(&self) -> serde_json::Result<Request> {
         let method = if self.method == WATCH { "Range" } else { self.method.as_str() };
         let mut value = json!({method: self.body});
         decode_base64(&mut value)?;
-        let mut request: Request = serde_json::from_value(value).map_err(|error| error.to_string())?;
+        let mut request: Request = serde_json::from_value(value)?;
         if let (Request::Txn(txn), Some(succeeded)) = (&mut request, self.succeeded) {
             fix_results(txn, &mut [succeeded].into_iter().chain(self.nested.iter().copied()));
         }
         Ok(request)
+    }
+}
+
+/// Splits a serialized [`Request`] into the name of its variant and its fields.
+fn split_variant(request: Value) -> (String, Option<Value>) {
+    let variant = match request {
+        Value::String(method) => return (method, None),
+        Value::Object(variants) => variants.into_iter().next(),
+        _ => None,
+    };
+    match variant.expect("a request is an enum") {
+        // A body is always an object, also for `Auth: Enable`.
+        (method, Value::String(name)) => (method, Some(json!({name: null}))),
+        (method, body) => (method, Some(body)),
     }
 }
 
@@ -153,9 +162,9 @@ fn abbreviate(value: &mut Value) {
 }
 
 /// Replaces each `{base64: DATA}` by its bytes.
-fn decode_base64(value: &mut Value) -> Result<(), String> {
+fn decode_base64(value: &mut Value) -> serde_json::Result<()> {
     if value.get("base64").is_some() {
-        let content: Content = serde_json::from_value(value.take()).map_err(|error| error.to_string())?;
+        let content: Content = serde_json::from_value(value.take())?;
         *value = json!(content.0);
         return Ok(());
     }
@@ -170,7 +179,7 @@ impl StepVerb for EtcdRequest {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let client = run.etcdctl().with_members(&self.members).map_err(|error| error.to_string())?;
-            let mut request = self.request()?;
+            let mut request = self.request().map_err(|error| error.to_string())?;
             if let (Request::Range(range), Some(ago)) = (&mut request, self.revisions_ago) {
                 range.revision = (run.cluster.revision() - i64::from(ago)).max(1);
             }
@@ -194,7 +203,7 @@ impl StepVerb for EtcdRequest {
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
         if let Err(error) = self.request() {
-            validator.report(at, text!("invalid etcd request: {error}"));
+            validator.report(at, text!("invalid etcd request: {error}", error = error.to_string()));
         }
     }
 
@@ -219,7 +228,7 @@ mod tests {
     fn check(request: Request, expected: Value) {
         let step = EtcdRequest::of(&request, Vec::new(), Some(true));
         assert_eq!(json!(step), expected);
-        assert_eq!(step.request(), Ok(request));
+        assert_eq!(step.request().unwrap(), request);
     }
 
     #[test]

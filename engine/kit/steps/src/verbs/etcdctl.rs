@@ -22,11 +22,12 @@ impl Etcdctl {
     /// after the command.
     fn parts(&self) -> Result<(Vec<String>, String), Text> {
         let (first, rest) = self.0.trim_start().split_once('\n').unwrap_or((&self.0, ""));
-        let reads = |words: &Vec<String>| words.iter().any(|word| word == "txn");
-        match shell_words::split(first).ok().filter(reads) {
-            Some(words) => Ok((words, rest.to_owned())),
-            None => Ok((shell_words::split(&self.0)?, String::new())),
+        if let Ok(words) = shell_words::split(first)
+            && words.iter().any(|word| word == "txn")
+        {
+            return Ok((words, rest.to_owned()));
         }
+        Ok((shell_words::split(&self.0)?, String::new()))
     }
 }
 

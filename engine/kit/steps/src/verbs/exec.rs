@@ -87,10 +87,14 @@ impl ExecStep {
         let mut query: Vec<String> =
             self.command.iter().map(|word| format!("command={}", escaped(word))).collect();
         query.extend(self.container.as_deref().map(|container| format!("container={}", escaped(container))));
-        let streams =
-            [("stdin", self.stdin.is_some()), ("stdout", true), ("stderr", !self.tty), ("tty", self.tty)];
-        query.extend(streams.iter().filter(|(_, is_used)| *is_used).map(|(name, _)| format!("{name}=true")));
-        let (pod, subresource) = (escaped(&self.pod), self.subresource());
+        if self.stdin.is_some() {
+            query.push("stdin=true".to_owned());
+        }
+        query.push("stdout=true".to_owned());
+        // A terminal has no separate stream for errors.
+        query.push(if self.tty { "tty=true" } else { "stderr=true" }.to_owned());
+        let pod = escaped(&self.pod);
+        let subresource = self.subresource();
         format!("/api/v1/namespaces/{namespace}/pods/{pod}/{subresource}?{}", query.join("&"))
     }
 }
@@ -104,7 +108,7 @@ impl StepVerb for ExecStep {
         Box::pin(async move {
             let target = self.target();
             target.parse::<http::Uri>().map_err(|error| error.to_string())?;
-            let timeout = self.session.map_or(Duration::ZERO, |_| CONTAINER_TIMEOUT);
+            let timeout = if self.session.is_some() { CONTAINER_TIMEOUT } else { Duration::ZERO };
             let session = PodSession::open(run.component(), step.client(run)?, target, timeout);
             if let Some(number) = self.session {
                 run.add_pod_session(number, session.clone());
@@ -124,14 +128,23 @@ impl StepVerb for ExecStep {
 
     fn command(&self) -> String {
         let mut words = vec!["kubectl", self.subresource()];
-        words.extend(self.stdin.as_ref().map(|_| "-i"));
-        words.extend(self.tty.then_some("-t"));
-        words.push(&self.pod);
-        for (flag, value) in [("-n", &self.namespace), ("-c", &self.container)] {
-            words.extend(value.iter().flat_map(|value| [flag, value.as_str()]));
+        if self.stdin.is_some() {
+            words.push("-i");
         }
-        words.extend(self.command.first().map(|_| "--"));
-        words.extend(self.command.iter().map(String::as_str));
+        if self.tty {
+            words.push("-t");
+        }
+        words.push(&self.pod);
+        if let Some(namespace) = &self.namespace {
+            words.extend(["-n", namespace.as_str()]);
+        }
+        if let Some(container) = &self.container {
+            words.extend(["-c", container.as_str()]);
+        }
+        if !self.command.is_empty() {
+            words.push("--");
+            words.extend(self.command.iter().map(String::as_str));
+        }
         words.into_iter().map(shell_quoted).collect::<Vec<_>>().join(" ")
     }
 

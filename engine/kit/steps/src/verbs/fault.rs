@@ -15,12 +15,12 @@ impl StepVerb for FaultSpec {
         Box::pin(async move {
             let target = schedule::inject(run, self).await?;
             schedule::schedule_healing(run, self);
-            Ok(format!("{} {target}", self.verb().0))
+            Ok(format!("{} {target}", self.verb_name()))
         })
     }
 
     fn command(&self) -> String {
-        format!("labkit fault {}", self.verb().1.arguments().unwrap_or_else(|| self.description()))
+        format!("labkit fault {}", self.as_verb().arguments().unwrap_or_else(|| self.description()))
     }
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {

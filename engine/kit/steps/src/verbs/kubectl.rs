@@ -30,7 +30,8 @@ impl Kubectl {
     }
 
     fn words(&self) -> Result<Vec<String>, Text> {
-        shell_words::split(&self.parts().0.replace("\\\n", ""))
+        let (command, _) = self.parts();
+        shell_words::split(&command.replace("\\\n", ""))
     }
 
     /// The words without the flags that precede the command.
@@ -45,17 +46,19 @@ impl Kubectl {
         let end = words.iter().position(|word| word == "--").unwrap_or(words.len());
         words.insert(end, flag.to_owned());
         let words: Vec<String> = words.iter().map(|word| shell_quoted(word)).collect();
-        Some(Kubectl(format!("{}\n{}", words.join(" "), self.parts().1)))
+        let (_, input) = self.parts();
+        Some(Kubectl(format!("{}\n{input}", words.join(" "))))
     }
 
     /// Finds mistakes that kubectl itself would not report, or would report misleadingly.
     fn mistake(&self) -> Option<Text> {
-        let ((command, input), words) = match self.words() {
-            Ok(words) => (self.parts(), words),
-            Err(why) => return Some(why),
+        let (command, input) = self.parts();
+        let words = match self.words() {
+            Ok(words) => words,
+            Err(error) => return Some(error),
         };
         // An operator inside a quoted script is part of a longer word.
-        let is_operator = |word: &&str| OPERATORS.contains(word) && words.iter().any(|own| own == word);
+        let is_operator = |token: &&str| OPERATORS.contains(token) && words.iter().any(|word| word == token);
         let reads_input = |word: &String| {
             matches!(word.as_str(), "-" | "-f-" | "-i" | "-it" | "-ti" | "-iq" | "-qi")
                 || word.starts_with("--stdin")
@@ -84,12 +87,15 @@ impl StepVerb for Kubectl {
 
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
-            let (words, user) = (self.words()?, step.identity.map(Identity::user_info));
-            let ran = run.run_kubectl((words, self.parts().1.as_bytes()), user).await;
-            let (output, error) = (ran.stdout.trim_end().to_owned(), ran.stderr.trim_end().to_owned());
-            match ran.code {
+            let words = self.words()?;
+            let user = step.identity.map(Identity::user_info);
+            let (_, input) = self.parts();
+            let finished = run.run_kubectl((words, input.as_bytes()), user).await;
+            let output = finished.stdout.trim_end().to_owned();
+            let error = finished.stderr.trim_end().to_owned();
+            match finished.code {
                 // Warnings come first, as in a terminal.
-                0 => Ok(format!("{}{output}", ran.stderr).trim_end().to_owned()),
+                0 => Ok(format!("{}{output}", finished.stderr).trim_end().to_owned()),
                 code if error.is_empty() => Err(StepFailure { output, error: text!("exit code {code}") }),
                 _ => {
                     Err(StepFailure { output, error: error.strip_prefix("error: ").unwrap_or(&error).into() })
@@ -99,7 +105,8 @@ impl StepVerb for Kubectl {
     }
 
     fn command(&self) -> String {
-        format!("kubectl {}", self.parts().0)
+        let (command, _) = self.parts();
+        format!("kubectl {command}")
     }
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {

@@ -32,11 +32,13 @@ pub(super) async fn start(
     words: &[&str],
 ) -> Result<CtlOutput, StepFailure> {
     let id = id.ok_or_else(|| text!("lock and elect need an id"))?.to_owned();
-    let (name, world) = (component_name(&id), run.cluster.world());
+    let name = component_name(&id);
+    let world = run.cluster.world();
     if world.find(&name).is_some_and(|process| process.state() != ComponentState::Killed) {
         return Err(text!("{target} is already running", target = name).into());
     }
-    let (client, files) = (run.simulation().etcd_client(&name), files(run));
+    let client = run.simulation().etcd_client(&name);
+    let files = files(run);
     let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
     let (sender, receiver) = oneshot::channel();
     let process = world.component(&name);
@@ -44,7 +46,10 @@ pub(super) async fn start(
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let contender = match Contender::start(&client, &words).await {
             Ok(contender) => contender,
-            Err(failure) => return drop(sender.send(failure)),
+            Err(failure) => {
+                drop(sender.send(failure));
+                return;
+            }
         };
         contender.save_key(&files, &key_file(&id));
         drop(labkit_sim::spawn(contender.clone().keep_alive()));
@@ -65,9 +70,10 @@ pub(super) async fn start(
 /// Stops the process as with Ctrl-C: its lock is released immediately.
 pub(super) async fn stop(run: &Run, id: &str) -> StepResult {
     let name = component_name(id);
-    let process = run.cluster.world().find(&name);
-    let running = process.filter(|process| process.state() != ComponentState::Killed);
-    running.ok_or_else(|| text!("there is no {name}"))?.kill().await;
+    match run.cluster.world().find(&name) {
+        Some(process) if process.state() != ComponentState::Killed => process.kill().await,
+        _ => return Err(text!("there is no {name}").into()),
+    };
     let client = run.simulation().etcd_client(&name);
     let given_up = Contender::give_up(&client, &files(run), &key_file(id)).await;
     given_up.map_err(|error| error.to_string())?;

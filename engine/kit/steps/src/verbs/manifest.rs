@@ -123,12 +123,14 @@ pub fn documents(value: &Value) -> Result<Vec<Value>, Text> {
         Value::Array(items) => items.clone(),
         other => vec![other.clone()],
     };
-    let expanded =
-        flat.into_iter().flat_map(|value| match (value["kind"].as_str(), value["items"].as_array()) {
-            (Some("List"), Some(items)) => items.clone(),
-            _ => vec![value],
-        });
-    Ok(expanded.collect())
+    let mut objects = Vec::new();
+    for value in flat {
+        match value["items"].as_array() {
+            Some(items) if value["kind"] == "List" => objects.extend(items.iter().cloned()),
+            _ => objects.push(value),
+        }
+    }
+    Ok(objects)
 }
 
 #[cfg(test)]

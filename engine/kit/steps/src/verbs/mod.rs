@@ -181,8 +181,9 @@ impl Step {
 
     /// Whether the step runs with these variants.
     pub fn applies_to(&self, variants: &BTreeMap<String, Value>) -> bool {
-        self.conditions()
-            .all(|(name, values)| variants.get(name).is_some_and(|own| values.contains(&plain_text(own))))
+        self.conditions().all(|(name, allowed)| {
+            variants.get(name).is_some_and(|value| allowed.contains(&plain_text(value)))
+        })
     }
 
     /// The variants in `only`, each with its values as text.
@@ -203,7 +204,7 @@ impl Step {
     pub fn reads(&self, variable: &str, field: &str) -> bool {
         let mut templates = Vec::new();
         expressions(&json!(self), "", &mut templates);
-        let mut used = Vec::from_iter(templates.iter().filter_map(|(_, source)| Cel::compile(source).ok()));
+        let mut used: Vec<_> = templates.iter().filter_map(|(_, source)| Cel::compile(source).ok()).collect();
         if let Some(Wait::Until { condition, .. }) = &self.wait {
             used.push(condition.cel.clone());
         }
@@ -222,7 +223,7 @@ impl Step {
 
     /// Runs the step's verb.
     pub fn run<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, StepResult> {
-        let (_, verb) = self.verb();
+        let verb = self.as_verb();
         Box::pin(async move {
             run.cluster.world().sleep().catch_up().await;
             let Some(effects) = self.effects.begin_run() else { return verb.run(run, self.context()).await };
@@ -235,10 +236,12 @@ impl Step {
 
     /// Equivalent command line, including the identity.
     pub fn command(&self) -> String {
-        let mut command = self.verb().1.command();
+        let mut command = self.as_verb().command();
         if let Some(Identity(identity)) = &self.identity {
             command.push_str(&format!(" --as={}", identity.user));
-            identity.groups.iter().for_each(|group| command.push_str(&format!(" --as-group={group}")));
+            for group in &identity.groups {
+                command.push_str(&format!(" --as-group={group}"));
+            }
         }
         command
     }
@@ -257,9 +260,12 @@ pub const DISRUPTIONS: [&str; 4] = ["replacePods", "hang", "leak", "loseNode"];
 /// Names the task of every step, so that removing one step does not move the next one to another task.
 pub fn with_tasks(steps: &[Step]) -> Vec<Step> {
     let mut task = None;
-    let named = steps.iter().map(|step| {
-        task = step.task.clone().or(task.take());
-        Step { task: task.clone(), ..step.clone() }
-    });
-    named.collect()
+    let mut named = Vec::new();
+    for step in steps {
+        if step.task.is_some() {
+            task = step.task.clone();
+        }
+        named.push(Step { task: task.clone(), ..step.clone() });
+    }
+    named
 }

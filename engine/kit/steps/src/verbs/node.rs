@@ -76,7 +76,8 @@ impl NodeCommand {
             Some(after) => tokio::time::timeout(after.0, ending).await.unwrap_or(Ok(0)),
             None => ending.await,
         };
-        let [output, error] = [printed.stdout, printed.stderr].map(|text| as_text(&text));
+        let output = as_text(&printed.stdout);
+        let error = as_text(&printed.stderr);
         match editor.check().and(end) {
             Ok(0) => Ok(output),
             Ok(code) if error.is_empty() => Err(StepFailure { output, error: text!("exit code {code}") }),
@@ -104,9 +105,9 @@ impl StepVerb for NodeCommand {
                     run.close_terminal(number);
                     Ok(String::new())
                 }
-                Some(number) if let Some(patience) = self.interrupt_after => {
+                Some(number) if let Some(timeout) = self.interrupt_after => {
                     let lines = self.stdin.as_ref().and_then(Content::text).unwrap_or_default();
-                    let output = run.enter_lines(&self.name, number, lines, patience.0).await?;
+                    let output = run.enter_lines(&self.name, number, lines, timeout.0).await?;
                     Ok(as_text(&output.as_bytes()[..output.len().min(OUTPUT_MAX)]))
                 }
                 Some(number) => {

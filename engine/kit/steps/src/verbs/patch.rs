@@ -73,10 +73,16 @@ impl StepVerb for Patch {
 
     fn command(&self) -> String {
         let mut command = format!("kubectl patch {} {}", self.kind.to_lowercase(), self.name);
-        command.extend(self.namespace.iter().map(|namespace| format!(" -n {namespace}")));
-        command.extend(self.subresource.iter().map(|subresource| format!(" --subresource={subresource}")));
+        if let Some(namespace) = &self.namespace {
+            command.push_str(&format!(" -n {namespace}"));
+        }
+        if let Some(subresource) = &self.subresource {
+            command.push_str(&format!(" --subresource={subresource}"));
+        }
         let is_custom = self.api_version.as_deref().is_some_and(|version| !is_built_in(version));
-        command.push_str(if is_custom || self.patch_type == PatchType::Merge { " --type=merge" } else { "" });
+        if is_custom || self.patch_type == PatchType::Merge {
+            command.push_str(" --type=merge");
+        }
         format!("{command} -p {}", labkit_notation::shell_words::shell_quoted(&self.patch.to_string()))
     }
 

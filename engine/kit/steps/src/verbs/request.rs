@@ -126,7 +126,7 @@ impl Request {
         let mut retries = 0;
         loop {
             let body = request.body.clone();
-            let (code, answer) =
+            let (code, response) =
                 client.raw_with_content_type(self.method.method(), &request.path, body, content_type).await?;
             if self.may_be_outdated(code) && retries < RETRIES_MAX {
                 let newer = self.with_versions(run).await?;
@@ -136,7 +136,7 @@ impl Request {
                     continue;
                 }
             }
-            return Ok((code, serde_json::from_slice(&answer).unwrap_or_default()));
+            return Ok((code, serde_json::from_slice(&response).unwrap_or_default()));
         }
     }
 }
@@ -149,10 +149,10 @@ impl StepVerb for Request {
             }
             let client = step.client(run)?.with_managed_fields();
             let client = client.with_user_agent(self.user_agent.as_deref().unwrap_or(KUBECTL));
-            let (code, answer) = self.send(run, &client).await?;
+            let (code, response) = self.send(run, &client).await?;
             match code {
-                200..300 => Ok(kubectl_output(self.method, &answer)),
-                _ => Err(answer["message"].as_str().map_or_else(|| code.to_string(), str::to_owned).into()),
+                200..300 => Ok(kubectl_output(self.method, &response)),
+                _ => Err(response["message"].as_str().map_or_else(|| code.to_string(), str::to_owned).into()),
             }
         })
     }
@@ -192,8 +192,9 @@ impl StepVerb for Request {
 }
 
 /// Result in the format of kubectl: `pod/web created`.
-fn kubectl_output(method: RequestMethod, answer: &Value) -> String {
-    let (kind, name) = (answer["kind"].as_str(), answer["metadata"]["name"].as_str());
+fn kubectl_output(method: RequestMethod, response: &Value) -> String {
+    let kind = response["kind"].as_str();
+    let name = response["metadata"]["name"].as_str();
     let (Some(kind), Some(name)) = (kind, name) else { return String::new() };
     let done = match method {
         RequestMethod::Get => return String::new(),

@@ -158,8 +158,8 @@ async fn output_on_node(run: &Run, node: &str, command: Vec<String>) -> Result<C
             Output::Stdout(bytes) => keep_end(&mut stdout, &bytes),
             Output::Stderr(bytes) => keep_end(&mut stderr, &bytes),
             Output::End(end) => {
-                let [stdout, stderr] =
-                    [stdout, stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+                let stdout = String::from_utf8_lossy(&stdout).into_owned();
+                let stderr = String::from_utf8_lossy(&stderr).into_owned();
                 return Ok(CommandOutput { code: end?, stdout, stderr });
             }
         }

@@ -109,14 +109,18 @@ impl Request {
             Some(Value::Array(operations)) => {
                 // An operation of a JSON patch has the version, the metadata or the whole object as its value.
                 for operation in operations {
-                    if let Some(rest) =
-                        operation["path"].as_str().and_then(|path| IN_OBJECT.strip_prefix(path))
+                    if let Some(path) = operation["path"].as_str()
+                        && let Some(rest) = IN_OBJECT.strip_prefix(path)
                     {
                         change_at(operation, &format!("/value{rest}"));
                     }
                 }
             }
-            Some(body) => IN_BODY.iter().for_each(|pointer| change_at(body, pointer)),
+            Some(body) => {
+                for pointer in IN_BODY {
+                    change_at(body, pointer);
+                }
+            }
             None => {}
         }
     }

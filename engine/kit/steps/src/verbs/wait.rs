@@ -49,8 +49,8 @@ impl StepVerb for Wait {
             match self {
                 Wait::For(span) => tokio::time::sleep(span.0).await,
                 Wait::Until { condition, at_most } => {
-                    let (source, held) =
-                        (condition.cel.source(), run.wait_for_condition(condition, at_most.0).await);
+                    let source = condition.cel.source();
+                    let held = run.wait_for_condition(condition, at_most.0).await;
                     held.map_err(|why| text!("timed out after {at_most} waiting for {source} ({why})"))?;
                 }
             }

@@ -114,83 +114,7 @@ impl CheckVerb for AnswerCheck {
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
-        Box::pin(async move {
-            let id = &self.id;
-            if self.is_written() {
-                let answer = run.answered(id).filter(is_not_blank);
-                let found = answer
-                    .as_ref()
-                    .map_or_else(|| text!("no answer"), |answer| Text::plain(plain_text(answer)));
-                return result(answer.is_some(), text!("a written answer to the question `{id}`"), found);
-            }
-            let hidden = self.expected_without_verdict();
-            let wrong_tries = earlier_wrong_answers(run, id);
-            if self.tries.is_some_and(|tries| wrong_tries >= tries) {
-                let count = wrong_tries;
-                let actual = text!(
-                    "no tries are left after {count} wrong answer"
-                        | "no tries are left after {count} wrong answers"
-                );
-                return result(false, hidden, actual);
-            }
-            let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
-                // A student learns the answer from the report of a practice exam.
-                if run.reveal_answers
-                    && !run.trusted
-                    && let Ok(right) = self.correct_answers(run).await
-                {
-                    return result(false, alternatives(&right), text!("no answer"));
-                }
-                return result(false, hidden, text!("no answer"));
-            };
-            // The lab's own submissions must get by with the answers that a live lab takes.
-            if run.trusted
-                && let Some(form) = &self.form
-                && let Err(refusal) = form.with_names_in(run).read(&answer, &form.candidates(run))
-            {
-                return result(false, hidden, refusal.describe(&[]));
-            }
-            let shown = self.correct_answers(run).await;
-            let reported = run.observed(&self.id).filter(|reported| {
-                let is_right = |right: &[Value]| right.iter().any(|right| self.accepts(right, &answer));
-                !shown.as_deref().is_ok_and(is_right)
-                    && self.accepts_reported(run, reported, shown.as_deref().ok())
-            });
-            let is_reported = reported.is_some();
-            let right = match reported.map_or(shown, |reported| Ok(vec![reported])) {
-                Ok(right) => right,
-                Err(error) => {
-                    let error = self.missing_object(run).await.unwrap_or(error);
-                    return CheckResult {
-                        error: Some(error),
-                        ..result(false, hidden, plain_text(&answer).into())
-                    };
-                }
-            };
-            let holds = right.iter().any(|right| self.accepts(right, &answer));
-            let expected = if run.reveal_answers || (holds && !self.is_limited()) {
-                alternatives(&right)
-            } else if holds {
-                hidden
-            } else {
-                text!("a different answer")
-            };
-            let mut evidence = json!({"answer": answer});
-            if is_reported {
-                evidence["selfReported"] = json!(true);
-            }
-            if self.is_limited() && wrong_tries > 0 {
-                evidence[limit::WRONG_TRIES] = json!(wrong_tries);
-            }
-            if run.trusted {
-                let refused = self.refused_among(&right, run);
-                if !refused.is_empty() {
-                    evidence[refused::REFUSED] = json!(refused);
-                }
-            }
-            let found = if self.form.is_some() { as_text_list(&answer) } else { plain_text(&answer) };
-            result(holds, expected, found.into()).with_evidence(evidence)
-        })
+        Box::pin(self.judge(run))
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -208,6 +132,97 @@ impl CheckVerb for AnswerCheck {
 }
 
 impl AnswerCheck {
+    async fn judge(&self, run: &Arc<Run>) -> CheckResult {
+        if self.is_written() {
+            return self.judge_written(run);
+        }
+        let hidden = self.expected_without_verdict();
+        let wrong_tries = earlier_wrong_answers(run, &self.id);
+        if self.tries.is_some_and(|tries| wrong_tries >= tries) {
+            let count = wrong_tries;
+            let actual = text!(
+                "no tries are left after {count} wrong answer"
+                    | "no tries are left after {count} wrong answers"
+            );
+            return result(false, hidden, actual);
+        }
+        let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
+            // A student learns the answer from the report of a practice exam.
+            if run.reveal_answers
+                && !run.trusted
+                && let Ok(right) = self.correct_answers(run).await
+            {
+                return result(false, alternatives(&right), text!("no answer"));
+            }
+            return result(false, hidden, text!("no answer"));
+        };
+        // The lab's own submissions may use only answers that a live lab accepts.
+        if run.trusted
+            && let Some(form) = &self.form
+            && let Err(refusal) = form.with_names_in(run).read(&answer, &form.candidates(run))
+        {
+            return result(false, hidden, refusal.describe(&[]));
+        }
+        self.judge_answer(run, &answer, wrong_tries).await
+    }
+
+    /// A written answer passes with any text, because the instructor grades it later.
+    fn judge_written(&self, run: &Run) -> CheckResult {
+        let id = &self.id;
+        let expected = text!("a written answer to the question `{id}`");
+        match run.answered(id).filter(is_not_blank) {
+            Some(answer) => result(true, expected, Text::plain(plain_text(&answer))),
+            None => result(false, expected, text!("no answer")),
+        }
+    }
+
+    /// Compares an answer with the correct ones.
+    async fn judge_answer(&self, run: &Arc<Run>, answer: &Value, wrong_tries: u32) -> CheckResult {
+        let hidden = self.expected_without_verdict();
+        let is_among = |right: &[Value]| right.iter().any(|right| self.accepts(right, answer));
+        let computed = self.correct_answers(run).await;
+        // The value from the student's own run is used only if this run does not confirm the answer.
+        let reported = run.observed(&self.id).filter(|reported| {
+            !computed.as_deref().is_ok_and(is_among)
+                && self.accepts_reported(run, reported, computed.as_deref().ok())
+        });
+        let is_reported = reported.is_some();
+        let right = match (reported, computed) {
+            (Some(reported), _) => vec![reported],
+            (None, Ok(right)) => right,
+            (None, Err(error)) => {
+                let error = self.missing_object(run).await.unwrap_or(error);
+                let failure = result(false, hidden, plain_text(answer).into());
+                return CheckResult { error: Some(error), ..failure };
+            }
+        };
+
+        let holds = is_among(&right);
+        let expected = if run.reveal_answers || (holds && !self.is_limited()) {
+            alternatives(&right)
+        } else if holds {
+            hidden
+        } else {
+            text!("a different answer")
+        };
+
+        let mut evidence = json!({"answer": answer});
+        if is_reported {
+            evidence["selfReported"] = json!(true);
+        }
+        if self.is_limited() && wrong_tries > 0 {
+            evidence[limit::WRONG_TRIES] = json!(wrong_tries);
+        }
+        if run.trusted {
+            let refused = self.refused_among(&right, run);
+            if !refused.is_empty() {
+                evidence[refused::REFUSED] = json!(refused);
+            }
+        }
+        let found = if self.form.is_some() { as_text_list(answer) } else { plain_text(answer) };
+        result(holds, expected, found.into()).with_evidence(evidence)
+    }
+
     /// Whether a person grades the answer.
     pub fn is_written(&self) -> bool {
         self.instructor_points.is_some()
@@ -364,22 +379,21 @@ impl AnswerCheck {
     }
 
     fn accepts_list(&self, right: &[Value], items: &[Value]) -> bool {
-        right.len() == items.len()
-            && if self.any_order {
-                self.is_permutation(right, items.to_vec())
-            } else {
-                right.iter().zip(items).all(|(right, item)| self.matches(right, item))
-            }
+        if right.len() != items.len() {
+            return false;
+        }
+        if self.any_order {
+            return self.is_permutation(right, items.to_vec());
+        }
+        right.iter().zip(items).all(|(right, item)| self.matches(right, item))
     }
 
     fn is_permutation(&self, right: &[Value], mut items: Vec<Value>) -> bool {
-        right.iter().all(|right| match items.iter().position(|item| self.matches(right, item)) {
-            Some(index) => {
-                items.swap_remove(index);
-                true
-            }
-            None => false,
-        })
+        for wanted in right {
+            let Some(index) = items.iter().position(|item| self.matches(wanted, item)) else { return false };
+            items.swap_remove(index);
+        }
+        true
     }
 }
 

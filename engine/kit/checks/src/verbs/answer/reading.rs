@@ -49,7 +49,8 @@ pub(super) const NOUNS_AFTER: [&str; 6] = [" event", " message", " member", " �
 
 /// Whether an answer is this name. An article or the kind may precede it, as in `etcd/etcd2` and `pod/web`, or follow it.
 pub(super) fn matches_name(right: &str, answer: &str) -> bool {
-    let (right, answer) = (normalized(right), normalized(answer));
+    let right = normalized(right);
+    let answer = normalized(answer);
     let bare = answer.strip_prefix("the ").unwrap_or(&answer);
     if !right.is_empty()
         && NOUNS_AFTER.iter().chain(&[""]).any(|noun| bare.strip_suffix(noun) == Some(&right))
@@ -107,13 +108,16 @@ const KOREAN_COUNTERS: [&str; 5] = ["개", "대", "번", "명", "초"];
 /// Replaces a number word at the start, as in `three`, `one pod` and `세 개`, by its digits.
 fn with_digits(text: &str) -> String {
     let is_whole = |rest: &str| rest.is_empty() || rest.starts_with(' ') || KOREAN_COUNTERS.contains(&rest);
-    let words = NUMBER_WORDS.iter().enumerate();
-    let mut words = words.flat_map(|(number, words)| words.iter().map(move |word| (number, *word)));
-    let read = words.find_map(|(number, word)| {
-        let rest = text.strip_prefix(word).filter(|rest| is_whole(rest))?;
-        Some(format!("{number}{rest}"))
-    });
-    read.unwrap_or_else(|| text.to_owned())
+    for (number, words) in NUMBER_WORDS.iter().enumerate() {
+        for word in *words {
+            if let Some(rest) = text.strip_prefix(word)
+                && is_whole(rest)
+            {
+                return format!("{number}{rest}");
+            }
+        }
+    }
+    text.to_owned()
 }
 
 /// Readings of a number without a unit. `,` and `.` may each be the decimal point; the other one, a space, `'` or `_`
@@ -123,19 +127,27 @@ fn figures(text: &str) -> Vec<f64> {
         Some(digits) => (-1.0, digits),
         None => (1.0, text.strip_prefix('+').unwrap_or(text)),
     };
-    let all_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let marks = [(',', '.'), ('.', ','), (' ', '.'), (' ', ','), ('\'', '.'), ('_', '.')];
-    let readings = marks.iter().filter_map(|(thousands, point)| {
-        let (whole, decimals) = digits.split_once(*point).unwrap_or((digits, "0"));
-        let mut groups = whole.split(*thousands);
-        let first = groups.next().filter(|first| all_digits(first))?;
-        let is_grouped = whole.contains(*thousands);
-        let fits = !is_grouped || (first.len() <= 3 && !first.starts_with('0'));
-        let fits = fits && groups.all(|group| group.len() == 3 && all_digits(group)) && all_digits(decimals);
-        let plain: String = whole.chars().filter(char::is_ascii_digit).collect();
-        fits.then(|| format!("{plain}.{decimals}").parse::<f64>().ok()).flatten()
-    });
+    let readings = marks.into_iter().filter_map(|(thousands, point)| parse_figure(digits, thousands, point));
     readings.map(|number| sign * number).collect()
+}
+
+/// Parses a number without a sign, given its separator of thousands and its decimal point.
+fn parse_figure(digits: &str, thousands: char, point: char) -> Option<f64> {
+    let all_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let (whole, decimals) = digits.split_once(point).unwrap_or((digits, "0"));
+    let mut groups = whole.split(thousands);
+    let first = groups.next()?;
+    if !all_digits(first) || !all_digits(decimals) {
+        return None;
+    }
+    if whole.contains(thousands) && (first.len() > 3 || first.starts_with('0')) {
+        return None;
+    }
+    if !groups.all(|group| group.len() == 3 && all_digits(group)) {
+        return None;
+    }
+    format!("{}.{decimals}", whole.replace(thousands, "")).parse().ok()
 }
 
 /// Readings of a number with units, such as `1 min 30 s` and `1만 2천`, or with a counted noun, such as `3 members`.
@@ -159,8 +171,11 @@ fn with_units(text: &str) -> Vec<f64> {
         [(figures, unit)] => {
             let is_number = NUMBER_WORDS.iter().any(|words| words.contains(unit));
             let is_word = !unit.is_empty() && unit.chars().all(char::is_alphabetic) && !is_number;
-            let factor = factor(unit).or(is_word.then_some(1.0));
-            factor.into_iter().flat_map(|factor| figures.iter().map(move |figure| figure * factor)).collect()
+            match factor(unit) {
+                Some(factor) => figures.iter().map(|figure| figure * factor).collect(),
+                None if is_word => figures.clone(),
+                None => Vec::new(),
+            }
         }
         // The units of one quantity decrease. `1s, 2s` is a list.
         terms if !terms.is_sorted_by(|one, next| factor(one.1) > factor(next.1)) => Vec::new(),
@@ -195,8 +210,10 @@ pub(super) fn items(text: &str, count_max: usize) -> Option<Vec<String>> {
     let items: Vec<&str> = if words.len() <= count_max {
         // A correct answer may have several words.
         parts.into_iter().chain(words).collect()
+    } else if (2..=count_max).contains(&parts.len()) {
+        parts
     } else {
-        Some(parts).filter(|parts| (2..=count_max).contains(&parts.len()))?
+        return None;
     };
     Some(items.into_iter().map(str::to_owned).collect())
 }

@@ -52,7 +52,8 @@ impl Reader<'_> {
     fn is_name(&self, path: &[Value]) -> bool {
         let Some(index) = path.iter().rposition(Value::is_number) else { return false };
         let Some(item) = self.value(&path[..=index]) else { return false };
-        match Vec::from_iter(path[index + 1..].iter().filter_map(Value::as_str))[..] {
+        let fields: Vec<&str> = path[index + 1..].iter().filter_map(Value::as_str).collect();
+        match fields[..] {
             ["name"] | ["metadata", "name"] => true,
             ["type"] => is_condition(item),
             ["reason" | "message" | "involvedObject", ..] => is_event(item),
@@ -93,7 +94,9 @@ impl Reader<'_> {
         let mut field = String::new();
         for (end, key) in path.iter().enumerate().skip(start) {
             let Some(index) = key.as_u64() else {
-                field.extend((!field.is_empty()).then_some('.'));
+                if !field.is_empty() {
+                    field.push('.');
+                }
                 field += &plain_text(key);
                 continue;
             };
@@ -101,10 +104,10 @@ impl Reader<'_> {
             if is_object(item) {
                 object = item;
                 field.clear();
-            } else if let Some(id) =
-                if is_condition(item) { Some("type") } else { item.get("name").map(|_| "name") }
-            {
-                field += &format!("[{id}={}]", plain_text(&item[id]));
+            } else if is_condition(item) {
+                field += &format!("[type={}]", plain_text(&item["type"]));
+            } else if let Some(name) = item.get("name") {
+                field += &format!("[name={}]", plain_text(name));
             } else {
                 field += &format!("[{index}]");
             }
@@ -173,8 +176,8 @@ mod tests {
             "web": {"kind": "Pod", "name": "a"}, "gone": {"kind": "Pod", "name": "c"},
             "pods": {"kind": "Pod"}, "none": {"kind": "Pod", "labelSelector": "app=db"}, "events": {"kind": "Event"},
         }});
-        let (condition, variables) =
-            (serde_json::from_value(condition).unwrap(), serde_json::from_value(variables).unwrap());
+        let condition = serde_json::from_value(condition).unwrap();
+        let variables = serde_json::from_value(variables).unwrap();
         assert_eq!(explain(&condition, &variables, true).unwrap_or_default().summary().en, expected);
     }
 

@@ -19,8 +19,18 @@ pub(super) enum Read<'a> {
 pub(super) struct Scope<'s, 'a> {
     /// Whether a path leads to a field that names an item of a list.
     is_name: &'s dyn Fn(&[Value]) -> bool,
-    /// The variable of the innermost loop, the step that its value comes from, and the scope of that step.
-    binding: Option<(&'a str, &'a Step, &'s Scope<'s, 'a>)>,
+    /// The variable of the innermost loop.
+    binding: Option<Binding<'s, 'a>>,
+}
+
+/// The variable of a loop.
+#[derive(Clone, Copy)]
+struct Binding<'s, 'a> {
+    variable: &'a str,
+    /// The step that its value comes from.
+    source: &'a Step,
+    /// The scope of that step.
+    outer: &'s Scope<'s, 'a>,
 }
 
 impl<'s, 'a> Scope<'s, 'a> {
@@ -86,11 +96,11 @@ impl<'s, 'a> Scope<'s, 'a> {
             _ if !step.path.is_empty() => vec![Read::Path(&step.path)],
             (Operation::Filter(_), [range, bodies @ ..]) => {
                 let kept = bodies.iter().filter(|body| body.truth == Some(true)).count();
-                scope
-                    .reads(range)
-                    .into_iter()
-                    .chain((!bodies.is_empty()).then_some(Read::Kept(kept)))
-                    .collect()
+                let mut reads = scope.reads(range);
+                if !bodies.is_empty() {
+                    reads.push(Read::Kept(kept));
+                }
+                reads
             }
             (Operation::Test(variable) | Operation::Transform(variable), [range, bodies @ ..]) => {
                 let bodies = bodies.iter().enumerate().take(ITEMS_MAX);
@@ -104,13 +114,16 @@ impl<'s, 'a> Scope<'s, 'a> {
 
     fn in_loop<'t>(&'t self, variable: &'a str, range: &'a Step, index: usize) -> Scope<'t, 'a> {
         let item = if range.operation == Operation::List { range.parts.get(index) } else { None };
-        Scope { is_name: self.is_name, binding: Some((variable, item.unwrap_or(range), self)) }
+        let binding = Binding { variable, source: item.unwrap_or(range), outer: self };
+        Scope { is_name: self.is_name, binding: Some(binding) }
     }
 
     /// For a loop's variable with a computed value, returns the step that computed it. Any other step is its own origin.
     fn origin(&self, step: &'a Step) -> (Scope<'s, 'a>, &'a Step) {
         match (&step.operation, self.binding) {
-            (Operation::Variable(name), Some((variable, source, outer))) if step.path.is_empty() => {
+            (Operation::Variable(name), Some(Binding { variable, source, outer }))
+                if step.path.is_empty() =>
+            {
                 outer.origin(if name == variable { source } else { step })
             }
             _ => (*self, step),

@@ -21,7 +21,7 @@ use serde_json::Value;
 use super::during::During;
 use super::selection::{Selection, covers, differences};
 use crate::check_verb::{CheckVerb, Input};
-use nearest::{Mismatch, Sighting};
+use nearest::{Mismatch, ObservedWrite};
 
 /// `changed: {of: {kind: ConfigMap, name: prices}, field: data.coffee, through: api}`. Reads, dry runs, refused
 /// requests and requests that change nothing store no write, so they are not counted.
@@ -87,16 +87,16 @@ pub enum How {
 
 /// The writes that a check has seen.
 #[derive(Debug, Clone, Default)]
-struct Seen {
+struct Tally {
     /// The number of writes that were read.
     read: Option<usize>,
     count: u64,
     /// The time of the first write that was one too many.
     exceeded_at: Option<Duration>,
     /// The last write that counts.
-    last: Option<Sighting>,
+    last: Option<ObservedWrite>,
     /// The write that does not count, but is nearest to one that does.
-    nearest: Option<Sighting>,
+    nearest: Option<ObservedWrite>,
 }
 
 impl CheckVerb for ChangedCheck {
@@ -120,15 +120,16 @@ impl CheckVerb for ChangedCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let seen = self.seen(run);
-            let is_any = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
-            let holds = within(seen.count, self.is, self.at_least.or(is_any.then_some(1)), self.at_most);
-            CheckResult::one(holds, self.finding(&seen))
+            let tally = self.tally(run);
+            let has_no_bound = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
+            let at_least = if has_no_bound { Some(1) } else { self.at_least };
+            let holds = within(tally.count, self.is, at_least, self.at_most);
+            CheckResult::one(holds, self.finding(&tally))
         })
     }
 
     fn read_writes(&self, run: &Run) {
-        self.seen(run);
+        self.tally(run);
     }
 
     fn is_prohibition(&self) -> bool {
@@ -136,14 +137,14 @@ impl CheckVerb for ChangedCheck {
     }
 
     fn broken_at(&self, run: &Run) -> Option<Duration> {
-        self.seen(run).exceeded_at
+        self.tally(run).exceeded_at
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         if let Some(of) = &self.of {
             of.validate(&format!("{at}/of"), validator);
             if matches!(of.kind.as_str(), "Lease" | "Event")
-                && self.through.is_none_or(|way| way == Through::Component)
+                && self.through.is_none_or(|through| through == Through::Component)
             {
                 validator.report(
                     at,
@@ -152,7 +153,9 @@ impl CheckVerb for ChangedCheck {
             }
         }
         for (field, pattern) in [("from", &self.from), ("to", &self.to)] {
-            pattern.iter().for_each(|pattern| validator.pattern(&format!("{at}/{field}"), pattern));
+            if let Some(pattern) = pattern {
+                validator.pattern(&format!("{at}/{field}"), pattern);
+            }
         }
         if let Some(during) = &self.during {
             during.validate(&format!("{at}/while"), validator);
@@ -162,34 +165,28 @@ impl CheckVerb for ChangedCheck {
 
 impl ChangedCheck {
     /// Adds the new writes to those that the check has seen.
-    fn seen(&self, run: &Run) -> Seen {
-        run.trace_folds().update(self, |seen: &mut Seen, start| {
+    fn tally(&self, run: &Run) -> Tally {
+        run.trace_folds().update(self, |tally: &mut Tally, start| {
             let writes = run.store.writes();
-            writes
-                .after(seen.read.unwrap_or(start.writes))
-                .iter()
-                .for_each(|write| self.add(run, write, seen));
-            seen.read = Some(writes.count());
-            seen.clone()
+            for write in writes.after(tally.read.unwrap_or(start.writes)) {
+                self.add(run, write, tally);
+            }
+            tally.read = Some(writes.count());
+            tally.clone()
         })
     }
 
-    fn add(&self, run: &Run, write: &Write, seen: &mut Seen) {
+    fn add(&self, run: &Run, write: &Write, tally: &mut Tally) {
         let key = String::from_utf8_lossy(write.key());
-        if self.key.as_ref().is_some_and(|own| *own != key)
-            || self.prefix.as_ref().is_some_and(|own| !key.starts_with(own))
+        if self.key.as_ref().is_some_and(|wanted| *wanted != key)
+            || self.prefix.as_ref().is_some_and(|prefix| !key.starts_with(prefix))
         {
             return;
         }
         let decode = |kv: &Option<_>| kv.as_ref().map_or_else(Arc::default, |kv| run.store.decode(kv));
-        let (before, after) = (decode(&write.before), decode(&write.after));
-        let is_deleted = |object: &Value| !object["metadata"]["deletionTimestamp"].is_null();
-        let how = match (&*before, &*after) {
-            (Value::Null, _) => How::Created,
-            (_, Value::Null) => How::Deleted,
-            (before, after) if is_deleted(after) && !is_deleted(before) => How::Deleted,
-            _ => How::Updated,
-        };
+        let before = decode(&write.before);
+        let after = decode(&write.after);
+        let how = kind_of_write(&before, &after);
         let is_selected = self.of.as_ref().is_none_or(|of| of.matches(&before) || of.matches(&after));
         if !is_selected {
             return;
@@ -208,7 +205,7 @@ impl ChangedCheck {
         ];
         let mismatches =
             conditions.into_iter().filter(|(_, holds)| !holds).map(|(mismatch, _)| mismatch).collect();
-        let sighting = Sighting {
+        let observed = ObservedWrite {
             key: key.into_owned(),
             before,
             after,
@@ -217,16 +214,16 @@ impl ChangedCheck {
             client: write.client.clone(),
             mismatches,
         };
-        if sighting.mismatches.is_empty() {
-            if self.is.or(self.at_most) == Some(seen.count) {
-                seen.exceeded_at = Some(write.at);
+        if observed.mismatches.is_empty() {
+            if self.is.or(self.at_most) == Some(tally.count) {
+                tally.exceeded_at = Some(write.at);
             }
-            seen.count += 1;
-            seen.last = Some(sighting);
-        } else if sighting.nearness().is_some()
-            && sighting.nearness() >= seen.nearest.as_ref().and_then(Sighting::nearness)
+            tally.count += 1;
+            tally.last = Some(observed);
+        } else if observed.nearness().is_some()
+            && observed.nearness() >= tally.nearest.as_ref().and_then(ObservedWrite::nearness)
         {
-            seen.nearest = Some(sighting);
+            tally.nearest = Some(observed);
         }
     }
 
@@ -252,5 +249,16 @@ impl ChangedCheck {
 }
 
 fn has_fields(pattern: Option<&Value>, object: &Value) -> bool {
-    pattern.is_none_or(|pattern| !object.is_null() && compare(pattern, object).0.is_empty())
+    pattern.is_none_or(|pattern| !object.is_null() && compare(pattern, object).is_match())
+}
+
+fn kind_of_write(before: &Value, after: &Value) -> How {
+    let is_terminating = |object: &Value| !object["metadata"]["deletionTimestamp"].is_null();
+    if before.is_null() {
+        How::Created
+    } else if after.is_null() || (is_terminating(after) && !is_terminating(before)) {
+        How::Deleted
+    } else {
+        How::Updated
+    }
 }

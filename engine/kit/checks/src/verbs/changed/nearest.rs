@@ -9,12 +9,12 @@ use labkit_run::pattern::compare;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
-use super::{ChangedCheck, How, Seen};
+use super::{ChangedCheck, How, Tally};
 use crate::verbs::selection::{covers, differences};
 
 /// A write to something that the check selects.
 #[derive(Debug, Clone)]
-pub(super) struct Sighting {
+pub(super) struct ObservedWrite {
     pub key: String,
     pub before: Arc<Value>,
     pub after: Arc<Value>,
@@ -37,10 +37,10 @@ pub(super) enum Mismatch {
     Situation,
 }
 
-impl Sighting {
+impl ObservedWrite {
     /// Orders writes by how well they explain a failure. The student's own come first. One of a component matters only if
     /// it has the right content.
-    pub fn nearness(&self) -> Option<(bool, std::cmp::Reverse<usize>)> {
+    pub(super) fn nearness(&self) -> Option<(bool, std::cmp::Reverse<usize>)> {
         let is_students = self.through != Through::Component;
         let has_content = self
             .mismatches
@@ -55,34 +55,41 @@ impl Sighting {
 }
 
 impl ChangedCheck {
-    pub(super) fn finding(&self, seen: &Seen) -> Finding {
+    pub(super) fn finding(&self, tally: &Tally) -> Finding {
         let label = match self.how {
             Some(How::Created) => text!("creations that count"),
             Some(How::Deleted) => text!("deletions that count"),
             Some(How::Updated) | None => text!("changes that count"),
         };
         // The number of forbidden writes can be the answer to a question.
-        let count = match seen.count {
+        let count = match tally.count {
             1.. if self.is == Some(0) => bounds::wanted(None, Some(1), None),
             count => Datum::Raw(count.into()),
         };
         let mut facts =
             vec![Fact::new(label, count).wanting(bounds::wanted(self.is, self.at_least, self.at_most))];
-        let is_too_few = Some(seen.count) < self.is.or(self.at_least).or(self.at_most.is_none().then_some(1));
-        // With none of one, the count says nothing that the other facts do not say better.
-        let lacks_one = is_too_few && self.is.or(self.at_least).unwrap_or(1) == 1;
-        let write = match (&seen.nearest, &seen.last) {
+        let required = match self.is.or(self.at_least) {
+            Some(required) => required,
+            None if self.at_most.is_some() => 0,
+            None => 1,
+        };
+        let is_too_few = tally.count < required;
+        // If the only required write is missing, the other facts say more than the count.
+        let lacks_one = is_too_few && required == 1;
+        let write = match (&tally.nearest, &tally.last) {
             (Some(nearest), _) if lacks_one => return self.nearest_write(nearest),
             (Some(nearest), _) if is_too_few => Some(self.nearest_write(nearest)),
             (None, _) if is_too_few => {
                 let requirements = self.requirements();
-                facts.retain(|_| !lacks_one || requirements.is_empty());
+                if lacks_one && !requirements.is_empty() {
+                    facts.clear();
+                }
                 facts.extend(requirements);
                 None
             }
             (_, last) => last.as_ref().map(|last| {
                 let name = text!("last write: {write}", write = self.describe(last));
-                Finding::about(name, vec![Fact::new(text!("sent"), way(last.through))])
+                Finding::about(name, vec![Fact::new(text!("sent"), describe_route(last.through))])
             }),
         };
         Finding::about(self.subject(), facts).and(write.unwrap_or_default())
@@ -106,12 +113,12 @@ impl ChangedCheck {
             .collect()
     }
 
-    fn nearest_write(&self, write: &Sighting) -> Finding {
+    fn nearest_write(&self, write: &ObservedWrite) -> Finding {
         let facts = write.mismatches.iter().flat_map(|mismatch| self.facts_of(write, *mismatch)).collect();
         Finding::about(text!("nearest write: {write}", write = self.describe(write)), facts)
     }
 
-    fn describe(&self, write: &Sighting) -> Text {
+    fn describe(&self, write: &ObservedWrite) -> Text {
         let name = match self.of {
             Some(_) => Text::plain(ObjectRef::of(write.object()).to_string()),
             None => text!("key {key}", key = write.key),
@@ -123,11 +130,12 @@ impl ChangedCheck {
         }
     }
 
-    fn facts_of(&self, write: &Sighting, mismatch: Mismatch) -> Vec<Fact> {
+    fn facts_of(&self, write: &ObservedWrite, mismatch: Mismatch) -> Vec<Fact> {
         let of_pattern = |pattern: &Option<Value>, object: &Value| {
             // An object that did not exist has none of the fields.
             let fields = if object.is_null() { &Value::Object(Default::default()) } else { object };
-            let differences: Vec<_> = pattern.iter().flat_map(|pattern| compare(pattern, fields).0).collect();
+            let differences: Vec<_> =
+                pattern.iter().flat_map(|pattern| compare(pattern, fields).differences).collect();
             facts_of_differences(write.object(), &differences)
         };
         let fact = match mismatch {
@@ -139,10 +147,12 @@ impl ChangedCheck {
                 let before = |fact: Fact| Fact { label: text!("{label} before", label = fact.label), ..fact };
                 return of_pattern(&self.from, &write.before).into_iter().map(before).collect();
             }
-            Mismatch::How => Fact::new(text!("kind of write"), kind(write.how)).wanting(self.how.map(kind)),
+            Mismatch::How => Fact::new(text!("kind of write"), describe_kind(write.how))
+                .wanting(self.how.map(describe_kind)),
             Mismatch::Field => Fact::new(text!("changed fields"), listed(changed_paths(write)))
                 .wanting(listed(self.fields().map(|field| format!(".{field}")))),
-            Mismatch::Through => Fact::new(text!("sent"), way(write.through)).wanting(self.through.map(way)),
+            Mismatch::Through => Fact::new(text!("sent"), describe_route(write.through))
+                .wanting(self.through.map(describe_route)),
             Mismatch::Client => {
                 let other = self.except_client.as_ref().map(|shown| text!("anything but {shown}"));
                 let wanted = self.client.as_ref().map(Text::plain).or(other);
@@ -155,7 +165,7 @@ impl ChangedCheck {
     }
 }
 
-fn kind(how: How) -> Text {
+fn describe_kind(how: How) -> Text {
     match how {
         How::Created => text!("creation"),
         How::Updated => text!("update", context = "kind of write"),
@@ -163,7 +173,7 @@ fn kind(how: How) -> Text {
     }
 }
 
-fn way(through: Through) -> Text {
+fn describe_route(through: Through) -> Text {
     match through {
         Through::Api => text!("by you, through the API server"),
         Through::Etcd => text!("by you, directly to etcd"),
@@ -172,7 +182,7 @@ fn way(through: Through) -> Text {
 }
 
 /// The fields that the author of a write has changed. The API server changes some of the metadata itself.
-fn changed_paths(write: &Sighting) -> Vec<String> {
+fn changed_paths(write: &ObservedWrite) -> Vec<String> {
     let is_authors = |path: &String| !covers("metadata", path) || covers("metadata.labels", path);
     differences(&write.before, &write.after)
         .into_values()

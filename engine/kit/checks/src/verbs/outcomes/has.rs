@@ -124,7 +124,7 @@ impl Has {
     }
 
     fn differences(&self, object: &Value) -> Vec<Difference> {
-        self.fields.iter().flat_map(|fields| compare(fields, object).0).collect()
+        self.fields.iter().flat_map(|fields| compare(fields, object).differences).collect()
     }
 }
 

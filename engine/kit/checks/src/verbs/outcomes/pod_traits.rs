@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use k8s_openapi::api::core::v1::{Container, EnvFromSource, PodSpec, PodTemplateSpec};
+use k8s_openapi::api::core::v1::{Container, PodSpec, PodTemplateSpec};
 use labkit_api::json::Json;
 use labkit_cluster::client::{Decode, Encode};
 use labkit_cluster::node::{ImageName, PodContainer};
@@ -165,21 +165,24 @@ impl PodTraits<'_> {
                     .wanting(Datum::plain(object)),
             );
         }
-        let shared = || self.containers(spec).flat_map(|container| shared_paths(container, spec));
-        let own_paths = || shared().filter(|path| !has_token_at(spec, path));
-        let is_shared = match self.shares {
-            None => true,
-            Some(ANY) => own_paths().next().is_some(),
-            Some(wanted) => shared().any(|path| path == wanted.trim_end_matches('/')),
-        };
-        if let Some(wanted) = self.shares
-            && !is_shared
-        {
-            facts
-                .push(Fact::new(text!("volume shared at"), listed(own_paths())).wanting(wanted_path(wanted)));
+        if let Some(wanted) = self.shares {
+            facts.extend(self.share_fact(spec, wanted));
         }
         facts.extend(self.mounts.iter().filter_map(|(path, object)| self.mount_fact(spec, path, object)));
         facts
+    }
+
+    fn share_fact(&self, spec: &PodSpec, wanted: &str) -> Option<Fact> {
+        let shared: Vec<&str> =
+            self.containers(spec).flat_map(|container| shared_paths(container, spec)).collect();
+        // All containers share the token of the service account, which is not the student's work.
+        let declared: Vec<&str> = shared.iter().copied().filter(|path| !has_token_at(spec, path)).collect();
+        let is_shared =
+            if wanted == ANY { !declared.is_empty() } else { shared.contains(&wanted.trim_end_matches('/')) };
+        if is_shared {
+            return None;
+        }
+        Some(Fact::new(text!("volume shared at"), listed(declared)).wanting(wanted_path(wanted)))
     }
 
     fn mount_fact(&self, spec: &PodSpec, wanted: &str, object: &ObjectRef) -> Option<Fact> {
@@ -220,9 +223,9 @@ impl PodTraits<'_> {
                 self.containers(&pod.spec).flat_map(|container| forms(container, &pod.spec)).collect();
             let found =
                 PodTemplateSpec { metadata: None, spec: Some(PodSpec { containers, ..PodSpec::default() }) };
-            differences = compare(&json!({"spec": {"containers": [pattern]}}), &found.to_value()).0;
+            differences = compare(&json!({"spec": {"containers": [pattern]}}), &found.to_value()).differences;
         }
-        differences.extend(self.fields.iter().flat_map(|pattern| compare(pattern, &pod.json).0));
+        differences.extend(self.fields.iter().flat_map(|pattern| compare(pattern, &pod.json).differences));
         differences
     }
 
@@ -230,14 +233,14 @@ impl PodTraits<'_> {
         if name == ANY {
             return self.any_source_fact(&pod.spec, object);
         }
-        let sources: Vec<Option<Reference<'_>>> =
+        let sources: Vec<Source<'_>> =
             self.containers(&pod.spec).filter_map(|container| source_of(container, name, pod, run)).collect();
-        if sources.iter().flatten().any(|source| source.is(object)) {
+        if sources.iter().any(|source| matches!(source, Source::Object(found) if found.is(object))) {
             return None;
         }
         let found = sources.first().map(|source| match source {
-            Some(source) => Datum::plain(source),
-            None => text!("the pod's own spec").into(),
+            Source::Object(source) => Datum::plain(source),
+            Source::Spec => text!("the pod's own spec").into(),
         });
         Some(Fact::of_field(text!("${name} comes from"), found).wanting(Datum::plain(object)))
     }
@@ -276,12 +279,13 @@ impl PodTraits<'_> {
             }
             _ => ("spec.template.", &manifest["spec"]["template"]),
         };
-        if self.containers(&PodTemplateSpec::from_value(pod).ok()?.spec?).next().is_none() {
+        let spec = PodTemplateSpec::from_value(pod).ok()?.spec?;
+        if self.containers(&spec).next().is_none() {
             return Some(format!("{prefix}spec.containers[0].image"));
         }
         let of_container = self.container.map(|pattern| json!({"spec": {"containers": [pattern]}}));
         let mut differences =
-            of_container.iter().chain(self.fields).flat_map(|pattern| compare(pattern, pod).0);
+            of_container.iter().chain(self.fields).flat_map(|pattern| compare(pattern, pod).differences);
         let path = match differences.next() {
             Some(difference) => difference.path,
             None if !self.env.is_empty() || !self.env_from.is_empty() => "spec.containers[0].env".to_owned(),
@@ -318,13 +322,15 @@ impl PodTraits<'_> {
         let pod = shape_of(&ObjectRef { kind: "Pod".to_owned(), ..ObjectRef::default() });
         let container =
             pod.field("spec").and_then(|spec| spec.field("containers")).expect("a pod has containers");
-        for (field, pattern, shape) in
-            [("container", self.container, container), ("fields", self.fields, pod)]
-        {
-            let Some(pattern) = pattern else { continue };
-            let at = format!("{at}/{field}");
+        if let Some(pattern) = self.container {
+            let at = format!("{at}/container");
             validator.pattern(&at, pattern);
-            validator.pattern_fields(&at, pattern, shape);
+            validator.pattern_fields(&at, pattern, container);
+        }
+        if let Some(pattern) = self.fields {
+            let at = format!("{at}/fields");
+            validator.pattern(&at, pattern);
+            validator.pattern_fields(&at, pattern, pod);
         }
     }
 
@@ -384,21 +390,27 @@ fn variable_fact(pod: &StoredPod, name: &str, wanted: &Value) -> Option<Fact> {
     )
 }
 
-/// Returns `None` if a container lacks the variable, and otherwise the object that gives it its value, if one does.
-fn source_of<'a>(
-    container: &'a Container,
-    name: &str,
-    pod: &StoredPod,
-    run: &Run,
-) -> Option<Option<Reference<'a>>> {
+/// Where a variable gets its value from.
+enum Source<'a> {
+    Spec,
+    Object(Reference<'a>),
+}
+
+/// Returns `None` if a container lacks the variable.
+/// As for the kubelet, `env` overrides `envFrom`, and the last entry wins.
+fn source_of<'a>(container: &'a Container, name: &str, pod: &StoredPod, run: &Run) -> Option<Source<'a>> {
     if let Some(variable) = container.env.iter().flatten().rfind(|variable| variable.name == name) {
-        return Some(Reference::of_variable(variable));
+        return Some(Reference::of_variable(variable).map_or(Source::Spec, Source::Object));
     }
-    let has_variable = |source: &&EnvFromSource| {
-        let key = name.strip_prefix(source.prefix.as_deref().unwrap_or(""));
-        key.zip(Reference::of_source(source)).is_some_and(|(key, object)| has_key(object, key, pod, run))
-    };
-    container.env_from.iter().flatten().rfind(has_variable).map(Reference::of_source)
+    for source in container.env_from.iter().flatten().rev() {
+        if let Some(key) = name.strip_prefix(source.prefix.as_deref().unwrap_or(""))
+            && let Some(object) = Reference::of_source(source)
+            && has_key(object, key, pod, run)
+        {
+            return Some(Source::Object(object));
+        }
+    }
+    None
 }
 
 fn has_key(object: Reference<'_>, key: &str, pod: &StoredPod, run: &Run) -> bool {

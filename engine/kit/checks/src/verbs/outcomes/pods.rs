@@ -169,11 +169,15 @@ impl Pods {
         }
         // Other pods may be right as they are, so only one that lacks nothing but the state is blamed.
         let late = others.iter().find(|pod| self.traits().difference(pod, run).is_none());
-        Some(match (late.zip(self.are), others.is_empty()) {
-            (Some((pod, state)), _) => Finding { command: None, ..tally }.and(state.difference(pod)),
-            (None, true) => Finding { stuck: Some(self.of.clone()), ..tally },
-            (None, false) => tally.and(self.other_pods(&others, run)),
-        })
+        if let Some(pod) = late
+            && let Some(state) = self.are
+        {
+            return Some(Finding { command: None, ..tally }.and(state.difference(pod)));
+        }
+        if others.is_empty() {
+            return Some(Finding { stuck: Some(self.of.clone()), ..tally });
+        }
+        Some(tally.and(self.other_pods(&others, run)))
     }
 
     fn matches(&self, pod: &StoredPod, run: &Run) -> bool {

@@ -128,8 +128,10 @@ impl CheckVerb for ReleaseCheck {
             ("revision", self.revision.is_some()),
             ("values", self.values.is_some()),
         ];
-        for (field, _) in conditions.into_iter().filter(|(_, is_set)| *is_set && self.absent) {
-            validator.report(&format!("{at}/{field}"), exclusive_fields("absent", field));
+        for (field, is_set) in conditions {
+            if is_set && self.absent {
+                validator.report(&format!("{at}/{field}"), exclusive_fields("absent", field));
+            }
         }
     }
 }
@@ -158,10 +160,12 @@ impl ReleaseCheck {
         };
         let of_history = self.unmet_by_history(&latest);
         let of_values = self.unmet_by_values(&latest);
-        let command = match (of_history.is_empty(), of_values.is_empty()) {
-            (true, true) => return Ok(None),
-            (true, false) => format!("helm get values {} --all", self.arguments()),
-            (false, _) => format!("helm history {}", self.arguments()),
+        let command = if !of_history.is_empty() {
+            format!("helm history {}", self.arguments())
+        } else if !of_values.is_empty() {
+            format!("helm get values {} --all", self.arguments())
+        } else {
+            return Ok(None);
         };
         Ok(Some(self.finding([of_history, of_values].concat()).with_command(command)))
     }
@@ -179,7 +183,7 @@ impl ReleaseCheck {
             let metadata = Secret::deserialize(secret).ok()?.metadata;
             Some(arguments(metadata.labels?.get("name")?, metadata.namespace.as_deref()))
         };
-        let others = Vec::from_iter(objects_of(&secrets).iter().filter_map(name));
+        let others: Vec<_> = objects_of(&secrets).iter().filter_map(name).collect();
         let mut facts = vec![Fact::new("", Datum::Nothing).wanting(text!("this release"))];
         if !others.is_empty() {
             facts.push(Fact::new(text!("other releases"), listed(others)));
@@ -188,23 +192,19 @@ impl ReleaseCheck {
     }
 
     fn unmet_by_history(&self, latest: &Revision) -> Vec<Fact> {
-        let status = &latest.info.status;
-        let default_status = if self.absent { UNINSTALLED } else { DEPLOYED };
-        let texts = [
-            (
-                text!("status", context = "of a release"),
-                status,
-                Some(self.status.as_deref().unwrap_or(default_status)),
-            ),
-            (text!("chart"), &latest.chart.metadata.name, self.chart.as_deref()),
-            (text!("chart version"), &latest.chart.metadata.version, self.version.as_deref()),
-        ];
         let mut facts = Vec::new();
-        for (label, found, wanted) in texts {
-            if let Some(wanted) = wanted.filter(|wanted| wanted != found) {
-                facts.push(Fact::new(label, found.as_str()).wanting(wanted));
+        let mut expect = |label: Text, found: &str, wanted: Option<&str>| {
+            if let Some(wanted) = wanted
+                && wanted != found
+            {
+                facts.push(Fact::new(label, found).wanting(wanted));
             }
-        }
+        };
+        let default_status = if self.absent { UNINSTALLED } else { DEPLOYED };
+        let status = self.status.as_deref().unwrap_or(default_status);
+        expect(text!("status", context = "of a release"), &latest.info.status, Some(status));
+        expect(text!("chart"), &latest.chart.metadata.name, self.chart.as_deref());
+        expect(text!("chart version"), &latest.chart.metadata.version, self.version.as_deref());
         if let Some(amount) = self.revision.filter(|amount| !amount.includes(latest.number)) {
             facts.push(Fact::new(text!("latest revision"), latest.number).wanting(amount.wanted()));
         }
@@ -214,7 +214,7 @@ impl ReleaseCheck {
     fn unmet_by_values(&self, latest: &Revision) -> Vec<Fact> {
         let Some(pattern) = &self.values else { return Vec::new() };
         let values = merged(&latest.config, &latest.chart.values);
-        let mut differences = compare(pattern, &values).0;
+        let mut differences = compare(pattern, &values).differences;
         differences.retain(|difference| !is_quoted_number(difference));
         let with_prefix =
             |fact: Fact| Fact { label: fact.label.map(|path| format!(".Values{path}")), ..fact };

@@ -101,31 +101,34 @@ impl Runs {
         Ok(Runs { of: ObjectRef::parse(name)?, ..Runs::default() })
     }
 
-    async fn read(&self, run: &Run) -> Result<Vec<Running>, Text> {
+    async fn read(&self, run: &Run) -> Result<Vec<ActiveWorkload>, Text> {
         let mut workloads = Vec::new();
         for workload in run.workloads(&self.of)? {
             let mut pods = self.traits().read_pods(&workload, run).await;
             pods.retain(StoredPod::is_active);
             let desired = Desired::of(&self.of.kind, &workload.object);
-            workloads.push(Running { object: workload.object, desired, pods });
+            workloads.push(ActiveWorkload { object: workload.object, desired, pods });
         }
         Ok(workloads)
     }
 
     /// States the problem that is closest to its cause: the spec, then the pods, then the rollout.
-    fn problem(&self, workloads: &[Running], run: &Run) -> Option<Finding> {
+    fn problem(&self, workloads: &[ActiveWorkload], run: &Run) -> Option<Finding> {
         if workloads.is_empty() {
             return Some(missing(run, &self.of));
         }
         let pods: Vec<&StoredPod> = workloads.iter().flat_map(|workload| &workload.pods).collect();
-        (workloads.iter().find_map(|workload| self.problem_in_spec(workload)))
+        workloads
+            .iter()
+            .find_map(|workload| self.problem_in_spec(workload))
             .or_else(|| self.unready_pod(workloads, &pods, run))
-            .or_else(|| workloads.iter().find_map(Running::rollout_problem))
+            .or_else(|| workloads.iter().find_map(ActiveWorkload::rollout_problem))
             .or_else(|| pods.iter().find_map(|pod| self.problem_in_pod(pod, run)))
             .or_else(|| self.problem_in_number(&pods))
     }
 
-    fn problem_in_spec(&self, Running { object, desired, pods }: &Running) -> Option<Finding> {
+    fn problem_in_spec(&self, workload: &ActiveWorkload) -> Option<Finding> {
+        let ActiveWorkload { object, desired, pods } = workload;
         let is_named = self.of.name.is_some();
         let is_pod = self.of.kind == "Pod";
         if is_terminating(object) || (is_pod && pods.is_empty()) {
@@ -144,7 +147,7 @@ impl Runs {
         (!facts.is_empty()).then(|| about(object, facts))
     }
 
-    fn unready_pod(&self, workloads: &[Running], pods: &[&StoredPod], run: &Run) -> Option<Finding> {
+    fn unready_pod(&self, workloads: &[ActiveWorkload], pods: &[&StoredPod], run: &Run) -> Option<Finding> {
         let waiting: Vec<&&StoredPod> = pods.iter().filter(|pod| !run.is_ready(&pod.json)).collect();
         // During a rollout, the newest pod shows what the last change has done.
         let newest = waiting.iter().rev().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
@@ -196,13 +199,13 @@ impl Runs {
 }
 
 /// A workload with its pods that have not ended and are not being deleted.
-struct Running {
+struct ActiveWorkload {
     object: Arc<Value>,
     desired: Desired,
     pods: Vec<StoredPod>,
 }
 
-impl Running {
+impl ActiveWorkload {
     fn rollout_problem(&self) -> Option<Finding> {
         let rollout = self.desired.rollout.as_ref()?;
         if rollout.is_finished(self.pods.len()) {

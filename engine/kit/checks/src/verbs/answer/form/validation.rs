@@ -46,18 +46,37 @@ impl AnswerForm {
         let item = self.item_type();
         let is_list = self.answer_type == AnswerType::List;
         let has_options = matches!(item, AnswerType::Choice | AnswerType::Component);
-        let fields = [
-            ("of", self.of.is_some(), is_list && !matches!(item, AnswerType::List | AnswerType::Written)),
-            ("options", !self.options.is_empty(), has_options),
-            ("aliases", !self.aliases.is_empty(), has_options),
-            ("resource", self.resource.is_some(), item == AnswerType::Object),
-            ("namespace", self.namespace.is_some(), item == AnswerType::Object),
-            ("unit", self.unit.is_some(), item == AnswerType::Number),
-            ("shape", self.shape.is_some(), item == AnswerType::Text),
-            ("pattern", self.pattern.is_some(), item == AnswerType::Text && self.shape.is_none()),
-            ("length", self.length.is_some(), is_list && self.for_each.is_empty()),
-            ("forEach", !self.for_each.is_empty(), is_list),
-        ];
-        fields.into_iter().filter(|(_, is_set, fits)| *is_set && !fits).map(|(name, ..)| name).collect()
+        let mut surplus = Vec::new();
+        if self.of.is_some() && (!is_list || matches!(item, AnswerType::List | AnswerType::Written)) {
+            surplus.push("of");
+        }
+        if !self.options.is_empty() && !has_options {
+            surplus.push("options");
+        }
+        if !self.aliases.is_empty() && !has_options {
+            surplus.push("aliases");
+        }
+        if self.resource.is_some() && item != AnswerType::Object {
+            surplus.push("resource");
+        }
+        if self.namespace.is_some() && item != AnswerType::Object {
+            surplus.push("namespace");
+        }
+        if self.unit.is_some() && item != AnswerType::Number {
+            surplus.push("unit");
+        }
+        if self.shape.is_some() && item != AnswerType::Text {
+            surplus.push("shape");
+        }
+        if self.pattern.is_some() && (item != AnswerType::Text || self.shape.is_some()) {
+            surplus.push("pattern");
+        }
+        if self.length.is_some() && (!is_list || !self.for_each.is_empty()) {
+            surplus.push("length");
+        }
+        if !self.for_each.is_empty() && !is_list {
+            surplus.push("forEach");
+        }
+        surplus
     }
 }

@@ -66,7 +66,7 @@ impl CertificateMatch {
             facts.push(Fact::new(text!("subject's CN"), certificate.common_name.as_str()).wanting(wanted));
         }
         if let Some(wanted) = &self.organizations
-            && BTreeSet::from_iter(wanted) != BTreeSet::from_iter(&certificate.organizations)
+            && !has_same_items(wanted, &certificate.organizations)
         {
             facts.push(
                 Fact::new(text!("subject's O"), listed(&certificate.organizations)).wanting(listed(wanted)),
@@ -110,6 +110,11 @@ impl CertificateMatch {
         }
         facts
     }
+}
+
+/// Ignores order and duplicates.
+fn has_same_items(one: &[String], other: &[String]) -> bool {
+    one.iter().collect::<BTreeSet<_>>() == other.iter().collect()
 }
 
 /// Such as `86400s (24h)`.

@@ -9,8 +9,10 @@ use crate::verbs::outcomes::amount::Amount;
 
 pub(super) fn unmet_count(text: &str, amount: Amount) -> Option<Fact> {
     let count = text.lines().filter(|line| !line.trim().is_empty()).count();
-    (!amount.includes(count))
-        .then(|| Fact::new(text!("lines", context = "of a file"), count).wanting(amount.wanted()))
+    if amount.includes(count) {
+        return None;
+    }
+    Some(Fact::new(text!("lines", context = "of a file"), count).wanting(amount.wanted()))
 }
 
 /// States the first line that is missing and the first one that is not wanted.
@@ -31,7 +33,7 @@ pub(super) fn unmet_in_any_order(text: &str, wanted: &[String]) -> Vec<Fact> {
 }
 
 fn normalized<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<String> {
-    let lines = lines.map(|line| Vec::from_iter(line.split_whitespace()).join(" "));
+    let lines = lines.map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "));
     lines.filter(|line| !line.is_empty()).collect()
 }
 

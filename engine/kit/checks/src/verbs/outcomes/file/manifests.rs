@@ -43,7 +43,7 @@ impl ManifestMatch {
     }
 
     fn unmet(&self, objects: &[Value]) -> Vec<Fact> {
-        let compared = objects.iter().map(|object| (object, compare(&self.fields, object).0));
+        let compared = objects.iter().map(|object| (object, compare(&self.fields, object).differences));
         let (matching, others): (Vec<_>, Vec<_>) =
             compared.partition(|(_, differences)| differences.is_empty());
         let amount = self.amount();
