@@ -1,6 +1,7 @@
 //! Injects and heals faults, and stops and starts components.
 
 use labkit_cluster::{Fault, InjectedFault};
+use labkit_reports::report::FaultReport;
 use labkit_sim::RecordId;
 use labkit_text::{Text, text};
 
@@ -181,5 +182,12 @@ impl Run {
             }
         }
         errors
+    }
+
+    pub fn fault_reports(&self) -> Vec<FaultReport> {
+        let state = self.state.lock();
+        let mut reports: Vec<FaultReport> = state.faults.iter().map(|(id, fault)| fault.report(id)).collect();
+        reports.sort_by_key(|report| (report.at_ms, report.id.clone()));
+        reports
     }
 }

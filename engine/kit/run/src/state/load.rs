@@ -1,6 +1,7 @@
 //! A load generator that writes in the background and records the result of every write: acknowledged, failed
 //! (definitely not applied) or unknown (it may have been applied, or may still be).
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,7 +11,10 @@ use labkit_notation::duration::millis;
 use labkit_sim::{Clock, Component};
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
+use serde_json::{Value, json};
 use tokio::time::{Instant, MissedTickBehavior};
+
+use super::Run;
 
 /// Number of reads in one transaction. etcd allows at most 128 operations.
 const READS_PER_TXN: usize = 100;
@@ -192,4 +196,54 @@ async fn missing_writes<'a>(
     };
     let pairs = batch.iter().zip(&found.responses);
     Ok(pairs.filter(|(write, response)| !write.is_in(response)).map(|(write, _)| write).collect())
+}
+
+impl Run {
+    /// Starts a load generator: see [`Load::start`].
+    pub fn start_load(
+        &self,
+        id: &str,
+        interval: Duration,
+        timeout: Duration,
+        writes: impl Iterator<Item = (String, String)> + Send + 'static,
+    ) -> Result<(), Text> {
+        if self.state.lock().loads.contains_key(id) {
+            return Err(text!("the load {id} already exists"));
+        }
+        let load = Load::start(self.simulation(), id, interval, timeout, writes);
+        self.state.lock().loads.insert(id.to_owned(), load);
+        Ok(())
+    }
+
+    pub fn stop_load(&self, id: &str) -> Result<(), Text> {
+        let load = self.load(id).ok_or_else(|| text!("there is no load {id}"))?;
+        load.stop();
+        Ok(())
+    }
+
+    pub fn load(&self, id: &str) -> Option<Load> {
+        self.state.lock().loads.get(id).cloned()
+    }
+
+    pub fn load_ids(&self) -> BTreeSet<String> {
+        self.state.lock().loads.keys().cloned().collect()
+    }
+
+    /// Results of all loads, by id.
+    pub fn load_table(&self) -> Value {
+        let now = self.now();
+        let mut table = serde_json::Map::new();
+        for (id, load) in &self.state.lock().loads {
+            let counts = load.counts(now);
+            let results = json!({
+                "acknowledged": counts.acknowledged,
+                "failed": counts.failed,
+                "unknown": counts.unknown,
+                "outageMs": counts.outage_ms,
+                "outage": counts.outage_ms as f64 / 1000.0,
+            });
+            table.insert(id.clone(), results);
+        }
+        Value::Object(table)
+    }
 }

@@ -13,6 +13,7 @@ mod object_names;
 mod pod_sessions;
 mod reads;
 mod removed_events;
+mod step_log;
 pub mod store;
 mod terminals;
 mod trace_folds;
@@ -33,14 +34,13 @@ use labkit_cluster::client::Client;
 use labkit_cluster::{Cluster, CommandOutput, Gaps};
 use labkit_notation::objects::ObjectRef;
 use labkit_reports::clients::{ETCDCTL, GRADER};
-use labkit_reports::report::{CheckReport, Divergence, FaultReport, StepReport};
+use labkit_reports::report::{CheckReport, Divergence, StepReport};
 use labkit_sim::{Component, RecordId};
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::cluster::{Actor, LabCluster};
-use crate::step_result::{StepResult, set_outcome};
 use cel_results::CelResults;
 use change_notifier::ChangeNotifier;
 use fault_state::FaultState;
@@ -372,46 +372,6 @@ impl Run {
         self.cluster.grader().ok_or_else(no_api_server)
     }
 
-    /// Keeps a session open for later steps.
-    pub fn add_pod_session(&self, number: u32, session: PodSession) {
-        self.state.lock().pod_sessions.insert(number, session);
-    }
-
-    pub fn pod_session(&self, number: u32) -> Option<PodSession> {
-        self.state.lock().pod_sessions.get(&number).cloned()
-    }
-
-    /// Returns the numbers of the sessions that were still open.
-    pub fn disconnect_pod_sessions(&self) -> Vec<u32> {
-        let sessions = &self.state.lock().pod_sessions;
-        sessions.values().for_each(PodSession::disconnect);
-        sessions.iter().filter(|(_, session)| !session.has_ended()).map(|(number, _)| *number).collect()
-    }
-
-    /// Adds a step to the report. Returns its index.
-    pub fn record_step(&self, report: StepReport) -> usize {
-        let mut state = self.state.lock();
-        state.steps.push(report);
-        state.steps.len() - 1
-    }
-
-    /// Notes a step whose outcome is not the recorded one. A step that began earlier may end later.
-    pub fn note_divergence(&self, began: (Duration, RecordId), divergence: Divergence) {
-        let first = &mut self.state.lock().divergence;
-        if first.as_ref().is_none_or(|(earliest, _)| began < *earliest) {
-            *first = Some((began, divergence));
-        }
-    }
-
-    pub fn divergence(&self) -> Option<Divergence> {
-        self.state.lock().divergence.clone().map(|(_, divergence)| divergence)
-    }
-
-    /// Sets the result of a step that was recorded before it finished.
-    pub fn complete_step(&self, index: usize, outcome: StepResult) {
-        set_outcome(&mut self.state.lock().steps[index], outcome);
-    }
-
     pub fn answer(&self, id: &str, value: Value) {
         self.state.lock().answers.insert(id.to_owned(), value);
         self.changes.notify();
@@ -456,65 +416,6 @@ impl Run {
 
     pub fn answers(&self) -> BTreeMap<String, Value> {
         self.state.lock().answers.clone()
-    }
-
-    /// Starts a load generator: see [`Load::start`].
-    pub fn start_load(
-        &self,
-        id: &str,
-        interval: Duration,
-        timeout: Duration,
-        writes: impl Iterator<Item = (String, String)> + Send + 'static,
-    ) -> Result<(), Text> {
-        if self.state.lock().loads.contains_key(id) {
-            return Err(text!("the load {id} already exists"));
-        }
-        let load = Load::start(self.simulation(), id, interval, timeout, writes);
-        self.state.lock().loads.insert(id.to_owned(), load);
-        Ok(())
-    }
-
-    pub fn stop_load(&self, id: &str) -> Result<(), Text> {
-        let load = self.load(id).ok_or_else(|| text!("there is no load {id}"))?;
-        load.stop();
-        Ok(())
-    }
-
-    pub fn load(&self, id: &str) -> Option<Load> {
-        self.state.lock().loads.get(id).cloned()
-    }
-
-    pub fn steps(&self) -> Vec<StepReport> {
-        self.state.lock().steps.clone()
-    }
-
-    pub fn fault_reports(&self) -> Vec<FaultReport> {
-        let state = self.state.lock();
-        let mut reports: Vec<FaultReport> = state.faults.iter().map(|(id, fault)| fault.report(id)).collect();
-        reports.sort_by_key(|report| (report.at_ms, report.id.clone()));
-        reports
-    }
-
-    pub fn load_ids(&self) -> BTreeSet<String> {
-        self.state.lock().loads.keys().cloned().collect()
-    }
-
-    /// Results of all loads, by id.
-    pub fn load_table(&self) -> Value {
-        let now = self.now();
-        let mut table = serde_json::Map::new();
-        for (id, load) in &self.state.lock().loads {
-            let counts = load.counts(now);
-            let results = json!({
-                "acknowledged": counts.acknowledged,
-                "failed": counts.failed,
-                "unknown": counts.unknown,
-                "outageMs": counts.outage_ms,
-                "outage": counts.outage_ms as f64 / 1000.0,
-            });
-            table.insert(id.clone(), results);
-        }
-        Value::Object(table)
     }
 }
 

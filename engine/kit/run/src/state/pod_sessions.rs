@@ -9,6 +9,7 @@ use serde_json::Value;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
+use super::Run;
 use crate::step_result::{StepFailure, StepResult};
 
 const PROTOCOL: &str = "v5.channel.k8s.io";
@@ -171,4 +172,22 @@ fn result_of(status: &[u8]) -> Result<(), Text> {
         }
         _ => status["message"].as_str().map_or_else(connection_lost, Text::plain),
     })
+}
+
+impl Run {
+    /// Keeps a session open for later steps.
+    pub fn add_pod_session(&self, number: u32, session: PodSession) {
+        self.state.lock().pod_sessions.insert(number, session);
+    }
+
+    pub fn pod_session(&self, number: u32) -> Option<PodSession> {
+        self.state.lock().pod_sessions.get(&number).cloned()
+    }
+
+    /// Returns the numbers of the sessions that were still open.
+    pub fn disconnect_pod_sessions(&self) -> Vec<u32> {
+        let sessions = &self.state.lock().pod_sessions;
+        sessions.values().for_each(PodSession::disconnect);
+        sessions.iter().filter(|(_, session)| !session.has_ended()).map(|(number, _)| *number).collect()
+    }
 }
