@@ -8,9 +8,9 @@ use serde::Deserialize;
 use serde::de::Error;
 use serde_json::Value;
 
+use super::limits::exceeded_limit;
 use super::lookalikes::{find_cause, invalid_yaml, with_plain_spaces};
 use super::scalars::{read_manifest_as_kubectl, spellings};
-use super::tree::exceeded_limit;
 
 /// A syntax error in a manifest.
 pub struct ManifestError {

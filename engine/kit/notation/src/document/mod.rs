@@ -2,6 +2,7 @@
 
 mod compact;
 mod decode;
+mod limits;
 mod lookalikes;
 mod manifest;
 mod scalars;
