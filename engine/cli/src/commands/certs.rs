@@ -3,6 +3,7 @@
 
 use clap::{Args, Subcommand};
 use labkit_commands::arguments::LabSelector;
+use labkit_daemon::node_client;
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::LabState;
@@ -10,8 +11,7 @@ use labkit_storage::running::select_cluster;
 use labkit_text::text;
 use serde_json::{Value, json};
 
-use super::node;
-use crate::control::ask;
+use crate::control::{ask, block_on};
 
 /// Ends the containers of the control plane. The kubelet starts them again.
 const RESTART: &str = "crictl stop $(crictl ps -q)";
@@ -92,9 +92,10 @@ fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<
 /// Runs `kubeadm certs` on a node. Returns what it prints.
 fn kubeadm(place: &LabState, node: &str, words: &[&str]) -> Result<String, Failure> {
     let command = ["kubeadm", "certs"].iter().chain(words).map(|word| (*word).to_owned()).collect();
-    let stream = node::open(place, requests::Node { node: node.to_owned(), command, tty: false })?;
+    let request = requests::Node { node: node.to_owned(), command, tty: false };
+    let stream = block_on(node_client::open(place, request))?;
     let (mut printed, mut errors) = (Vec::new(), Vec::new());
-    if node::receive(stream, &mut printed, &mut errors, |_| ())? == 0 {
+    if node_client::receive(stream, &mut printed, &mut errors, |_| ())? == 0 {
         return Ok(String::from_utf8_lossy(&printed).into_owned());
     }
     let errors = String::from_utf8_lossy(&errors);

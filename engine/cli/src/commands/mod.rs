@@ -31,7 +31,6 @@ mod review;
 mod run;
 mod schema;
 mod shell;
-mod shell_link;
 pub mod ssh;
 mod start;
 mod stop;

@@ -9,18 +9,15 @@ use labkit_commands::CommandHost;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::student::is_same_id;
 use labkit_commands::submit::{self, SubmitArguments};
-use labkit_course::LabOutline;
 use labkit_course_files::Outline;
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_write, create_parent, write_atomically};
 use labkit_storage::running::select_lab;
-use labkit_storage::unfinished::{describe_progress, select_ended};
-use labkit_storage::{CourseKey, Loaded, Owner, SavedWork, State, progress};
-use labkit_text::{Text, text};
-use labkit_work::Candidate;
-use serde::Deserialize;
-use serde::de::IgnoredAny;
+use labkit_storage::unfinished::select_ended;
+use labkit_storage::{BestWork, CourseKey, Owner, SavedWork, State, progress};
+use labkit_text::text;
+
 use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
@@ -31,22 +28,6 @@ use super::{join, stop};
 use crate::arguments::Global;
 use crate::control::{ask, block_on};
 use crate::course;
-
-/// The work in one lab, and its version that counts.
-struct BestWork<'a> {
-    lab: &'a LabOutline,
-    saved: SavedWork,
-    loaded: Loaded,
-    best: Candidate,
-}
-
-/// The parts of a snapshot that describe its current task.
-#[derive(Deserialize)]
-struct TaskProgress {
-    tasks: Vec<IgnoredAny>,
-    done: BTreeMap<usize, IgnoredAny>,
-    passed: Vec<String>,
-}
 
 pub fn run(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
     if arguments.all {
@@ -189,47 +170,6 @@ fn find_best_work<'a>(screen: &Screen, course: &'a Outline) -> Result<Vec<BestWo
         }
     }
     Ok(chosen)
-}
-
-impl BestWork<'_> {
-    /// The points that the running lab has shown. An exam shows none.
-    fn points(&self) -> Option<u32> {
-        let lab = &self.lab.lab;
-        let points = self.best.claimed.saturating_add(self.unclaimed_points().unwrap_or(0));
-        lab.mode().shows_results().then(|| points.min(lab.points_max()))
-    }
-
-    /// An imported journal claims no points for the checks that pass in its unfinished task.
-    fn unclaimed_points(&self) -> Option<u32> {
-        if !self.best.is_estimate {
-            return None;
-        }
-        let progress: TaskProgress = self.loaded.work.journal(self.best.version).ok()?.snapshot;
-        let index = progress.tasks.len().checked_sub(1).filter(|index| !progress.done.contains_key(index))?;
-        let checks = self.lab.lab.tasks.get(index)?.checks.iter();
-        Some(checks.filter(|check| progress.passed.contains(&check.id)).map(|check| check.points).sum())
-    }
-
-    /// `6/10 points, task 2, 5 steps`
-    fn describe(&self) -> Text {
-        let max = self.lab.lab.points_max();
-        let points = self.points().map(|points| {
-            if self.best.is_estimate && points < max {
-                text!("at least {points}/{max} points")
-            } else {
-                text!("{points}/{max} points")
-            }
-        });
-        let progress = self.loaded.summary(self.best.version).map(|summary| describe_progress(&summary));
-        Text::joined(points.iter().chain(&progress), ", ")
-    }
-
-    /// Returns the name and the content of its file.
-    fn export(&self, student: Option<&str>) -> Result<(String, String), Failure> {
-        let export = self.loaded.work.export(self.best.version, student);
-        let export = export.map_err(|error| self.saved.failure(&error))?;
-        Ok((format!("{}.labkit.json", self.lab.name()), export))
-    }
 }
 
 fn pack(files: &[(String, String)]) -> io::Result<Vec<u8>> {

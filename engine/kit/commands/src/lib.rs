@@ -4,6 +4,7 @@
 //! - `list`: all commands, whose doc comments clap prints as help. Each has a module of its name, with its arguments.
 //! - [`CommandHost`]: what they need from the computer on which they run.
 //! - [`arguments`]: the options that they share. [`help`]: parses a command line, and prints its help.
+//! - [`watch`] and [`exam_report`]: the output of `labkit watch` and of a practice exam, which only a terminal runs.
 //!
 //! Invariant: a command does no I/O itself, so it is the same on the student's computer and on the simulated workstation.
 
@@ -42,6 +43,7 @@ pub mod task;
 pub mod timeline;
 pub mod trial;
 pub mod undo;
+pub mod watch;
 pub mod why;
 
 pub use help::guesses::keyboard_advice;

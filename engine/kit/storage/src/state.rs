@@ -103,11 +103,12 @@ impl State {
         self.root.join("last-run.json")
     }
 
-    /// The history of the store in the last run.
+    /// The runs that the last `labkit trial -- COMMAND` has failed.
     pub fn last_trials_file(&self) -> PathBuf {
         self.last_run_file().with_file_name("last-trials.json")
     }
 
+    /// The history of the store in the last run.
     pub(crate) fn last_store_file(&self) -> PathBuf {
         self.root.join("last-run-store.bin")
     }
@@ -133,12 +134,12 @@ impl State {
     }
 
     /// The folder of the practice exam that is in progress.
-    pub fn drill_exam(&self) -> PathBuf {
+    pub(crate) fn drill_exam(&self) -> PathBuf {
         self.data().join("drill-exam")
     }
 
     /// The folder of the practice exam that has ended last.
-    pub fn ended_drill_exam(&self) -> PathBuf {
+    pub(crate) fn ended_drill_exam(&self) -> PathBuf {
         self.data().join("drill-exam-ended")
     }
 

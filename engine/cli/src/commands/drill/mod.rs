@@ -1,6 +1,6 @@
 //! `labkit drill`: draws an incident and opens a shell for it, or explains it.
 //!
-//! - [`exam`]: stores the practice exam, and runs its labs.
+//! - [`exam`]: runs the labs of the practice exam.
 //!
 //! The rules are in [`labkit_practice`].
 

@@ -15,9 +15,9 @@ use labkit_storage::files::{cannot_create, executable, write_atomically};
 use labkit_storage::{LabState, State};
 
 use crate::arguments::Global;
-use crate::commands::shell_link::LINK_VARIABLE;
 use crate::commands::ssh;
 use crate::demonstration::Stage;
+use labkit_storage::shell_link::LINK_VARIABLE;
 
 /// Variables that some labs do not set. Values from an earlier lab must not remain.
 pub const OPTIONAL_VARIABLES: [&str; 4] = [UP_FOLDER, "ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"];

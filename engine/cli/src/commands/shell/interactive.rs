@@ -22,8 +22,8 @@ use tokio::signal::unix::SignalKind;
 use super::environment::{Environment, OPTIONAL_VARIABLES};
 use crate::arguments::Global;
 use crate::commands::completion;
-use crate::commands::shell_link;
 use crate::control::block_on;
+use labkit_storage::shell_link;
 
 /// The program in `SHELL`.
 pub struct UserShell {

@@ -2,7 +2,8 @@
 //!
 //! - [`environment`]: the variables of the shell, and labkit's own clients on its `PATH`.
 //! - [`interactive`]: the start-up files of bash, zsh and fish.
-//! - [`link`]: lets a command switch its shell to another lab, so that shells are not nested.
+//!
+//! In such a shell, the command switches it to another lab through [`shell_link`], so that shells are not nested.
 
 mod environment;
 mod interactive;
@@ -23,7 +24,6 @@ use labkit_storage::running::{select_cluster, terminals_cluster};
 use labkit_storage::{LAB_VARIABLE, LabState, State};
 use labkit_text::text;
 
-use super::shell_link;
 use super::start::{self, Pace, StartArguments, Started};
 use crate::arguments::Global;
 use crate::control::ask;
@@ -31,6 +31,7 @@ use crate::course;
 use crate::terminal::has_person;
 use environment::Environment;
 use interactive::UserShell;
+use labkit_storage::shell_link;
 
 #[derive(Debug, Default, Args)]
 pub struct ShellArguments {

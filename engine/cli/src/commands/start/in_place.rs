@@ -5,7 +5,8 @@ use std::path::PathBuf;
 
 use labkit_course::Mode;
 use labkit_course_files::SelectedLab;
-use labkit_daemon::{Announcement, InPlaceOptions, run_in_place};
+use labkit_daemon::background::{Announcement, announce, detach};
+use labkit_daemon::{InPlaceOptions, run_in_place};
 use labkit_live::LiveOptions;
 use labkit_live::protocol::replies::Ready;
 use labkit_real_cluster::{Notice, obstacles_to_practice};
@@ -97,8 +98,8 @@ pub(super) fn detached(
     running.occupy(found.owner(), NO_WORK)?;
     let options = options(screen, arguments, found, context)?;
     // If the terminal has gone, the announcement of the ready lab fails too.
-    let notify = |notice: Notice| drop(super::announce(&Announcement::Notice(notice.message(context))));
-    run_in_place(&options, &running, &notify, |ready| super::detach(&place, ready))
+    let notify = |notice: Notice| drop(announce(&Announcement::Notice(notice.message(context))));
+    run_in_place(&options, &running, &notify, |ready| detach(&place, ready))
 }
 
 fn options(

@@ -6,9 +6,8 @@ mod pace;
 mod plan;
 mod student;
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{BufRead, BufReader, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::fs;
+use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
 use clap::Args;
@@ -16,7 +15,7 @@ use labkit_class_client::{Membership, catch_up, send_rest, student_of};
 use labkit_commands::student::is_same_id;
 use labkit_course::{LabFolder, Mode};
 use labkit_course_files::SelectedLab;
-use labkit_daemon::Announcement;
+use labkit_daemon::background::{Announcement, announce, detach, open_log};
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::Ready;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
@@ -25,9 +24,9 @@ use labkit_storage::{Continues, LabState, RunLock, SavedWork, State};
 use labkit_text::{Text, text};
 
 use crate::arguments::Global;
-use crate::commands::shell_link;
 use crate::course;
 use crate::progress_bar::Progress;
+use labkit_storage::shell_link;
 use plan::StartPlan;
 
 pub(super) use banner::{Started, print_connected};
@@ -314,11 +313,6 @@ fn await_daemon(
     Err(Failure::bug(text!("the lab exited before it was ready: {why}")).next(next))
 }
 
-fn open_log(place: &LabState) -> std::io::Result<File> {
-    fs::DirBuilder::new().recursive(true).mode(0o700).create(&place.dir)?;
-    OpenOptions::new().append(true).create(true).mode(0o600).open(place.log())
-}
-
 /// `labkit daemon`: runs the lab in the background process.
 pub fn daemon(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
     // In its own session the process gets no SIGHUP when the terminal closes.
@@ -340,17 +334,4 @@ fn detached(screen: &Screen, global: &Global, arguments: &StartArguments) -> Out
     let place = running.lab().clone();
     let options = start.options(screen, found, place.clone(), false)?;
     labkit_daemon::run(options, running, |ready| detach(&place, ready))
-}
-
-/// Tells the terminal that the lab is ready. It closes the pipe then, so later output goes to the log.
-fn detach(place: &LabState, ready: &Ready) -> std::io::Result<()> {
-    announce(&Announcement::Ready(ready.clone()))?;
-    nix::unistd::dup2_stdout(&open_log(place)?)?;
-    std::env::set_current_dir(&place.dir)
-}
-
-fn announce(announcement: &Announcement) -> std::io::Result<()> {
-    let mut stdout = std::io::stdout().lock();
-    writeln!(stdout, "{}", serde_json::to_string(announcement)?)?;
-    stdout.flush()
 }

@@ -1,12 +1,12 @@
 //! `labkit watch`: checks the lab after every change and shows the results. On a terminal it also accepts keys.
 
 mod input;
-mod page;
 mod view;
 
 use std::time::Duration;
 
 use labkit_commands::arguments::LabSelector;
+use labkit_commands::watch::task_rows;
 use labkit_commands::{check, hint, lesson};
 use labkit_daemon::ask_if_running;
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
@@ -172,9 +172,7 @@ impl Watch<'_> {
                 self.view.close_overlay();
                 (self.last_change, self.next_check) = (None, Instant::now());
             }
-            Key::Task => {
-                self.open(Ok(self.last.clone()), |screen, checked| page::task_rows(screen, &checked))
-            }
+            Key::Task => self.open(Ok(self.last.clone()), |screen, checked| task_rows(screen, &checked)),
             Key::Hint => {
                 let hints = ask_if_running(self.lab, requests::Hint {}).await;
                 self.open(hints, |screen, hints| hint::page(screen, &hints));

@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 
 use labkit_commands::check;
+use labkit_commands::watch::{Page, differs};
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
 use labkit_reports::report::Verdict;
 use labkit_screen::Screen;
 use labkit_text::{Text, text};
 
-use super::page::Page;
 use crate::terminal::{has_cursor_control, print_raw, resized};
 
 /// Switches to the terminal's alternate screen and hides the cursor. `LEAVE` restores the previous content.
@@ -189,33 +189,5 @@ fn lines(
             let (word, why) = (screen.localize(word), screen.localize(why));
             screen.print(format!("{points}/{of} {word}: {id}: {title}{why}"));
         }
-    }
-}
-
-/// Whether the status, the points or a question has changed. The values that checks found are ignored, because they may
-/// change all the time.
-fn differs(one: &CheckResults, other: &CheckResults) -> bool {
-    let verdicts = |checked: &CheckResults| {
-        let checks = checked.tasks.iter().flat_map(|task| &task.checks);
-        checks.map(|check| (check.verdict, check.points)).collect::<Vec<_>>()
-    };
-    one.missing_steps != other.missing_steps
-        || (one.is_waiting, &one.setback, &one.cluster) != (other.is_waiting, &other.setback, &other.cluster)
-        || (one.current_task, &one.questions, &one.bugs)
-            != (other.current_task, &other.questions, &other.bugs)
-        || verdicts(one) != verdicts(other)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::commands::watch::page::tests::update;
-
-    #[test]
-    fn changes_of_found_values_are_ignored() {
-        let (mut same, other) = (update(Verdict::NotYet).checked, update(Verdict::Passed).checked);
-        same.tasks[0].checks[0].actual = "something else".to_owned();
-        assert!(!differs(&update(Verdict::NotYet).checked, &same));
-        assert!(differs(&same, &other));
     }
 }

@@ -1,6 +1,7 @@
 //! Sessions on the nodes of a running cluster, over the control socket of a lab or of `labkit up`. After the request,
 //! both sides send one JSON document per line.
 
+pub mod client;
 mod remote_editor;
 pub(crate) mod server;
 

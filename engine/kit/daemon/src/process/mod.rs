@@ -24,8 +24,8 @@ use std::sync::Arc;
 
 use labkit_cluster::{Cluster, ComponentInfo, ServedEndpoints};
 use labkit_course::LabFolder;
+use labkit_live::protocol::Reply;
 use labkit_live::protocol::replies::{ExamView, Moved, Ready};
-use labkit_live::protocol::{ErrorReply, Reply};
 use labkit_live::{Ending, LiveLab, LiveOptions, Restart, Snapshot};
 use labkit_reports::query::Query;
 use labkit_screen::layout::millis;
@@ -35,7 +35,6 @@ use labkit_storage::{CourseKey, LabState, RunLock, SavedWork, attempts_name, las
 use labkit_text::{Text, text};
 use labkit_work::{EndReason, Work};
 use parking_lot::Mutex;
-use serde::{Deserialize, Serialize};
 use tokio::signal::unix::SignalKind;
 
 use crate::open_files;
@@ -53,16 +52,6 @@ pub use in_place::{InPlaceOptions, clean_up, cluster_failure, run_in_place};
 pub use page::run_playground;
 pub use practice_exam::serve_practice_exam;
 pub use without_tasks::serve_without_tasks;
-
-/// What the lab's process reports to the terminal that started it, as lines of JSON.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Announcement {
-    /// Precedes the others, and says why the start takes longer.
-    Notice(Text),
-    Ready(Ready),
-    Failed(ErrorReply),
-}
 
 /// Which lab to run, and how.
 #[derive(Debug, Clone)]

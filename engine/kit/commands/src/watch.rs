@@ -1,12 +1,13 @@
 //! Lays out the page of `labkit watch` for the size of the terminal: the task's text beside the checks if both fit, else
 //! below them.
 
-use labkit_commands::check::{self, Detail};
-use labkit_commands::task;
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
 use labkit_screen::layout::{columns, pad};
 use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
+
+use crate::check::{self, Detail};
+use crate::task;
 
 /// Minimum width of the text and of the checks if they are side by side.
 const COLUMN_MIN: usize = 46;
@@ -14,7 +15,7 @@ const COLUMN_MIN: usize = 46;
 const SEPARATOR: &str = " │ ";
 
 /// The state of the page.
-pub(super) struct Page {
+pub struct Page {
     pub screen: Screen,
     pub update: Option<CheckUpdate>,
     /// The failure of a real cluster. It hides the checks.
@@ -124,7 +125,7 @@ fn bar(screen: &Screen, checked: &CheckResults) -> String {
 }
 
 /// Returns the heading and the text of the current task.
-pub(super) fn task_rows(screen: &Screen, checked: &CheckResults) -> Vec<String> {
+pub fn task_rows(screen: &Screen, checked: &CheckResults) -> Vec<String> {
     let Some(index) = checked.current_task else { return Vec::new() };
     let current = &checked.tasks[index];
     task::page(screen, (index + 1, checked.tasks.len()), current.title(screen.language), &current.text)
@@ -235,15 +236,40 @@ fn height(screen: &Screen, rows: &[String]) -> usize {
     rows.iter().map(|row| columns(row).div_ceil(screen.width).max(1)).sum()
 }
 
+/// Whether the status, the points or a question has changed. The values that checks found are ignored, because they may
+/// change all the time.
+pub fn differs(one: &CheckResults, other: &CheckResults) -> bool {
+    let verdicts = |checked: &CheckResults| {
+        let checks = checked.tasks.iter().flat_map(|task| &task.checks);
+        checks.map(|check| (check.verdict, check.points)).collect::<Vec<_>>()
+    };
+    one.missing_steps != other.missing_steps
+        || (one.is_waiting, &one.setback, &one.cluster) != (other.is_waiting, &other.setback, &other.cluster)
+        || (one.current_task, &one.questions, &one.bugs)
+            != (other.current_task, &other.questions, &other.bugs)
+        || verdicts(one) != verdicts(other)
+}
+
 #[cfg(test)]
-pub(super) mod tests {
+mod tests {
     use labkit_live::protocol::replies::{CheckView, TaskView};
     use labkit_reports::report::Verdict;
+    use labkit_screen::Terminal;
     use labkit_text::Language;
+    use std::sync::Arc;
 
     use super::*;
 
-    pub fn update(verdict: Verdict) -> CheckUpdate {
+    #[derive(Debug)]
+    struct NoTerminal;
+
+    impl Terminal for NoTerminal {
+        fn write_output(&self, _: &str) {}
+
+        fn write_error(&self, _: &str) {}
+    }
+
+    fn update(verdict: Verdict) -> CheckUpdate {
         let text = |text: &str| Text::plain(text);
         let check = |id: &str| CheckView {
             finding: None,
@@ -299,7 +325,7 @@ pub(super) mod tests {
     }
 
     fn page_of(width: usize, height: usize, language: Language, text: &str) -> Page {
-        let screen = Screen { width, height, ..crate::terminal::screen(language, false, true) };
+        let screen = Screen { width, height, ..Screen::new(Arc::new(NoTerminal), language) };
         let mut update = update(Verdict::NotYet);
         update.checked.tasks[1].text = Text::plain(text);
         Page { update: Some(update), ..Page::new(screen, true) }
@@ -337,6 +363,15 @@ pub(super) mod tests {
         page.top = 1000;
         let last = page.rows().join("\n");
         assert!(last.contains("row 49\nrow 50\n↑") && page.top < 50, "{last}");
+    }
+
+    #[test]
+    fn changes_of_found_values_are_ignored() {
+        let mut same = update(Verdict::NotYet).checked;
+        let other = update(Verdict::Passed).checked;
+        same.tasks[0].checks[0].actual = "something else".to_owned();
+        assert!(!differs(&update(Verdict::NotYet).checked, &same));
+        assert!(differs(&same, &other));
     }
 
     #[test]

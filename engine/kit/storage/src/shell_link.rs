@@ -6,15 +6,16 @@ use std::path::Path;
 use std::{fs, io};
 
 use labkit_screen::Failure;
-use labkit_storage::LabState;
-use labkit_storage::environment::variable;
-use labkit_storage::files::cannot_create;
 use labkit_text::Language;
 
-pub(super) const LINK_VARIABLE: &str = "LABKIT_SHELL";
+use crate::environment::variable;
+use crate::files::cannot_create;
+use crate::state::LabState;
+
+pub const LINK_VARIABLE: &str = "LABKIT_SHELL";
 
 /// Whether this command was typed in the shell of a lab.
-pub(super) fn is_in_shell() -> bool {
+pub fn is_in_shell() -> bool {
     variable(LINK_VARIABLE).is_some()
 }
 
@@ -24,7 +25,7 @@ pub fn switch_to(place: &LabState, language: Option<Language>) -> Result<bool, F
 }
 
 /// The `language` of `--lang` is stored beside the link. In this shell, it takes precedence over the language of any lab.
-pub(super) fn point(link: &Path, place: &LabState, language: Option<Language>) -> Result<(), Failure> {
+pub fn point(link: &Path, place: &LabState, language: Option<Language>) -> Result<(), Failure> {
     let replace = || -> io::Result<()> {
         if let Some(language) = language {
             fs::write(link.with_extension("lang"), format!("{}\n", language.code()))?;
@@ -38,6 +39,6 @@ pub(super) fn point(link: &Path, place: &LabState, language: Option<Language>) -
 }
 
 /// Returns the lab that a link points at.
-pub(super) fn target(link: &Path) -> Option<LabState> {
+pub fn target(link: &Path) -> Option<LabState> {
     LabState::in_folder(fs::read_link(link).ok()?)
 }

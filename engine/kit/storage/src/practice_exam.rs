@@ -1,0 +1,126 @@
+//! Stores the practice exam as a folder in the data folder, so that any terminal can continue it. A user has one exam at a
+//! time, and the last one that has ended.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use labkit_course::MemoryFiles;
+use labkit_practice::Paper;
+use labkit_screen::Failure;
+use labkit_text::{Text, text};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::course_key::CourseKey;
+use crate::files::{cannot_read, cannot_write, create_parent, write_atomically, write_file};
+use crate::real_time;
+use crate::state::{LabState, State};
+
+const FILE: &str = "exam.json";
+
+/// The content of `exam.json`, and the folder that has it.
+#[derive(Serialize, Deserialize)]
+pub struct SavedExam {
+    pub course: CourseKey,
+    #[serde(flatten)]
+    pub paper: Paper,
+    #[serde(skip)]
+    folder: PathBuf,
+}
+
+impl SavedExam {
+    /// Stores a new exam in place of the one that is in progress.
+    pub fn create(course: CourseKey, paper: Paper) -> Result<SavedExam, Failure> {
+        let saved = SavedExam { course, paper, folder: State::open()?.drill_exam() };
+        remove_folder(&saved.folder)?;
+        saved.save()?;
+        Ok(saved)
+    }
+
+    /// Loads the exam that is in progress.
+    pub fn in_progress() -> Result<Option<SavedExam>, Failure> {
+        let folder = State::open()?.drill_exam();
+        SavedExam::read(folder).map_err(|failure| failure.next(SavedExam::start_over_advice()))
+    }
+
+    /// Loads the last exam that has ended. Fails if there is none.
+    pub fn last_ended() -> Result<SavedExam, Failure> {
+        let folder = State::open()?.ended_drill_exam();
+        SavedExam::read(folder)?.ok_or_else(|| {
+            Failure::usage(text!("you have not finished a practice exam")).next("labkit drill --exam")
+        })
+    }
+
+    /// The next step when an exam cannot continue.
+    pub fn start_over_advice() -> Text {
+        text!("to start a new exam, run labkit drill --exam --fresh")
+    }
+
+    fn read(folder: PathBuf) -> Result<Option<SavedExam>, Failure> {
+        let file = folder.join(FILE);
+        if !file.exists() {
+            return Ok(None);
+        }
+        let read = || -> io::Result<SavedExam> { Ok(serde_json::from_slice(&fs::read(&file)?)?) };
+        let saved = read().map_err(|error| cannot_read(&file, &error))?;
+        Ok(Some(SavedExam { folder, ..saved }))
+    }
+
+    pub fn save(&self) -> Result<(), Failure> {
+        let file = self.folder.join(FILE);
+        let content = json!(self).to_string();
+        let written = create_parent(&file).and_then(|()| write_atomically(&file, content.as_bytes(), 0o600));
+        written.map_err(|error| cannot_write(&file, &error))
+    }
+
+    /// Makes this exam the last one that has ended.
+    pub fn archive(&self) -> Result<(), Failure> {
+        let ended = State::open()?.ended_drill_exam();
+        remove_folder(&ended)?;
+        fs::rename(&self.folder, &ended).map_err(|error| cannot_write(&ended, &error))
+    }
+
+    pub fn is_time_up(&self) -> bool {
+        self.paper.is_time_up(real_time::date())
+    }
+
+    /// Returns the current question's lab if it is running as a part of the exam.
+    pub fn running_lab(&self) -> Option<LabState> {
+        let state = State::open().ok()?;
+        let place = state.lab(&self.paper.questions[self.paper.current()?].lab);
+        (place.is_running() && place.mode().has_time_limit()).then_some(place)
+    }
+
+    /// The folder of the lab in which the student works on a question.
+    pub fn handout_folder(&self, index: usize) -> PathBuf {
+        self.folder.join(self.paper.questions[index].folder())
+    }
+
+    /// The file with the student's work on a question, once it is graded.
+    pub fn snapshot_file(&self, index: usize) -> PathBuf {
+        self.folder.join(format!("{}.json", self.paper.questions[index].lab))
+    }
+
+    pub fn has_begun(&self, index: usize) -> bool {
+        self.handout_folder(index).join("lab.yaml").exists()
+    }
+
+    /// Writes the handout of a question, which has begun from then on.
+    pub fn write_handout(&self, handout: MemoryFiles) -> Result<(), Failure> {
+        let mut files: Vec<_> = handout.0.into_iter().collect();
+        // This file comes last, because it shows that the question has begun.
+        files.sort_by_key(|(file, _)| file.ends_with("/lab.yaml"));
+        for (file, bytes) in files {
+            write_file(&self.folder.join(file), bytes)?;
+        }
+        Ok(())
+    }
+}
+
+fn remove_folder(folder: &Path) -> Result<(), Failure> {
+    if !folder.exists() {
+        return Ok(());
+    }
+    fs::remove_dir_all(folder).map_err(|error| cannot_write(folder, &error))
+}
