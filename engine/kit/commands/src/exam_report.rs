@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
-use labkit_practice::{Description, DomainScore, ExamScore, Paper, Question, mean_percent};
+use labkit_practice::{Description, DomainScore, ExamScore, PracticeExam, Question, mean_percent};
 use labkit_screen::layout::{format_duration, millis};
 use labkit_screen::{Exit, Screen, Style};
 use labkit_text::{Text, text};
@@ -25,12 +25,12 @@ struct Domain<'a> {
 }
 
 /// Shows where the student has been. It reveals no domain and no score.
-pub fn print_list(screen: &Screen, paper: &Paper, now: Timestamp) -> Exit {
-    let current = paper.current().map(|index| index + 1);
-    let flagged = paper.flagged();
-    let unopened = paper.unopened();
-    let total = paper.questions.len();
-    let left = paper.attempt.time_left(now);
+pub fn print_list(screen: &Screen, exam: &PracticeExam, now: Timestamp) -> Exit {
+    let current = exam.current().map(|index| index + 1);
+    let flagged = exam.flagged();
+    let unopened = exam.unopened();
+    let total = exam.questions.len();
+    let left = exam.attempt.time_left(now);
     if screen.json {
         screen.print_json(&json!({
             "questions": total,
@@ -56,10 +56,10 @@ fn listed(numbers: &[usize]) -> String {
 }
 
 /// Explains every question, and ends with the score. `describe` gets the index of a question.
-pub fn print(screen: &Screen, paper: &Paper, describe: impl Fn(usize) -> Option<Description>) -> Exit {
-    let result = ExamScore::of(&paper.questions, paper.pass_percent);
+pub fn print(screen: &Screen, exam: &PracticeExam, describe: impl Fn(usize) -> Option<Description>) -> Exit {
+    let result = ExamScore::of(&exam.questions, exam.pass_percent);
     let exit = if result.passed { Exit::Passed } else { Exit::Failed };
-    let entries = paper.numbered().map(|(number, question)| Entry {
+    let entries = exam.numbered().map(|(number, question)| Entry {
         number,
         question,
         description: describe(number - 1),
@@ -67,7 +67,7 @@ pub fn print(screen: &Screen, paper: &Paper, describe: impl Fn(usize) -> Option<
     let entries: Vec<Entry<'_>> = entries.collect();
     let domains = result.domains.iter().filter_map(|&DomainScore { domain, percent }| {
         let entries = entries.iter().filter(|entry| entry.question.domain == domain).collect();
-        Some(Domain { title: paper.domains.get(domain)?, percent, entries })
+        Some(Domain { title: exam.domains.get(domain)?, percent, entries })
     });
     let score = result.percent;
     let needed = result.pass_percent;

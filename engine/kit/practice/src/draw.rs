@@ -9,10 +9,10 @@ use labkit_screen::Failure;
 use labkit_sim::Seed;
 use labkit_text::text;
 
+use crate::exam::{PracticeExam, Question};
 use crate::history::{History, random_rank};
-use crate::paper::{Paper, Question};
 
-impl Paper {
+impl PracticeExam {
     /// Draws an exam that starts `now`, with drills of this level. `scores` has the student's drills and questions.
     pub fn draw(
         drills: &Drills,
@@ -20,7 +20,7 @@ impl Paper {
         level: usize,
         now: Timestamp,
         seed: Seed,
-    ) -> Result<Paper, Failure> {
+    ) -> Result<PracticeExam, Failure> {
         let plan = drills.exam.as_ref().ok_or_else(|| {
             Failure::usage(text!("this course has no practice exam"))
                 .next(text!("its author can define one in drills/exam.yaml"))
@@ -48,7 +48,7 @@ impl Paper {
         let mut questions = draw.drawn;
         // In the order of the domains, the position of a drill would reveal its topic.
         questions.sort_by_key(|question| random_rank(seed.derive("order"), &question.lab));
-        Ok(Paper {
+        Ok(PracticeExam {
             attempt: ExamAttempt::current(None, plan.minutes, now),
             pass_percent: plan.pass_percent,
             domains: plan.domains.iter().map(|domain| domain.title.clone()).collect(),

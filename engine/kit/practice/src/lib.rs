@@ -2,7 +2,7 @@
 //!
 //! - [`record`]: the student's dated misses and results. [`today`]: the review and the topics that follow from them.
 //! - `history`: the causes that a student has repaired. `choice`: selects a single drill.
-//! - `draw`: draws the questions of an exam. `paper`: their state, and the order in which they are opened.
+//! - `draw`: draws the questions of an exam. `exam`: their state, and the order in which they are opened.
 //! - `question`: the handout of one question, and its result. `score`: the result of the exam, by domain.
 //! - `description`: what a question has asked, for the report.
 //!
@@ -12,8 +12,8 @@
 mod choice;
 mod description;
 mod draw;
+mod exam;
 mod history;
-mod paper;
 mod question;
 pub mod record;
 mod score;
@@ -23,7 +23,7 @@ pub mod today;
 
 pub use choice::{DrillFilter, choose_drill, find_application, find_drill};
 pub use description::Description;
+pub use exam::{PracticeExam, Question};
 pub use history::{History, Strength, is_repaired};
-pub use paper::{Paper, Question};
 pub use question::{Miss, Place, QuestionResult, for_review, handout};
 pub use score::{DomainScore, ExamScore, mean_percent};

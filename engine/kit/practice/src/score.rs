@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::paper::Question;
+use crate::exam::Question;
 
 /// The result of a practice exam.
 #[derive(Debug, PartialEq, Serialize, JsonSchema)]

@@ -7,7 +7,7 @@ use labkit_screen::Failure;
 use labkit_sim::Seed;
 use serde_json::{Value, json};
 
-use crate::{DrillFilter, ExamScore, History, Paper, Question, choose_drill, find_drill};
+use crate::{DrillFilter, ExamScore, History, PracticeExam, Question, choose_drill, find_drill};
 
 const DOOR: DrillFilter<'static> = DrillFilter { application: None, topic: Some("Door"), level: 1 };
 
@@ -47,12 +47,12 @@ fn score(points: u32, at_minute: i64) -> BestScore {
     BestScore { at: Some(minute(at_minute)), ..BestScore::new(points, 5) }
 }
 
-fn draw(drills: &Drills, scores: &BestScores, seed: u64) -> Result<Paper, Failure> {
-    Paper::draw(drills, scores, 1, minute(0), Seed(seed))
+fn draw(drills: &Drills, scores: &BestScores, seed: u64) -> Result<PracticeExam, Failure> {
+    PracticeExam::draw(drills, scores, 1, minute(0), Seed(seed))
 }
 
-fn sorted<T: Ord>(paper: &Paper, field: impl Fn(&Question) -> T) -> Vec<T> {
-    let mut values = Vec::from_iter(paper.questions.iter().map(field));
+fn sorted<T: Ord>(exam: &PracticeExam, field: impl Fn(&Question) -> T) -> Vec<T> {
+    let mut values = Vec::from_iter(exam.questions.iter().map(field));
     values.sort();
     values
 }
@@ -65,37 +65,37 @@ fn an_exam_follows_the_weights_and_repeats_no_cause() {
     ]);
     let drills = course(3, domains);
     for seed in 0..3 {
-        let paper = draw(&drills, &BestScores::new(), seed).unwrap();
-        assert_eq!(sorted(&paper, |question| question.domain), [0, 0, 1]);
+        let exam = draw(&drills, &BestScores::new(), seed).unwrap();
+        assert_eq!(sorted(&exam, |question| question.domain), [0, 0, 1]);
         assert_eq!(
-            sorted(&paper, |question| question.taught_in.clone().unwrap()),
+            sorted(&exam, |question| question.taught_in.clone().unwrap()),
             ["doors", "doors", "letters"]
         );
         let cause =
             |question: &Question| question.causes.iter().map(|title| title.en.clone()).collect::<String>();
-        assert_eq!(sorted(&paper, cause), ["", "jammed", "shut"]);
+        assert_eq!(sorted(&exam, cause), ["", "jammed", "shut"]);
     }
 }
 
 #[test]
 fn the_seed_determines_the_exam() {
     let drills = one_domain(4, &["door"], &["q-a", "q-b", "q-c"]);
-    let paper = |seed| json!(draw(&drills, &BestScores::new(), seed).unwrap());
-    assert_eq!(paper(1), paper(1));
-    assert_ne!(paper(1), paper(2));
+    let exam = |seed| json!(draw(&drills, &BestScores::new(), seed).unwrap());
+    assert_eq!(exam(1), exam(1));
+    assert_ne!(exam(1), exam(2));
 }
 
 #[test]
 fn every_second_question_of_a_mixed_domain_is_a_drill() {
-    let paper = draw(&one_domain(4, &["door"], &["q-a", "q-b", "q-c"]), &BestScores::new(), 1).unwrap();
-    assert_eq!(sorted(&paper, Question::is_drill), [false, false, true, true]);
+    let exam = draw(&one_domain(4, &["door"], &["q-a", "q-b", "q-c"]), &BestScores::new(), 1).unwrap();
+    assert_eq!(sorted(&exam, Question::is_drill), [false, false, true, true]);
 }
 
 #[test]
 fn a_domain_without_drills_of_the_level_gets_the_nearest_level() {
     let drills = one_domain(1, &["roof"], &[]);
-    let paper = draw(&drills, &BestScores::new(), 1).unwrap();
-    assert_eq!(drills.find(&paper.questions[0].lab).unwrap().level, 2);
+    let exam = draw(&drills, &BestScores::new(), 1).unwrap();
+    assert_eq!(drills.find(&exam.questions[0].lab).unwrap().level, 2);
 }
 
 #[test]
@@ -119,18 +119,18 @@ fn a_domain_with_too_few_questions_is_refused() {
 
 #[test]
 fn the_next_question_after_the_last_is_an_unopened_one() {
-    let mut paper = draw(&one_domain(3, &[], &["q-a", "q-b", "q-c"]), &BestScores::new(), 1).unwrap();
-    assert_eq!((paper.current(), paper.following()), (Some(0), Some(1)));
-    paper.questions[0].score = Some(score(0, 1));
-    paper.opened = Some(2);
-    assert_eq!((paper.following(), paper.unopened()), (Some(1), vec![2]));
-    paper.questions[1].score = Some(score(0, 2));
-    assert_eq!(paper.following(), None);
-    assert_eq!(paper.destination("back").ok(), Some(1));
-    paper.opened = Some(0);
-    assert_eq!(paper.following(), Some(1), "after going back, the next question is the one that was left");
-    assert!(paper.destination("back").is_err());
-    assert_eq!([29, 30].map(|number| paper.is_time_up(minute(number))), [false, true]);
+    let mut exam = draw(&one_domain(3, &[], &["q-a", "q-b", "q-c"]), &BestScores::new(), 1).unwrap();
+    assert_eq!((exam.current(), exam.following()), (Some(0), Some(1)));
+    exam.questions[0].score = Some(score(0, 1));
+    exam.opened = Some(2);
+    assert_eq!((exam.following(), exam.unopened()), (Some(1), vec![2]));
+    exam.questions[1].score = Some(score(0, 2));
+    assert_eq!(exam.following(), None);
+    assert_eq!(exam.destination("back").ok(), Some(1));
+    exam.opened = Some(0);
+    assert_eq!(exam.following(), Some(1), "after going back, the next question is the one that was left");
+    assert!(exam.destination("back").is_err());
+    assert_eq!([29, 30].map(|number| exam.is_time_up(minute(number))), [false, true]);
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_course::MemoryFiles;
-use labkit_practice::Paper;
+use labkit_practice::PracticeExam;
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
@@ -24,15 +24,15 @@ const FILE: &str = "exam.json";
 pub struct SavedExam {
     pub course: CourseKey,
     #[serde(flatten)]
-    pub paper: Paper,
+    pub exam: PracticeExam,
     #[serde(skip)]
     folder: PathBuf,
 }
 
 impl SavedExam {
     /// Stores a new exam in place of the one that is in progress.
-    pub fn create(course: CourseKey, paper: Paper) -> Result<SavedExam, Failure> {
-        let saved = SavedExam { course, paper, folder: State::open()?.drill_exam() };
+    pub fn create(course: CourseKey, exam: PracticeExam) -> Result<SavedExam, Failure> {
+        let saved = SavedExam { course, exam, folder: State::open()?.drill_exam() };
         remove_folder(&saved.folder)?;
         saved.save()?;
         Ok(saved)
@@ -82,24 +82,24 @@ impl SavedExam {
     }
 
     pub fn is_time_up(&self) -> bool {
-        self.paper.is_time_up(real_time::date())
+        self.exam.is_time_up(real_time::date())
     }
 
     /// Returns the current question's lab if it is running as a part of the exam.
     pub fn running_lab(&self) -> Option<LabState> {
         let state = State::open().ok()?;
-        let place = state.lab(&self.paper.questions[self.paper.current()?].lab);
+        let place = state.lab(&self.exam.questions[self.exam.current()?].lab);
         (place.is_running() && place.mode().has_time_limit()).then_some(place)
     }
 
     /// The folder of the lab in which the student works on a question.
     pub fn handout_folder(&self, index: usize) -> PathBuf {
-        self.folder.join(self.paper.questions[index].folder())
+        self.folder.join(self.exam.questions[index].folder())
     }
 
     /// The file with the student's work on a question, once it is graded.
     pub fn snapshot_file(&self, index: usize) -> PathBuf {
-        self.folder.join(format!("{}.json", self.paper.questions[index].lab))
+        self.folder.join(format!("{}.json", self.exam.questions[index].lab))
     }
 
     pub fn has_begun(&self, index: usize) -> bool {

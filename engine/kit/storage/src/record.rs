@@ -7,7 +7,7 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use labkit_course::Mode;
-use labkit_practice::Paper;
+use labkit_practice::PracticeExam;
 use labkit_practice::record::{Event, Record};
 use labkit_screen::{Failure, Screen};
 use labkit_sim::seed::fnv1a;
@@ -80,9 +80,9 @@ pub fn add(course: &CourseKey, event: Event) -> Result<(), Failure> {
 }
 
 /// Adds the result of each question that was graded. An error is only a warning, because the report matters more.
-pub fn add_exam(screen: &Screen, course: &CourseKey, paper: &Paper) {
+pub fn add_exam(screen: &Screen, course: &CourseKey, exam: &PracticeExam) {
     let mut results = Record::default();
-    for question in &paper.questions {
+    for question in &exam.questions {
         if let Some(score) = question.score {
             results.add(Event::of_exam(&question.lab, score.is_full(), real_time::date()));
         }

@@ -8,7 +8,7 @@ use labkit_course::{LabFolder, MemoryFiles, load_lab};
 use labkit_course_files::course_files;
 use labkit_live::protocol::requests;
 use labkit_notation::diagnostic::Diagnostic;
-use labkit_practice::{Description, Paper, QuestionResult, for_review, handout};
+use labkit_practice::{Description, PracticeExam, QuestionResult, for_review, handout};
 use labkit_screen::layout::{format_duration, millis};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::{cannot_write, write_atomically};
@@ -49,16 +49,16 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) 
 fn begin(screen: &Screen, global: &Global, level: usize, earlier: Option<SavedExam>) -> Outcome {
     let (drills, course) = super::load(global)?;
     let scores = labkit_today::latest_scores(&course)?;
-    let mut paper = Paper::draw(&drills, &scores, level, real_time::date(), random_seed())?;
+    let mut exam = PracticeExam::draw(&drills, &scores, level, real_time::date(), random_seed())?;
     // A course can take the built-in drills without the labs that teach them.
     let outline = course::outline(global)?;
-    for question in &mut paper.questions {
+    for question in &mut exam.questions {
         question.taught_in.take_if(|lab| outline.lab(lab).is_err());
     }
     if let Some(place) = earlier.and_then(|earlier| earlier.running_lab()) {
         stop::end(screen, &place, true)?;
     }
-    proceed(screen, global, SavedExam::create(course, paper)?)
+    proceed(screen, global, SavedExam::create(course, exam)?)
 }
 
 /// Whether a command is for the current question of the exam.
@@ -71,19 +71,19 @@ pub fn is_current(selector: &LabSelector) -> bool {
 /// Whether a lab is a question of the exam that is in progress.
 pub(super) fn includes(lab: &str) -> bool {
     let Ok(Some(saved)) = SavedExam::in_progress() else { return false };
-    saved.paper.questions.iter().any(|question| question.lab == lab)
+    saved.exam.questions.iter().any(|question| question.lab == lab)
 }
 
 /// `labkit next`: starts the next question, or ends the exam if all have begun.
 pub fn next(screen: &Screen, global: &Global) -> Outcome {
     let saved = SavedExam::in_progress()?.ok_or_else(no_exam)?;
-    if let Some(index) = saved.paper.following() {
+    if let Some(index) = saved.exam.following() {
         return open(screen, global, saved, index);
     }
     if saved.is_time_up() {
         return finish(screen, global, saved);
     }
-    if !screen.json && saved.paper.questions.iter().any(|question| question.is_flagged) {
+    if !screen.json && saved.exam.questions.iter().any(|question| question.is_flagged) {
         print_list(screen, &saved);
     }
     let host = ThisComputer { screen, global };
@@ -98,31 +98,31 @@ pub fn next(screen: &Screen, global: &Global) -> Outcome {
 /// `labkit goto`: opens a question as the student has left it.
 pub fn goto(screen: &Screen, global: &Global, number: &str) -> Outcome {
     let saved = SavedExam::in_progress()?.ok_or_else(no_exam)?;
-    let index = saved.paper.destination(number)?;
+    let index = saved.exam.destination(number)?;
     open(screen, global, saved, index)
 }
 
 /// Describes the exam that is in progress, if there is one.
 pub fn reminder() -> Option<Text> {
-    let paper = SavedExam::in_progress().ok()??.paper;
-    if paper.is_time_up(real_time::date()) {
+    let exam = SavedExam::in_progress().ok()??.exam;
+    if exam.is_time_up(real_time::date()) {
         return Some(text!(
             "The time of your practice exam is up. For your report, run labkit drill --exam."
         ));
     }
     Some(text!(
         "Your practice exam is at question {number} of {total}, with {left} left.",
-        number = paper.current()? + 1,
-        total = paper.questions.len(),
-        left = format_duration(millis(paper.attempt.time_left(real_time::date())))
+        number = exam.current()? + 1,
+        total = exam.questions.len(),
+        left = format_duration(millis(exam.attempt.time_left(real_time::date())))
     ))
 }
 
 /// Opens a question of the last exam as an ordinary lab, with the student's work.
 fn review(screen: &Screen, global: &Global, number: &str) -> Outcome {
     let saved = SavedExam::last_ended()?;
-    let index = saved.paper.index_of(number)?;
-    let question = &saved.paper.questions[index];
+    let index = saved.exam.index_of(number)?;
+    let question = &saved.exam.questions[index];
     let course = saved.course.folder.clone().or_else(|| global.course.clone());
     let global = &Global { course, ..global.clone() };
     let found = course::find(global, &question.lab)?;
@@ -143,8 +143,8 @@ fn no_exam() -> Failure {
 }
 
 fn toggle_flag(screen: &Screen, mut saved: SavedExam) -> Outcome {
-    let index = saved.paper.current().ok_or_else(no_exam)?;
-    let question = &mut saved.paper.questions[index];
+    let index = saved.exam.current().ok_or_else(no_exam)?;
+    let question = &mut saved.exam.questions[index];
     question.is_flagged = !question.is_flagged;
     saved.save()?;
     Ok(print_list(screen, &saved))
@@ -152,9 +152,9 @@ fn toggle_flag(screen: &Screen, mut saved: SavedExam) -> Outcome {
 
 /// Leaves the current question, and opens a shell for another.
 fn open(screen: &Screen, global: &Global, mut saved: SavedExam, index: usize) -> Outcome {
-    if saved.paper.current() != Some(index) && !saved.is_time_up() {
+    if saved.exam.current() != Some(index) && !saved.is_time_up() {
         grade_current(screen, global, &mut saved)?;
-        saved.paper.opened = Some(index);
+        saved.exam.opened = Some(index);
         saved.save()?;
     }
     proceed(screen, global, saved)
@@ -162,7 +162,7 @@ fn open(screen: &Screen, global: &Global, mut saved: SavedExam, index: usize) ->
 
 /// Opens a shell for the current question, or ends the exam if no question or no time is left.
 fn proceed(screen: &Screen, global: &Global, saved: SavedExam) -> Outcome {
-    let index = match saved.paper.current() {
+    let index = match saved.exam.current() {
         Some(index) if !saved.is_time_up() => index,
         _ => return finish(screen, global, saved),
     };
@@ -170,8 +170,8 @@ fn proceed(screen: &Screen, global: &Global, saved: SavedExam) -> Outcome {
     let fresh = !saved.has_begun(index);
     if fresh {
         let source = course_files(saved.course.folder.as_deref());
-        let folder = saved.paper.questions[index].folder();
-        let files = handout(source.as_ref(), &folder, saved.paper.place(index)).map_err(invalid_question)?;
+        let folder = saved.exam.questions[index].folder();
+        let files = handout(source.as_ref(), &folder, saved.exam.place(index)).map_err(invalid_question)?;
         saved.write_handout(files)?;
     }
     let lab = Some(saved.handout_folder(index).display().to_string());
@@ -183,27 +183,27 @@ fn finish(screen: &Screen, global: &Global, mut saved: SavedExam) -> Outcome {
     if saved.is_time_up() && !screen.json {
         screen.print_prose(text!("The time is up. Only the work that you did in time counts."));
     }
-    record::add_exam(screen, &saved.course, &saved.paper);
+    record::add_exam(screen, &saved.course, &saved.exam);
     saved.archive()?;
     Ok(print_report(screen, &saved))
 }
 
 fn print_list(screen: &Screen, saved: &SavedExam) -> Exit {
-    exam_report::print_list(screen, &saved.paper, real_time::date())
+    exam_report::print_list(screen, &saved.exam, real_time::date())
 }
 
 /// A question that has left the course keeps its score, and has no description.
 fn print_report(screen: &Screen, saved: &SavedExam) -> Exit {
-    exam_report::print(screen, &saved.paper, |index| {
+    exam_report::print(screen, &saved.exam, |index| {
         let lab = load_original(saved, index).ok()?;
-        Some(Description::of(&lab, saved.paper.attempt))
+        Some(Description::of(&lab, saved.exam.attempt))
     })
 }
 
 /// Loads a question with its checks.
 fn load_original(saved: &SavedExam, index: usize) -> Result<LabFolder, Failure> {
     let files = course_files(saved.course.folder.as_deref());
-    load_lab(files.as_ref(), &saved.paper.questions[index].folder()).map_err(invalid_question)
+    load_lab(files.as_ref(), &saved.exam.questions[index].folder()).map_err(invalid_question)
 }
 
 fn invalid_question(problems: Vec<Diagnostic>) -> Failure {
@@ -212,7 +212,7 @@ fn invalid_question(problems: Vec<Diagnostic>) -> Failure {
 
 /// Grades and stops the current question, if it has begun.
 fn grade_current(screen: &Screen, global: &Global, saved: &mut SavedExam) -> Result<(), Failure> {
-    let Some(index) = saved.paper.current().filter(|index| saved.has_begun(*index)) else { return Ok(()) };
+    let Some(index) = saved.exam.current().filter(|index| saved.has_begun(*index)) else { return Ok(()) };
     let lab = load_original(saved, index)?;
     let path = saved.handout_folder(index).display().to_string();
     let place = State::open()?.lab(lab.name());
@@ -236,7 +236,7 @@ fn grade_current(screen: &Screen, global: &Global, saved: &mut SavedExam) -> Res
     spinner.set_message(text!("grading {name}", name = lab.name()));
     let files = submitted.files.into_iter().map(|(name, text)| (name, text.into_bytes()));
     let result = QuestionResult::of(&lab, &MemoryFiles(files.collect())).map_err(Failure::diagnostics)?;
-    let score = saved.paper.questions[index].record(result);
+    let score = saved.exam.questions[index].record(result);
     drop(spinner);
 
     stop::end(screen, &place, true)?;

@@ -17,7 +17,7 @@ pub fn serve_practice_exam(kind: ExamMessage, message: &str, course: Option<&Pat
     let files = course_files(course);
     let files = files.as_ref();
     let reply = match kind {
-        ExamMessage::Paper => {
+        ExamMessage::DrawOrScore => {
             let (_, random) = super::random_seeds();
             page::answer_practice_exam(message, || drills(files), real_time::date(), random)
         }

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use labkit_course::drills::Drills;
 use labkit_live::{BestScore, BestScores};
 use labkit_practice::record::Record;
-use labkit_practice::{ExamScore, Paper, Question};
+use labkit_practice::{ExamScore, PracticeExam, Question};
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_screen::Failure;
 use labkit_sim::Seed;
@@ -23,7 +23,7 @@ const LEVEL: usize = 1;
 #[derive(Debug)]
 pub enum ExamMessage {
     /// For [`answer_practice_exam`].
-    Paper,
+    DrawOrScore,
     /// For [`grade_question`](super::grade_question).
     Question,
     /// Starts a question, or a copy of the work on it.
@@ -33,7 +33,7 @@ pub enum ExamMessage {
 impl ExamMessage {
     pub fn of(message: &str) -> Option<ExamMessage> {
         if serde_json::from_str::<ExamRequest>(message).is_ok() {
-            return Some(ExamMessage::Paper);
+            return Some(ExamMessage::DrawOrScore);
         }
         if serde_json::from_str::<GradeQuestion>(message).is_ok() {
             return Some(ExamMessage::Question);
@@ -158,7 +158,7 @@ fn draw(
     now: Timestamp,
     seed: Seed,
 ) -> Result<ExamReply, Failure> {
-    let paper = Paper::draw(drills, scores, LEVEL, now, seed)?;
+    let exam = PracticeExam::draw(drills, scores, LEVEL, now, seed)?;
     let drawn = |question: Question| {
         let drill = drills.find(&question.lab).zip(question.topic).map(|(drill, topic)| DrawnDrill {
             id: drill.id(),
@@ -169,8 +169,8 @@ fn draw(
         DrawnQuestion { lab: question.lab, domain: question.domain, drill }
     };
     Ok(ExamReply::DrawExam {
-        attempt: paper.attempt,
-        questions: paper.questions.into_iter().map(drawn).collect(),
+        attempt: exam.attempt,
+        questions: exam.questions.into_iter().map(drawn).collect(),
     })
 }
 

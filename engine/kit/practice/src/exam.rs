@@ -10,10 +10,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::question::{Miss, Place, QuestionResult};
 
-/// A practice exam. A terminal stores it in this form, so the papers of earlier releases must stay readable.
+/// A practice exam. A terminal stores it in this form, so the exams of earlier releases must stay readable.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Paper {
+pub struct PracticeExam {
     pub attempt: ExamAttempt,
     pub pass_percent: u32,
     /// The titles of the domains.
@@ -29,7 +29,7 @@ pub struct Paper {
 #[serde(default, rename_all = "camelCase")]
 pub struct Question {
     pub lab: String,
-    /// An index of [`Paper::domains`].
+    /// An index of [`PracticeExam::domains`].
     pub domain: usize,
     /// Only a drill has a topic.
     pub topic: Option<String>,
@@ -64,7 +64,7 @@ impl Question {
     }
 }
 
-impl Paper {
+impl PracticeExam {
     pub fn is_time_up(&self, now: Timestamp) -> bool {
         self.attempt.time_left(now).is_zero()
     }
