@@ -43,7 +43,8 @@ impl<'a> Connection<'a> {
 #[async_trait]
 impl Client for Connection<'_> {
     async fn send(&self, request: Request) -> Result<Value, Failure> {
-        let (screen, lab) = (self.screen, self.lab.clone()?);
+        let screen = self.screen;
+        let lab = self.lab.clone()?;
         let progress: OnceLock<Progress> = OnceLock::new();
         let show = |event| match event {
             Reply::Progress { done, total } => {
@@ -99,7 +100,8 @@ fn activity(request: &Request) -> Option<Text> {
 }
 
 fn not_responding(lab: &LabState, error: &io::Error) -> Failure {
-    let (name, log) = (&lab.name, lab.log().display().to_string());
+    let name = &lab.name;
+    let log = lab.log().display().to_string();
     Failure::failed(text!("the lab {name} is not responding: {error}"))
         .next(text!("run labkit status to check whether it is still running; see the log at {log}"))
 }

@@ -132,7 +132,8 @@ mod tests {
 
     #[test]
     fn korean_translates_every_text() {
-        let (english, korean) = (clap_command(&screen("en")), clap_command(&screen("ko")));
+        let english = clap_command(&screen("en"));
+        let korean = clap_command(&screen("ko"));
         untranslated(&english, &korean, "labkit");
     }
 

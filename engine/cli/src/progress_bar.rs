@@ -42,7 +42,8 @@ impl Progress {
     }
 
     fn new(screen: &Screen, bar: ProgressBar, style: ProgressStyle) -> Progress {
-        let (language, last_detail) = (screen.language, Mutex::new(real_time::now()));
+        let language = screen.language;
+        let last_detail = Mutex::new(real_time::now());
         if screen.json || !std::io::stderr().is_terminal() {
             return Progress { bar: None, plain: !screen.json, language, last_detail };
         }
@@ -63,7 +64,8 @@ impl Progress {
 
     /// Shows a message that changes often. Without a terminal, most of them are left out.
     pub fn set_detail(&self, text: impl Localize) {
-        let (mut last, now) = (self.last_detail.lock(), real_time::now());
+        let mut last = self.last_detail.lock();
+        let now = real_time::now();
         if self.bar.is_some() || now.duration_since(*last) >= DETAIL_INTERVAL {
             *last = now;
             self.set_message(text);

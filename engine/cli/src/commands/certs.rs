@@ -94,7 +94,8 @@ fn kubeadm(place: &LabState, node: &str, words: &[&str]) -> Result<String, Failu
     let command = ["kubeadm", "certs"].iter().chain(words).map(|word| (*word).to_owned()).collect();
     let request = requests::Node { node: node.to_owned(), command, tty: false };
     let stream = block_on(node_client::open(place, request))?;
-    let (mut printed, mut errors) = (Vec::new(), Vec::new());
+    let mut printed = Vec::new();
+    let mut errors = Vec::new();
     if node_client::receive(stream, &mut printed, &mut errors, |_| ())? == 0 {
         return Ok(String::from_utf8_lossy(&printed).into_owned());
     }

@@ -65,7 +65,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     if screen.json {
         let (names, count): (Vec<&str>, _) =
             (chosen.iter().map(|lab| lab.name()).collect(), files.0.len() + schemas.len());
-        let withheld = Vec::from_iter(withheld.iter().map(LabEntry::name));
+        let withheld: Vec<_> = withheld.iter().map(LabEntry::name).collect();
         screen.print_json(
             &json!({"out": out, "labs": names, "files": count, "leftOut": left_out, "withheld": withheld}),
         );
@@ -83,8 +83,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
 }
 
 fn summary(arguments: &PackArguments, chosen: &[&LabFolder]) -> Text {
-    let (out, count, first) =
-        (arguments.out.display(), chosen.len(), chosen.first().map_or("", |lab| lab.name()));
+    let out = arguments.out.display();
+    let count = chosen.len();
+    let first = chosen.first().map_or("", |lab| lab.name());
     let labs = text!("{count} lab" | "{count} labs");
     if !arguments.exam {
         return text!(

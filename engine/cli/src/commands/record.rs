@@ -133,15 +133,18 @@ fn find_folder(global: &Global, name: &str) -> Result<PathBuf, Failure> {
 }
 
 fn print(screen: &Screen, path: &Path, Recorded { submission, report, .. }: &Recorded, warnings: &[Text]) {
-    let (steps, answers, points, most) =
-        (submission.steps.len(), submission.answers.len(), report.points, report.points_max);
+    let steps = submission.steps.len();
+    let answers = submission.answers.len();
+    let points = report.points;
+    let most = report.points_max;
     if screen.json {
         return screen.print_json(&json!({
             "lab": report.lab, "file": path, "steps": steps, "answers": answers, "points": points, "pointsMax": most,
             "fails": report.failed(), "warnings": warnings,
         }));
     }
-    let (file, counts) = (path.display(), steps_and_answers(steps, answers));
+    let file = path.display();
+    let counts = steps_and_answers(steps, answers);
     screen.print_prose(text!("Wrote {file}: {counts}, {points} of {most} points."));
     if let Some(failed) = submission.expect.as_ref().map(|expect| expect.fails.join(", ")) {
         screen.print_prose(text!("It is expected to fail {failed}."));

@@ -195,7 +195,8 @@ impl GradedSubmission {
     }
 
     fn options(&self, found: &SelectedLab, arguments: &RunArguments) -> GradeOptions {
-        let (lab, student) = (&found.folder, arguments.student.as_deref());
+        let lab = &found.folder;
+        let student = arguments.student.as_deref();
         let played = self.submission.played.as_ref().filter(|_| student.is_none());
         let seed = arguments.seed.or(played.map(|played| played.seed(lab.name())));
         GradeOptions {

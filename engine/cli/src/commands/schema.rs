@@ -35,7 +35,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SchemaArguments) -> Out
         stale.iter().try_for_each(|(path, text)| write_file(path, text))?;
     }
     let names: Vec<String> = stale.iter().map(|(path, _)| path.display().to_string()).collect();
-    let (list, folder) = (names.join(", "), folder.display());
+    let list = names.join(", ");
+    let folder = folder.display();
     if arguments.check && !names.is_empty() {
         let message = text!("not up to date: {list}");
         return Err(Failure::failed(message).next("labkit schema"));

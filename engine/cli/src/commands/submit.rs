@@ -113,8 +113,8 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
         .and_then(|zip| create_parent(&path).and_then(|()| write_atomically(&path, &zip, 0o666)));
     written.map_err(|error| cannot_write(&path, &error))?;
     if screen.json {
-        let labs = Vec::from_iter(chosen.iter().map(|work| work.lab.name()));
-        let points = BTreeMap::from_iter(chosen.iter().map(|work| (work.lab.name(), work.points())));
+        let labs: Vec<_> = chosen.iter().map(|work| work.lab.name()).collect();
+        let points: BTreeMap<_, _> = chosen.iter().map(|work| (work.lab.name(), work.points())).collect();
         screen.print_json(&json!({"file": file, "student": student, "labs": labs, "points": points}));
     } else {
         let counts = text!("{count} lab" | "{count} labs", count = chosen.len());
@@ -137,7 +137,7 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
         screen
             .warn(text!("you have entered no student ID, so name the file after your ID before you send it"));
     }
-    report_class(screen, &course.key(), &Vec::from_iter(chosen.into_iter().map(|work| work.saved)));
+    report_class(screen, &course.key(), &chosen.into_iter().map(|work| work.saved).collect::<Vec<_>>());
     Ok(Exit::Passed)
 }
 

@@ -130,8 +130,8 @@ impl Tour<'_> {
             (start.as_str(), text!("start the first lab of the course")),
         ];
         for (command, what) in lines {
-            let (command, what) =
-                (screen.paint(Style::Cyan, pad(command, start.len())), screen.paint(Style::Dim, &what));
+            let command = screen.paint(Style::Cyan, pad(command, start.len()));
+            let what = screen.paint(Style::Dim, &what);
             if screen.width < start.len() + 40 {
                 screen.print(format!("  {}\n    {what}", command.trim_end()));
             } else {

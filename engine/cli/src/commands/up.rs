@@ -366,8 +366,10 @@ fn say_ready(
     env: &[(String, String)],
     boot_ms: u64,
 ) {
-    let (name, kubeconfig) = (&place.name, place.kubeconfig().display().to_string());
-    let (url, components) = (served.api_server_url.as_deref().unwrap_or_default(), components(cluster, true));
+    let name = &place.name;
+    let kubeconfig = place.kubeconfig().display().to_string();
+    let url = served.api_server_url.as_deref().unwrap_or_default();
+    let components = components(cluster, true);
     if screen.json {
         let env: BTreeMap<&str, &str> = public_variables(env).collect();
         return screen.print_json(&json!({

@@ -56,7 +56,8 @@ impl EditedFile {
 
     /// Keeps the copy. Returns a note that says where it is.
     pub fn keep(self) -> Text {
-        let (_, path) = (self.folder.keep(), self.path.display().to_string());
+        let _ = self.folder.keep();
+        let path = self.path.display().to_string();
         text!("note: your version of the file is saved on your computer: {path}")
     }
 }

@@ -43,8 +43,8 @@ struct Sender {
 
 impl<'a> Console<'a> {
     pub fn start(screen: &'a Screen, stream: UnixStream, tty: bool) -> Console<'a> {
-        let (keyboard, sender) =
-            (Arc::new(Mutex::new(())), Arc::new(Mutex::new(Sender { stream, size: None })));
+        let keyboard = Arc::new(Mutex::new(()));
+        let sender = Arc::new(Mutex::new(Sender { stream, size: None }));
         let raw_mode = tty.then(RawMode::enter).flatten();
         let shared = (keyboard.clone(), sender.clone());
         #[expect(clippy::disallowed_methods, reason = "this process runs no simulation")]
@@ -95,7 +95,8 @@ impl<'a> Console<'a> {
     /// Leaves the terminal to other code for a while.
     fn without_raw_mode<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> T {
         let keyboard = self.keyboard.clone();
-        let (_locked, was_raw) = (keyboard.lock(), self.raw_mode.take().is_some());
+        let _locked = keyboard.lock();
+        let was_raw = self.raw_mode.take().is_some();
         let result = work(self);
         self.raw_mode = was_raw.then(RawMode::enter).flatten();
         result
@@ -118,7 +119,8 @@ impl Sender {
 
 /// Forwards the standard input until it ends. A new size of the terminal is sent with the next key.
 fn forward_stdin(keyboard: &Mutex<()>, sender: &Mutex<Sender>) {
-    let (stdin, mut buffer) = (stdin(), [0; 4096]);
+    let stdin = stdin();
+    let mut buffer = [0; 4096];
     let is_readable = |timeout: PollTimeout| {
         !matches!(
             poll(&mut [PollFd::new(stdin.as_fd(), PollFlags::POLLIN)], timeout),

@@ -62,8 +62,8 @@ impl Stage {
         let other =
             Stage::of_lab(&running.name).filter(|other| other.plan.has_tasks() && other.target().exists());
         if let Some(other) = other {
-            let (folder, parent) =
-                (other.target().display(), other.target().parent().unwrap_or(other.target()).display());
+            let folder = other.target().display();
+            let parent = other.target().parent().unwrap_or(other.target()).display();
             return Err(Failure::usage(text!("the demonstration of {name} belongs to {folder}"))
                 .next(text!("to continue it, add --dir {parent}; for a new lab, choose another name")));
         }

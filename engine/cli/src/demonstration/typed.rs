@@ -28,7 +28,7 @@ pub fn noting(arguments: &[String], run: impl FnOnce() -> i32) -> i32 {
         .collect();
     let before = steps(&lab).len();
     let code = run();
-    let steps = Vec::from_iter(steps(&lab).into_iter().skip(before));
+    let steps: Vec<_> = steps(&lab).into_iter().skip(before).collect();
     if code == 0 && !steps.is_empty() {
         let line = json_line(&Typed { arguments: arguments.to_vec(), files, steps });
         let _ = OpenOptions::new()

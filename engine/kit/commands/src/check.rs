@@ -102,7 +102,8 @@ pub fn tasks(screen: &Screen, checked: &CheckResults, detail: Detail) -> Vec<Str
     if !checked.mode().shows_results() {
         return exam::tasks(screen, checked);
     }
-    let (mut page, mut has_explained) = (Vec::new(), false);
+    let mut page = Vec::new();
+    let mut has_explained = false;
     for (index, task) in checked.tasks.iter().enumerate() {
         let title = task.title(language);
         let number = text!("Task {number}", number = index + 1).in_language(language);
@@ -218,7 +219,8 @@ pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
     if let Some(divergence) = &first.divergence {
         lines.extend(screen.wrap("  ", divergence.message()));
     }
-    let (task, left_out) = (first.check.split('/').next().unwrap_or_default(), first.left_out.join(", "));
+    let task = first.check.split('/').next().unwrap_or_default();
+    let left_out = first.left_out.join(", ");
     let advice = if let Some(divergence) = &first.divergence
         && left_out.is_empty()
     {
@@ -294,7 +296,8 @@ pub(super) fn check_lines(
 
 /// Returns what a check has expected and found.
 pub(super) fn detail_rows(screen: &Screen, check: &CheckView, shows_hint: bool) -> Vec<String> {
-    let (language, mut lines) = (screen.language, Vec::new());
+    let language = screen.language;
+    let mut lines = Vec::new();
     let hint = check.hint.as_ref().map(|hint| hint.for_language(language).to_owned());
     let (wanted, found) = check.expected_and_actual(language);
     let mut shows = check.shown_values();
@@ -440,7 +443,9 @@ pub(super) fn retry_or_submit(screen: &Screen, number: usize) -> Text {
 
 /// Returns the text of a task that the student has not read here. Its checks follow if the work on it has begun.
 fn new_task(screen: &Screen, checked: &CheckResults, index: usize) -> Vec<String> {
-    let (task, number, count) = (&checked.tasks[index], index + 1, checked.tasks.len());
+    let task = &checked.tasks[index];
+    let number = index + 1;
+    let count = checked.tasks.len();
     let title = task.title(screen.language);
     let mut lines = wrapped(screen, Style::Bold, text!("Next: task {number} of {count}, {title}"));
     lines.extend(

@@ -62,7 +62,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcome
         screen.print_json(&clock);
         return Ok(Exit::Passed);
     }
-    let (now, elapsed) = (clock.now, format_duration(clock.elapsed_ms));
+    let now = clock.now;
+    let elapsed = format_duration(clock.elapsed_ms);
     let text = text!("It is {now} in the lab, {elapsed} after it started.");
     screen.print_prose(&text);
     if by.is_some_and(|by| SkippedTime(Duration::from_millis(by)).suspends_machines()) {
@@ -126,7 +127,8 @@ fn print_clock(screen: &Screen, clock: &Clock) -> Outcome {
         screen.print_json(clock);
         return Ok(Exit::Passed);
     }
-    let (now, elapsed) = (&clock.now, format_duration(clock.elapsed_ms));
+    let now = &clock.now;
+    let elapsed = format_duration(clock.elapsed_ms);
     let text = if clock.paused {
         text!(
             "Time is paused at {now}, {elapsed} after the lab started. Run labkit step to advance it by one second, or labkit resume to continue."

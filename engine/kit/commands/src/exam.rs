@@ -13,7 +13,8 @@ const WARNING_SECONDS: u64 = 5 * 60;
 
 /// `Exam: 41m07s left`
 pub(super) fn time_left(screen: &Screen, exam: &ExamView) -> String {
-    let (left, attempt) = (format_duration(exam.seconds_left * 1000), exam.attempt);
+    let left = format_duration(exam.seconds_left * 1000);
+    let attempt = exam.attempt;
     let name = match attempt {
         1 => text!("Exam"),
         _ => text!("Exam, attempt {attempt}"),
@@ -62,7 +63,8 @@ pub(super) fn tasks(screen: &Screen, checked: &CheckResults) -> Vec<String> {
         return Vec::new();
     }
     let lines = checked.tasks.iter().enumerate().flat_map(|(index, task)| {
-        let (number, title) = (index + 1, task.title(screen.language));
+        let number = index + 1;
+        let title = task.title(screen.language);
         let (style, line) = match Some(index).cmp(&checked.current_task) {
             Ordering::Less if !checked.exam.is_some_and(|exam| exam.any_order) => {
                 (Style::Dim, text!("Task {number} {title} (ended)"))
@@ -149,7 +151,8 @@ fn time_is_up(screen: &Screen, exam: &ExamView) -> Vec<String> {
 
 /// Describes a submission of an exam.
 pub(super) fn print_submitted(screen: &Screen, exam: &ExamView, submitted: &ExportedSubmission) {
-    let (tasks_left, unanswered) = (submitted.tasks_left, submitted.unanswered.join(", "));
+    let tasks_left = submitted.tasks_left;
+    let unanswered = submitted.unanswered.join(", ");
     screen.print(time_left(screen, exam));
     if exam.seconds_left == 0 {
         screen.print_prose(text!("The submission contains only the work that you did in time."));

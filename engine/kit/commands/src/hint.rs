@@ -32,7 +32,8 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
     }
     page.extend(setback(screen, hints.setback.as_ref()));
     if let Some(hint) = hints.given.last() {
-        let (count, task) = (hints.given.len(), hint.task_number);
+        let count = hints.given.len();
+        let task = hint.task_number;
         let head = text!("Hint {count}, task {task}");
         page.push(screen.paint(Style::Bold, &head));
         page.extend(screen.wrap("  ", &hint.text));

@@ -299,7 +299,7 @@ async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) 
             answer::execute(screen, &*host.lab(&arguments.selector), &arguments).await
         }
         LabCommand::Quiz(arguments) => {
-            let words = Vec::from_iter(arguments.number.into_iter().chain(arguments.prediction));
+            let words: Vec<_> = arguments.number.into_iter().chain(arguments.prediction).collect();
             quiz::run(screen, &*host.lab(&arguments.selector), &words).await
         }
         LabCommand::Lesson(arguments) => {

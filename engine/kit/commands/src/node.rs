@@ -35,7 +35,8 @@ pub fn open(
     editor: Option<Arc<dyn Editor>>,
     language: Language,
 ) -> Result<Session, Failure> {
-    let (cluster, requests::Node { node, command, tty }) = (lab.cluster(), request);
+    let cluster = lab.cluster();
+    let requests::Node { node, command, tty } = request;
     if cluster.machine(&node).is_none() {
         let known = cluster.node_names().join(", ");
         let failure = Failure::usage(text!("there is no node {node}"));

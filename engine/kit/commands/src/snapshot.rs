@@ -50,7 +50,8 @@ fn print(screen: &Screen, name: &str, file: &str, snapshot: &Snapshot) {
             &json!({"lab": snapshot.lab, "snapshot": name, "file": file, "atMs": snapshot.at_ms}),
         );
     }
-    let (at, count) = (format_duration(snapshot.at_ms), snapshot.steps().len());
+    let at = format_duration(snapshot.at_ms);
+    let count = snapshot.steps().len();
     screen.print_prose(text!(
         "Saved as {name}: {at} into the lab, {count} step done."
             | "Saved as {name}: {at} into the lab, {count} steps done."

@@ -32,7 +32,9 @@ pub async fn run(screen: &Screen, lab: &dyn Client, scores: impl Fn(&Status) -> 
         screen.paint(Style::Bold, &status.lab),
         status.title.for_language(language)
     ));
-    let (elapsed, now, pid) = (format_duration(status.elapsed_ms), &status.now, status.host.pid);
+    let elapsed = format_duration(status.elapsed_ms);
+    let now = &status.now;
+    let pid = status.host.pid;
     // A lab in a web page has no process.
     let process = if pid == 0 { Text::default() } else { text!("; process {pid}") };
     screen.print_prose(match &status.cluster {
@@ -94,7 +96,9 @@ pub fn node_port_line(node_port: &LocalNodePort) -> Text {
 
 /// Summarizes the best scores in the course.
 fn in_course(scores: &Scores) -> Text {
-    let (here, all, labs) = (scores.lab, scores.course.iter().sum::<u32>(), scores.course.len());
+    let here = scores.lab;
+    let all = scores.course.iter().sum::<u32>();
+    let labs = scores.course.len();
     let labs = text!("{count} lab" | "{count} labs", count = labs);
     text!(
         "your best score in this lab: {here}; in the course: {all} points in {labs}, without drills (run labkit for details)"
@@ -114,7 +118,8 @@ pub(super) fn print_components(screen: &Screen, components: &[ComponentView]) {
             Some("leader") => text!("leader"),
             other => Text::plain(other.unwrap_or_default()),
         };
-        let (word, role) = (screen.localize(word), screen.localize(role));
+        let word = screen.localize(word);
+        let role = screen.localize(role);
         let line = format!("  {}  {}", pad(&component.target, columns), screen.paint(style, pad(&word, 9)));
         screen.print(format!("{line} {role}").trim_end());
     }
@@ -132,7 +137,10 @@ pub(super) fn hides_faults(components: &[ComponentView]) -> bool {
 
 pub(super) fn print_faults(screen: &Screen, faults: &[FaultView]) {
     for fault in faults {
-        let (verb, target, at, id) = (&fault.verb, &fault.target, &fault.at, &fault.id);
+        let verb = &fault.verb;
+        let target = &fault.target;
+        let at = &fault.at;
+        let id = &fault.id;
         let error = fault.localized_error.clone().or_else(|| fault.error.clone().map(Text::plain));
         let (style, text) = match (&fault.healed_at, error) {
             (_, Some(error)) => (Style::Yellow, error.map(|error| format!("{id}: {verb}: {error}"))),

@@ -75,7 +75,9 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     if screen.json {
         return screen.print_json(submitted);
     }
-    let (name, steps, answers) = (&submitted.lab, submitted.steps, submitted.answers);
+    let name = &submitted.lab;
+    let steps = submitted.steps;
+    let answers = submitted.answers;
     let counts = steps_and_answers(steps, answers);
     screen.print_prose(text!("Wrote {file}: {counts}."));
     if let Some(note) = &submitted.earlier_work {
@@ -112,7 +114,8 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     }
     screen.print_prose(text!("To grade it as your instructor will:"));
     let student = submitted.student.as_deref().map(|student| format!(" --student {}", shell_quoted(student)));
-    let (out, student) = (shell_quoted(out.unwrap_or(name)), student.unwrap_or_default());
+    let out = shell_quoted(out.unwrap_or(name));
+    let student = student.unwrap_or_default();
     screen.print(format!("  labkit run {name} --submission {out}{student}"));
 }
 

@@ -160,7 +160,8 @@ fn print_text(screen: &Screen, report: &Report, filter: &MessageFilter, left_out
         screen.print_prose(&text);
         return;
     }
-    let (lab, submission) = (&report.lab, &report.submission);
+    let lab = &report.lab;
+    let submission = &report.submission;
     screen.print_prose(screen.paint(Style::Bold, format!("{lab} ({submission})")));
     print_messages(screen, report, filter, left_out);
     screen.print("");
@@ -295,7 +296,8 @@ pub async fn at(screen: &Screen, lab: &dyn Client, revision: i64, name: Option<&
 }
 
 fn print_object(screen: &Screen, name: &str, past: &StoreAtRevision) {
-    let (revision, present) = (past.revision, past.present);
+    let revision = past.revision;
+    let present = past.present;
     let written = past.written_at.iter().map(i64::to_string).collect::<Vec<_>>().join(", ");
     if past.keys.is_empty() {
         screen.print_prose(text!(
@@ -303,7 +305,9 @@ fn print_object(screen: &Screen, name: &str, past: &StoreAtRevision) {
         ));
     }
     for key in &past.keys {
-        let (created, last, version) = (key.create_revision, key.mod_revision, key.version);
+        let created = key.create_revision;
+        let last = key.mod_revision;
+        let version = key.version;
         screen.print_prose(screen.paint(Style::Bold, &key.key));
         screen.print_prose(text!("at revision {revision} of {present}: created at {created}, last written at {last}, version {version}"));
         let value = key.value.as_ref().map(|value| match value.as_str() {
@@ -320,7 +324,9 @@ fn print_object(screen: &Screen, name: &str, past: &StoreAtRevision) {
 }
 
 fn print_store(screen: &Screen, past: &StoreAtRevision) {
-    let (revision, present, count) = (past.revision, past.present, past.count);
+    let revision = past.revision;
+    let present = past.present;
+    let count = past.count;
     screen.print_prose(text!("The store at revision {revision} of {present}: {count} keys"));
     let header = [text!("written"), text!("version"), text!("key")];
     let rows = past

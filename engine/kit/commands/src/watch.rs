@@ -46,7 +46,8 @@ impl Page {
 
     /// Returns the rows to draw. The footer is always complete.
     pub fn rows(&mut self) -> Vec<String> {
-        let (screen, mut footer) = (&self.screen, self.footer());
+        let screen = &self.screen;
+        let mut footer = self.footer();
         let rows_max = screen.height.saturating_sub(1).max(4);
         // If there is hardly any room, the empty row above the footer is omitted.
         footer.drain(..usize::from(rows_max < footer.len() + 2));
@@ -56,7 +57,8 @@ impl Page {
             (None, _) if let Some(outage) = &self.outage => shortened(screen, screen.wrap("", outage), room),
             (None, Some(update)) => {
                 let mut rows = header(screen, update);
-                let (checked, left) = (&update.checked, room.saturating_sub(height(screen, &rows)));
+                let checked = &update.checked;
+                let left = room.saturating_sub(height(screen, &rows));
                 let body = side_by_side(screen, checked, &mut self.top, left);
                 rows.extend(body.unwrap_or_else(|| stacked(screen, checked, &mut self.top, left)));
                 shortened(screen, rows, room)
@@ -175,7 +177,8 @@ fn side_by_side(
     let available = screen.width.saturating_sub(columns(SEPARATOR) + 1);
     available.checked_sub(text_min + checks_min)?;
     let width = of_width(available / 2).prose_width().clamp(text_min, available - checks_min);
-    let (left, right) = (of_width(width), of_width(available - width));
+    let left = of_width(width);
+    let right = of_width(available - width);
     let text = window(&left, &task_rows(&left, checked), top, room);
     let checks = shortened(&right, check_rows(&right, checked, room), room);
     let separator = screen.paint(Style::Dim, SEPARATOR);

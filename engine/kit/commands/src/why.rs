@@ -102,7 +102,8 @@ fn page(screen: &Screen, Explanation { links, command, withheld, .. }: &Explanat
 }
 
 fn write_lines(screen: &Screen, write: &PastWrite) -> Vec<String> {
-    let (time, count) = (time(write.at_ms), write.fields.len().saturating_sub(FIELDS_MAX));
+    let time = time(write.at_ms);
+    let count = write.fields.len().saturating_sub(FIELDS_MAX);
     let indent = " ".repeat(time.len() + 2);
     let field = |FieldChange { path, before, after }: &FieldChange| {
         let [before, after] =

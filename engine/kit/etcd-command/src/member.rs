@@ -36,8 +36,10 @@ pub fn run(screen: &Screen, arguments: &EtcdArguments) -> Outcome {
 
 async fn member(screen: &Screen, world: World, config: MemberConfig, listen: ListenAddresses) -> Outcome {
     let mut shutdown = ShutdownSignals::listen(true)?;
-    let (name, data_dir) = (config.name.clone(), config.data_dir.clone());
-    let (peers, clients) = (join_urls(&listen.peers), join_urls(&listen.clients));
+    let name = config.name.clone();
+    let data_dir = config.data_dir.clone();
+    let peers = join_urls(&listen.peers);
+    let clients = join_urls(&listen.clients);
     let listeners = listen.open().await?;
     let starting = Process::start(&world, config, listeners);
     let mut process = tokio::select! {
@@ -45,7 +47,8 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
         () = shutdown.wait() => return Ok(Exit::Passed),
         started = starting => started.map_err(failure_with_advice)?,
     };
-    let (member, cluster) = (format!("{:x}", process.member_id()), format!("{:x}", process.cluster_id()));
+    let member = format!("{:x}", process.member_id());
+    let cluster = format!("{:x}", process.cluster_id());
     if screen.json {
         screen.print_json_line(&json!({"listening": {
             "name": name, "memberId": member, "clusterId": cluster, "peerURLs": peers, "clientURLs": clients,
@@ -92,7 +95,8 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
 /// Warns about a peer of another cluster. Like in etcd, both members keep running, because it is unknown which one is
 /// misconfigured.
 fn warn_foreign_peer(screen: &Screen, peer: &ForeignPeer, own: &str) {
-    let (url, cluster) = (&peer.url, format!("{:x}", peer.cluster_id));
+    let url = &peer.url;
+    let cluster = format!("{:x}", peer.cluster_id);
     if screen.json {
         screen.print_json_line(&json!({"clusterIdMismatch": {"peerURLs": url, "clusterId": cluster}}));
         return;
@@ -161,7 +165,8 @@ impl ListenAddresses {
     }
 
     async fn open(self) -> Result<Listeners, Failure> {
-        let (mut peers, mut clients) = (Vec::new(), Vec::new());
+        let mut peers = Vec::new();
+        let mut clients = Vec::new();
         for (urls, listeners) in [(&self.peers, &mut peers), (&self.clients, &mut clients)] {
             for url in urls {
                 let bound = async { TcpListener::bind(address(url).await?).await };
@@ -183,7 +188,8 @@ fn url_strings(flag: &str, text: &str) -> Result<Vec<String>, Failure> {
 }
 
 fn config(arguments: &EtcdArguments) -> Result<MemberConfig, Failure> {
-    let (heartbeat, election) = (arguments.heartbeat_interval, arguments.election_timeout);
+    let heartbeat = arguments.heartbeat_interval;
+    let election = arguments.election_timeout;
     if heartbeat == 0 || election < 5 * heartbeat {
         return Err(Failure::usage(format!(
             "--election-timeout[{election}ms] should be at least as 5 times as --heartbeat-interval[{heartbeat}ms]"

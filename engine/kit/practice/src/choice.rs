@@ -19,7 +19,7 @@ pub struct DrillFilter<'a> {
 pub fn find_application<'a>(drills: &'a Drills, name: &str) -> Result<&'a Catalogue, Failure> {
     drills.catalogue(name).ok_or_else(|| {
         let describe = |own: &Catalogue| own.title.map(|title| format!("{} ({title})", own.application));
-        let known = Text::joined(&Vec::from_iter(drills.catalogues.iter().map(describe)), ", ");
+        let known = Text::joined(&drills.catalogues.iter().map(describe).collect::<Vec<_>>(), ", ");
         Failure::usage(text!("the drills have no application {name}")).next(text!("choose one of: {known}"))
     })
 }

@@ -75,9 +75,8 @@ impl Draw<'_> {
 
     fn drill(&mut self, domain: &Domain) -> Option<Question> {
         let topic = |drill: &Drill<'_>| domain.topics.iter().find(|topic| drill.has_topic(topic)).cloned();
-        let of_domain = Vec::from_iter(
-            self.pool.iter().filter(|drill| topic(drill).is_some() && self.is_new(&drill.name())),
-        );
+        let of_domain: Vec<_> =
+            self.pool.iter().filter(|drill| topic(drill).is_some() && self.is_new(&drill.name())).collect();
         // A domain may have no drill at this level.
         let nearest = of_domain.iter().map(|drill| drill.level).min_by_key(|own| own.abs_diff(self.level))?;
         let candidates = of_domain.into_iter().filter(|drill| drill.level == nearest);

@@ -51,7 +51,8 @@ impl Question {
 
     /// Keeps what the report says about it.
     pub fn record(&mut self, result: QuestionResult) -> BestScore {
-        (self.misses, self.explanation) = (result.misses, result.explanation);
+        self.misses = result.misses;
+        self.explanation = result.explanation;
         if !self.is_drill() {
             self.causes = vec![result.title];
         }

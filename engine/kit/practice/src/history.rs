@@ -45,8 +45,8 @@ pub fn is_repaired(score: &BestScore) -> bool {
 impl<'a> History<'a> {
     /// Ignores the scores of labs that are not drills.
     pub fn of(drills: &'a Drills, scores: &BestScores) -> History<'a> {
-        let mut tried =
-            Vec::from_iter(scores.iter().filter_map(|(name, score)| Some((drills.find(name)?, *score))));
+        let mut tried: Vec<_> =
+            scores.iter().filter_map(|(name, score)| Some((drills.find(name)?, *score))).collect();
         // Among scores without a date, a repair counts as the latest.
         tried.sort_by_key(|(_, score)| (score.at, is_repaired(score)));
         let mut history = History { drills, scores: BestScores::new(), latest: BTreeMap::new() };
@@ -85,7 +85,7 @@ impl<'a> History<'a> {
         candidates.min_by_key(|drill| {
             let latest =
                 drill.causes.iter().filter_map(|(name, _)| self.latest.get(&key(drill.application(), name)));
-            let repairs = Vec::from_iter(latest.filter(|score| is_repaired(score)).map(|score| score.at));
+            let repairs: Vec<_> = latest.filter(|score| is_repaired(score)).map(|score| score.at).collect();
             (
                 self.has_tried(drill),
                 repairs.len(),

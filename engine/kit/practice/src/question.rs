@@ -50,7 +50,8 @@ pub struct Miss {
 
 /// Returns the files of the lab in `folder` without its checks, hints and solutions.
 pub fn handout(course: &dyn Files, folder: &str, place: Place) -> Result<MemoryFiles, Vec<Diagnostic>> {
-    let (lab, drill) = (load_lab(course, folder)?, drill_files(course, folder)?);
+    let lab = load_lab(course, folder)?;
+    let drill = drill_files(course, folder)?;
     let MemoryFiles(mut files) = files_below(drill.as_ref().map_or(course, |drill| drill), folder);
     let withheld = lab.scripts_of_checks();
     files.retain(|path, _| !is_of_solutions(path) && path != LabLock::FILE && !withheld.contains(path));

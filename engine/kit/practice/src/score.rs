@@ -28,7 +28,7 @@ pub struct DomainScore {
 impl ExamScore {
     pub fn of(questions: &[Question], pass_percent: u32) -> ExamScore {
         let percent = mean_percent(questions);
-        let domains = BTreeSet::from_iter(questions.iter().map(|question| question.domain));
+        let domains: BTreeSet<_> = questions.iter().map(|question| question.domain).collect();
         let domains = domains.into_iter().map(|domain| DomainScore {
             domain,
             percent: mean_percent(questions.iter().filter(|question| question.domain == domain)),
@@ -39,7 +39,7 @@ impl ExamScore {
 
 /// Returns the mean score. Every question has the same weight, because the domains' weights decided how many were drawn.
 pub fn mean_percent<'a>(questions: impl IntoIterator<Item = &'a Question>) -> u32 {
-    let percents = Vec::from_iter(questions.into_iter().map(percent));
+    let percents: Vec<_> = questions.into_iter().map(percent).collect();
     percents.iter().sum::<u32>() / percents.len().max(1) as u32
 }
 

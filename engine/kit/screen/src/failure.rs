@@ -90,11 +90,12 @@ impl Failure {
 
     /// Prints the error on the screen's error stream.
     pub fn report(&self, screen: &Screen) {
-        let (message, next) =
-            (screen.localize(&self.message), self.next.as_ref().map(|next| screen.localize(next)));
+        let message = screen.localize(&self.message);
+        let next = self.next.as_ref().map(|next| screen.localize(next));
         if screen.json {
             let diagnostics = self.diagnostics.iter().map(|problem| {
-                let (message, help) = (screen.localize(&problem.message), problem.help.as_ref().map(|help| screen.localize(help)));
+                let message = screen.localize(&problem.message);
+                let help = problem.help.as_ref().map(|help| screen.localize(help));
                 json!({"file": problem.file, "line": problem.line, "column": problem.column, "message": message, "help": help})
             });
             let error =

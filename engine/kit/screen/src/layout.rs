@@ -53,12 +53,15 @@ pub fn list_marker(line: &str) -> Option<&str> {
 
 /// Replaces the blanks in commands, in paths and between backticks with [`NO_BREAK`].
 pub fn protect_commands(text: &str) -> String {
-    let (mut protected, mut rest, mut in_command) = (String::new(), text, false);
+    let mut protected = String::new();
+    let mut rest = text;
+    let mut in_command = false;
     loop {
         let (word, after) = rest.split_at(word_length(rest, if in_command { "`'\"" } else { "`" }));
         protected += &word.replace(' ', NO_BREAK);
         let Some(after) = after.strip_prefix(' ') else { return protected };
-        let (word, next) = (without_style(word), after.split(' ').next().unwrap_or_default());
+        let word = without_style(word);
+        let next = after.split(' ').next().unwrap_or_default();
         // Korean attaches the next part of the sentence to the last word of a command.
         let is_last = word.ends_with(['.', ',', ';', ':', ')']) || !word.ends_with(|c: char| c.is_ascii());
         let is_argument =

@@ -40,17 +40,20 @@ pub fn check_release(path: &Path) -> Result<(), Failure> {
 }
 
 pub fn cannot_read(path: &Path, error: &io::Error) -> Failure {
-    let (path, reason) = (path.display(), Text::of_io_error(error));
+    let path = path.display();
+    let reason = Text::of_io_error(error);
     Failure::usage(text!("cannot read {path}: {reason}"))
 }
 
 pub fn cannot_write(path: &Path, error: &io::Error) -> Failure {
-    let (path, reason) = (path.display(), Text::of_io_error(error));
+    let path = path.display();
+    let reason = Text::of_io_error(error);
     write_failure(text!("cannot write {path}: {reason}"), error)
 }
 
 pub fn cannot_create(path: &Path, error: &io::Error) -> Failure {
-    let (path, reason) = (path.display(), Text::of_io_error(error));
+    let path = path.display();
+    let reason = Text::of_io_error(error);
     write_failure(text!("cannot create {path}: {reason}"), error)
 }
 

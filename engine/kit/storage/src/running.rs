@@ -40,7 +40,8 @@ pub fn select_lab(selector: &LabSelector) -> Result<LabState, Failure> {
 /// stop` must not stop a different lab. Clusters of `labkit up` count only if no other lab is running.
 pub fn find_lab(selector: &LabSelector) -> Result<LabState, Failure> {
     let state = State::open()?;
-    let (wanted, own) = (selector.name.as_deref(), variable(LAB_VARIABLE));
+    let wanted = selector.name.as_deref();
+    let own = variable(LAB_VARIABLE);
     let mut running = state.running();
     if let Some(index) = running.iter().position(|lab| Some(lab.name.as_str()) == wanted.or(own.as_deref())) {
         return Ok(running.swap_remove(index));
@@ -89,7 +90,8 @@ fn no_lab_running(state: &State) -> Failure {
     let of_terminal = ended.iter().find(|(saved, _)| Some(&saved.lab) == terminals_lab.as_ref());
     let next = match of_terminal.or_else(|| ended.iter().find(|(_, latest)| latest.is_unfinished())) {
         Some((saved, found)) => {
-            let (end, word) = (describe_end(&saved.lab, found), shell_quoted(&found.lab_argument));
+            let end = describe_end(&saved.lab, found);
+            let word = shell_quoted(&found.lab_argument);
             text!("{end}; to continue, run labkit shell {word}")
         }
         None => text!("labkit shell LAB (run labkit --labs to list the labs)"),
@@ -99,7 +101,8 @@ fn no_lab_running(state: &State) -> Failure {
 
 fn terminals_lab_not_running(own: &str, running: &[LabState]) -> Failure {
     let message = text!("this terminal belongs to the lab {own}, which is not running");
-    let (first, names) = (&running[0].name, names(running));
+    let first = &running[0].name;
+    let names = names(running);
     Failure::usage(message).next(text!("currently running: {names}. Pass --lab {first} for one command, or run labkit shell {first} to switch this terminal to that lab"))
 }
 

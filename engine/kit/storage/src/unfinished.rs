@@ -36,7 +36,8 @@ pub fn select_ended(state: &State, selector: &LabSelector) -> Option<(SavedWork,
 
 /// `kill-the-leader was interrupted 3 hours ago (task 2, 5 steps)`
 pub fn describe_end(name: &str, found: &Summary) -> Text {
-    let (ago, place) = (ago(found.at), describe_progress(found));
+    let ago = ago(found.at);
+    let place = describe_progress(found);
     match found.end {
         None => text!("{name} was interrupted {ago} ({place})"),
         Some(EndReason::Signal) => text!("{name} was terminated by the system {ago} ({place})"),

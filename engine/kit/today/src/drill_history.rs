@@ -17,12 +17,13 @@ pub fn print(screen: &Screen, history: &History<'_>) {
     };
     if screen.json {
         let drill = |(lab, score): (&String, &BestScore)| json!({"lab": lab, "repaired": is_repaired(score), "gaveUp": score.gave_up, "at": score.at});
-        let drills = Vec::from_iter(history.scores().iter().map(drill));
+        let drills: Vec<_> = history.scores().iter().map(drill).collect();
         return screen.print_json(&json!({"topics": topics, "drills": drills, "next": next}));
     }
     let row = |own: &Strength<'_>| {
         let columns = |causes: usize| (BAR_COLUMNS * causes).div_ceil(own.total());
-        let (good, seen) = (columns(own.repaired), columns(own.repaired + own.failed));
+        let good = columns(own.repaired);
+        let seen = columns(own.repaired + own.failed);
         let bar = ["█".repeat(good), "▒".repeat(seen - good), "·".repeat(BAR_COLUMNS - seen)].concat();
         let counts = [own.repaired, own.failed, own.unseen].map(|count| count.to_string());
         [own.topic.to_owned(), bar].into_iter().chain(counts).collect::<Vec<_>>()

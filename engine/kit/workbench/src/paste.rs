@@ -46,7 +46,8 @@ pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>
         let session = live.session();
         let gaps = Gaps::silent();
         let page = session.fill_in_variants(page);
-        let (blocks, mut number) = (Page::parse(&page).blocks_for(Reader::Terminal { commands: false }), 0);
+        let blocks = Page::parse(&page).blocks_for(Reader::Terminal { commands: false });
+        let mut number = 0;
         for (task, blocks) in by_task(&blocks).collect::<Vec<_>>() {
             number += usize::from(task.is_some());
             session.wait_for_setup().await;
@@ -59,7 +60,7 @@ pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>
         tokio::time::sleep(PATIENCE).await;
         let Report { points, points_max, .. } = session.check().await;
         let prose = page.split_whitespace().collect::<Vec<_>>().join(" ");
-        let mut unexplained_gaps = Vec::from_iter(gaps.met().iter().map(Gap::text));
+        let mut unexplained_gaps: Vec<_> = gaps.met().iter().map(Gap::text).collect();
         unexplained_gaps.retain(|gap| !prose.contains(&gap.en));
         Some(PasteResult { points: Pasted { points, points_max }, unexplained_gaps })
     })

@@ -22,7 +22,8 @@ pub struct Token(pub String);
 
 impl Token {
     pub fn generate() -> Result<Token, Failure> {
-        let (source, mut bytes) = (Path::new("/dev/urandom"), [0; 18]);
+        let source = Path::new("/dev/urandom");
+        let mut bytes = [0; 18];
         let read = File::open(source).and_then(|mut file| file.read_exact(&mut bytes));
         read.map_err(|error| cannot_read(source, &error))?;
         Ok(Token(URL_SAFE_NO_PAD.encode(bytes)))

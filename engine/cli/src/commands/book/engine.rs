@@ -42,7 +42,7 @@ pub(super) fn with_labs(
         let with_locales = |folder: &str| -> BTreeMap<String, Vec<u8>> {
             let below = |folder: &str| {
                 let files = files_below(source, folder).0.into_iter();
-                Vec::from_iter(files.map(|(path, bytes)| (format!("{folder}/{path}"), bytes)))
+                files.map(|(path, bytes)| (format!("{folder}/{path}"), bytes)).collect::<Vec<_>>()
             };
             below(folder).into_iter().chain(below(LOCALES)).collect()
         };

@@ -81,7 +81,9 @@ fn running(lab: &str) -> Option<LabState> {
 
 /// Sends events until the lab ends or restarts.
 async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Event>) -> Result<(), Closed> {
-    let (mut after, mut checks, mut diagram) = (None, Value::Null, String::new());
+    let mut after = None;
+    let mut checks = Value::Null;
+    let mut diagram = String::new();
     let mut drawn: Option<tokio::time::Instant> = None;
     loop {
         let request = requests::CheckOnChange { after };

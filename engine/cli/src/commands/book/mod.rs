@@ -269,7 +269,7 @@ impl Built {
             let labs: Vec<_> = self.reports.iter().map(|report| {
                 json!({"lab": report.lab, "points": report.points, "pointsMax": report.points_max, "passed": report.passed(), "virtualMs": report.virtual_ms, "bugs": report.bugs})
             }).collect();
-            let withheld = Vec::from_iter(self.withheld.iter().map(LabEntry::name));
+            let withheld: Vec<_> = self.withheld.iter().map(LabEntry::name).collect();
             screen.print_json(&json!({"index": self.index, "hasEngine": self.has_engine, "labs": labs, "withheld": withheld}));
             return;
         }

@@ -88,7 +88,8 @@ impl Labs {
         if !self.edition.lock().labs.iter().any(|lab| lab == name) && !labkit_course::drills::is_drawn(name) {
             return Err(Failure::usage(text!("this book has no lab {name}")));
         }
-        let (place, found) = (State::open()?.lab(name), course::find(&self.global, name));
+        let place = State::open()?.lab(name);
+        let found = course::find(&self.global, name);
         let screen = Screen::new(Arc::new(NoTerminal), start.language);
         if place.is_running() {
             // The lab's files may have errors by now, which do not affect the running lab.

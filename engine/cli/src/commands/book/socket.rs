@@ -28,7 +28,8 @@ const ACCEPT_SUFFIX: &str = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
 /// Handles `GET /lab?token=TOKEN`.
 pub fn route(token: Token, labs: Labs) -> impl Filter<Extract = (Response,), Error = Rejection> + Clone {
-    let (labs, key) = (Arc::new(labs), warp::header::optional::<String>("sec-websocket-key"));
+    let labs = Arc::new(labs);
+    let key = warp::header::optional::<String>("sec-websocket-key");
     let asked = warp::path!("lab").and(warp::get()).and(warp::query()).and(key).and(warp::ext::optional());
     asked.and_then(move |query: BTreeMap<String, String>, key: Option<String>, upgrade: Option<OnUpgrade>| {
         let allowed = token.require(query.get("token").map_or("", String::as_str));
@@ -55,7 +56,8 @@ async fn transfer_messages(upgrade: OnUpgrade, labs: Arc<Labs>) {
     let limits =
         WebSocketConfig::default().max_message_size(Some(MESSAGE_MAX)).max_frame_size(Some(MESSAGE_MAX));
     let socket = WebSocketStream::from_raw_socket(TokioIo::new(connection), Role::Server, Some(limits)).await;
-    let ((mut to_page, mut from_page), (channel, to_lab, mut from_lab)) = (socket.split(), Channel::open());
+    let (mut to_page, mut from_page) = socket.split();
+    let (channel, to_lab, mut from_lab) = Channel::open();
     let receiving = async {
         while let Some(Ok(message)) = from_page.next().await {
             // The WebSocket library answers pings and close frames.

@@ -36,7 +36,8 @@ impl Source {
             labs.as_deref().and_then(Path::parent).filter(|root| root.join("book/book.toml").is_file());
         let Some(checkout) = beside else {
             let unpacked = unpack()?;
-            let (root, out) = (unpacked.path().to_owned(), PathBuf::from("labkit-book"));
+            let root = unpacked.path().to_owned();
+            let out = PathBuf::from("labkit-book");
             return Ok(Source { root, out, files, own, _unpacked: Some(unpacked) });
         };
         let (book, out) = (checkout.join("book"), checkout.join("target/book"));

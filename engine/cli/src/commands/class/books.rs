@@ -83,7 +83,8 @@ impl Books {
         }
         let progress = Progress::spinning(screen);
         progress.set_message(text!("writing the book"));
-        let (new, old) = (site.with_extension("new"), site.with_extension("old"));
+        let new = site.with_extension("new");
+        let old = site.with_extension("old");
         let unwritable = |error| cannot_write(&site, &error);
         for leftover in [&new, &old] {
             let _ = fs::remove_dir_all(leftover);
@@ -100,7 +101,9 @@ impl Books {
 
     fn write(&self, screen: &Screen, course: &OpenCourse, site: &Path) -> Result<(), Failure> {
         let unwritable = |error| cannot_write(site, &error);
-        let (labkit, book, exams) = (&self.labkit, site.join("book"), site.join("exams"));
+        let labkit = &self.labkit;
+        let book = site.join("book");
+        let exams = site.join("exams");
         fs::create_dir_all(&exams).map_err(unwritable)?;
         let run = |mut command: Command, words: &[&str], out: &Path| {
             command.args(["--lang", screen.language.code()]).args(words).arg("--out").arg(out);
@@ -117,7 +120,8 @@ impl Books {
         run(labkit.with_course(), &["pack", "--student"], &practice)?;
         pack(&practice, &book.join("class/handout.zip")).map_err(unwritable)?;
         for exam in course.loaded.course.entries().filter(|entry| entry.exam).map(LabEntry::name) {
-            let (handout, book) = (handouts.path().join(exam), exams.join(exam));
+            let handout = handouts.path().join(exam);
+            let book = exams.join(exam);
             run(labkit.with_course(), &["pack", "--exam", exam], &handout)?;
             run(labkit.with(Some(&handout.join("labs"))), &["book", "build", "--student"], &book)?;
             pack(&handout, &book.join("handout.zip")).map_err(unwritable)?;
@@ -147,7 +151,7 @@ impl Books {
         let release = Release::current().to_string().into_bytes();
         format!(
             "{:016x}",
-            fnv1a(&Vec::from_iter(digests.flat_map(u64::to_le_bytes).chain(withheld).chain(release)))
+            fnv1a(&digests.flat_map(u64::to_le_bytes).chain(withheld).chain(release).collect::<Vec<_>>())
         )
     }
 }

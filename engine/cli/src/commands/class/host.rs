@@ -71,7 +71,8 @@ impl Host for ClassHost {
         if !self.has_work() {
             return Ok(());
         }
-        let (folder, mut command) = (&self.books.folder, self.books.labkit.with_course());
+        let folder = &self.books.folder;
+        let mut command = self.books.labkit.with_course();
         command.args(["--lang", language.code(), "grade", "--for-wall", "--resume"]);
         command.arg("--all").arg(folder.path()).arg("--out").arg(folder.gradebook());
         // The students' requests come first. At the lowest priority, a busy computer would keep the staff waiting for minutes.

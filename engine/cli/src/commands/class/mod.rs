@@ -83,16 +83,15 @@ pub fn run(screen: &Screen, global: &Global, command: ClassCommand) -> Outcome {
 
 impl StudentArguments {
     fn find(&self) -> Result<(Folder, Member), Failure> {
-        let (dir, id) = (self.dir.display(), &self.student);
+        let dir = self.dir.display();
+        let id = &self.student;
         check_release(&self.dir.join(SETTINGS))?;
         check_settings(&self.dir)?;
         let folder = Folder::existing(&self.dir).ok_or_else(|| {
             Failure::usage(text!("{dir} is not the folder of a class")).next("labkit class serve DIR")
         })?;
-        let (member, links) = (
-            folder.members().map_err(|error| cannot_read(&self.dir, &error))?.find(id).cloned(),
-            folder.links(),
-        );
+        let member = folder.members().map_err(|error| cannot_read(&self.dir, &error))?.find(id).cloned();
+        let links = folder.links();
         let missing = || {
             Failure::usage(text!("the class has no student {id}"))
                 .next(text!("{links} lists the students", links = links.display()))

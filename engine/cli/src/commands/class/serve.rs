@@ -49,7 +49,8 @@ pub struct ServeArguments {
 }
 
 pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outcome {
-    let (course, dir) = (course::open(global)?, &arguments.dir);
+    let course = course::open(global)?;
+    let dir = &arguments.dir;
     check_release(&dir.join(SETTINGS))?;
     check_settings(dir)?;
     let has_engine = module::find(arguments.engine.as_deref())?.is_some();
@@ -77,7 +78,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     let room = Room::open(folder, Box::new(host), course, &url, screen.language);
     let room = room.map_err(|error| cannot_write(dir, &error))?;
     if screen.json {
-        let (wall, join, short) = (room.wall_link(), room.workshop_link(), room.short_link());
+        let wall = room.wall_link();
+        let join = room.workshop_link();
+        let short = room.short_link();
         screen.print(
             json!({"address": address, "wall": wall, "join": join, "shortLink": short, "links": links})
                 .to_string(),
@@ -145,7 +148,7 @@ fn check_policy(arguments: &ServeArguments, course: &OpenCourse, folder: &Folder
     let Some(path) = arguments.policy.clone().or(own).filter(|path| !folder.follows_policy(path)) else {
         return Ok(());
     };
-    let labs = Vec::from_iter(course.labs().map(|(number, lab)| KnownLab::new(number, lab)));
+    let labs: Vec<_> = course.labs().map(|(number, lab)| KnownLab::new(number, lab)).collect();
     let mut roster = read_rosters(&arguments.roster).unwrap_or_default();
     enrolled(folder.path(), &mut roster).map_err(|error| cannot_read(folder.path(), &error))?;
     read_policy(&path, &labs, &roster)?;

@@ -43,9 +43,8 @@ pub(super) fn write(
     }
     let session = if earlier.is_empty() { add_to_its_course(folder) } else { None };
     if screen.json {
-        let tasks = Vec::from_iter(
-            draft.tasks.iter().map(|(title, checks)| json!({"title": title, "checks": checks})),
-        );
+        let tasks: Vec<_> =
+            draft.tasks.iter().map(|(title, checks)| json!({"title": title, "checks": checks})).collect();
         screen.print_json(&json!({"folder": folder, "files": written, "session": session, "tasks": tasks, "warnings": notes}));
     } else {
         print(screen, draft, folder, &notes);

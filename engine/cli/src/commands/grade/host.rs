@@ -60,11 +60,13 @@ impl Host for GradeHost<'_> {
         pool: &Pool,
     ) -> Result<Option<io::Error>, StartError> {
         let screen = &self.screen.with_json(self.screen.json || self.arguments.format.is_some());
-        let (total, done) = (grading.pending().count(), AtomicUsize::new(0));
+        let total = grading.pending().count();
+        let done = AtomicUsize::new(0);
         let progress = Progress::without_count(screen, total as u64);
         grading.run(pool, self.interrupted, &|event| match event {
             Event::Graded(graded) => {
-                let (count, student) = (done.fetch_add(1, Ordering::Relaxed) + 1, truncate(&graded.student, 40));
+                let count = done.fetch_add(1, Ordering::Relaxed) + 1;
+                let student = truncate(&graded.student, 40);
                 let points = graded.points_or_dash();
                 progress.set_message(format!("{prefix}[{count}/{total}] {student} {points}/{}", graded.points_max));
                 progress.step();

@@ -28,7 +28,8 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
         }
     };
     let welcome = server.join(None)?;
-    let (title, url) = (welcome.course, server.url.clone());
+    let title = welcome.course;
+    let url = server.url.clone();
     // The address of a lecturer's laptop can change. A server of an earlier release is recognized by its title.
     let is_same = |class: &&Membership| class.class.is_some() && class.class == welcome.class;
     let earlier = known.iter().find(is_same).or_else(|| known.iter().find(|class| class.title == title));
@@ -52,7 +53,9 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
             take_seat(screen, &server, own, arguments.name.as_deref())?
         }
     };
-    let (id, name, server) = (seat.id, seat.name, Server { token: seat.token, ..server });
+    let id = seat.id;
+    let name = seat.name;
+    let server = Server { token: seat.token, ..server };
     let edition = server.pulse(None, None).ok().and_then(|pulse| pulse.edition);
     let class = Membership {
         server,

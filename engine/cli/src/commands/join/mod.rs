@@ -110,7 +110,7 @@ fn select(global: &Global) -> Result<Membership, Failure> {
             .next(text!("run labkit join with the link that your instructor has given you"))),
         (None, _) => {
             let folders =
-                Vec::from_iter(all.iter().map(|class| folder(class).display().to_string())).join(", ");
+                all.iter().map(|class| folder(class).display().to_string()).collect::<Vec<_>>().join(", ");
             Err(Failure::usage(text!("this computer has joined several classes"))
                 .next(text!("run this command in one of their folders: {folders}")))
         }
@@ -163,7 +163,8 @@ fn take_exam(screen: &Screen, global: &Global, class: &Membership, lab: &str) ->
     // With its path, the exam can be resumed from any folder.
     let global = in_folder(global, &folder);
     let path = folder.join("labs").join(&course::outline(&global)?.lab(lab)?.path);
-    let (lab, student) = (Some(path.display().to_string()), Some(class.id.clone()));
+    let lab = Some(path.display().to_string());
+    let student = Some(class.id.clone());
     shell::run(screen, &global, &ShellArguments { lab, student, ..ShellArguments::default() })
 }
 

@@ -63,7 +63,8 @@ fn standings(
 fn print(screen: &Screen, class: &Membership, labs: &BTreeMap<String, Standing>, pulse: Option<&Pulse>) {
     let student = pulse.and_then(|pulse| pulse.student.as_ref());
     let id = printable(student.map_or(&class.id, |student| &student.id));
-    let (url, folder) = (&class.server.url, folder(class).display());
+    let url = &class.server.url;
+    let folder = folder(class).display();
     screen.print_prose(screen.paint(Style::Bold, printable(&screen.localize(&class.title))));
     screen.print_prose(text!("You have joined {url} as {id}. The course is in {folder}."));
     for (lab, standing) in labs {
@@ -92,8 +93,10 @@ fn print(screen: &Screen, class: &Membership, labs: &BTreeMap<String, Standing>,
 }
 
 fn describe(exam: &Exam) -> Text {
-    let (lab, minutes) = (printable(&exam.lab), exam.minutes);
-    let (word, time) = (shell_quoted(&lab), |seconds: u32| format_duration(u64::from(seconds) * 1000));
+    let lab = printable(&exam.lab);
+    let minutes = exam.minutes;
+    let word = shell_quoted(&lab);
+    let time = |seconds: u32| format_duration(u64::from(seconds) * 1000);
     match exam.state {
         ExamState::Scheduled => {
             let wait = time(exam.seconds_until_open);

@@ -71,13 +71,15 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     if let Some(earlier) = &arguments.earlier {
         record_version(screen, global, arguments, earlier)?;
     }
-    let (labs, catalogues) = (labs(screen, global, arguments)?, catalogues(global, arguments)?);
+    let labs = labs(screen, global, arguments)?;
+    let catalogues = catalogues(global, arguments)?;
     require_submissions(&labs, |_| true)?;
     let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64);
     let lint = |lab: &LabFolder, executor: Executor<'_>| {
         progress.set_message(lab.name());
         let report = |stage: Text| progress.set_detail(stage.map(|stage| format!("{}: {stage}", lab.name())));
-        let (seeds, probes) = (arguments.seeds, !arguments.quick);
+        let seeds = arguments.seeds;
+        let probes = !arguments.quick;
         let mutants = probes && !arguments.probes;
         let mut result = lint_with(lab, LintOptions { seeds, mutants, probes, executor, progress: &report });
         if !lab.is_referred()
@@ -172,7 +174,7 @@ fn compare_with_clusters(screen: &Screen, global: &Global, arguments: &LintArgum
 fn portable_labs(global: &Global, arguments: &LintArguments) -> Result<(Vec<SelectedLab>, usize), Failure> {
     let (courses, named): (Vec<&PathBuf>, Vec<&PathBuf>) =
         arguments.labs.iter().partition(|path| is_course(path));
-    let named = Vec::from_iter(named.iter().map(|path| path.to_string_lossy().into_owned()));
+    let named: Vec<_> = named.iter().map(|path| path.to_string_lossy().into_owned()).collect();
     let mut labs = course::find_all(global, &named)?;
     labs.iter().try_for_each(real_cluster::require_portable)?;
     let whole = arguments.labs.is_empty().then(|| global.course.clone());
@@ -216,7 +218,8 @@ fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<V
     if arguments.labs.is_empty() {
         return of_course(screen, global);
     }
-    let (mut labs, mut problems) = (Vec::new(), Vec::new());
+    let mut labs = Vec::new();
+    let mut problems = Vec::new();
     for path in arguments.labs.iter().filter(|path| in_catalogue(path).is_none()) {
         let read = if is_course(path) {
             of_course(screen, &Global { course: Some(path.clone()), ..global.clone() })
@@ -298,7 +301,7 @@ fn questions(global: &Global) -> Result<Vec<LabFolder>, Failure> {
         return Ok(Vec::new());
     }
     let exam = course::drills(global)?.and_then(|drills| drills.exam);
-    let names = Vec::from_iter(exam.iter().flat_map(|exam| exam.questions()).cloned());
+    let names: Vec<_> = exam.iter().flat_map(|exam| exam.questions()).cloned().collect();
     Ok(course::find_all(global, &names)?.into_iter().map(|found| found.folder).collect())
 }
 

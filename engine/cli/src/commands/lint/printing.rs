@@ -86,15 +86,19 @@ fn print_free_values(screen: &Screen, result: &LintResult, listing: FreeListing)
 /// Prints the results of mutation testing. A mutant with full marks is not an error, but the author should make a check
 /// stricter, or declare why the mutant is as good as the solution.
 fn print_mutants(screen: &Screen, result: &LintResult) {
-    let (language, mutants, seeds) = (screen.language, result.mutants, result.mutant_seeds);
-    let (declared, survivors) = (result.equivalent.len(), result.survivors.len());
+    let language = screen.language;
+    let mutants = result.mutants;
+    let seeds = result.mutant_seeds;
+    let declared = result.equivalent.len();
+    let survivors = result.survivors.len();
     let caught = mutants.saturating_sub((survivors + declared) as u64);
     let text = text!(
         "{caught} of {mutants} mutants of the solution lose points; {declared} declared equivalent, {survivors} survive"
     );
     screen.print_indented("    ", &text);
     for survivor in &result.survivors {
-        let (name, what) = (&survivor.mutant, survivor.what.for_language(language));
+        let name = &survivor.mutant;
+        let what = survivor.what.for_language(language);
         let on = if survivor.seeds.len() as u64 == seeds || survivor.seeds == [1] {
             String::new()
         } else {
@@ -113,12 +117,13 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
 
 /// Prints the probes that got the wrong points. Like surviving mutants, they are not errors.
 fn print_probes(screen: &Screen, result: &LintResult) {
-    let (probes, findings) = (result.probes, result.findings.len());
+    let probes = result.probes;
+    let findings = result.findings.len();
     let text = text!("pauses, shortcuts and variations tried: {probes}; with the wrong points: {findings}");
     screen.print_indented("    ", &text);
     for finding in &result.findings {
-        let (name, what) =
-            (screen.paint(Style::Yellow, &finding.probe), finding.what.for_language(screen.language));
+        let name = screen.paint(Style::Yellow, &finding.probe);
+        let what = finding.what.for_language(screen.language);
         screen.print_indented("      ", format!("- {name}: {what}"));
     }
     if findings > 0 {

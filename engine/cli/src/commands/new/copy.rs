@@ -40,7 +40,8 @@ fn copy(global: &Global, word: &str, to: &str) -> Result<MemoryFiles, Failure> {
         let from = inside.map_or(to.into(), Path::to_string_lossy);
         return Ok(renamed_copy(files_below(&FolderFiles::new(&whole), ""), &from, to, None));
     }
-    let (built_in, mut name) = (built_in_course(), word.trim_start_matches(BUILT_IN_PREFIX).to_owned());
+    let built_in = built_in_course();
+    let mut name = word.trim_start_matches(BUILT_IN_PREFIX).to_owned();
     // course.yaml may already list the copy, and then does not load.
     let outline = course::outline(global);
     if name == word

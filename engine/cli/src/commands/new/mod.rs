@@ -173,7 +173,8 @@ fn languages(course: Option<&Path>) -> Vec<Language> {
 }
 
 fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {
-    let (shown, count) = (folder.display(), written.len());
+    let shown = folder.display();
+    let count = written.len();
     screen.print_prose(text!("Wrote {shown}: a working lab with {count} files."));
     for path in written {
         screen.print(screen.paint(Style::Dim, format!("  {}", path.display())));
@@ -206,7 +207,8 @@ fn describe_place(in_course: Option<(PathBuf, &Path)>, session: Option<&str>) ->
             "To make it part of a course, add its folder to the `labs:` of a session in course.yaml."
         );
     };
-    let (file, path) = (file.display(), path.display());
+    let file = file.display();
+    let path = path.display();
     match session {
         Some(session) => text!("Added `{path}` to the session `{session}` in {file}."),
         None => text!(

@@ -13,7 +13,8 @@ pub fn write(
     folder: &Path,
     values: &TemplateValues<'_>,
 ) -> Result<Vec<PathBuf>, Failure> {
-    let (mut written, mut files) = (Vec::new(), Vec::new());
+    let mut written = Vec::new();
+    let mut files = Vec::new();
     collect(template, &mut files);
     for (path, text) in files {
         let Some(target) = values.name_of(path).map(|name| folder.join(name)) else { continue };

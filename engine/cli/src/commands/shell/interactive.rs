@@ -122,7 +122,8 @@ fn add_start_up_file(
         };
         values.iter().map(assign).collect()
     };
-    let (variables, functions) = (assignments("", "="), include_str!("scripts/functions.sh"));
+    let variables = assignments("", "=");
+    let functions = include_str!("scripts/functions.sh");
     match kind {
         Shell::Bash => {
             let file = folder.join("bashrc");

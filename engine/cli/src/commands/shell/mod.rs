@@ -133,7 +133,8 @@ fn find_or_start(
         let word = shell_quoted(&wanted);
         return Err(Failure::usage(message).next(text!("when you are ready, run labkit shell {word}")));
     }
-    let (student, fresh) = (arguments.student.clone(), arguments.fresh);
+    let student = arguments.student.clone();
+    let fresh = arguments.fresh;
     let is_for_person = arguments.is_interactive() && has_person(screen);
     let pace = arguments.pace.or(is_for_person.then_some(Pace::Student));
     let arguments = StartArguments { lab: wanted, student, fresh, pace, ..Default::default() };
@@ -208,7 +209,8 @@ fn run_command(
         }
         (line, _) => shell.for_line(environment, line.as_deref().unwrap_or_default()),
     };
-    let (error, program) = (command.exec(), command.get_program().display());
+    let error = command.exec();
+    let program = command.get_program().display();
     Failure::failed(text!("cannot run {program}: {error}")).report(screen);
     // These are the exit codes of a shell.
     std::process::exit(if error.kind() == ErrorKind::NotFound { 127 } else { 126 })

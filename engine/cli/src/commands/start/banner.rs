@@ -59,8 +59,8 @@ impl Started {
 
     /// Prints the introduction and the current task.
     pub fn print(&self, screen: &Screen) {
-        let (Started { lab, ready, messages, resumed, pace, student_advice }, language) =
-            (self, screen.language);
+        let Started { lab, ready, messages, resumed, pace, student_advice } = self;
+        let language = screen.language;
         if screen.json {
             return screen.print_json(&Ready { resumed: resumed.clone(), ..ready.clone() });
         }

@@ -214,7 +214,8 @@ fn claim(place: &LabState) -> Result<RunLock, Failure> {
 
 fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -> Outcome {
     let (running, start) = prepare(screen, arguments, &found)?;
-    let (lab, place) = (found.folder.clone(), running.lab().clone());
+    let lab = found.folder.clone();
+    let place = running.lab().clone();
     let options = start.clone().options(screen, found, place.clone(), true)?;
     let progress = Progress::spinning(screen);
     progress.set_message(booting(&lab, &start));

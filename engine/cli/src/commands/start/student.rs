@@ -61,7 +61,8 @@ pub(super) fn describe_correction(saved: Option<&str>, given: Option<&str>) -> O
 
 /// Gives a running lab this ID if it has none. Fails if it has another one.
 pub fn join_as(screen: &Screen, place: &LabState, student: &str) -> Result<(), Failure> {
-    let (name, student) = (&place.name, student.trim());
+    let name = &place.name;
+    let student = student.trim();
     let loaded = place.saved_work()?.read()?;
     if loaded.latest().is_none() {
         return Ok(());
@@ -75,10 +76,8 @@ pub fn join_as(screen: &Screen, place: &LabState, student: &str) -> Result<(), F
         }
         Some(own) if own == student => Ok(()),
         Some(_) => {
-            let (message, id) = (
-                text!("{name} is already running, but not for the student {student}"),
-                shell_quoted(student),
-            );
+            let message = text!("{name} is already running, but not for the student {student}");
+            let id = shell_quoted(student);
             let next = text!("to correct the ID and keep your work, run labkit student {id} --lab {name}");
             Err(Failure::failed(message).next(next))
         }

@@ -43,11 +43,12 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
         .into_iter()
         .partition(|lab| lab.is_on_real_cluster() || (!lab.is_running() && lab.cluster_record().is_some()));
     let saved = labs.iter().map(LabState::saved_work).collect::<Result<Vec<_>, _>>()?;
-    let mut courses = Vec::from_iter(labs.iter().filter_map(LabState::occupant).map(|own| own.owner.course));
+    let mut courses: Vec<_> =
+        labs.iter().filter_map(LabState::occupant).map(|own| own.owner.course).collect();
     courses.dedup();
     // These come first, because their cluster can be one of `labkit up`. A failure must not keep the others running.
-    let ended =
-        Vec::from_iter(on_real_clusters.iter().map(|lab| in_place::end(screen, lab, arguments.force)));
+    let ended: Vec<_> =
+        on_real_clusters.iter().map(|lab| in_place::end(screen, lab, arguments.force)).collect();
     for lab in &labs {
         end(screen, lab, arguments.force)?;
     }
@@ -91,7 +92,8 @@ fn select(arguments: &StopArguments) -> Result<Vec<LabState>, Failure> {
 /// Prints how to continue each lab that has saved work.
 fn print_saved_work(screen: &Screen, saved: &[SavedWork]) {
     for found in saved.iter().filter_map(|saved| saved.read().ok()?.attempts().next()) {
-        let (progress, word) = (describe_progress(&found), shell_quoted(&found.lab_argument));
+        let progress = describe_progress(&found);
+        let word = shell_quoted(&found.lab_argument);
         let text = text!("Your work is saved ({progress}). To continue:");
         screen.print_prose(screen.paint(Style::Dim, &text));
         screen.print(screen.paint(Style::Cyan, format!("  labkit shell {word}")));

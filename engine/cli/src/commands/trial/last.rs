@@ -32,7 +32,7 @@ pub fn store(findings: &Findings) -> Result<(), Failure> {
         let (opened, messages) = attempt.opened.clone()?;
         Some(FailedRun { view: trial_view(check, check.trial.as_ref()?, opened, false), messages })
     };
-    let runs = serde_json::to_vec(&Vec::from_iter(findings.trials.iter().filter_map(failed)))
+    let runs = serde_json::to_vec(&findings.trials.iter().filter_map(failed).collect::<Vec<_>>())
         .expect("a run is plain data");
     let file = file()?;
     write_atomically(&file, &runs, 0o600).map_err(|error| cannot_write(&file, &error))
@@ -49,7 +49,7 @@ impl Client for LastTrials {
         };
         let stored = std::fs::read(file()?).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
         let runs: Vec<FailedRun> = stored.unwrap_or_default();
-        let ids = Vec::from_iter(runs.iter().map(|run| run.view.id.as_str())).join(", ");
+        let ids = runs.iter().map(|run| run.view.id.as_str()).collect::<Vec<_>>().join(", ");
         let Some(run) = runs.into_iter().find(|run| request.id.as_ref().is_none_or(|id| *id == run.view.id))
         else {
             return Err(match ids.as_str() {

@@ -122,8 +122,8 @@ fn scenario(screen: &Screen, options: &CommandArguments) -> Result<Scenario, Fai
 
 fn read(screen: &Screen, path: &std::path::Path) -> Result<Samples, Failure> {
     let whole = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
-    let (folder, name) =
-        (whole.parent().unwrap_or(&whole), whole.file_name().unwrap_or_default().to_string_lossy());
+    let folder = whole.parent().unwrap_or(&whole);
+    let name = whole.file_name().unwrap_or_default().to_string_lossy();
     let Manifests { objects, problems, notes, .. } =
         Manifests::read(&manifest_files(&FolderFiles::new(folder), "", &name));
     if !problems.is_empty() {
@@ -147,8 +147,8 @@ fn print(screen: &Screen, Findings { report, trials }: &Findings, shows_points: 
             (finding, _) if finding.has_passed() => ("✓", Style::Green),
             _ => ("✗", Style::Red),
         };
-        let (title, id) =
-            (screen.localize(&check.title), screen.paint(Style::Dim, format!("({})", check.id)));
+        let title = screen.localize(&check.title);
+        let id = screen.paint(Style::Dim, format!("({})", check.id));
         screen.print(format!("  {} {title} {id}", screen.paint(style, mark)));
         if trial.finding.has_passed() {
             continue;

@@ -53,8 +53,8 @@ impl TerminalInput {
         let quit_signals = [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()];
         let listen = || -> std::io::Result<TerminalInput> {
             let quit_signals = quit_signals.into_iter().map(signal).collect::<Result<_, _>>()?;
-            let (resized, suspended) =
-                (signal(SignalKind::window_change())?, signal(SignalKind::from_raw(Number::SIGTSTP as i32))?);
+            let resized = signal(SignalKind::window_change())?;
+            let suspended = signal(SignalKind::from_raw(Number::SIGTSTP as i32))?;
             Ok(TerminalInput {
                 quit_signals,
                 resized,
@@ -165,7 +165,8 @@ fn single_key_mode(before: &Termios) -> Termios {
     let mut mode = before.clone();
     mode.local_flags.remove(LocalFlags::ICANON | LocalFlags::ECHO);
     // Reads return at once. `AsyncFd` reports when there is input.
-    (mode.control_chars[Index::VMIN as usize], mode.control_chars[Index::VTIME as usize]) = (0, 0);
+    mode.control_chars[Index::VMIN as usize] = 0;
+    mode.control_chars[Index::VTIME as usize] = 0;
     mode
 }
 

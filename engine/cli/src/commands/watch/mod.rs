@@ -88,7 +88,9 @@ struct Watch<'a> {
 impl Watch<'_> {
     async fn run(&mut self, input: &mut TerminalInput) -> Result<ExitReason, Failure> {
         loop {
-            let (lab, last_change, next_check) = (self.lab, self.last_change, self.next_check);
+            let lab = self.lab;
+            let last_change = self.last_change;
+            let next_check = self.next_check;
             let reply = async {
                 tokio::time::sleep_until(next_check).await;
                 ask_if_running(lab, requests::CheckOnChange { after: last_change }).await
@@ -123,7 +125,8 @@ impl Watch<'_> {
     fn handle_update(&mut self, update: Option<CheckUpdate>) -> Option<ExitReason> {
         let Some(update) = update else {
             // The lab may be restarting. The next check must not wait for a change.
-            (self.last_change, self.next_check) = (None, Instant::now() + RECONNECT_DELAY);
+            self.last_change = None;
+            self.next_check = Instant::now() + RECONNECT_DELAY;
             return (!self.lab.is_running()).then_some(ExitReason::LabEnded);
         };
         self.is_in_outage = false;
@@ -170,7 +173,8 @@ impl Watch<'_> {
             Key::Quit | Key::Other => drop(self.view.close_overlay()),
             Key::Check => {
                 self.view.close_overlay();
-                (self.last_change, self.next_check) = (None, Instant::now());
+                self.last_change = None;
+                self.next_check = Instant::now();
             }
             Key::Task => self.open(Ok(self.last.clone()), |screen, checked| task_rows(screen, &checked)),
             Key::Hint => {

@@ -90,8 +90,10 @@ impl<'a> View<'a> {
 
     pub fn open_overlay(&mut self, rows: Vec<String>) {
         self.change(|page| {
-            (page.overlay, page.top) = (Some(rows), 0);
-            (page.note, page.confirms) = (None, None);
+            page.overlay = Some(rows);
+            page.top = 0;
+            page.note = None;
+            page.confirms = None;
         });
     }
 
@@ -103,7 +105,8 @@ impl<'a> View<'a> {
             if was_open {
                 page.top = 0;
             }
-            (page.note, page.confirms) = (None, None);
+            page.note = None;
+            page.confirms = None;
         });
         was_open
     }
@@ -164,7 +167,9 @@ fn lines(
     for (index, of) in checked.tasks.iter().enumerate().filter(|(_, task)| task.begun) {
         if task.is_none_or(|task| index > task) {
             *task = Some(index);
-            let (number, count, title) = (index + 1, checked.tasks.len(), of.title(language));
+            let number = index + 1;
+            let count = checked.tasks.len();
+            let title = of.title(language);
             screen.print(text!("task {number} of {count}: {title}"));
         }
         for check in &of.checks {
@@ -185,8 +190,10 @@ fn lines(
                 }
                 _ => Text::default(),
             };
-            let (points, of) = (checked.points, checked.points_max);
-            let (word, why) = (screen.localize(word), screen.localize(why));
+            let points = checked.points;
+            let of = checked.points_max;
+            let word = screen.localize(word);
+            let why = screen.localize(why);
             screen.print(format!("{points}/{of} {word}: {id}: {title}{why}"));
         }
     }

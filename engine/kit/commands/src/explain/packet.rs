@@ -62,7 +62,8 @@ fn print(screen: &Screen, report: &PacketReport) {
     }
     screen.print("");
     if arrived != sent {
-        let (to, source) = (destination(arrived), arrived.source);
+        let to = destination(arrived);
+        let source = arrived.source;
         screen.print_prose(text!("The packet now goes from {source} to {to}."));
     }
     let style = if report.outcome == PacketOutcome::Accepted { Style::Green } else { Style::Red };
@@ -84,7 +85,8 @@ fn policy(step: &PolicyStep) -> Text {
 }
 
 fn outcome(report: &PacketReport) -> Text {
-    let (address, port) = (report.arrived.destination, report.arrived.port);
+    let address = report.arrived.destination;
+    let port = report.arrived.port;
     match report.outcome {
         PacketOutcome::Accepted => text!("{address} accepts the connection."),
         PacketOutcome::PortClosed => {

@@ -8,7 +8,8 @@ use labkit_screen::{Exit, Outcome, Screen, Style};
 use labkit_text::{Text, text};
 
 pub async fn run(screen: &Screen, lab: &dyn Client, namespace: &str, pod: &str) -> Outcome {
-    let (namespace, name) = (namespace.to_owned(), pod.strip_prefix("pod/").unwrap_or(pod).to_owned());
+    let namespace = namespace.to_owned();
+    let name = pod.strip_prefix("pod/").unwrap_or(pod).to_owned();
     let decision = lab.ask(requests::ExplainSchedule { namespace, name }).await?;
     if screen.json {
         screen.print_json(&decision);

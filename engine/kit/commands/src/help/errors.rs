@@ -27,7 +27,8 @@ pub(super) fn translate(error: &clap::Error, screen: &Screen) -> Option<String> 
 
 fn describe(error: &clap::Error) -> Option<Text> {
     let of = |kind| quoted_values(error, kind).unwrap_or_default();
-    let (argument, value) = (of(ContextKind::InvalidArg), of(ContextKind::InvalidValue));
+    let argument = of(ContextKind::InvalidArg);
+    let value = of(ContextKind::InvalidValue);
     let command = of(ContextKind::InvalidSubcommand);
     let what = match error.kind() {
         ErrorKind::InvalidValue if value == "''" => text!("{argument} needs a value"),

@@ -45,7 +45,9 @@ impl Editor for RemoteEditor {
         const GONE: &str = "the client has disconnected";
         let (answer, answered) = oneshot::channel();
         self.waiting.lock().push_back(answer);
-        let (program, file, content) = (program.to_owned(), file.to_owned(), STANDARD.encode(content));
+        let program = program.to_owned();
+        let file = file.to_owned();
+        let content = STANDARD.encode(content);
         let sent = self.requests.send(NodeOutput::Edit { program, file, content });
         Box::pin(async move {
             sent.map_err(|_| GONE)?;

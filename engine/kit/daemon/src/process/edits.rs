@@ -59,7 +59,7 @@ impl Source {
         match self.try_reload(running).await {
             Ok(edit) => edit,
             Err(failure) => {
-                let problems = Vec::from_iter(failure.diagnostics.iter().map(as_line));
+                let problems: Vec<_> = failure.diagnostics.iter().map(as_line).collect();
                 let reason =
                     if problems.is_empty() { failure.message } else { Text::joined(&problems, "\n") };
                 running.session().warn(text!("the lab still runs as it was before the last edit:\n{reason}"));
@@ -69,7 +69,8 @@ impl Source {
     }
 
     async fn try_reload(&self, running: &LiveLab) -> Result<Option<Edit>, Failure> {
-        let (lab, old) = (read_lab(&self.folder)?, &running.options().lab);
+        let lab = read_lab(&self.folder)?;
+        let old = &running.options().lab;
         let looks_same =
             lab.readme == old.readme && lab.skeletons == old.skeletons && lab.lab.picture == old.lab.picture;
         if lab.digest() == old.digest() && looks_same {
@@ -84,5 +85,5 @@ impl Source {
 /// A page shows a warning as prose, in which a caret would not line up.
 fn as_line(problem: &Diagnostic) -> Text {
     let line = problem.message.map(|message| format!("{}:{}: {message}", problem.file, problem.line));
-    Text::joined(&Vec::from_iter([line].into_iter().chain(problem.help.clone())), "; ")
+    Text::joined(&[line].into_iter().chain(problem.help.clone()).collect::<Vec<_>>(), "; ")
 }

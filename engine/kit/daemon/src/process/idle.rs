@@ -33,7 +33,8 @@ impl Activity {
 
     /// Counts a request. Returns a warning if the computer has slept since the last one.
     pub fn note_request(&self) -> Option<Text> {
-        let (mut requests, now) = (self.requests(), Clocks::now());
+        let mut requests = self.requests();
+        let now = Clocks::now();
         requests.count += 1;
         now.sleep_since(std::mem::replace(&mut requests.last, now))
     }
@@ -46,12 +47,14 @@ impl Activity {
 /// Returns when the lab has not been used for [`IDLE_MAX`].
 pub(super) async fn wait_until_idle(world: &World, activity: &Activity) {
     let mut since = real_time::now();
-    let (mut requests, mut record) = (0, 0);
+    let mut requests = 0;
+    let mut record = 0;
     loop {
         tokio::time::sleep(CHECK_INTERVAL).await;
         let now = activity.requests().count;
         let was_used = now != requests || used_since(world, record);
-        (requests, record) = (now, world.trace().last_id());
+        requests = now;
+        record = world.trace().last_id();
         if was_used {
             since = real_time::now();
         } else if real_time::now().duration_since(since) > IDLE_MAX {

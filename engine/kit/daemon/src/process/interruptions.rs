@@ -62,7 +62,8 @@ pub(super) async fn wait_for_suspension(clock: &Clock) -> Duration {
         clock.forwarding_ended().await;
         let due = tokio::time::Instant::now() + TICK;
         tokio::time::sleep_until(due).await;
-        let (delay, has_continued) = (due.elapsed(), has_continued.swap(false, Ordering::Relaxed));
+        let delay = due.elapsed();
+        let has_continued = has_continued.swap(false, Ordering::Relaxed);
         if delay > DELAY_MAX || (has_continued && delay > TICK) {
             return delay;
         }

@@ -113,7 +113,9 @@ pub fn run(
     // Released work has not recorded its secret. A new attempt reuses it, so the student's certificates stay valid.
     let secret = options.saved.load_value("secret").unwrap_or(secret);
     options.saved.store_value("secret", &secret);
-    let (mut announce, mut before, language) = (Some(announce), None, options.live.language);
+    let mut announce = Some(announce);
+    let mut before = None;
+    let language = options.live.language;
     let reporter = Reporter::start(&options);
     let writer = WorkWriter::start(options.saved.clone(), options.live.with_work(Work::clone));
     let source = options.folder.clone().map(Source::watch);

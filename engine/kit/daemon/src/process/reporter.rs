@@ -62,8 +62,10 @@ struct Reports {
 impl Reporter {
     /// An exam waits for the first pulse, so that it begins with the server's clock.
     pub fn start(options: &DaemonOptions) -> Reporter {
-        let (news, (is_running, ended)) = (Arc::new(News::default()), channel());
-        let (lab, saved) = (options.place.name.clone(), options.saved.clone());
+        let news = Arc::new(News::default());
+        let (is_running, ended) = channel();
+        let lab = options.place.name.clone();
+        let saved = options.saved.clone();
         if let Some(owner) = options.place.occupant().map(|occupant| occupant.owner) {
             let mut reports = Reports {
                 news: news.clone(),

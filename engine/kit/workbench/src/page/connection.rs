@@ -32,8 +32,9 @@ pub fn serve<'a>(
     Box::pin(async move {
         let (sender, mut outgoing) = unbounded_channel();
         let outbox = Outbox { sender, language };
-        let localize =
-            |notes: &[Text]| Vec::from_iter(notes.iter().map(|note| note.for_language(language).to_owned()));
+        let localize = |notes: &[Text]| {
+            notes.iter().map(|note| note.for_language(language).to_owned()).collect::<Vec<_>>()
+        };
         outbox.send(&ToPage::Started {
             lab: lab.options().lab.name().to_owned(),
             title: lab.session().lab().title.clone(),

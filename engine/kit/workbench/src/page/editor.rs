@@ -68,7 +68,8 @@ impl PageEditor {
     ) -> OpenEdit<'_> {
         let mut waiting = self.edits.0.lock();
         waiting.last_id += 1;
-        let (id, terminal) = (waiting.last_id, self.terminal);
+        let id = waiting.last_id;
+        let terminal = self.terminal;
         waiting.answers.insert(id, answer);
         self.outbox.send(&ToPage::Edit {
             id,

@@ -50,7 +50,8 @@ pub struct Channel {
 impl Channel {
     /// Returns a new channel, with the sender and the receiver of the page.
     pub fn open() -> (Channel, UnboundedSender<String>, UnboundedReceiver<String>) {
-        let ((to_lab, from_page), (to_page, from_lab)) = (unbounded_channel(), unbounded_channel());
+        let (to_lab, from_page) = unbounded_channel();
+        let (to_page, from_lab) = unbounded_channel();
         (Channel { from_page, to_page }, to_lab, from_lab)
     }
 }

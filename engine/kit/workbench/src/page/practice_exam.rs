@@ -175,10 +175,13 @@ fn draw(
 }
 
 fn score(questions: Vec<ScoredQuestion>, pass_percent: u32) -> ExamReply {
-    let questions = Vec::from_iter(questions.into_iter().map(|ScoredQuestion { domain, result }| {
-        let score = result.map(|result| BestScore::new(result.points, result.points_max));
-        Question { domain, score, ..Question::default() }
-    }));
+    let questions: Vec<_> = questions
+        .into_iter()
+        .map(|ScoredQuestion { domain, result }| {
+            let score = result.map(|result| BestScore::new(result.points, result.points_max));
+            Question { domain, score, ..Question::default() }
+        })
+        .collect();
     ExamReply::ScoreExam { score: ExamScore::of(&questions, pass_percent) }
 }
 

@@ -83,7 +83,8 @@ impl Terminal {
             if let Some(code) = shell.exit_code.filter(|_| shell.printed.is_empty()) {
                 return self.outbox.send(&ToPage::Exited { terminal: self.number, code });
             }
-            let (input, has_room) = (shell.session.input.clone(), shell.printed.len() < OUTPUT_MAX);
+            let input = shell.session.input.clone();
+            let has_room = shell.printed.len() < OUTPUT_MAX;
             tokio::select! {
                 biased;
                 event = events.recv() => match event {

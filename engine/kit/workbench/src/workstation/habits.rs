@@ -25,7 +25,8 @@ struct Habits {
 impl Program for Habits {
     fn run<'a>(&'a self, call: &'a Call<'a>) -> BoxFuture<'a, CommandResult> {
         Box::pin(async move {
-            let (name, arguments) = (call.name(), call.arguments());
+            let name = call.name();
+            let arguments = call.arguments();
             let message = match (name, arguments) {
                 ("help", _) => return call.print(help().for_language(self.language)).await.map(|()| 0),
                 ("ssh", _) if let Some((node, command)) = shell::ssh_operands(arguments) => {

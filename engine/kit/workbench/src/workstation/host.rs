@@ -114,7 +114,8 @@ struct OwnLab<'a>(Result<Invocation<'a>, Failure>);
 impl Client for OwnLab<'_> {
     async fn send(&self, request: Request) -> Result<Value, Failure> {
         let Invocation { program, screen, call } = self.0.clone()?;
-        let (lab, screen) = (program.lab.clone(), screen.clone());
+        let lab = program.lab.clone();
+        let screen = screen.clone();
         lab.note_request();
         let read = |file: &str| call.files().read(file).map_err(|error| home::cannot_read(file, error));
         if let Some(ending) = lab.plan_ending(&request, &read).await? {

@@ -33,7 +33,8 @@ fn now() -> Timestamp {
 #[test]
 fn an_exam_shows_no_verdicts_and_records_nothing_after_its_time() {
     play(HANDOUT, None, async |student| {
-        let (screen, lab) = (&student.screen, &student.lab);
+        let screen = &student.screen;
+        let lab = &student.lab;
         let attempt = ExamAttempt::current(None, 30, now());
         lab.session().limit_time(attempt, now);
         student.put("early", b"v").await;

@@ -35,7 +35,8 @@ tasks:
 #[test]
 fn a_pods_node_is_explained_in_tables_and_json() {
     play(LAB, None, async |student| {
-        let (english, json) = (&student.screen, &student.screen.with_json(true));
+        let english = &student.screen;
+        let json = &student.screen.with_json(true);
         let korean = &Screen { language: Language::Ko, ..english.clone() };
         let explain = |screen, pod| schedule::run(screen, &student.lab, "default", pod);
         student

@@ -17,7 +17,8 @@ fn kill(target: &str) -> FaultVerb {
 #[test]
 fn faults_are_injected_listed_and_healed() {
     play(LAB, None, async |student| {
-        let (screen, lab) = (&student.screen, &student.lab);
+        let screen = &student.screen;
+        let lab = &student.lab;
         let run = |verb| fault::run(screen, lab, verb);
         let heal = |id: &str| run(FaultVerb::Heal { id: Some(id.to_owned()) });
         student.check(run(kill("etcd1")), Passed, &["labkit fault heal fault-1"]).await;

@@ -46,7 +46,8 @@ fn a_quiz_shows_its_outcome_after_a_prediction() {
 fn the_checks_of_a_task_never_precede_its_text() {
     for before in ["nothing", "title", "text", "attempt"] {
         play(LAB, None, async |student| {
-            let (screen, lab) = (&student.screen, &student.lab);
+            let screen = &student.screen;
+            let lab = &student.lab;
             student.check(student.answer("members", "1"), Passed, &[]).await;
             match before {
                 "title" => {
@@ -70,7 +71,8 @@ fn the_checks_of_a_task_never_precede_its_text() {
 #[test]
 fn the_closing_section_appears_once_when_the_last_task_is_solved() {
     play(LAB, None, async |student| {
-        let (screen, lab) = (&student.screen, &student.lab);
+        let screen = &student.screen;
+        let lab = &student.lab;
         student.send(requests::Next {}).await;
         student.check(lesson::run(screen, lab, false), Failed, &["labkit lesson --now"]).await;
         student.check(lesson::run(screen, lab, true), Passed, &["Light."]).await;
@@ -90,8 +92,8 @@ fn the_closing_section_appears_once_when_the_last_task_is_solved() {
 #[test]
 fn a_terminal_shows_the_text_below_a_quiz_after_the_prediction() {
     play(LAB, None, async |student| {
-        let (screen, lab) =
-            (&labkit_screen::Screen { is_terminal: true, ..student.screen.clone() }, &student.lab);
+        let screen = &labkit_screen::Screen { is_terminal: true, ..student.screen.clone() };
+        let lab = &student.lab;
         student.send(requests::Next {}).await;
         let before = student.check(task::run(screen, lab, None, false), Passed, &["continues after"]).await;
         assert!(!before.contains("Why?"), "{before}");

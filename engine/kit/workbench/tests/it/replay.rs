@@ -19,7 +19,8 @@ const HAS_KEY: &str = "etcd: {keys: [{prefix: a, count: 1}]}";
 #[test]
 fn check_reports_points_that_depend_on_a_verb_that_is_not_allowed() {
     play(&lab("wait", HAS_KEY), None, async |student| {
-        let (screen, lab) = (&student.screen, &student.lab);
+        let screen = &student.screen;
+        let lab = &student.lab;
         student.put("other", b"x").await;
         assert!(!student.check(check::run(screen, lab), Failed, &[]).await.contains("grading"));
         student.put("a", b"x").await;

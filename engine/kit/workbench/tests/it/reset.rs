@@ -38,7 +38,8 @@ async fn put(student: &Student, keys: &[&str]) {
 }
 
 async fn live_and_graded_points(student: &Student) -> [u64; 2] {
-    let (live, graded) = (student.send(requests::Check {}).await, student.send(requests::Submit {}).await);
+    let live = student.send(requests::Check {}).await;
+    let graded = student.send(requests::Submit {}).await;
     [live, graded].map(|reply| reply["points"].as_u64().unwrap())
 }
 

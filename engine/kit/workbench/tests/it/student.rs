@@ -150,7 +150,8 @@ pub fn play<T>(body: &str, snapshot: Option<&Snapshot>, work: impl AsyncFnOnce(&
         if let Some(snapshot) = snapshot {
             assert_eq!(session.restore(snapshot).await, [""; 0]);
         }
-        let (host, language) = (MemoryHost::default(), Language::En);
+        let host = MemoryHost::default();
+        let language = Language::En;
         let lab = LiveLab::new(session, LiveOptions::new(lab, None, language), host.clone());
         work(&Student { screen: Screen::new(Arc::new(host.clone()), language), lab, memory: host.0 }).await
     })

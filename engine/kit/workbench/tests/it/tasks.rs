@@ -33,7 +33,8 @@ tasks:
 #[test]
 fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
     let journal = play(LAB, None, async |student| {
-        let (screen, lab) = (&student.screen, &student.lab);
+        let screen = &student.screen;
+        let lab = &student.lab;
         student.check(check::run(screen, lab), Failed, &["0/6 points", "labkit answer quorum VALUE"]).await;
         student.check(student.answer("members", "5"), Passed, &["members is 5: not correct"]).await;
         student.check(student.answer("members", "3"), Passed, &["correct. The task is not done yet"]).await;
@@ -63,7 +64,8 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
 #[test]
 fn next_makes_the_points_of_a_task_final() {
     play(LAB, None, async |student| {
-        let (screen, lab) = (&student.screen, &student.lab);
+        let screen = &student.screen;
+        let lab = &student.lab;
         student.check(student.answer("first", "etcd1"), Usage, &["labkit next"]).await;
         student.check(next::leave_task(screen, lab), Passed, &["Task 1 ended with 0 of 2 points"]).await;
         student.check(next::leave_task(screen, lab), Passed, &["Task 2 ended with 1 of 3 points"]).await;
@@ -77,7 +79,8 @@ fn next_makes_the_points_of_a_task_final() {
 #[test]
 fn the_text_of_a_task_can_be_read_again_without_using_a_hint() {
     play(LAB, None, async |student| {
-        let (screen, lab) = (&student.screen, &student.lab);
+        let screen = &student.screen;
+        let lab = &student.lab;
         let task = |wanted: Option<&str>| task::run(screen, lab, wanted.map(str::to_owned), false);
         assert_eq!(student.check(task(None), Passed, &[]).await, "Welcome. Task 1 of 3: count Do count.");
         student.send(requests::Next {}).await;
@@ -104,7 +107,8 @@ fn hints_follow_the_checks_and_keep_their_numbers() {
 #[test]
 fn a_hint_that_check_has_shown_is_not_repeated() {
     play(LAB, None, async |student| {
-        let (screen, lab) = (&student.screen, &student.lab);
+        let screen = &student.screen;
+        let lab = &student.lab;
         student.send(requests::Next {}).await;
         let checked = student.send(requests::Check {}).await;
         assert_eq!(

@@ -24,7 +24,8 @@ tasks:
 ";
 
 pub async fn live_and_graded_points(student: &Student) -> [u64; 2] {
-    let (live, graded) = (student.send(requests::Check {}).await, student.send(requests::Submit {}).await);
+    let live = student.send(requests::Check {}).await;
+    let graded = student.send(requests::Submit {}).await;
     [live, graded].map(|reply| reply["points"].as_u64().unwrap())
 }
 
@@ -39,7 +40,8 @@ pub async fn continued(student: &Student, request: Request) -> Snapshot {
 #[test]
 fn only_a_new_answer_that_is_rejected_costs_a_try() {
     play(LAB, None, async |student| {
-        let (screen, lab) = (&student.screen, &student.lab);
+        let screen = &student.screen;
+        let lab = &student.lab;
         student.check(check::run(screen, lab), Failed, &["You have 2 tries."]).await;
         for unchecked in ["green", "red", "blue"] {
             student.check(student.answer("color", unchecked), Passed, &["Recorded"]).await;
@@ -80,7 +82,8 @@ fn going_back_returns_no_try() {
             student.put("a", b"x").await;
             student.check(student.answer("color", "red"), Usage, &["No tries are left", "labkit next"]).await;
             assert_eq!(live_and_graded_points(student).await, [0, 0]);
-            let (screen, lab) = (&student.screen, &student.lab);
+            let screen = &student.screen;
+            let lab = &student.lab;
             student.check(task::run(screen, lab, None, false), Passed, &["`color`: No tries are left"]).await;
             student.check(check::run(screen, lab), Failed, &["0/8 failed", "Next: labkit next"]).await;
             assert!(

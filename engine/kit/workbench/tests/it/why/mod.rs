@@ -28,7 +28,8 @@ fn lab(setup: &str, task: &str) -> String {
 async fn check(student: &Student, words: &str, exit: Exit, texts: &[&str]) -> String {
     let (object, flag) = words.split_once(' ').unwrap_or((words, ""));
     let object = Some(object.to_owned()).filter(|object| !object.is_empty());
-    let (history, selector) = (flag == "--history", LabSelector { name: None });
+    let history = flag == "--history";
+    let selector = LabSelector { name: None };
     let arguments = WhyArguments { object, object_name: None, namespace: None, history, selector };
     let language = if flag == "--ko" { Language::Ko } else { Language::En };
     let screen = Screen { language, ..student.screen.clone() };
