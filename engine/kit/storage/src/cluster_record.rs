@@ -8,7 +8,8 @@ use labkit_screen::Failure;
 use serde::{Deserialize, Serialize};
 
 use crate::files::{cannot_write, write_atomically};
-use crate::state::{LabState, State};
+use crate::lab_state::LabState;
+use crate::state::State;
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

@@ -42,16 +42,21 @@ impl CourseKey {
         &self,
         courses: impl Iterator<Item = Option<&'a KnownCourse>> + Clone,
     ) -> Option<usize> {
-        let position =
-            |is: &dyn Fn(&KnownCourse) -> bool| courses.clone().position(|course| course.is_some_and(is));
+        let find = |matches: &dyn Fn(&KnownCourse) -> bool| {
+            courses.clone().position(|course| course.is_some_and(matches))
+        };
+        if self.id.is_some()
+            && let Some(index) = find(&|course| course.id == self.id)
+        {
+            return Some(index);
+        }
         // Two courses with different ids are different, even under the same title.
         let may_match = |course: &KnownCourse| self.id.is_none() || course.id.is_none();
-        position(&|course| self.id.is_some() && course.id == self.id)
-            .or_else(|| position(&|course| may_match(course) && course.titles.contains(&self.title)))
-            .or_else(|| {
-                let folder = self.folder.as_ref()?;
-                position(&|course| course.id.is_none() && course.folders.contains(folder))
-            })
+        if let Some(index) = find(&|course| may_match(course) && course.titles.contains(&self.title)) {
+            return Some(index);
+        }
+        let folder = self.folder.as_ref()?;
+        find(&|course| course.id.is_none() && course.folders.contains(folder))
     }
 }
 
@@ -62,6 +67,10 @@ impl KnownCourse {
         if !self.titles.contains(&key.title) {
             self.titles.push(key.title.clone());
         }
-        self.folders.extend(key.folder.clone().filter(|folder| !self.folders.contains(folder)));
+        if let Some(folder) = &key.folder
+            && !self.folders.contains(folder)
+        {
+            self.folders.push(folder.clone());
+        }
     }
 }

@@ -38,16 +38,16 @@ impl Client for LastRun {
     async fn send(&self, request: Request) -> Result<Value, Failure> {
         let state = State::open()?;
         match request {
-            Request::Timeline(it) => {
+            Request::Timeline(request) => {
                 let missing = text!("no lab is running, and there is no previous run");
                 let report = read(&state.last_run_file(), |json| Ok(Report::from_json(json)?), missing)?;
-                Ok(it.reply(Report { timeline: it.query.filter(report.timeline), ..report }))
+                Ok(request.reply(Report { timeline: request.query.filter(report.timeline), ..report }))
             }
-            Request::Past(it) => {
-                let past = read_store(&state)?.at_revision(it.revision, it.object.as_ref());
-                Ok(it.reply(past.map_err(|error| Failure::usage(error).next("labkit timeline --last"))?))
+            Request::Past(request) => {
+                let past = read_store(&state)?.at_revision(request.revision, request.object.as_ref());
+                Ok(request.reply(past.map_err(|error| Failure::usage(error).next("labkit timeline --last"))?))
             }
-            Request::CustomKinds(it) => Ok(it.reply(read_store(&state)?.custom_kinds())),
+            Request::CustomKinds(request) => Ok(request.reply(read_store(&state)?.custom_kinds())),
             request => Err(Failure::bug(format!("the last run cannot answer {request:?}"))),
         }
     }

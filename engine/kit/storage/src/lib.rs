@@ -1,6 +1,7 @@
 //! What labkit keeps on a student's computer.
 //!
-//! - [`State`]: the folders of running labs. [`running`] finds the lab that a command is for, unless it is [`suspended`].
+//! - [`State`]: the folders of running labs. [`LabState`]: the files of one of them.
+//! - [`running`] finds the lab that a command is for, unless it is [`suspended`].
 //! - [`ClusterRecord`]: the real cluster that has the objects of a lab.
 //! - [`SavedWork`]: the work of one [`Student`] in one lab. [`unfinished`]: labs that can continue.
 //! - [`origin`]: the saved work from which a lab starts. [`BestWork`]: the version that is submitted.
@@ -17,6 +18,7 @@ mod cluster_record;
 mod course_key;
 pub mod environment;
 pub mod files;
+mod lab_state;
 pub mod last_run;
 pub mod origin;
 mod owner;
@@ -34,10 +36,11 @@ pub mod unfinished;
 pub use best_work::BestWork;
 pub use cluster_record::ClusterRecord;
 pub use course_key::CourseKey;
+pub use lab_state::{LabState, RunLock, with_socket_path};
 pub use owner::Owner;
 pub use practice_exam::SavedExam;
 pub use saved::copies::{Copies, StoreError};
 pub use saved::student::{Continues, Student};
 pub use saved::summary::Summary;
 pub use saved::{Loaded, SavedWork, attempts_name};
-pub use state::{LAB_VARIABLE, LabState, RunLock, State, with_socket_path};
+pub use state::{LAB_VARIABLE, State};

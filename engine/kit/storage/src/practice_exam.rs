@@ -14,8 +14,9 @@ use serde_json::json;
 
 use crate::course_key::CourseKey;
 use crate::files::{cannot_read, cannot_write, create_parent, write_atomically, write_file};
+use crate::lab_state::LabState;
 use crate::real_time;
-use crate::state::{LabState, State};
+use crate::state::State;
 
 const FILE: &str = "exam.json";
 

@@ -141,19 +141,20 @@ impl RecordFiles {
 impl Record {
     /// Returns the entry of a course, with the scores of the first release. Creates the entry if there is none.
     fn course(&mut self, key: &CourseKey, legacy: &LegacyRecord) -> &mut Course {
-        let index =
-            key.position(self.courses.iter().map(|course| Some(&course.known))).unwrap_or_else(|| {
-                self.courses.push(Course::default());
-                self.courses.len() - 1
-            });
+        let found = key.position(self.courses.iter().map(|course| Some(&course.known)));
+        let index = found.unwrap_or(self.courses.len());
+        if found.is_none() {
+            self.courses.push(Course::default());
+        }
         let course = &mut self.courses[index];
         course.known.remember(key);
         let id = course.known.id.as_deref();
-        let old = LEGACY_TITLES.iter().filter(|(of, _)| Some(*of) == id).map(|(_, title)| *title);
+        let old =
+            LEGACY_TITLES.iter().filter(|(course_id, _)| Some(*course_id) == id).map(|(_, title)| *title);
         for title in old.chain(course.known.titles.iter().map(String::as_str)) {
             for (lab, best) in legacy.get(title).into_iter().flatten() {
-                let now = course.labs.entry(lab.clone()).or_insert(*best);
-                now.points = now.points.max(best.points);
+                let score = course.labs.entry(lab.clone()).or_insert(*best);
+                score.points = score.points.max(best.points);
             }
         }
         course

@@ -7,7 +7,8 @@ use labkit_screen::Failure;
 use labkit_text::text;
 
 use crate::environment::variable;
-use crate::state::{LAB_VARIABLE, LabState, State};
+use crate::lab_state::LabState;
+use crate::state::{LAB_VARIABLE, State};
 use crate::suspended;
 use crate::unfinished::{describe_end, ended};
 
@@ -20,7 +21,12 @@ pub fn select_cluster(selector: &LabSelector) -> Result<LabState, Failure> {
 
 /// Finds the cluster of `labkit up` if this terminal has its variables, else a lab.
 pub fn find_cluster(selector: &LabSelector) -> Result<LabState, Failure> {
-    terminals_cluster().filter(|_| selector.name.is_none()).map_or_else(|| find_lab(selector), Ok)
+    if selector.name.is_none()
+        && let Some(cluster) = terminals_cluster()
+    {
+        return Ok(cluster);
+    }
+    find_lab(selector)
 }
 
 /// Returns the running cluster of `labkit up` whose variables this terminal has.
@@ -41,9 +47,11 @@ pub fn select_lab(selector: &LabSelector) -> Result<LabState, Failure> {
 pub fn find_lab(selector: &LabSelector) -> Result<LabState, Failure> {
     let state = State::open()?;
     let wanted = selector.name.as_deref();
-    let own = variable(LAB_VARIABLE);
+    let terminals_lab = variable(LAB_VARIABLE);
     let mut running = state.running();
-    if let Some(index) = running.iter().position(|lab| Some(lab.name.as_str()) == wanted.or(own.as_deref())) {
+    if let Some(index) =
+        running.iter().position(|lab| Some(lab.name.as_str()) == wanted.or(terminals_lab.as_deref()))
+    {
         return Ok(running.swap_remove(index));
     }
     if let Some(wanted) = wanted {
@@ -52,9 +60,9 @@ pub fn find_lab(selector: &LabSelector) -> Result<LabState, Failure> {
     if running.iter().any(|lab| lab.mode().has_tasks()) {
         running.retain(|lab| lab.mode().has_tasks());
     }
-    match (own, running.as_slice()) {
+    match (terminals_lab, running.as_slice()) {
         (_, []) => Err(no_lab_running(&state)),
-        (Some(own), _) => Err(terminals_lab_not_running(&own, &running)),
+        (Some(name), _) => Err(terminals_lab_not_running(&name, &running)),
         (None, [_]) => Ok(running.remove(0)),
         (None, _) => Err(several_running(&running)),
     }

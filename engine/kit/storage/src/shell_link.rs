@@ -1,6 +1,6 @@
-//! Each shell has a symbolic link to the folder of its lab, and reads the env file through it before every prompt. The
-//! shell passes the link's path only to the `labkit` commands that are typed in it. A script or a terminal that was
-//! started from the shell therefore cannot switch it to another lab.
+//! Switches a shell between labs. Each shell has a symbolic link to the folder of its lab, and reads the env file through it
+//! before every prompt. The shell passes the link's path only to the `labkit` commands that are typed in it. A script or a
+//! terminal that was started from the shell therefore cannot switch it to another lab.
 
 use std::path::Path;
 use std::{fs, io};
@@ -10,7 +10,7 @@ use labkit_text::Language;
 
 use crate::environment::variable;
 use crate::files::cannot_create;
-use crate::state::LabState;
+use crate::lab_state::LabState;
 
 pub const LINK_VARIABLE: &str = "LABKIT_SHELL";
 
@@ -21,7 +21,9 @@ pub fn is_in_shell() -> bool {
 
 /// Connects the shell in which this command was typed to a lab. Returns `false` if there is no such shell.
 pub fn switch_to(place: &LabState, language: Option<Language>) -> Result<bool, Failure> {
-    variable(LINK_VARIABLE).map_or(Ok(false), |link| point(Path::new(&link), place, language).map(|()| true))
+    let Some(link) = variable(LINK_VARIABLE) else { return Ok(false) };
+    point(Path::new(&link), place, language)?;
+    Ok(true)
 }
 
 /// The `language` of `--lang` is stored beside the link. In this shell, it takes precedence over the language of any lab.

@@ -3,22 +3,18 @@
 //!
 //! Commands and scripts address a running lab by its name, so only one lab of each name runs at a time. Its folder
 //! names its course.
-//!
-//! A running lab locks its `pid` file. The kernel releases the lock when the process ends, so that the files of a
-//! crashed lab are recognized even if its process id is in use again.
 
-use std::fs::{self, File, OpenOptions, TryLockError};
-use std::io::{self, Read, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
-use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
+use std::fs::{self, File};
+use std::io;
+use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::path::PathBuf;
 
 use labkit_course::Mode;
 use labkit_screen::Failure;
 use labkit_text::text;
-use serde::{Deserialize, Serialize};
 
 use crate::files::{cannot_create, cannot_write, lock};
+use crate::lab_state::{LabState, RunLock};
 use crate::owner::Owner;
 
 /// The variable that names the lab of a terminal.
@@ -46,7 +42,7 @@ impl State {
             cannot_create(&root, &error).next(text!("choose a writable folder: export XDG_STATE_HOME=DIR"))
         })?;
         let owner = fs::metadata(&root).map(|metadata| metadata.uid());
-        if owner.map_or(true, |owner| owner != nix::unistd::geteuid().as_raw()) {
+        if !owner.is_ok_and(|owner| owner == nix::unistd::geteuid().as_raw()) {
             let root = root.display();
             let message = text!("the state folder {root} belongs to another user");
             return Err(Failure::usage(message)
@@ -194,209 +190,12 @@ fn temporary_root() -> Result<PathBuf, Failure> {
         .next("export XDG_STATE_HOME=DIR"))
 }
 
-/// The files of one lab in the state folder.
-#[derive(Debug, Clone)]
-pub struct LabState {
-    pub name: String,
-    pub dir: PathBuf,
-}
-
-/// Says whose lab is running.
-#[derive(Debug, Serialize, Deserialize)]
-pub struct Occupant {
-    pub owner: Owner,
-    /// The name of the folder with its saved work.
-    pub(crate) work: String,
-}
-
-/// The lock that makes this process the only one that runs the lab.
-#[derive(Debug)]
-pub struct RunLock {
-    _lock: File,
-    lab: LabState,
-}
-
-impl RunLock {
-    pub fn lab(&self) -> &LabState {
-        &self.lab
-    }
-
-    /// Records the lab's [`Occupant`].
-    pub fn occupy(&self, owner: Owner, work: &str) -> Result<(), Failure> {
-        let text = serde_json::to_string(&Occupant { owner, work: work.to_owned() });
-        LabState::write_private(&self.lab.occupant_file(), &text.expect("its paths are in UTF-8"))
-    }
-}
-
-impl LabState {
-    pub fn in_folder(dir: PathBuf) -> Option<LabState> {
-        Some(LabState { name: dir.file_name()?.to_str()?.to_owned(), dir })
-    }
-
-    /// Returns `None` if the lab is not running, or if an earlier release runs it.
-    pub fn occupant(&self) -> Option<Occupant> {
-        serde_json::from_slice(&fs::read(self.occupant_file()).ok()?).ok()
-    }
-
-    pub fn mode(&self) -> Mode {
-        self.occupant().map_or(Mode::Practice, |occupant| occupant.owner.mode)
-    }
-
-    pub fn kubeconfig(&self) -> PathBuf {
-        self.dir.join("kubeconfig")
-    }
-
-    /// Folder of `ca.crt`, `client.crt` and `client.key` for etcdctl.
-    pub fn etcd(&self) -> PathBuf {
-        self.dir.join("etcd")
-    }
-
-    /// Shell script with `export` lines.
-    pub fn env(&self) -> PathBuf {
-        self.dir.join("env")
-    }
-
-    pub fn log(&self) -> PathBuf {
-        self.dir.join("daemon.log")
-    }
-
-    pub fn socket(&self) -> PathBuf {
-        self.dir.join(SOCKET)
-    }
-
-    fn occupant_file(&self) -> PathBuf {
-        self.dir.join("occupant.json")
-    }
-
-    fn pid_file(&self) -> PathBuf {
-        self.dir.join("pid")
-    }
-
-    pub fn is_running(&self) -> bool {
-        File::open(self.pid_file())
-            .is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
-    }
-
-    pub fn started_at(&self) -> Option<SystemTime> {
-        fs::metadata(self.pid_file()).and_then(|file| file.modified()).ok()
-    }
-
-    /// Deletes the files of a crashed lab, except its log. Returns `false` if the lab is running.
-    fn remove_if_stale(&self) -> bool {
-        let Ok(file) = File::open(self.pid_file()) else { return true };
-        if file.try_lock().is_err() {
-            return false;
-        }
-        self.remove_files();
-        true
-    }
-
-    /// Waits until the lab has ended. Returns `false` after the timeout.
-    pub fn wait_until_ended(&self, timeout: Duration) -> bool {
-        let step = Duration::from_millis(2);
-        let mut waited = Duration::ZERO;
-        while self.is_running() {
-            if waited >= timeout {
-                return false;
-            }
-            std::thread::sleep(step);
-            waited += step;
-        }
-        true
-    }
-
-    /// Locks the lab for this process. Returns `None` if another process runs it.
-    pub fn claim(&self) -> io::Result<Option<RunLock>> {
-        // Another process may hold the lock briefly in `is_running`, or delete the file in `remove_if_stale`.
-        for _ in 0..20 {
-            fs::DirBuilder::new().recursive(true).mode(0o700).create(&self.dir)?;
-            let mut options = OpenOptions::new();
-            let options = options.read(true).write(true).create(true).truncate(false).mode(0o600);
-            let mut file = options.open(self.pid_file())?;
-            match file.try_lock() {
-                Err(TryLockError::WouldBlock) => std::thread::sleep(Duration::from_millis(5)),
-                Err(TryLockError::Error(error)) => return Err(error),
-                Ok(()) => {
-                    if fs::metadata(self.pid_file())
-                        .is_ok_and(|now| file.metadata().is_ok_and(|m| m.ino() == now.ino()))
-                    {
-                        file.set_len(0)?;
-                        writeln!(file, "{}", std::process::id())?;
-                        let _ = fs::remove_file(self.socket());
-                        return Ok(Some(RunLock { _lock: file, lab: self.clone() }));
-                    }
-                }
-            }
-        }
-        Ok(None)
-    }
-
-    /// Returns the id of the process that runs this lab.
-    pub fn process_id(&self) -> Option<u32> {
-        let mut text = String::new();
-        File::open(self.pid_file()).ok()?.read_to_string(&mut text).ok()?;
-        text.trim().parse().ok()
-    }
-
-    /// Writes a file that only its owner can read.
-    pub fn write_private(path: &Path, text: &str) -> Result<(), Failure> {
-        write_private(path, text).map_err(|error| cannot_write(path, &error))
-    }
-
-    fn remove_files(&self) {
-        for path in [self.kubeconfig(), self.env(), self.socket(), self.occupant_file()] {
-            let _ = fs::remove_file(path);
-        }
-        let _ = fs::remove_dir_all(self.etcd());
-        let _ = fs::remove_file(self.pid_file());
-    }
-}
-
-impl Drop for RunLock {
-    /// Deletes the lab's files, and its log if that is empty.
-    fn drop(&mut self) {
-        self.lab.remove_files();
-        if fs::metadata(self.lab.log()).is_ok_and(|log| log.len() == 0) {
-            let _ = fs::remove_file(self.lab.log());
-        }
-        let _ = fs::remove_dir(&self.lab.dir);
-    }
-}
-
-const SOCKET: &str = "control.sock";
-
-/// Maximum length of a Unix socket's path that every system accepts.
-const SOCKET_PATH_MAX: usize = 100;
-
-/// Calls `act` with a path of the lab's socket that is short enough for a socket address. If the path is too long, the
-/// current directory changes during the call. This is only safe in a process with one thread.
-pub fn with_socket_path<T>(lab: &LabState, act: impl FnOnce(&Path) -> io::Result<T>) -> io::Result<T> {
-    let path = lab.socket();
-    if path.as_os_str().len() <= SOCKET_PATH_MAX {
-        return act(&path);
-    }
-    let before = std::env::current_dir();
-    std::env::set_current_dir(&lab.dir)?;
-    let done = act(Path::new(SOCKET));
-    if let Ok(before) = before {
-        std::env::set_current_dir(before)?;
-    }
-    done
-}
-
-fn write_private(path: &Path, text: &str) -> io::Result<()> {
-    if let Some(folder) = path.parent() {
-        fs::DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
-    }
-    let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path)?;
-    file.write_all(text.as_bytes())
-}
-
 #[cfg(test)]
 mod tests {
     use std::os::unix::fs::PermissionsExt;
 
     use super::*;
+    use crate::lab_state::with_socket_path;
 
     fn state() -> (tempfile::TempDir, State) {
         let folder = tempfile::tempdir().unwrap();

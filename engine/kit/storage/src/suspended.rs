@@ -7,7 +7,7 @@ use std::time::Duration;
 use labkit_screen::Failure;
 use labkit_text::text;
 
-use crate::state::LabState;
+use crate::lab_state::LabState;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 

@@ -141,8 +141,9 @@ pub(super) fn read(saved: &SavedWork) -> Result<(Work, Vec<Text>), Failure> {
     let contents = merge_files(saved, &mut work)?;
     let mut warnings = Vec::new();
     for content in &contents {
-        warnings
-            .extend(content.read_error.iter().map(|error| cannot_read(&content.file.path, error).message));
+        if let Some(error) = &content.read_error {
+            warnings.push(cannot_read(&content.file.path, error).message);
+        }
     }
     let faulty: Vec<_> = contents.iter().filter(|content| !content.is_intact(&work)).collect();
     match faulty.as_slice() {

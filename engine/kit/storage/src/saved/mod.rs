@@ -29,8 +29,9 @@ use labkit_work::{EndReason, JournalHeader, Work, WorkError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::lab_state::LabState;
 use crate::real_time;
-use crate::state::{LabState, State};
+use crate::state::State;
 use copies::Copies;
 
 /// The name of the value with the ID of this computer.

@@ -21,10 +21,8 @@ impl Owner {
         let folders: Vec<_> = all.iter().filter(|saved| saved.lab == lab).collect();
         let owners: Vec<_> = folders.iter().map(|saved| saved.owner()).collect();
         let Some(index) = self.find(&owners) else { return Vec::new() };
-        let owned = folders
-            .into_iter()
-            .zip(&owners)
-            .filter(|(_, owner)| identity(owner.as_ref()) == identity(owners[index].as_ref()));
+        let wanted = identity(owners[index].as_ref());
+        let owned = folders.into_iter().zip(&owners).filter(|(_, owner)| identity(owner.as_ref()) == wanted);
         owned.map(|(saved, _)| saved.clone()).collect()
     }
 
@@ -56,7 +54,9 @@ impl Owner {
         let mut course = folders[0].owner().map(|owner| owner.course).unwrap_or_default();
         course.remember(&self.course);
         let owner = Owner { course, mode: self.mode };
-        folders.iter().for_each(|saved| saved.store_value(OWNER, &owner));
+        for saved in &folders {
+            saved.store_value(OWNER, &owner);
+        }
         let saved = student.select(&folders, continues).cloned().unwrap_or_else(|| {
             if let Some(advice) = student.advice(&folders, None).pop() {
                 screen.warn(advice);
@@ -69,7 +69,9 @@ impl Owner {
             saved.claim(id);
         }
         if !loaded.warnings.is_empty() {
-            loaded.warnings.iter().for_each(|warning| screen.warn(warning));
+            for warning in &loaded.warnings {
+                screen.warn(warning);
+            }
             saved.store(&loaded.work).unwrap_or_else(|failure| screen.warn(failure.message));
         }
         Ok(saved)
@@ -83,8 +85,16 @@ impl SavedWork {
 }
 
 /// Equal for all folders of an owner, even if one of them has missed a new title of the course.
-fn identity(owner: Option<&Owner<KnownCourse>>) -> Option<(Mode, Option<&String>, Option<&String>)> {
-    owner.map(|owner| (owner.mode, owner.course.id.as_ref(), owner.course.titles.first()))
+#[derive(PartialEq)]
+struct Identity<'a> {
+    mode: Mode,
+    course_id: Option<&'a String>,
+    first_title: Option<&'a String>,
+}
+
+fn identity(owner: Option<&Owner<KnownCourse>>) -> Option<Identity<'_>> {
+    let Owner { course, mode } = owner?;
+    Some(Identity { mode: *mode, course_id: course.id.as_ref(), first_title: course.titles.first() })
 }
 
 /// Returns the first of `LAB`, `LAB@2` and so on that is free.

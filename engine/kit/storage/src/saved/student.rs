@@ -38,7 +38,7 @@ struct Claim {
 }
 
 /// How well a folder suits a student, the best last.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Suitability {
     Usable,
     SameId,
@@ -49,8 +49,8 @@ impl Student {
     /// Finds the student's among the folders of one lab in one course.
     pub fn select<'a>(&self, folders: &'a [SavedWork], continues: Continues) -> Option<&'a SavedWork> {
         let rated = folders.iter().filter_map(|saved| Some((self.rate(saved, continues)?, saved)));
-        let ranked = rated.map(|(suitability, saved)| ((suitability, copies::modified(saved)), saved));
-        ranked.max_by(|(one, _), (other, _)| one.cmp(other)).map(|(_, saved)| saved)
+        let (_, best) = rated.max_by_key(|(suitability, saved)| (*suitability, copies::modified(saved)))?;
+        Some(best)
     }
 
     fn rate(&self, saved: &SavedWork, continues: Continues) -> Option<Suitability> {
