@@ -1,5 +1,7 @@
 //! Waits for a signal that asks this process to end.
 
+use std::task::Poll;
+
 use labkit_screen::Failure;
 use labkit_text::text;
 use tokio::signal::unix::{SignalKind, signal};
@@ -30,11 +32,12 @@ impl ShutdownSignals {
     /// Waits for any of the signals and returns it.
     pub async fn first(&mut self) -> SignalKind {
         std::future::poll_fn(|context| {
-            let mut signals = self.signals.iter_mut();
-            match signals.find_map(|(kind, signal)| signal.poll_recv(context).is_ready().then_some(*kind)) {
-                Some(kind) => std::task::Poll::Ready(kind),
-                None => std::task::Poll::Pending,
+            for (kind, signal) in &mut self.signals {
+                if signal.poll_recv(context).is_ready() {
+                    return Poll::Ready(*kind);
+                }
             }
+            Poll::Pending
         })
         .await
     }

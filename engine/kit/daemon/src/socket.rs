@@ -12,8 +12,9 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 
-/// Number of connection attempts to a lab that is starting, and the time between them.
-const CONNECT_ATTEMPTS: (u32, Duration) = (2000, Duration::from_millis(5));
+/// How often to try to connect to a lab that is starting, and the time between two attempts.
+const CONNECT_ATTEMPTS: u32 = 2000;
+const CONNECT_PAUSE: Duration = Duration::from_millis(5);
 
 /// Sends a request and returns its result, or `None` if the lab has ended or is restarting. Warnings are dropped: the lab
 /// repeats them for the next command.
@@ -21,7 +22,8 @@ pub async fn ask_if_running<R: TypedRequest<Reply: DeserializeOwned>>(
     lab: &LabState,
     request: R,
 ) -> Result<Option<R::Reply>, Failure> {
-    exchange(lab, &request.into(), drop).await.ok().map(|result| parse_result(result?)).transpose()
+    let Ok(result) = exchange(lab, &request.into(), drop).await else { return Ok(None) };
+    parse_result(result?).map(Some)
 }
 
 /// Sends a request, and passes the replies before the last one to `on_event`.
@@ -48,12 +50,12 @@ pub async fn exchange(
 /// Opens a connection. Waits for the socket of a lab that another terminal has just started.
 pub async fn connect(lab: &LabState) -> io::Result<UnixStream> {
     let open = || with_socket_path(lab, |path| UnixStream::connect(path));
-    for _ in 0..CONNECT_ATTEMPTS.0 {
+    for _ in 0..CONNECT_ATTEMPTS {
         match open() {
             Err(error) if error.kind() == ErrorKind::NotFound && lab.is_running() => {}
             outcome => return outcome,
         }
-        tokio::time::sleep(CONNECT_ATTEMPTS.1).await;
+        tokio::time::sleep(CONNECT_PAUSE).await;
     }
     open()
 }

@@ -29,7 +29,7 @@ pub fn translate(
     arguments: Vec<OsString>,
     variables: impl IntoIterator<Item = (OsString, OsString)>,
 ) -> Result<EtcdCommandLine, Failure> {
-    let own = flags(EtcdArguments::augment_args(Command::new("etcd")));
+    let etcd_flags = flags(EtcdArguments::augment_args(Command::new("etcd")));
     let global = flags(global);
     // A path need not be UTF-8, so such a word is copied from `arguments`.
     let words: Vec<_> = arguments.iter().map(|word| word.to_string_lossy().into_owned()).collect();
@@ -52,7 +52,7 @@ pub fn translate(
                 continue;
             }
         };
-        let takes_value = own.get(name).or(global.get(name));
+        let takes_value = etcd_flags.get(name).or(global.get(name));
         let flag = match (takes_value, value) {
             (Some(true), None) if lexer.take_value().is_some() => {
                 Some(format_flag(name, Some(arguments[begin + index + 1].clone())))
@@ -62,14 +62,14 @@ pub fn translate(
         };
         given.insert(name.to_owned(), flag);
     }
-    let unknown = add_variables(&own, &mut given, variables, wants_help)?;
+    let unknown = add_variables(&etcd_flags, &mut given, variables, wants_help)?;
     rewritten.splice(begin..begin, given.into_values().flatten());
     Ok(EtcdCommandLine { arguments: rewritten, unknown })
 }
 
 /// Adds a flag for each variable. Returns the variables that match no flag.
 fn add_variables(
-    own: &BTreeMap<String, bool>,
+    etcd_flags: &BTreeMap<String, bool>,
     given: &mut BTreeMap<String, Option<OsString>>,
     variables: impl IntoIterator<Item = (OsString, OsString)>,
     wants_help: bool,
@@ -78,7 +78,7 @@ fn add_variables(
     for (variable, value) in variables {
         let Some(variable) = variable.to_str().filter(|name| name.starts_with(PREFIX)) else { continue };
         let name = variable[PREFIX.len()..].to_lowercase().replace('_', "-");
-        let Some(takes_value) = own.get(&name) else {
+        let Some(takes_value) = etcd_flags.get(&name) else {
             unknown.insert(variable.to_owned());
             continue;
         };

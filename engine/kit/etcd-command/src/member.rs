@@ -47,25 +47,8 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
         () = shutdown.wait() => return Ok(Exit::Passed),
         started = starting => started.map_err(failure_with_advice)?,
     };
-    let member = format!("{:x}", process.member_id());
     let cluster = format!("{:x}", process.cluster_id());
-    if screen.json {
-        screen.print_json_line(&json!({"listening": {
-            "name": name, "memberId": member, "clusterId": cluster, "peerURLs": peers, "clientURLs": clients,
-            "dataDir": data_dir, "restored": process.restored, "repaired": process.repaired.as_ref().map(
-                |(file, offset, bytes)| json!({"file": file, "offset": offset, "bytes": bytes})),
-        }}));
-    } else {
-        if let Some(kept) = &process.restored {
-            let kept = kept.display();
-            screen.print(text!("This directory was created by etcdctl snapshot restore. Its data was imported; etcd's original files are in {kept}."));
-        }
-        if let Some((file, offset, bytes)) = &process.repaired {
-            screen.print(text!("{file} ended in the middle of a record, at byte {offset}: {bytes} bytes were removed. The incomplete record was never acknowledged."));
-        }
-        let data_dir = data_dir.display();
-        screen.print(text!("{name} is member {member} of cluster {cluster}. Its data is in {data_dir}.\nClients: {clients}. Peers: {peers}. Press Ctrl-C to stop."));
-    }
+    print_listening(screen, &process, &MemberSummary { name, data_dir, peers, clients });
     let mut is_ready = false;
     let mut leader = std::pin::pin!(process.wait_ready());
     let mut warned = false;
@@ -90,6 +73,45 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
             }
         }
     }
+}
+
+/// The settings that a member prints when it starts.
+struct MemberSummary {
+    name: String,
+    data_dir: PathBuf,
+    peers: String,
+    clients: String,
+}
+
+fn print_listening(screen: &Screen, process: &Process, summary: &MemberSummary) {
+    let MemberSummary { name, data_dir, peers, clients } = summary;
+    let member = format!("{:x}", process.member_id());
+    let cluster = format!("{:x}", process.cluster_id());
+    if screen.json {
+        let repaired = process
+            .repaired
+            .as_ref()
+            .map(|(file, offset, bytes)| json!({"file": file, "offset": offset, "bytes": bytes}));
+        return screen.print_json_line(&json!({"listening": {
+            "name": name,
+            "memberId": member,
+            "clusterId": cluster,
+            "peerURLs": peers,
+            "clientURLs": clients,
+            "dataDir": data_dir,
+            "restored": process.restored,
+            "repaired": repaired,
+        }}));
+    }
+    if let Some(kept) = &process.restored {
+        let kept = kept.display();
+        screen.print(text!("This directory was created by etcdctl snapshot restore. Its data was imported; etcd's original files are in {kept}."));
+    }
+    if let Some((file, offset, bytes)) = &process.repaired {
+        screen.print(text!("{file} ended in the middle of a record, at byte {offset}: {bytes} bytes were removed. The incomplete record was never acknowledged."));
+    }
+    let data_dir = data_dir.display();
+    screen.print(text!("{name} is member {member} of cluster {cluster}. Its data is in {data_dir}.\nClients: {clients}. Peers: {peers}. Press Ctrl-C to stop."));
 }
 
 /// Warns about a peer of another cluster. Like in etcd, both members keep running, because it is unknown which one is
@@ -165,18 +187,22 @@ impl ListenAddresses {
     }
 
     async fn open(self) -> Result<Listeners, Failure> {
-        let mut peers = Vec::new();
-        let mut clients = Vec::new();
-        for (urls, listeners) in [(&self.peers, &mut peers), (&self.clients, &mut clients)] {
-            for url in urls {
-                let bound = async { TcpListener::bind(address(url).await?).await };
-                let bound =
-                    bound.await.map_err(|error| Failure::usage(text!("cannot listen on {url}: {error}")))?;
-                listeners.push((bound, url.is_tls));
-            }
-        }
+        let peers = bind_all(&self.peers).await?;
+        let clients = bind_all(&self.clients).await?;
         Ok(Listeners { peers, clients, client_tls: self.client_tls })
     }
+}
+
+/// Returns a listener for each URL, and whether it uses TLS.
+async fn bind_all(urls: &[Url]) -> Result<Vec<(TcpListener, bool)>, Failure> {
+    let mut listeners = Vec::new();
+    for url in urls {
+        let cannot_listen = |error: std::io::Error| Failure::usage(text!("cannot listen on {url}: {error}"));
+        let address = address(url).await.map_err(cannot_listen)?;
+        let listener = TcpListener::bind(address).await.map_err(cannot_listen)?;
+        listeners.push((listener, url.is_tls));
+    }
+    Ok(listeners)
 }
 
 fn urls(flag: &str, text: &str) -> Result<Vec<Url>, Failure> {

@@ -158,6 +158,6 @@ async fn execute(
 /// Restarts the lab and passes the connection on to the new one, which replies once it is ready.
 fn restart(daemon: &Daemon, ending: Ending, lines: RequestLines, write: OwnedWriteHalf) {
     let stream = lines.into_inner().into_inner().into_inner().reunite(write);
-    *daemon.reset_for() = stream.ok().and_then(|stream| stream.into_std().ok());
+    *daemon.reset_for.lock() = stream.ok().and_then(|stream| stream.into_std().ok());
     daemon.lab.end(ending);
 }

@@ -85,5 +85,5 @@ impl Source {
 /// A page shows a warning as prose, in which a caret would not line up.
 fn as_line(problem: &Diagnostic) -> Text {
     let line = problem.message.map(|message| format!("{}:{}: {message}", problem.file, problem.line));
-    Text::joined(&[line].into_iter().chain(problem.help.clone()).collect::<Vec<_>>(), "; ")
+    Text::joined([&line].into_iter().chain(&problem.help), "; ")
 }

@@ -65,11 +65,8 @@ pub(super) async fn wait_until_idle(world: &World, activity: &Activity) {
 
 /// Whether a client outside the lab has sent a message since the given record.
 fn used_since(world: &World, record: RecordId) -> bool {
-    let mut known = BTreeSet::new();
-    world.trace().since(record).iter().any(|record| {
-        !known.contains(&record.from) && {
-            known.insert(record.from.clone());
-            world.find(&record.from).is_none()
-        }
-    })
+    let records = world.trace().since(record);
+    let mut senders = BTreeSet::new();
+    // Each sender is looked up only once.
+    records.iter().any(|record| senders.insert(&record.from) && world.find(&record.from).is_none())
 }

@@ -80,11 +80,8 @@ pub fn run_in_place(
 /// Removes the objects that an earlier process has left in its cluster.
 pub fn clean_up(record: &ClusterRecord) -> Result<(), ClusterError> {
     labkit_sim::run(Pace::Wall, 1, async |world| {
-        PracticeCluster::open(&world, &record.kubeconfigs, &record.context, &|_| {})
-            .await?
-            .close()
-            .await
-            .map(drop)
+        let cluster = PracticeCluster::open(&world, &record.kubeconfigs, &record.context, &|_| {}).await?;
+        cluster.close().await.map(drop)
     })
 }
 

@@ -86,7 +86,7 @@ pub(super) fn write_files(
     served: &ServedEndpoints,
 ) -> Result<Vec<(String, String)>, Failure> {
     let shown = |path: &Path| path.display().to_string();
-    let mut env = own_variables(place, live);
+    let mut env = labkit_variables(place, live);
     let mut set = |name: &str, value: String| env.push((name.to_owned(), value));
     if let Some(kubeconfig) = &served.kubeconfig {
         LabState::write_private(&place.kubeconfig(), kubeconfig)?;
@@ -105,7 +105,8 @@ pub(super) fn write_files(
     set("ETCDCTL_ENDPOINTS", endpoints.join(","));
     let files = [("ETCDCTL_CACERT", "ca.crt"), ("ETCDCTL_CERT", "client.crt"), ("ETCDCTL_KEY", "client.key")];
     for ((name, file), pem) in files.into_iter().zip(pems) {
-        let (Some(pem), path) = (pem, place.etcd().join(file)) else { continue };
+        let Some(pem) = pem else { continue };
+        let path = place.etcd().join(file);
         LabState::write_private(&path, pem)?;
         set(name, shown(&path));
     }
@@ -119,13 +120,13 @@ pub(super) fn write_files_for_real_cluster(
     kubeconfig: &str,
 ) -> Result<Vec<(String, String)>, Failure> {
     LabState::write_private(&place.kubeconfig(), kubeconfig)?;
-    let mut env = own_variables(place, live);
+    let mut env = labkit_variables(place, live);
     env.push(("KUBECONFIG".to_owned(), place.kubeconfig().display().to_string()));
     write_env_file(place, live, env)
 }
 
 /// Returns the variables that labkit's commands read.
-fn own_variables(place: &LabState, live: &LiveOptions) -> Vec<(String, String)> {
+fn labkit_variables(place: &LabState, live: &LiveOptions) -> Vec<(String, String)> {
     let mut env = vec![(LAB_VARIABLE.to_owned(), place.name.clone())];
     // If the terminal already has this variable, overwrite it. Otherwise its old value would override `--lang`.
     let is_set = std::env::var_os(LAB_LANGUAGE_VARIABLE).is_some();

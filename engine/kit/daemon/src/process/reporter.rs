@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
 
-use labkit_class_client::{ExamState, LabWork, Membership, Standing, printable};
+use labkit_class_client::{ExamState, LabWork, Membership, Pulse, Standing, printable};
 use labkit_course::Mode;
 use labkit_live::LiveLab;
 use labkit_live::protocol::requests::Deadline;
@@ -46,6 +46,7 @@ struct Pending {
     deadline: Option<(Deadline, Instant)>,
 }
 
+/// The state of the thread that talks to the server.
 struct Reports {
     news: Arc<News>,
     lab: String,
@@ -110,9 +111,11 @@ impl Reporter {
             };
             // Trouble that is over before the next command is not reported.
             let earlier = std::mem::replace(&mut shown, trouble.clone());
-            let waiting =
-                lab.session().take_warnings().into_iter().filter(|own| Some(own) != earlier.as_ref());
-            waiting.chain(notes).chain(trouble).for_each(|warning| lab.session().warn(warning));
+            let mut warnings = lab.session().take_warnings();
+            warnings.retain(|warning| Some(warning) != earlier.as_ref());
+            for warning in warnings.into_iter().chain(notes).chain(trouble) {
+                lab.session().warn(warning);
+            }
             self.news.arrived.notified().await;
             self.set_deadline(lab).await;
         }
@@ -153,30 +156,34 @@ impl Reports {
         let is_latest = latest.is_none_or(|latest| latest.name == self.lab);
         let pulse = class.server.pulse(is_latest.then_some(self.lab.as_str()), None)?;
         let is_exam = self.owner.mode == Mode::Exam;
-        {
-            let mut pending = self.news.pending();
-            let announced = self.announced.get_or_insert_with(|| class.announced.clone());
-            for announcement in pulse.announcements.iter().filter(|own| announced.insert(own.id)) {
-                pending
-                    .notes
-                    .push(text!("from your instructor: {text}", text = printable(&announcement.text)));
-            }
-            let earlier = std::mem::replace(&mut self.edition, pulse.edition.clone());
-            if earlier.is_some() && earlier != pulse.edition && class.edition != pulse.edition {
-                pending.notes.push(text!(
-                    "The course has new or changed labs. To fetch them, run labkit join --update."
-                ));
-            }
-            let exam = pulse.exam(&self.lab).filter(|exam| is_exam && exam.state != ExamState::Scheduled);
-            let deadline =
-                exam.map(|exam| Deadline { seconds_left: exam.seconds_left, minutes: exam.minutes });
-            pending.deadline = deadline.map(|deadline| (deadline, real_time::now()));
-        }
+        self.collect_news(class, &pulse);
         class.note_pulse(&pulse);
         let standing = LabWork { class, is_exam, saved: self.saved.clone() }.send(&pulse)?;
         if self.is_online == Some(false) {
             class.send_all(&pulse)?;
         }
         Ok(standing)
+    }
+
+    /// Keeps the new announcements, a change of the course and the exam's deadline for the lab.
+    fn collect_news(&mut self, class: &Membership, pulse: &Pulse) {
+        let is_exam = self.owner.mode == Mode::Exam;
+        let mut pending = self.news.pending();
+        let announced = self.announced.get_or_insert_with(|| class.announced.clone());
+        for announcement in &pulse.announcements {
+            if announced.insert(announcement.id) {
+                let note = text!("from your instructor: {text}", text = printable(&announcement.text));
+                pending.notes.push(note);
+            }
+        }
+        let earlier = std::mem::replace(&mut self.edition, pulse.edition.clone());
+        if earlier.is_some() && earlier != pulse.edition && class.edition != pulse.edition {
+            pending
+                .notes
+                .push(text!("The course has new or changed labs. To fetch them, run labkit join --update."));
+        }
+        let exam = pulse.exam(&self.lab).filter(|exam| is_exam && exam.state != ExamState::Scheduled);
+        let deadline = exam.map(|exam| Deadline { seconds_left: exam.seconds_left, minutes: exam.minutes });
+        pending.deadline = deadline.map(|deadline| (deadline, real_time::now()));
     }
 }

@@ -1,0 +1,224 @@
+//! One simulated world of a running lab: it boots, serves requests, and ends when the lab stops or restarts.
+
+use std::io::Write;
+use std::os::unix::net::{UnixListener, UnixStream};
+use std::sync::Arc;
+
+use labkit_cluster::{Cluster, ServedEndpoints};
+use labkit_course::LabFolder;
+use labkit_live::protocol::replies::{ExamView, Ready};
+use labkit_live::session::Session;
+use labkit_live::{Ending, LiveLab, LiveOptions, Restart};
+use labkit_reports::query::Query;
+use labkit_screen::layout::millis;
+use labkit_screen::{Exit, Failure};
+use labkit_sim::World;
+use labkit_storage::{attempts_name, last_run, real_time};
+use labkit_text::{Text, text};
+use labkit_work::EndReason;
+use tokio::signal::unix::SignalKind;
+
+use super::edits::{Edit, Source};
+use super::host::{MachineHost, Storage};
+use super::idle::{self, Activity};
+use super::ports::{self, Ports};
+use super::reporter::Reporter;
+use super::writer::WorkWriter;
+use super::{Daemon, DaemonOptions, components, control, interruptions};
+use crate::signals::ShutdownSignals;
+
+/// The threads of the process, which outlive its worlds.
+pub(super) struct Services {
+    pub reporter: Reporter,
+    pub writer: WorkWriter,
+    /// The lab's folder, if its edits take effect.
+    pub source: Option<Arc<Source>>,
+}
+
+pub(super) enum WorldEnd {
+    Exited(Exit),
+    /// The lab restarts.
+    Reset(Box<ResetState>),
+}
+
+/// State that survives a reset.
+pub(super) struct ResetState {
+    listener: UnixListener,
+    served: ServedEndpoints,
+    /// The connection that waits for the restarted lab.
+    pub caller: Option<UnixStream>,
+    pub restart: Restart,
+    /// Tells the student why the lab has restarted, if no request asked for it.
+    warning: Option<Text>,
+    /// The lab's new version, if its files have changed.
+    pub edited: Option<LabFolder>,
+    /// A connection that was accepted after the change, and is served by the next world.
+    waiting: Option<UnixStream>,
+}
+
+/// A lab whose cluster runs, and whose saved work is replayed.
+struct Booted {
+    cluster: Cluster,
+    served: ServedEndpoints,
+    /// The variables of the lab's env file.
+    env: Vec<(String, String)>,
+    listener: tokio::net::UnixListener,
+    boot_ms: u64,
+    session: Session,
+    /// Steps of a restored snapshot that had another result this time.
+    trouble: Vec<String>,
+}
+
+/// Runs the lab in this world. `before` is what the previous world has left.
+pub(super) async fn run(
+    world: World,
+    options: DaemonOptions,
+    services: &Services,
+    mut before: Option<ResetState>,
+    announce: impl FnOnce(&Ready) -> std::io::Result<()>,
+) -> Result<WorldEnd, Failure> {
+    let mut shutdown = ShutdownSignals::listen(options.foreground)?;
+    let warning = before.as_ref().and_then(|before| before.warning.clone());
+    let moved = before.as_ref().and_then(|before| before.restart.moved.clone());
+    let waiting = before.as_mut().and_then(|before| before.waiting.take());
+    let variant_seed = options.live.variant_seed(options.snapshot.as_ref());
+    let booted = tokio::select! {
+        biased;
+        () = shutdown.wait() => return Ok(WorldEnd::Exited(Exit::Passed)),
+        booted = boot(&world, &options, before) => booted?,
+    };
+    limit_time(&booted.session, &options);
+    if let Some(warning) = warning {
+        booted.session.warn(warning);
+        for step in &booted.trouble {
+            booted.session.warn(LiveLab::different_result(step));
+        }
+    }
+
+    let activity = Activity::new();
+    let storage = Storage { options: options.clone(), writer: services.writer.clone() };
+    let node_ports = booted.cluster.serve_node_ports();
+    let host =
+        MachineHost::new(&booted.served, booted.env.clone(), node_ports, activity.clone(), Some(storage));
+    let lab = LiveLab::new(booted.session.clone(), options.live.clone(), host);
+    let daemon = Daemon::new(lab, booted.trouble.clone(), moved.clone());
+    services.reporter.set_deadline(&daemon.lab).await;
+    let ready = Ready { moved, ..booted.ready(&options, &daemon.lab, variant_seed) };
+    // Save at once, so that an interrupted lab is always found. The first request reports an error.
+    let _ = daemon.lab.save(None).await;
+    if announce(&ready).is_err() {
+        return Ok(WorldEnd::Exited(Exit::Failed));
+    }
+
+    let source = services.source.as_deref();
+    let (reason, ending) = tokio::select! {
+        biased;
+        signal = shutdown.first() => {
+            let is_ctrl_c = signal == SignalKind::interrupt();
+            (if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal }, Ending::Stop)
+        }
+        suspended = interruptions::wait_for_suspension(world.clock()) => {
+            let mut snapshot = daemon.lab.session().snapshot(options.live.lab.digest());
+            snapshot.at_ms = snapshot.at_ms.saturating_sub(millis(suspended));
+            let warning = Some(interruptions::suspension_warning(suspended));
+            let restart = Restart { snapshot: Some(snapshot), is_from_other_version: false, moved: None };
+            let state = booted.into_reset_state(&daemon, restart)?;
+            return Ok(WorldEnd::Reset(Box::new(ResetState { warning, ..state })));
+        }
+        ending = daemon.lab.ending() => (EndReason::Stopped, ending),
+        () = idle::wait_until_idle(&world, &activity) => (EndReason::Idle, Ending::Stop),
+        (edit, waiting) = control::accept_until_edit(&daemon, &booted.listener, source, waiting) => {
+            let Edit { lab, restart, notice } = edit;
+            let state = booted.into_reset_state(&daemon, restart)?;
+            let state = ResetState { warning: Some(notice), edited: Some(lab), waiting, ..state };
+            return Ok(WorldEnd::Reset(Box::new(state)));
+        }
+        never = services.writer.save_changes(&daemon.lab) => match never {},
+        never = services.reporter.inform(&daemon.lab) => match never {},
+    };
+    if matches!(ending, Ending::Stop) {
+        save_at_end(&daemon.lab, reason, &options).await;
+    }
+    let history = daemon.lab.session().history().await;
+    last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());
+    if let Ending::Restart(restart) = ending {
+        return Ok(WorldEnd::Reset(Box::new(booted.into_reset_state(&daemon, *restart)?)));
+    }
+    Ok(WorldEnd::Exited(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }))
+}
+
+/// Boots the cluster with the ports and the socket that the lab had before, and replays the saved work.
+async fn boot(world: &World, options: &DaemonOptions, before: Option<ResetState>) -> Result<Booted, Failure> {
+    let began = real_time::now();
+    let cluster = options.live.boot_cluster(world, options.snapshot.as_ref()).await?;
+    let ports = match &before {
+        Some(before) => Ports::of(&before.served),
+        None => Ports::last_used(&options.saved),
+    };
+    let (served, env) = ports::serve(&cluster, options, ports).await?;
+    let listener = control::listen(&options.place, before.map(|before| before.listener))?;
+    let boot_ms = millis(real_time::now() - began);
+    let (session, trouble) = options.live.start_session(cluster.clone(), options.snapshot.as_ref()).await;
+    Ok(Booted { cluster, served, env, listener, boot_ms, session, trouble })
+}
+
+/// Starts or continues the time limit of an exam. The attempt is stored, so that its time keeps running while the lab is
+/// reset or stopped.
+fn limit_time(session: &Session, options: &DaemonOptions) {
+    let name = attempts_name(&options.live.lab);
+    let latest = options.saved.load_value(&name);
+    let attempt = LiveOptions::limit_time(session, options.snapshot.as_ref(), latest, real_time::date);
+    if let Some(attempt) = attempt {
+        options.saved.store_value(&name, &attempt);
+    }
+}
+
+async fn save_at_end(lab: &LiveLab, reason: EndReason, options: &DaemonOptions) {
+    if let Err(error) = lab.save(Some(reason)).await {
+        // `eprintln!` would panic if stderr is on a full disk.
+        let line = format!("{}\n", error.for_language(options.live.language));
+        let _ = std::io::stderr().write_all(line.as_bytes());
+    }
+}
+
+impl Booted {
+    fn ready(&self, options: &DaemonOptions, live: &LiveLab, variant_seed: u64) -> Ready {
+        let lab = &options.live.lab.lab;
+        Ready {
+            lab: options.place.name.clone(),
+            title: lab.title.clone(),
+            pid: std::process::id(),
+            boot_ms: self.boot_ms,
+            // In a lab that hides its faults, the line must not reveal what is stopped.
+            components: components(&self.cluster, lab.hides_faults),
+            env: self.env.clone(),
+            env_file: options.place.env().display().to_string(),
+            trouble: self.trouble.clone(),
+            resumed: None,
+            moved: None,
+            exam: ExamView::of(&self.session),
+            task: live.task_number(),
+            later_tasks: self.session.later_tasks(),
+            seed_text: variant_seed.to_string(),
+            student: options.live.student(),
+            cluster: None,
+        }
+    }
+
+    /// Returns the state for the next world.
+    fn into_reset_state(self, daemon: &Daemon, restart: Restart) -> Result<ResetState, Failure> {
+        let listener = self.listener.into_std();
+        let listener =
+            listener.map_err(|error| Failure::failed(text!("cannot reuse the lab's socket: {error}")))?;
+        let caller = daemon.reset_for.lock().take();
+        Ok(ResetState {
+            listener,
+            served: self.served,
+            caller,
+            restart,
+            warning: None,
+            edited: None,
+            waiting: None,
+        })
+    }
+}
