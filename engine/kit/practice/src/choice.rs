@@ -18,8 +18,11 @@ pub struct DrillFilter<'a> {
 /// Finds an application by its name. The error lists the names.
 pub fn find_application<'a>(drills: &'a Drills, name: &str) -> Result<&'a Catalogue, Failure> {
     drills.catalogue(name).ok_or_else(|| {
-        let describe = |own: &Catalogue| own.title.map(|title| format!("{} ({title})", own.application));
-        let known = Text::joined(&drills.catalogues.iter().map(describe).collect::<Vec<_>>(), ", ");
+        let describe = |catalogue: &Catalogue| {
+            catalogue.title.map(|title| format!("{} ({title})", catalogue.application))
+        };
+        let descriptions: Vec<Text> = drills.catalogues.iter().map(describe).collect();
+        let known = Text::joined(&descriptions, ", ");
         Failure::usage(text!("the drills have no application {name}")).next(text!("choose one of: {known}"))
     })
 }
@@ -46,7 +49,7 @@ pub fn choose_drill<'a>(
     let topic = filter.topic.map(str::to_lowercase);
     let level = filter.level;
     if let Some(topic) = topic.as_deref().filter(|topic| !drills.topics().contains(topic)) {
-        let known = Vec::from_iter(drills.topics()).join(", ");
+        let known = drills.topics().into_iter().collect::<Vec<_>>().join(", ");
         return Err(
             Failure::usage(text!("no drill has the topic {topic}")).next(text!("choose one of: {known}"))
         );
@@ -57,11 +60,13 @@ pub fn choose_drill<'a>(
     };
     let pool = catalogues.into_iter().flat_map(Catalogue::pool);
     let of_topic: Vec<_> = pool.filter(|drill| topic.iter().all(|topic| drill.has_topic(topic))).collect();
-    history.choose(of_topic.iter().filter(|drill| drill.level == level), seed).cloned().ok_or_else(|| {
-        Failure::usage(text!("there is no such drill at level {level}")).next(if of_topic.is_empty() {
-            text!("this application has no cause from that topic; omit --application")
-        } else {
-            text!("choose a higher --level")
-        })
-    })
+    if let Some(drill) = history.choose(of_topic.iter().filter(|drill| drill.level == level), seed) {
+        return Ok(drill.clone());
+    }
+    let advice = if of_topic.is_empty() {
+        text!("this application has no cause from that topic; omit --application")
+    } else {
+        text!("choose a higher --level")
+    };
+    Err(Failure::usage(text!("there is no such drill at level {level}")).next(advice))
 }

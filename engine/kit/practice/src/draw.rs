@@ -30,9 +30,9 @@ impl PracticeExam {
         let mut draw = Draw { pool, history, scores, level, seed, drawn: Vec::new() };
         for (place, domain) in plan.allot(seed.0).into_iter().enumerate() {
             let question = if place % 2 == 0 {
-                draw.drill(domain).or_else(|| draw.other(domain))
+                draw.drill(domain).or_else(|| draw.written_question(domain))
             } else {
-                draw.other(domain).or_else(|| draw.drill(domain))
+                draw.written_question(domain).or_else(|| draw.drill(domain))
             };
             let question = question.ok_or_else(|| {
                 Failure::usage(text!(
@@ -42,7 +42,7 @@ impl PracticeExam {
             })?;
             let of_topic = question.topic.as_ref().and_then(|topic| plan.taught_in.get(topic));
             let taught_in = plan.taught_in.get(&question.lab).or(of_topic).cloned();
-            let domain = plan.domains.iter().take_while(|own| *own != domain).count();
+            let domain = plan.domains.iter().take_while(|earlier| *earlier != domain).count();
             draw.drawn.push(Question { domain, taught_in, ..question });
         }
         let mut questions = draw.drawn;
@@ -78,7 +78,8 @@ impl Draw<'_> {
         let of_domain: Vec<_> =
             self.pool.iter().filter(|drill| topic(drill).is_some() && self.is_new(&drill.name())).collect();
         // A domain may have no drill at this level.
-        let nearest = of_domain.iter().map(|drill| drill.level).min_by_key(|own| own.abs_diff(self.level))?;
+        let nearest =
+            of_domain.iter().map(|drill| drill.level).min_by_key(|level| level.abs_diff(self.level))?;
         let candidates = of_domain.into_iter().filter(|drill| drill.level == nearest);
         let drill = self.history.choose(candidates, self.seed)?;
         self.history.avoid(drill);
@@ -87,7 +88,7 @@ impl Draw<'_> {
     }
 
     /// Prefers new questions, then missed ones, then the oldest.
-    fn other(&self, domain: &Domain) -> Option<Question> {
+    fn written_question(&self, domain: &Domain) -> Option<Question> {
         let unused = domain.questions.iter().filter(|name| self.is_new(name));
         let seen = |name: &String| self.scores.get(name).map(|score| (score.is_full(), score.at));
         let lab = unused.min_by_key(|name| (seen(name), random_rank(self.seed, name)))?.clone();

@@ -50,7 +50,9 @@ impl<'a> History<'a> {
         // Among scores without a date, a repair counts as the latest.
         tried.sort_by_key(|(_, score)| (score.at, is_repaired(score)));
         let mut history = History { drills, scores: BestScores::new(), latest: BTreeMap::new() };
-        tried.iter().for_each(|(drill, score)| history.add(drill, *score));
+        for (drill, score) in &tried {
+            history.add(drill, *score);
+        }
         history
     }
 
@@ -86,12 +88,8 @@ impl<'a> History<'a> {
             let latest =
                 drill.causes.iter().filter_map(|(name, _)| self.latest.get(&key(drill.application(), name)));
             let repairs: Vec<_> = latest.filter(|score| is_repaired(score)).map(|score| score.at).collect();
-            (
-                self.has_tried(drill),
-                repairs.len(),
-                repairs.into_iter().max(),
-                random_rank(seed, &drill.name()),
-            )
+            let latest_repair = repairs.iter().copied().max();
+            (self.has_tried(drill), repairs.len(), latest_repair, random_rank(seed, &drill.name()))
         })
     }
 
@@ -101,15 +99,17 @@ impl<'a> History<'a> {
         for catalogue in &self.drills.catalogues {
             for (name, cause) in &catalogue.causes {
                 let topic = cause.topic.as_str();
-                let own = topics.entry(topic).or_insert_with(|| Strength { topic, ..Strength::default() });
+                let strength =
+                    topics.entry(topic).or_insert_with(|| Strength { topic, ..Strength::default() });
                 let result = self.latest.get(&key(&catalogue.application, name)).map(is_repaired);
                 match result {
-                    Some(true) => own.repaired += 1,
-                    Some(false) => own.failed += 1,
-                    None => own.unseen += 1,
+                    Some(true) => strength.repaired += 1,
+                    Some(false) => strength.failed += 1,
+                    None => strength.unseen += 1,
                 }
                 if result != Some(true) {
-                    own.open_level = Some(own.open_level.map_or(cause.level, |level| level.min(cause.level)));
+                    strength.open_level =
+                        Some(strength.open_level.map_or(cause.level, |level| level.min(cause.level)));
                 }
             }
         }

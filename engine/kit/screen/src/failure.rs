@@ -5,7 +5,7 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 use labkit_work::{NewerRelease, WorkError};
 use schemars::JsonSchema;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::screen::{Screen, Style};
 
@@ -93,13 +93,9 @@ impl Failure {
         let message = screen.localize(&self.message);
         let next = self.next.as_ref().map(|next| screen.localize(next));
         if screen.json {
-            let diagnostics = self.diagnostics.iter().map(|problem| {
-                let message = screen.localize(&problem.message);
-                let help = problem.help.as_ref().map(|help| screen.localize(help));
-                json!({"file": problem.file, "line": problem.line, "column": problem.column, "message": message, "help": help})
-            });
-            let error =
-                json!({"message": message, "next": next, "diagnostics": diagnostics.collect::<Vec<_>>()});
+            let diagnostics: Vec<Value> =
+                self.diagnostics.iter().map(|problem| diagnostic_json(screen, problem)).collect();
+            let error = json!({"message": message, "next": next, "diagnostics": diagnostics});
             return screen.print_error(json!({ "error": error }).to_string());
         }
         for diagnostic in &self.diagnostics {
@@ -117,4 +113,14 @@ impl Failure {
             screen.print_error(screen.wrap("  ", format!("{label}: {next}")).join("\n"));
         }
     }
+}
+
+fn diagnostic_json(screen: &Screen, problem: &Diagnostic) -> Value {
+    json!({
+        "file": problem.file,
+        "line": problem.line,
+        "column": problem.column,
+        "message": screen.localize(&problem.message),
+        "help": problem.help.as_ref().map(|help| screen.localize(help)),
+    })
 }

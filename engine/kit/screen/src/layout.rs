@@ -57,7 +57,8 @@ pub fn protect_commands(text: &str) -> String {
     let mut rest = text;
     let mut in_command = false;
     loop {
-        let (word, after) = rest.split_at(word_length(rest, if in_command { "`'\"" } else { "`" }));
+        let quotes = if in_command { "`'\"" } else { "`" };
+        let (word, after) = rest.split_at(word_length(rest, quotes));
         protected += &word.replace(' ', NO_BREAK);
         let Some(after) = after.strip_prefix(' ') else { return protected };
         let word = without_style(word);
@@ -66,8 +67,9 @@ pub fn protect_commands(text: &str) -> String {
         let is_last = word.ends_with(['.', ',', ';', ':', ')']) || !word.ends_with(|c: char| c.is_ascii());
         let is_argument =
             next.starts_with(|c: char| c.is_ascii() && c != '(') && !AFTER_COMMAND.contains(&next);
-        in_command =
-            (PROGRAMS.contains(&word.trim_start_matches('(')) || in_command && !is_last) && is_argument;
+        let begins_command = PROGRAMS.contains(&word.trim_start_matches('('));
+        let continues_command = in_command && !is_last;
+        in_command = (begins_command || continues_command) && is_argument;
         let in_path = word.contains('/') && !is_last && next.find('/').is_some_and(|at| at > 0);
         protected += if in_command || in_path { NO_BREAK } else { " " };
         rest = after;
@@ -115,12 +117,17 @@ pub fn truncate(text: &str, width: usize) -> String {
     if columns(text) <= width {
         return text.to_owned();
     }
+    let mut kept = String::new();
     let mut used = 0;
-    let kept = text.chars().take_while(|c| {
-        used += columns(c.encode_utf8(&mut [0; 4]));
-        used < width
-    });
-    format!("{}…", kept.collect::<String>())
+    for character in text.chars() {
+        used += columns(character.encode_utf8(&mut [0; 4]));
+        // The ellipsis needs the last column.
+        if used >= width {
+            break;
+        }
+        kept.push(character);
+    }
+    kept + "…"
 }
 
 /// `a or b`

@@ -91,9 +91,9 @@ pub(super) fn of<'a>(knowledge: &Knowledge<'a>, calendar: Calendar) -> Vec<Topic
         topics.push(topic);
     }
     for exercise in &exercises {
-        let own_topic = topic_without_session(exercise, knowledge);
-        let index = topics.iter().position(|topic| topic.id == own_topic.id).unwrap_or_else(|| {
-            topics.push(own_topic);
+        let new_topic = topic_without_session(exercise, knowledge);
+        let index = topics.iter().position(|topic| topic.id == new_topic.id).unwrap_or_else(|| {
+            topics.push(new_topic);
             topics.len() - 1
         });
         topics[index].add(exercise, knowledge, calendar);
