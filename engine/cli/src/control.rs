@@ -65,7 +65,9 @@ impl Client for Connection<'_> {
         };
         let spin = async {
             tokio::time::sleep(SPINNER_DELAY).await;
-            if let Some(activity) = activity(&request).filter(|_| screen.is_terminal) {
+            if screen.is_terminal
+                && let Some(activity) = activity(&request)
+            {
                 progress.get_or_init(|| Progress::spinning(screen)).set_message(activity);
             }
             std::future::pending::<Infallible>().await

@@ -53,8 +53,13 @@ pub fn find_all(global: &Global, labs: &[String]) -> Result<Vec<SelectedLab>, Fa
 /// Whether the course of this folder or of this terminal's lab is that of a class.
 pub fn is_in_class(global: &Global) -> bool {
     let all = Membership::all().unwrap_or_default();
-    let of_lab = || Some(find_lab(&LabSelector { name: None }).ok()?.occupant()?.owner.course);
-    let is_joined =
-        |course: Option<CourseKey>| course.is_some_and(|course| all.iter().any(|own| own.is_for(&course)));
-    !all.is_empty() && is_joined(of_lab().or_else(|| key_of(global).ok()))
+    if all.is_empty() {
+        return false;
+    }
+    let occupant = find_lab(&LabSelector { name: None }).ok().and_then(|lab| lab.occupant());
+    let course = match occupant {
+        Some(occupant) => Some(occupant.owner.course),
+        None => key_of(global).ok(),
+    };
+    course.is_some_and(|course| all.iter().any(|class| class.is_for(&course)))
 }

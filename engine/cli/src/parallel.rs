@@ -56,7 +56,7 @@ mod tests {
     fn results_have_the_order_of_the_items() {
         // The first items take longest.
         let sum = |item: u64| (0..(200 - item) * 1000).fold(item, |sum, _| std::hint::black_box(sum));
-        assert_eq!(map((0..200_u32).map(u64::from), sum), Vec::from_iter(0..200));
+        assert_eq!(map((0..200_u32).map(u64::from), sum), (0..200).collect::<Vec<_>>());
         assert_eq!(map(std::iter::empty(), sum), Vec::<u64>::new());
     }
 }

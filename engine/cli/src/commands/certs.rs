@@ -9,6 +9,7 @@ use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::LabState;
 use labkit_storage::running::select_cluster;
 use labkit_text::text;
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::control::{ask, block_on};
@@ -40,6 +41,14 @@ pub enum CertsVerb {
     },
 }
 
+/// The output of `kubeadm certs check-expiration -o json`. The lists are passed on unchanged.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Expiration {
+    certificates: Value,
+    certificate_authorities: Value,
+}
+
 pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
     let place = select_cluster(&arguments.selector)?;
     let nodes = nodes(screen, &place, arguments.node.as_deref())?;
@@ -57,16 +66,22 @@ pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
         } else if is_renewal {
             results.push(json!({"node": node, "output": printed}));
         } else {
-            let info: Value =
-                printed.parse().map_err(|error| Failure::bug(format!("kubeadm's JSON: {error}")))?;
-            results.push(json!({"node": node, "certificates": info["certificates"], "certificateAuthorities": info["certificateAuthorities"]}));
+            let expiration: Expiration = serde_json::from_str(&printed)
+                .map_err(|error| Failure::bug(format!("kubeadm's JSON: {error}")))?;
+            results.push(json!({
+                "node": node,
+                "certificates": expiration.certificates,
+                "certificateAuthorities": expiration.certificate_authorities,
+            }));
         }
     }
     if screen.json {
         screen.print_json(&json!({"nodes": results}));
     } else if is_renewal {
         screen.print(text!("Restart the components so that they load the new certificates:"));
-        nodes.iter().for_each(|node| screen.print(format!("  labkit node {node} -- '{RESTART}'")));
+        for node in &nodes {
+            screen.print(format!("  labkit node {node} -- '{RESTART}'"));
+        }
     }
     Ok(Exit::Passed)
 }
@@ -81,7 +96,7 @@ fn nodes(screen: &Screen, place: &LabState, wanted: Option<&str>) -> Result<Vec<
             Err(Failure::usage(message).next("labkit up --control-plane"))
         }
         None => Ok(all),
-        Some(node) if all.iter().any(|own| own == node) => Ok(vec![node.to_owned()]),
+        Some(node) if all.iter().any(|name| name == node) => Ok(vec![node.to_owned()]),
         Some(node) => {
             let message = text!("{node} is not a control-plane node");
             Err(Failure::usage(message).next(text!("the nodes are {known}")))

@@ -31,7 +31,9 @@ pub fn of_ended_lab(
         return Err(Failure::usage(text!("you have no saved work in {name}")).next(next));
     };
     let loaded = saved.read()?;
-    loaded.warnings.iter().for_each(|warning| screen.warn(warning));
+    for warning in &loaded.warnings {
+        screen.warn(warning);
+    }
     if !screen.json
         && let Some(latest) = loaded.latest()
     {

@@ -1,6 +1,5 @@
 //! `labkit` without a command: shows what the student can do today, what they know, and the next command.
 
-use labkit_course::LabOutline;
 use labkit_course_files::Outline;
 use labkit_live::protocol::requests;
 use labkit_notation::shell_words::shell_quoted;
@@ -10,7 +9,7 @@ use labkit_storage::environment::variable;
 use labkit_storage::unfinished::describe_end;
 use labkit_storage::{LAB_VARIABLE, State};
 use labkit_text::text;
-use labkit_today::{StudentProgress, Study, lab_list, open_lab, overview};
+use labkit_today::{RunningLab, StudentProgress, Study, lab_list, open_lab, overview};
 use serde_json::json;
 
 use super::drill;
@@ -27,7 +26,9 @@ pub fn run(screen: &Screen, global: &Global, lists_labs: bool) -> Outcome {
     let student = StudentProgress::of(&course)?;
     let next = next(screen, &course, &student);
     let study = Study::of(course)?;
-    study.warning.iter().for_each(|warning| screen.warn(warning));
+    if let Some(warning) = &study.warning {
+        screen.warn(warning);
+    }
     let today = study.today();
     if screen.json {
         print_json(screen, &study.course, &student, &today, &next);
@@ -55,14 +56,21 @@ pub fn run(screen: &Screen, global: &Global, lists_labs: bool) -> Outcome {
 }
 
 fn print_json(screen: &Screen, course: &Outline, student: &StudentProgress, today: &Today<'_>, next: &str) {
-    let is_unfinished = |lab: &LabOutline| student.unfinished.iter().any(|(name, _)| name == lab.name());
+    let labs = course.labs().map(|(number, lab)| {
+        json!({
+            "name": lab.name(),
+            "number": number,
+            "title": lab.lab.title,
+            "minutes": lab.lab.minutes,
+            "points": student.points(lab),
+            "pointsMax": lab.lab.points_max(),
+            "running": student.is_running(lab),
+            "unfinished": student.is_unfinished(lab),
+        })
+    });
     screen.print_json(&json!({
         "course": course.course.title,
-        "labs": course.labs().map(|(number, lab)| json!({
-            "name": lab.name(), "number": number, "title": lab.lab.title, "minutes": lab.lab.minutes,
-            "points": student.points(lab), "pointsMax": lab.lab.points_max(),
-            "running": student.is_running(lab), "unfinished": is_unfinished(lab),
-        })).collect::<Vec<_>>(),
+        "labs": labs.collect::<Vec<_>>(),
         "next": next,
         "review": today.review.view(screen.language),
         "topics": today.topics.iter().map(|topic| topic.view(screen.language)).collect::<Vec<_>>(),
@@ -103,8 +111,8 @@ pub(super) fn has_full_marks(screen: &Screen, name: &str) -> bool {
 /// Returns the command that the student needs next. The advice in JSON is for a script, so it opens no shell.
 fn next(screen: &Screen, course: &Outline, student: &StudentProgress) -> String {
     let terminals_lab = variable(LAB_VARIABLE);
-    let of_terminal = student.running.iter().find(|(_, name)| Some(name) == terminals_lab.as_ref());
-    if let Some((_, name)) = of_terminal.or(student.running.first()) {
+    let of_terminal = student.running.iter().find(|lab| Some(&lab.name) == terminals_lab.as_ref());
+    if let Some(RunningLab { name, .. }) = of_terminal.or(student.running.first()) {
         let command = if !screen.json && has_full_marks(screen, name) { "next" } else { "check" };
         let is_selected = of_terminal.is_some() || (terminals_lab.is_none() && student.running.len() == 1);
         return if is_selected {
@@ -119,6 +127,7 @@ fn next(screen: &Screen, course: &Outline, student: &StudentProgress) -> String 
     let start = if screen.json { "start" } else { "shell" };
     match open_lab(course, student) {
         Some(lab) => format!("labkit {start} {}", shell_quoted(&lab)),
-        None => if cfg!(feature = "book") { "labkit book serve" } else { "labkit lint" }.to_owned(),
+        None if cfg!(feature = "book") => "labkit book serve".to_owned(),
+        None => "labkit lint".to_owned(),
     }
 }

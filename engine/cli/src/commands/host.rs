@@ -1,7 +1,7 @@
 //! This computer as the host of the commands in [`labkit_commands`].
 
 use std::fs::{self, File};
-use std::io::{ErrorKind, IsTerminal, Read, stdin};
+use std::io::{ErrorKind, Read, stdin};
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
@@ -61,7 +61,7 @@ impl CommandHost for ThisComputer<'_> {
     }
 
     async fn confirm(&self, question: &Text) -> bool {
-        if self.screen.json || !self.screen.is_terminal || !stdin().is_terminal() {
+        if !crate::terminal::has_person(self.screen) {
             return true;
         }
         confirmation::ask(self.screen, question);
@@ -116,8 +116,12 @@ impl Store for Disk {
 
 /// Writes a file of a submission. The main file names its schema for editors.
 pub(super) fn write_submission(file: &Path, text: &str) -> Result<(), Failure> {
-    let schema = schema("submission", file).filter(|_| file.ends_with(submit::FILE));
-    write(file, &(schema.map(|line| line + "\n").unwrap_or_default() + text), 0o666)
+    if file.ends_with(submit::FILE)
+        && let Some(header) = schema("submission", file)
+    {
+        return write(file, &format!("{header}\n{text}"), 0o666);
+    }
+    write(file, text, 0o666)
 }
 
 fn write(file: &Path, text: &str, mode: u32) -> Result<(), Failure> {

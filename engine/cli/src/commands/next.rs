@@ -49,13 +49,13 @@ pub fn run(screen: &Screen, global: &Global, arguments: &NextArguments) -> Outco
     }
     let following = lab_after(screen, global, &place.name)?;
     if !is_solved && !arguments.skip {
-        let question = next::confirm_skip(screen, &host, &checked, checked.tasks.len() - 1);
-        if !block_on(async { Ok(question.await) })? {
+        let confirmation = next::confirm_skip(screen, &host, &checked, checked.tasks.len() - 1);
+        if !block_on(async { Ok(confirmation.await) })? {
             return Ok(Exit::Failed);
         }
     }
     let occupant = place.occupant();
-    stop::end(screen, &place, false)?;
+    stop::end(screen, &place, stop::Force::No)?;
     screen.print_prose(text!(
         "Your work in {name} is saved: {points}. To return to it, run labkit shell {name}.",
         name = place.name,

@@ -16,14 +16,18 @@ pub fn run(screen: &Screen, arguments: NodeArguments) -> Outcome {
     let command = arguments.node_command;
     let request = requests::Node { node: arguments.node, command: command.clone(), tty };
     let stream = block_on(open(&place, request))?;
-    note_before(&command).into_iter().for_each(|note| screen.print_error(note));
+    if let Some(note) = note_before(&command) {
+        screen.print_error(note);
+    }
     let mut console =
         Console::start(screen, stream.try_clone().map_err(|error| connection_lost(&error))?, tty);
     let code = receive(stream, &mut stdout(), &mut stderr(), |message| console.receive(message));
     console.finish();
     let code = code?;
-    if code != 0 {
-        note_after_failure(&command).into_iter().for_each(|note| screen.print_error(note));
+    if code != 0
+        && let Some(note) = note_after_failure(&command)
+    {
+        screen.print_error(note);
     }
     // The exit code is the command's, which `Exit` cannot express.
     std::process::exit(code)

@@ -36,7 +36,7 @@ pub struct PackArguments {
 pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outcome {
     let whole = course::open(global)?;
     let wanted = if arguments.exam && arguments.labs.is_empty() {
-        Vec::from_iter(only_exam(&whole.loaded.course)?)
+        only_exam(&whole.loaded.course)?.into_iter().collect()
     } else {
         arguments.labs.clone()
     };
@@ -63,8 +63,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         screen.warn(warning);
     }
     if screen.json {
-        let (names, count): (Vec<&str>, _) =
-            (chosen.iter().map(|lab| lab.name()).collect(), files.0.len() + schemas.len());
+        let names: Vec<&str> = chosen.iter().map(|lab| lab.name()).collect();
+        let count = files.0.len() + schemas.len();
         let withheld: Vec<_> = withheld.iter().map(LabEntry::name).collect();
         screen.print_json(
             &json!({"out": out, "labs": names, "files": count, "leftOut": left_out, "withheld": withheld}),

@@ -15,6 +15,7 @@ use labkit_live::session::load_submission;
 use labkit_notation::document::to_compact_yaml;
 use labkit_screen::layout::steps_and_answers;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_storage::LabState;
 use labkit_storage::running::select_lab;
 use labkit_text::{Text, text};
 use serde_json::json;
@@ -53,24 +54,17 @@ pub struct RecordArguments {
 
 pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Outcome {
     let running = select_lab(&arguments.selector)?;
-    match (Stage::of_lab(&running.name), &arguments.task) {
-        (Some(stage), Some(title)) => {
-            return draft::begin_task(screen, &running, stage, title, arguments.instructions.as_deref());
-        }
-        (Some(stage), None) if arguments.right.is_some() || arguments.wrong.is_some() => {
-            return Err(Failure::usage(text!("a demonstration has only one solution")).next(text!(
-                "to record another one, run labkit shell {folder}",
-                folder = stage.target().display()
-            )));
-        }
-        (Some(stage), None) => return draft::finish(screen, &running, stage),
-        (None, Some(_)) => {
-            return Err(Failure::usage(text!("{name} is not a demonstration", name = running.name))
-                .next("labkit new lab NAME --demonstrate"));
-        }
-        (None, None) => {}
+    if let Some(stage) = Stage::of_lab(&running.name) {
+        return record_demonstration(screen, &running, stage, arguments);
     }
-    let folder = arguments.dir.clone().map_or_else(|| find_folder(global, &running.name), Ok)?;
+    if arguments.task.is_some() {
+        return Err(Failure::usage(text!("{name} is not a demonstration", name = running.name))
+            .next("labkit new lab NAME --demonstrate"));
+    }
+    let folder = match &arguments.dir {
+        Some(folder) => folder.clone(),
+        None => find_folder(global, &running.name)?,
+    };
     let lab = read_lab(&folder)?;
     let role = match (&arguments.right, &arguments.wrong) {
         (Some(name), _) => Role::Right(name),
@@ -98,7 +92,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     drop(progress);
     let warnings = warnings(&submitted, &recorded);
     if !screen.json {
-        warnings.iter().for_each(|warning| screen.print_prose(screen.paint(Style::Yellow, warning)));
+        for warning in &warnings {
+            screen.print_prose(screen.paint(Style::Yellow, warning));
+        }
     }
     role.check_points(&recorded.report)?;
     let mut submission = recorded.submission.clone();
@@ -108,6 +104,25 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     write_submission(&path, &to_compact_yaml(&submission))?;
     print(screen, &path, &recorded, &warnings);
     Ok(Exit::Passed)
+}
+
+/// Begins a task of the demonstration, or writes its lab.
+fn record_demonstration(
+    screen: &Screen,
+    running: &LabState,
+    stage: Stage,
+    arguments: &RecordArguments,
+) -> Outcome {
+    if let Some(title) = &arguments.task {
+        return draft::begin_task(screen, running, stage, title, arguments.instructions.as_deref());
+    }
+    if arguments.right.is_some() || arguments.wrong.is_some() {
+        return Err(Failure::usage(text!("a demonstration has only one solution")).next(text!(
+            "to record another one, run labkit shell {folder}",
+            folder = stage.target().display()
+        )));
+    }
+    draft::finish(screen, running, stage)
 }
 
 /// Finds the folder of a lab: the current one, one in it, or that in the course.
@@ -139,8 +154,14 @@ fn print(screen: &Screen, path: &Path, Recorded { submission, report, .. }: &Rec
     let most = report.points_max;
     if screen.json {
         return screen.print_json(&json!({
-            "lab": report.lab, "file": path, "steps": steps, "answers": answers, "points": points, "pointsMax": most,
-            "fails": report.failed(), "warnings": warnings,
+            "lab": report.lab,
+            "file": path,
+            "steps": steps,
+            "answers": answers,
+            "points": points,
+            "pointsMax": most,
+            "fails": report.failed(),
+            "warnings": warnings,
         }));
     }
     let file = path.display();

@@ -33,9 +33,13 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ReviewArguments) -> Out
     }
     stop_solved_questions(screen)?;
     let class = Membership::of(&course.key());
-    class.iter().for_each(Membership::exchange_record);
+    if let Some(class) = &class {
+        class.exchange_record();
+    }
     let mut study = Study::of(course)?;
-    study.warning.iter().for_each(|warning| screen.warn(warning));
+    if let Some(warning) = &study.warning {
+        screen.warn(warning);
+    }
     let mut chosen = None;
     match &arguments.answer {
         Some(answer) => review::answer(screen, &mut study, answer)?,
@@ -44,7 +48,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ReviewArguments) -> Out
         }
         None => return review::show(screen, &study).map(|()| Exit::Passed),
     }
-    class.iter().for_each(Membership::exchange_record);
+    if let Some(class) = &class {
+        class.exchange_record();
+    }
     match chosen {
         Some(lab) => {
             shell::run(screen, global, &ShellArguments { lab: Some(lab), ..ShellArguments::default() })
@@ -58,7 +64,7 @@ fn stop_solved_questions(screen: &Screen) -> Result<(), Failure> {
     for place in State::open()?.running().iter().filter(|place| is_drawn(&place.name)) {
         let is_solved = home::has_full_marks(screen, &place.name);
         if is_solved && parse_review_name(&place.name).is_some() {
-            stop::end(screen, place, false)?;
+            stop::end(screen, place, stop::Force::No)?;
         }
     }
     Ok(())

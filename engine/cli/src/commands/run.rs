@@ -82,21 +82,21 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
         show(screen, arguments, &reports)?;
         return Ok(exit(&reports));
     }
-    let work = Progress::of_steps(screen, jobs.len() as u64);
+    let bar = Progress::of_steps(screen, jobs.len() as u64);
     let started = jobs.iter().enumerate().inspect(|(_, (found, _))| {
         if jobs.len() > 1 {
-            work.set_message(&found.folder.lab.metadata.name);
+            bar.set_message(&found.folder.lab.metadata.name);
         }
     });
     let graded = parallel::map(started, |(index, (found, submission))| {
         let is_last = index + 1 == jobs.len();
         let graded = submission.grade(found, arguments, is_last);
-        work.step();
+        bar.step();
         graded
     });
     let (reports, mut histories): (Vec<Report>, Vec<_>) = graded.into_iter().unzip();
     let history = histories.pop().flatten();
-    drop(work);
+    drop(bar);
     for ((found, submission), report) in jobs.iter().zip(&reports) {
         if submission.is_students {
             let best = BestScore::new(report.points, report.points_max);
@@ -123,17 +123,19 @@ fn grade_on_cluster(
     }
     let clusters = arguments.build.with_contexts(&[context.to_owned()]);
     real_cluster::prepare(&clusters)?;
-    jobs.iter().for_each(|(found, _)| real_cluster::warn_about_build(screen, &clusters, found));
+    for (found, _) in jobs {
+        real_cluster::warn_about_build(screen, &clusters, found);
+    }
     let interrupted = install_interrupt_flag()?;
-    let work = Progress::of_steps(screen, jobs.len() as u64);
-    let notify = |notice| work.suspend(|| screen.print_error(notice));
+    let bar = Progress::of_steps(screen, jobs.len() as u64);
+    let notify = |notice| bar.suspend(|| screen.print_error(notice));
     let mut reports = Vec::new();
     for (found, graded) in jobs {
-        work.set_message(&found.folder.lab.metadata.name);
+        bar.set_message(&found.folder.lab.metadata.name);
         let lab = LabOnClusters::new(found, &clusters, &interrupted, &notify)?;
         let options = graded.options(found, arguments);
         reports.push(lab.grade(&graded.submission, &options, arguments.submission.as_deref())?);
-        work.step();
+        bar.step();
     }
     Ok(reports)
 }
@@ -190,15 +192,18 @@ impl GradedSubmission {
         } else {
             (&found.folder.start, "start")
         };
-        require_submissions([&found.folder], |own| own == name)?;
+        require_submissions([&found.folder], |submission| submission == name)?;
         Ok(GradedSubmission { submission: submission.clone(), name: name.to_owned(), is_students: false })
     }
 
     fn options(&self, found: &SelectedLab, arguments: &RunArguments) -> GradeOptions {
         let lab = &found.folder;
         let student = arguments.student.as_deref();
-        let played = self.submission.played.as_ref().filter(|_| student.is_none());
-        let seed = arguments.seed.or(played.map(|played| played.seed(lab.name())));
+        let mut seed = arguments.seed;
+        // A named student's own seed replaces the one that the submission has recorded.
+        if seed.is_none() && student.is_none() {
+            seed = self.submission.played.as_ref().map(|played| played.seed(lab.name()));
+        }
         GradeOptions {
             seed: seed.unwrap_or_else(|| starting_seed(lab.name(), student)),
             trusted: !self.is_students,
@@ -229,7 +234,10 @@ impl GradedSubmission {
                 (grade(lab, &self.submission, options), None)
             }
         };
-        let Some(student) = student.filter(|_| self.is_students) else { return replay(&options) };
+        let student = match student {
+            Some(student) if self.is_students => student,
+            _ => return replay(&options),
+        };
         let assignment = Assignment {
             aliases: vec![student.to_owned()],
             class_ids: Default::default(),
@@ -244,10 +252,10 @@ fn show(screen: &Screen, arguments: &RunArguments, reports: &[Report]) -> Result
         let text = render(screen, reports, arguments.format.unwrap_or(Format::Json));
         write(file, &text)?;
     }
-    let on_screen = match (arguments.format, &arguments.report, screen.json) {
-        (Some(format), None, _) => format,
-        (_, _, true) => Format::Json,
-        (_, _, false) => Format::Text,
+    let on_screen = match arguments.format {
+        Some(format) if arguments.report.is_none() => format,
+        _ if screen.json => Format::Json,
+        _ => Format::Text,
     };
     match on_screen {
         Format::Text => reports.iter().for_each(|report| print_text(screen, report)),
@@ -270,17 +278,17 @@ fn write(file: &Path, text: &str) -> Result<(), Failure> {
 
 /// Formats one report as a document, and several as a list.
 fn render(screen: &Screen, reports: &[Report], format: Format) -> String {
-    let one = |report: &Report| match format {
+    let render_one = |report: &Report| match format {
         Format::Text => report.to_text(screen.language, 80),
         Format::Json => report.to_json(),
         Format::Junit => report.to_junit(),
         Format::Markdown => report.to_markdown(screen.language),
     };
     if let [report] = reports {
-        return one(report);
+        return render_one(report);
     }
     match format {
-        Format::Text | Format::Markdown => reports.iter().map(one).collect::<Vec<_>>().join("\n"),
+        Format::Text | Format::Markdown => reports.iter().map(render_one).collect::<Vec<_>>().join("\n"),
         Format::Json => {
             let stamped: Vec<_> = reports.iter().map(Report::stamped).collect();
             let mut text = serde_json::to_string_pretty(&stamped).expect("a report is plain data");
@@ -289,7 +297,7 @@ fn render(screen: &Screen, reports: &[Report], format: Format) -> String {
         }
         Format::Junit => {
             let suites = reports.iter().map(|report| {
-                let suite = one(report);
+                let suite = render_one(report);
                 suite.split_once('\n').map_or(suite.clone(), |(_, suite)| suite.to_owned())
             });
             let suites: String = suites.collect();

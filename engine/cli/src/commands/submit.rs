@@ -44,7 +44,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Out
     let start = StartArguments { lab, continue_last: true, pace: Some(Pace::Student), ..Default::default() };
     start::continue_or_start(screen, global, &start, found, &place)?;
     let outcome = submit_running(screen, global, arguments, &LabSelector { name: Some(place.name.clone()) });
-    stop::end(screen, &place, false)?;
+    stop::end(screen, &place, stop::Force::No)?;
     // An interrupted lab still resumes at its next start.
     let mut loaded = saved.read()?;
     loaded.set_end(latest.end);
@@ -73,7 +73,9 @@ fn report_class(screen: &Screen, course: &CourseKey, folders: &[SavedWork]) {
     let labs: Vec<_> =
         folders.iter().filter_map(|saved| Some((standings.get(&saved.name)?, &saved.lab))).collect();
     let unsaved: Vec<_> = labs.iter().filter(|(standing, _)| **standing != Standing::Saved).collect();
-    unsaved.iter().for_each(|(standing, lab)| screen.warn(standing.line(lab)));
+    for (standing, lab) in &unsaved {
+        screen.warn(standing.line(lab));
+    }
     let is_any_waiting = standings.values().any(|standing| *standing == Standing::Waiting);
     if unsaved.is_empty() && !is_any_waiting && labs.len() == folders.len() && !screen.json {
         let saved = text!("The class server has your work, so you do not need to upload anything.");
@@ -123,8 +125,21 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
             screen.print_indented("  ", format!("{}: {}", work.lab.name(), screen.localize(work.describe())));
         }
     }
-    for work in &chosen {
-        if let Some((author, student)) = work.loaded.work.student().zip(student.as_deref())
+    warn_about_ids(screen, &chosen, student.as_deref());
+    let folders: Vec<_> = chosen.into_iter().map(|work| work.saved).collect();
+    report_class(screen, &course.key(), &folders);
+    Ok(Exit::Passed)
+}
+
+/// Warns if the student has no ID, or if some of the work has another one.
+fn warn_about_ids(screen: &Screen, chosen: &[BestWork<'_>], student: Option<&str>) {
+    let Some(student) = student else {
+        let warning =
+            text!("you have entered no student ID, so name the file after your ID before you send it");
+        return screen.warn(warning);
+    };
+    for work in chosen {
+        if let Some(author) = work.loaded.work.student()
             && !is_same_id(author, student)
         {
             screen.warn(text!(
@@ -133,12 +148,6 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
             ));
         }
     }
-    if student.is_none() {
-        screen
-            .warn(text!("you have entered no student ID, so name the file after your ID before you send it"));
-    }
-    report_class(screen, &course.key(), &chosen.into_iter().map(|work| work.saved).collect::<Vec<_>>());
-    Ok(Exit::Passed)
 }
 
 fn find_best_work<'a>(screen: &Screen, course: &'a Outline) -> Result<Vec<BestWork<'a>>, Failure> {
@@ -161,7 +170,9 @@ fn find_best_work<'a>(screen: &Screen, course: &'a Outline) -> Result<Vec<BestWo
         }
         let loaded = saved.read()?;
         if !is_running {
-            loaded.warnings.iter().for_each(|warning| screen.warn(warning));
+            for warning in &loaded.warnings {
+                screen.warn(warning);
+            }
         }
         if !loaded.is_empty()
             && let Some(best) = loaded.work.best()

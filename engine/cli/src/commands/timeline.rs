@@ -18,7 +18,9 @@ pub fn run(screen: &Screen, arguments: &TimelineArguments) -> Outcome {
     #[cfg(feature = "book")]
     if let Some(format @ (TimelineFormat::Mermaid | TimelineFormat::Html)) = arguments.format {
         let (report, _) = block_on(timeline::report(screen, lab, arguments))?;
-        report.warnings.iter().for_each(|warning| screen.warn(warning));
+        for warning in &report.warnings {
+            screen.warn(warning);
+        }
         return Ok(super::book::print_run(screen, &report, format == TimelineFormat::Html));
     }
     block_on(timeline::run(screen, lab, arguments))

@@ -11,6 +11,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use labkit_daemon::{NodeInput, NodeOutput, json_line};
 use labkit_screen::Screen;
+use labkit_text::Text;
 use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::termios::{SetArg, Termios, cfmakeraw, tcgetattr, tcsetattr};
@@ -45,10 +46,11 @@ impl<'a> Console<'a> {
     pub fn start(screen: &'a Screen, stream: UnixStream, tty: bool) -> Console<'a> {
         let keyboard = Arc::new(Mutex::new(()));
         let sender = Arc::new(Mutex::new(Sender { stream, size: None }));
-        let raw_mode = tty.then(RawMode::enter).flatten();
-        let shared = (keyboard.clone(), sender.clone());
+        let raw_mode = if tty { RawMode::enter() } else { None };
+        let thread_keyboard = keyboard.clone();
+        let thread_sender = sender.clone();
         #[expect(clippy::disallowed_methods, reason = "this process runs no simulation")]
-        std::thread::spawn(move || forward_stdin(&shared.0, &shared.1));
+        std::thread::spawn(move || forward_stdin(&thread_keyboard, &thread_sender));
         Console { screen, keyboard, sender, raw_mode, edited: None, is_unconfirmed: false }
     }
 
@@ -60,6 +62,7 @@ impl<'a> Console<'a> {
             NodeOutput::Edit { program, file, content } => {
                 let content = STANDARD.decode(content).unwrap_or_default();
                 let edited = self.without_raw_mode(|console| console.edit(program, file, &content));
+                let edited = edited.map_err(|reason| self.screen.localize(reason));
                 self.sender.lock().send(&NodeInput::Edited(edited));
             }
             NodeOutput::KeepCopy => self.without_raw_mode(Console::keep_copy),
@@ -75,15 +78,16 @@ impl<'a> Console<'a> {
         }
     }
 
-    fn edit(&mut self, program: &str, file: &str, content: &[u8]) -> Result<String, String> {
-        let copy = EditedFile::create(file, content).map_err(|why| self.screen.localize(why))?;
+    /// Returns the new content in base64.
+    fn edit(&mut self, program: &str, file: &str, content: &[u8]) -> Result<String, Text> {
+        let copy = EditedFile::create(file, content)?;
         let edited = copy.edit(program);
         self.edited = copy.read().is_ok_and(|new| new != content).then_some(copy);
         self.is_unconfirmed = true;
         if edited.is_err() {
             self.keep_copy();
         }
-        edited.map(|new| STANDARD.encode(new)).map_err(|why| self.screen.localize(why))
+        edited.map(|new| STANDARD.encode(new))
     }
 
     fn keep_copy(&mut self) {
@@ -98,7 +102,9 @@ impl<'a> Console<'a> {
         let _locked = keyboard.lock();
         let was_raw = self.raw_mode.take().is_some();
         let result = work(self);
-        self.raw_mode = was_raw.then(RawMode::enter).flatten();
+        if was_raw {
+            self.raw_mode = RawMode::enter();
+        }
         result
     }
 }

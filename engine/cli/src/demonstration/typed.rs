@@ -31,11 +31,8 @@ pub fn noting(arguments: &[String], run: impl FnOnce() -> i32) -> i32 {
     let steps: Vec<_> = steps(&lab).into_iter().skip(before).collect();
     if code == 0 && !steps.is_empty() {
         let line = json_line(&Typed { arguments: arguments.to_vec(), files, steps });
-        let _ = OpenOptions::new()
-            .append(true)
-            .create(true)
-            .open(stage.typed_file())
-            .and_then(|mut file| file.write_all(&line));
+        let opened = OpenOptions::new().append(true).create(true).open(stage.typed_file());
+        let _ = opened.and_then(|mut file| file.write_all(&line));
     }
     code
 }

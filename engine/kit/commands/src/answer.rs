@@ -8,8 +8,8 @@ use labkit_live::protocol::{Client, requests};
 use labkit_notation::document::did_you_mean;
 use labkit_reports::report::Verdict;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_text::{Text, text};
-use serde_json::json;
+use labkit_text::{Language, Text, text};
+use serde_json::{Value, json};
 
 use super::check::questions;
 use crate::arguments::LabSelector;
@@ -31,7 +31,7 @@ pub struct AnswerArguments {
     pub selector: LabSelector,
 }
 
-pub async fn execute(screen: &Screen, lab: &dyn Client, arguments: &AnswerArguments) -> Outcome {
+pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &AnswerArguments) -> Outcome {
     let words: Vec<String> =
         arguments.id.iter().chain(&arguments.value).chain(&arguments.more).cloned().collect();
     if arguments.complete {
@@ -44,13 +44,13 @@ pub async fn execute(screen: &Screen, lab: &dyn Client, arguments: &AnswerArgume
         return Ok(Exit::Passed);
     }
     match words.split_first() {
-        Some((first, rest)) => run(screen, lab, first, rest).await,
+        Some((first, rest)) => record_answer(screen, lab, first, rest).await,
         None => list(screen, lab).await,
     }
 }
 
 /// Answers a question. `first` is its id or the beginning of the answer, and `words` are the rest of the command line.
-pub async fn run(screen: &Screen, lab: &dyn Client, first: &str, words: &[String]) -> Outcome {
+pub async fn record_answer(screen: &Screen, lab: &dyn Client, first: &str, words: &[String]) -> Outcome {
     let (id, value) = select_question(screen, lab, first, words).await?;
     let id = id.as_str();
     // The lab pages use `...` as a placeholder for the answer.
@@ -71,39 +71,47 @@ pub async fn run(screen: &Screen, lab: &dyn Client, first: &str, words: &[String
         screen.print_json(&json!({ "id": id, "value": value }));
         return Ok(Exit::Passed);
     }
-    let mut checks = checked.iter().flat_map(|checked| &checked.tasks).flat_map(|task| &task.checks);
-    if checks.any(|check| check.instructor_points.is_some() && check.question.as_deref() == Some(id)) {
-        screen
-            .print_prose(text!("Recorded. Your instructor grades this answer. To replace it, answer again."));
-        return Ok(Exit::Passed);
+    screen.print_prose(describe_outcome(id, &value, is_task_done, checked.as_ref(), screen.language));
+    Ok(Exit::Passed)
+}
+
+/// Says what has become of an answer. `checked` are the results after it, if the lab could be checked.
+fn describe_outcome(
+    id: &str,
+    value: &Value,
+    is_task_done: Option<bool>,
+    checked: Option<&CheckResults>,
+    language: Language,
+) -> Text {
+    let checks = checked.iter().flat_map(|checked| &checked.tasks).flat_map(|task| &task.checks);
+    let checks: Vec<_> = checks.filter(|check| check.question.as_deref() == Some(id)).collect();
+    if checks.iter().any(|check| check.instructor_points.is_some()) {
+        return text!("Recorded. Your instructor grades this answer. To replace it, answer again.");
     }
-    let question = checked.iter().flat_map(|checked| &checked.questions).find(|asked| asked.id == id);
+    let question = checked.and_then(|checked| checked.questions.iter().find(|question| question.id == id));
     // A typed question shows how it has understood the answer.
     let value = match question {
         Some(Question { form: Some(_), answer: Some(recorded), .. }) => as_text_list(recorded),
         _ => value.to_string(),
     };
-    let (is_right, is_wrong) = question.map_or((false, false), |asked| (asked.is_right, asked.is_wrong));
-    let limit = question.and_then(|asked| asked.limit.clone()).filter(|_| is_wrong);
-    if let Some(limit) = limit {
-        screen.print_prose(text!("{id} is {value}: not correct. {limit}"));
-        return Ok(Exit::Passed);
+    let is_right = question.is_some_and(|question| question.is_right);
+    let is_wrong = question.is_some_and(|question| question.is_wrong);
+    if is_wrong && let Some(limit) = question.and_then(|question| question.limit.clone()) {
+        return text!("{id} is {value}: not correct. {limit}");
     }
-    let mut checks = checked.iter().flat_map(|checked| &checked.tasks).flat_map(|task| &task.checks);
-    if let Some(check) = checks.find(|check| check.question.as_deref() == Some(id))
+    if let Some(check) = checks.first()
         && check.verdict == Verdict::Skipped
     {
-        let (_, reason) = check.expected_and_actual(screen.language);
-        screen.print_prose(text!(
+        let (_, reason) = check.expected_and_actual(language);
+        return text!(
             "Recorded: {id} is {value}. It is not checked yet: {reason}. Run labkit check to see what is missing."
-        ));
-        return Ok(Exit::Passed);
+        );
     }
-    let has_steps_left = checked.as_ref().is_some_and(|checked| !checked.missing_steps.is_empty());
-    screen.print_prose(match is_task_done {
-        _ if checked.is_some_and(|checked| !checked.mode().shows_results()) => {
-            text!("Recorded: {id} is {value}.")
-        }
+    if checked.is_some_and(|checked| !checked.mode().shows_results()) {
+        return text!("Recorded: {id} is {value}.");
+    }
+    let has_steps_left = checked.is_some_and(|checked| !checked.missing_steps.is_empty());
+    match is_task_done {
         Some(true) if has_steps_left => {
             text!("{id} is {value}: correct. To see what is left to do, run labkit check.")
         }
@@ -119,8 +127,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, first: &str, words: &[String
         ),
         None if is_right => text!("{id} is {value}: correct."),
         None => text!("Recorded: {id} is {value}. Run labkit check to see whether it is correct."),
-    });
-    Ok(Exit::Passed)
+    }
 }
 
 /// Returns the current results, if the lab can be checked now.
@@ -232,7 +239,7 @@ fn question_and_answer<'a>(id: &'a str, words: &[String]) -> (&'a str, String) {
 }
 
 /// Lists the open questions.
-pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
+async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
     let checked = lab.ask(requests::Check {}).await?;
     if screen.json {
         screen.print_json(&checked.questions);

@@ -94,7 +94,10 @@ pub async fn resume(screen: &Screen, lab: &dyn Client) -> Outcome {
     let exit = print_clock(screen, &lab.ask(requests::Resume {}).await?)?;
     // The student may have meant a component that `labkit fault pause` has frozen.
     let components = lab.ask(requests::Faults {}).await?.components;
-    for component in components.iter().filter(|it| it.state == ComponentState::Paused && !screen.json) {
+    if screen.json {
+        return Ok(exit);
+    }
+    for component in components.iter().filter(|component| component.state == ComponentState::Paused) {
         let target = &component.target;
         screen.print_prose(text!("{target} is still paused. To resume it: labkit fault heal {target}"));
     }

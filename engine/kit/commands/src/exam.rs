@@ -34,7 +34,7 @@ pub fn print_rules(screen: &Screen, exam: &ExamView) {
     }
     if exam.is_practice {
         screen.print_prose(text!("There are no checks or hints, and the time keeps running if you stop the lab. Each question has its own cluster, and `ssh NODE` opens a shell on one of its nodes."));
-        return screen.print_lines(moves(screen));
+        return screen.print_lines(practice_commands(screen));
     }
     if exam.attempt > 1 && !screen.is_in_class {
         screen.print_prose(text!("The time of your previous attempt is up, and your instructor will see that this is a new one. To submit the previous attempt instead, run labkit restore previous, and then labkit submit."));
@@ -88,7 +88,7 @@ pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
         if screen.is_workstation {
             return screen.wrap("", use_the_buttons());
         }
-        return moves(screen);
+        return practice_commands(screen);
     }
     let is_in_any_order = checked.exam.is_some_and(|exam| exam.any_order);
     let next = if is_in_any_order && screen.is_in_class {
@@ -105,14 +105,16 @@ pub(super) fn next(screen: &Screen, checked: &CheckResults) -> Vec<String> {
         text!("This is the last task. When you have finished it, run labkit submit.")
     };
     let mut lines = screen.wrap("", &checked.tasks[index].text);
-    lines.extend((!lines.is_empty()).then(String::new));
+    if !lines.is_empty() {
+        lines.push(String::new());
+    }
     lines.extend(screen.wrap("", next));
     lines
 }
 
 /// Lists the commands of a practice exam.
-fn moves(screen: &Screen) -> Vec<String> {
-    let moves = [
+fn practice_commands(screen: &Screen) -> Vec<String> {
+    let commands = [
         ("labkit task", text!("read the question again")),
         ("labkit next", text!("open the next question")),
         ("labkit goto back", text!("open the previous one (or: goto NUMBER)")),
@@ -123,7 +125,7 @@ fn moves(screen: &Screen) -> Vec<String> {
     let line = |(command, purpose): (&str, Text)| {
         format!("  {} {}", screen.paint(Style::Cyan, format!("{command:<29}")), screen.localize(purpose))
     };
-    moves.into_iter().map(line).collect()
+    commands.into_iter().map(line).collect()
 }
 
 /// In a page, the commands cannot leave a question of a practice exam.
@@ -132,20 +134,19 @@ pub(super) fn use_the_buttons() -> Text {
 }
 
 fn time_is_up(screen: &Screen, exam: &ExamView) -> Vec<String> {
-    if exam.is_practice && screen.is_workstation {
-        return screen
-            .wrap("", text!("Your actions are no longer recorded. For your report, choose End the exam."));
-    }
-    if exam.is_practice {
-        return screen
-            .wrap("", text!("Your actions are no longer recorded. For your report, run labkit next."));
-    }
-    if screen.is_in_class {
-        return screen.wrap("", text!("Your actions are no longer recorded. The last work that reached the class server in time counts."));
-    }
-    let text = text!(
-        "Your actions are no longer recorded. To submit the work that you did in time, run labkit submit."
-    );
+    let text = if exam.is_practice && screen.is_workstation {
+        text!("Your actions are no longer recorded. For your report, choose End the exam.")
+    } else if exam.is_practice {
+        text!("Your actions are no longer recorded. For your report, run labkit next.")
+    } else if screen.is_in_class {
+        text!(
+            "Your actions are no longer recorded. The last work that reached the class server in time counts."
+        )
+    } else {
+        text!(
+            "Your actions are no longer recorded. To submit the work that you did in time, run labkit submit."
+        )
+    };
     screen.wrap("", text)
 }
 

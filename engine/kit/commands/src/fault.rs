@@ -252,8 +252,9 @@ fn without_nulls(mut object: Value) -> Value {
     object
 }
 
-/// Injects or heals a fault, or stops or starts a component.
-pub async fn run(screen: &Screen, lab: &dyn Client, verb: FaultVerb) -> Outcome {
+/// Injects or heals a fault, or stops or starts a component. Without a verb, lists the faults.
+pub async fn run(screen: &Screen, lab: &dyn Client, verb: Option<FaultVerb>) -> Outcome {
+    let Some(verb) = verb else { return list(screen, lab).await };
     let affected = match verb.clone() {
         FaultVerb::Inject(fault) => lab.ask(requests::Fault { fault: fault.to_json()? }).await?,
         FaultVerb::Heal { id } => lab.ask(requests::Heal { id }).await?,

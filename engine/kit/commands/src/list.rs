@@ -2,17 +2,15 @@
 
 use clap::Subcommand;
 use labkit_screen::{Outcome, Screen};
-use labkit_steps::Raft;
 
 use crate::arguments::LabSelector;
 use crate::help::examples;
 use crate::host::CommandHost;
-use crate::raft::{self, RaftVerb};
 use crate::restore::{self, RestoreArguments};
 use crate::snapshot::{self, SnapshotArguments};
 use crate::{
     announce, answer, check, clock, explain, fault, give_up, goto, hint, history, lesson, load, logs, next,
-    node, quiz, reset, skeleton, status, student, submit, task, timeline, trial, undo, why,
+    node, quiz, raft, reset, skeleton, status, student, submit, task, timeline, trial, undo, why,
 };
 
 // The commands that are the same on every host. A doc comment would replace the help of `labkit`.
@@ -282,12 +280,7 @@ pub async fn run(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -
 
 async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) -> Outcome {
     match command {
-        LabCommand::Task(arguments) if arguments.runbook => {
-            task::runbook(screen, &*host.lab(&arguments.selector)).await
-        }
-        LabCommand::Task(arguments) => {
-            task::run(screen, &*host.lab(&arguments.selector), arguments.task, arguments.commands).await
-        }
+        LabCommand::Task(arguments) => task::run(screen, &*host.lab(&arguments.selector), arguments).await,
         LabCommand::Check(selector) => check::run(screen, &*host.lab(&selector)).await,
         LabCommand::Next(arguments) => next::run(screen, host, &arguments).await,
         LabCommand::Goto(arguments) => {
@@ -296,10 +289,10 @@ async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) 
         LabCommand::Hint(selector) => hint::run(screen, &*host.lab(&selector)).await,
         LabCommand::GiveUp(selector) => give_up::run(screen, &*host.lab(&selector)).await,
         LabCommand::Answer(arguments) => {
-            answer::execute(screen, &*host.lab(&arguments.selector), &arguments).await
+            answer::run(screen, &*host.lab(&arguments.selector), &arguments).await
         }
         LabCommand::Quiz(arguments) => {
-            let words: Vec<_> = arguments.number.into_iter().chain(arguments.prediction).collect();
+            let words: Vec<String> = arguments.number.into_iter().chain(arguments.prediction).collect();
             quiz::run(screen, &*host.lab(&arguments.selector), &words).await
         }
         LabCommand::Lesson(arguments) => {
@@ -311,11 +304,7 @@ async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) 
             logs::run(screen, &*host.cluster(&arguments.selector), &arguments).await
         }
         LabCommand::Fault(arguments) => {
-            let cluster = &*host.cluster(&arguments.selector);
-            match arguments.verb {
-                Some(verb) => fault::run(screen, cluster, verb).await,
-                None => fault::list(screen, cluster).await,
-            }
+            fault::run(screen, &*host.cluster(&arguments.selector), arguments.verb).await
         }
         LabCommand::Clock(arguments) => {
             let by = arguments.by.map(|by| by + &arguments.unit.unwrap_or_default());
@@ -327,12 +316,7 @@ async fn dispatch(screen: &Screen, command: LabCommand, host: &dyn CommandHost) 
         }
         LabCommand::Resume(selector) => clock::resume(screen, &*host.cluster(&selector)).await,
         LabCommand::Raft(arguments) => {
-            let verb = arguments.verb.map(|verb| match verb {
-                RaftVerb::Hold => Raft::Hold,
-                RaftVerb::Deliver { count } => Raft::Deliver(count),
-                RaftVerb::Release => Raft::Release,
-            });
-            raft::run(screen, &*host.cluster(&arguments.selector), verb).await
+            raft::run(screen, &*host.cluster(&arguments.selector), arguments.verb).await
         }
         LabCommand::Trial(arguments) => {
             arguments.outside.refuse()?;

@@ -46,7 +46,7 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &LoadArgume
     let source = decode_source(&file, &bytes).map_err(Failure::usage)?;
     let loaded = lab.ask(requests::Load { name: Some(name), file: file.clone(), source }).await?;
     let is_other_language =
-        |ending: &std::ffi::OsStr| OTHER_LANGUAGES.iter().any(|own| ending.eq_ignore_ascii_case(own));
+        |ending: &std::ffi::OsStr| OTHER_LANGUAGES.iter().any(|known| ending.eq_ignore_ascii_case(known));
     if loaded.error.is_some() && path.extension().is_some_and(is_other_language) {
         let failure = Failure::usage(text!("labkit load runs only JavaScript, so it cannot load {file}"));
         return Err(
@@ -79,7 +79,9 @@ fn no_such_file(host: &dyn CommandHost, programs: &Programs, name: &str, file: &
 
 /// Errors and warnings are not wrapped, because they quote the source.
 fn print(screen: &Screen, programs: &Programs, file: &str, loaded: &ProgramLoad) {
-    loaded.warnings.iter().for_each(|warning| screen.warn(warning));
+    for warning in &loaded.warnings {
+        screen.warn(warning);
+    }
     if let Some(error) = &loaded.error {
         let label = screen.paint_error(Style::Red, text!("error"));
         return screen.print_error(format!("{label}: {}", screen.localize(error)));

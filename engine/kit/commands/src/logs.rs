@@ -39,7 +39,9 @@ pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &LogsArguments) -
     if screen.json && !arguments.follow {
         screen.print_json(&log);
     } else {
-        log.lines.iter().for_each(|line| print_line(screen, line));
+        for line in &log.lines {
+            print_line(screen, line);
+        }
     }
     if !arguments.follow {
         return Ok(Exit::Passed);

@@ -40,14 +40,14 @@ pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &NextArgume
     let Some(index) = unfinished_task(&checked) else { return leave_task(screen, lab).await };
     // The student means the task after the one that they have read, and it has begun already.
     if checked.is_new_task && !checked.is_attempted {
-        return task::run(screen, lab, None, false).await;
+        return task::print_current(screen, lab).await;
     }
     if index + 1 < checked.tasks.len() && !confirm_skip(screen, host, &checked, index).await {
         return Ok(Exit::Failed);
     }
     // Another terminal or the lab itself may have moved on during the question.
     if lab.ask(requests::CheckOnChange { after: None }).await?.checked.current_task != Some(index) {
-        return task::run(screen, lab, None, false).await;
+        return task::print_current(screen, lab).await;
     }
     leave_task(screen, lab).await
 }
@@ -84,8 +84,8 @@ pub async fn leave_task(screen: &Screen, lab: &dyn Client) -> Outcome {
     if screen.json {
         screen.print_json(&checked)
     } else {
-        if let Some(left) = left(&checked) {
-            screen.print_prose(screen.paint(Style::Yellow, &left));
+        if let Some(notice) = describe_lost_points(&checked) {
+            screen.print_prose(screen.paint(Style::Yellow, &notice));
         }
         screen.print_lines(check::page(screen, &checked, check::Detail::CurrentTask, Vec::new()));
     }
@@ -93,7 +93,7 @@ pub async fn leave_task(screen: &Screen, lab: &dyn Client) -> Outcome {
 }
 
 /// Returns a message if the previous task has ended without full marks.
-fn left(checked: &CheckResults) -> Option<Text> {
+fn describe_lost_points(checked: &CheckResults) -> Option<Text> {
     let number = checked.current_task.filter(|index| *index > 0)?;
     let task = &checked.tasks[number - 1];
     let (points, max) = task.points();

@@ -9,8 +9,8 @@ use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_text::text;
 use serde_json::json;
 
-use super::check::hanging;
 use crate::arguments::LabSelector;
+use crate::wrapping::hanging;
 
 #[derive(Debug, Args)]
 pub struct QuizArguments {
@@ -37,9 +37,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, words: &[String]) -> Outcome
                 let asked = quizzes.iter().map(|quiz| json!({"number": quiz.number, "text": quiz.text}));
                 screen.print_json(&asked.collect::<Vec<_>>());
             } else {
-                screen.print_prose(
-                    quizzes.iter().map(|quiz| quiz.text.as_str()).collect::<Vec<_>>().join("\n\n"),
-                );
+                let texts: Vec<&str> = quizzes.iter().map(|quiz| quiz.text.as_str()).collect();
+                screen.print_prose(texts.join("\n\n"));
             }
             Ok(Exit::Passed)
         }
@@ -66,11 +65,8 @@ async fn continue_task(screen: &Screen, lab: &dyn Client, quiz: &QuizView) -> Ou
             quiz_ends(text).find(|(number, end)| *number == quiz.number && *end < text.len())
         {
             screen.print("");
-            screen.print_prose(until_open_quiz(
-                screen,
-                text[end..].trim_start_matches('\n'),
-                &task.answered_quizzes,
-            ));
+            let rest = text[end..].trim_start_matches('\n');
+            screen.print_prose(until_open_quiz(screen, rest, &task.answered_quizzes));
         }
     }
     Ok(Exit::Passed)
@@ -132,14 +128,15 @@ pub fn reveal(screen: &Screen, quiz: &QuizView, prediction: &str) -> Result<Opti
     let mut lines = Vec::new();
     let wrong = chosen.filter(|option| !option.is_right);
     for option in wrong.into_iter().chain(quiz.options.iter().filter(|option| option.is_right)) {
-        let (style, mark, label) = match option.is_right {
-            true => (Style::Green, "✓ ", text!("Correct")),
-            false => (Style::Red, "✗ ", text!("Your prediction")),
-        };
+        let style = if option.is_right { Style::Green } else { Style::Red };
+        let mark = if option.is_right { "✓ " } else { "✗ " };
+        let label = if option.is_right { text!("Correct") } else { text!("Your prediction") };
         let line = format!("{}: {}", screen.paint(style, label), option.text);
         lines.extend(hanging(screen, &screen.paint(style, mark), "  ", line));
     }
-    lines.extend((!lines.is_empty()).then(String::new));
+    if !lines.is_empty() {
+        lines.push(String::new());
+    }
     lines.extend(screen.wrap("", &quiz.outcome));
     screen.print_lines(lines);
     Ok(is_right)

@@ -11,7 +11,7 @@ use labkit_text::{Text, text};
 use crate::arguments::LabSelector;
 
 /// Maximum number of waiting messages that are listed.
-const LISTED: usize = 8;
+const LISTED_MAX: usize = 8;
 
 #[derive(Debug, Args)]
 #[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]
@@ -36,8 +36,13 @@ pub enum RaftVerb {
     Release,
 }
 
-/// Executes `raft` if it is given, and shows the members and the waiting messages.
-pub async fn run(screen: &Screen, lab: &dyn Client, raft: Option<Raft>) -> Outcome {
+/// Executes the verb if there is one, and shows the members and the waiting messages.
+pub async fn run(screen: &Screen, lab: &dyn Client, verb: Option<RaftVerb>) -> Outcome {
+    let raft = verb.map(|verb| match verb {
+        RaftVerb::Hold => Raft::Hold,
+        RaftVerb::Deliver { count } => Raft::Deliver(count),
+        RaftVerb::Release => Raft::Release,
+    });
     let view = lab.ask(requests::Raft { raft }).await?;
     if screen.json {
         screen.print_json(&view);
@@ -111,11 +116,11 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
     }
     let count = view.waiting.len();
     screen.print(text!("Pending messages, in order of delivery: {count}"));
-    let kinds = view.waiting.iter().take(LISTED).map(|message| columns(&message.kind)).max().unwrap_or(0);
-    for (index, waiting) in view.waiting.iter().take(LISTED).enumerate() {
+    let kinds = view.waiting.iter().take(LISTED_MAX).map(|message| columns(&message.kind)).max().unwrap_or(0);
+    for (index, waiting) in view.waiting.iter().take(LISTED_MAX).enumerate() {
         screen.print(format!("  {:>2}  {}", index + 1, message(screen, waiting, kinds)));
     }
-    if count > LISTED {
+    if count > LISTED_MAX {
         screen.print("   …");
     }
     screen.print("");

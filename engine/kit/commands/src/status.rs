@@ -58,7 +58,9 @@ pub async fn run(screen: &Screen, lab: &dyn Client, scores: impl Fn(&Status) -> 
     }
     if !status.host.node_ports.is_empty() {
         screen.print("");
-        status.host.node_ports.iter().for_each(|port| screen.print_prose(node_port_line(port)));
+        for port in &status.host.node_ports {
+            screen.print_prose(node_port_line(port));
+        }
     }
     screen.print("");
     print_env(screen, &status.host.env);

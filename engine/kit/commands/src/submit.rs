@@ -93,7 +93,9 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     if let Some(advice) = &submitted.student_advice {
         screen.print_prose(screen.paint(Style::Yellow, advice));
     }
-    if let Some(divergence) = submitted.divergence.as_ref().filter(|_| submitted.lost.is_empty()) {
+    if submitted.lost.is_empty()
+        && let Some(divergence) = &submitted.divergence
+    {
         screen.warn(divergence.message());
         screen.print_prose(match submitted.points {
             Some(_) => text!("This costs no points."),
@@ -103,12 +105,11 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     if let Some(exam) = &submitted.exam {
         return super::exam::print_submitted(screen, exam, submitted);
     }
-    lost_points(screen, &submitted.lost).into_iter().for_each(|line| screen.print(line));
-    print_points(
-        screen,
-        submitted,
-        &out.map(|out| format!(" --out {}", shell_quoted(out))).unwrap_or_default(),
-    );
+    for line in lost_points(screen, &submitted.lost) {
+        screen.print(line);
+    }
+    let out_flag = out.map(|out| format!(" --out {}", shell_quoted(out))).unwrap_or_default();
+    print_points(screen, submitted, &out_flag);
     if screen.is_workstation {
         return;
     }
@@ -121,23 +122,20 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
 
 /// Prints the points that the submission gets when it is graded.
 fn print_points(screen: &Screen, submitted: &ExportedSubmission, out_flag: &str) {
-    let (max, Some(points)) = (submitted.points_max, submitted.points) else { return };
-    let (style, text) = if points < max && submitted.is_solved {
-        (
-            Style::Green,
-            text!(
-                "The submission earns {points} of {max} points. All tasks are done, and wrong answers have cost the rest."
-            ),
+    let Some(points) = submitted.points else { return };
+    let max = submitted.points_max;
+    let is_unfinished = points < max && !submitted.is_solved;
+    let style = if is_unfinished { Style::Yellow } else { Style::Green };
+    let text = if is_unfinished {
+        text!(
+            "The submission earns {points} of {max} points. Run labkit check to see what is missing. To resubmit: labkit submit{out_flag} --force."
         )
     } else if points < max {
-        (
-            Style::Yellow,
-            text!(
-                "The submission earns {points} of {max} points. Run labkit check to see what is missing. To resubmit: labkit submit{out_flag} --force."
-            ),
+        text!(
+            "The submission earns {points} of {max} points. All tasks are done, and wrong answers have cost the rest."
         )
     } else {
-        (Style::Green, text!("The submission earns {points} of {max} points."))
+        text!("The submission earns {points} of {max} points.")
     };
     screen.print_prose(screen.paint(style, &text));
     if let Some(caveat) = &submitted.points_caveat {

@@ -24,15 +24,29 @@ pub struct TaskArguments {
     pub selector: LabSelector,
 }
 
+pub async fn run(screen: &Screen, lab: &dyn Client, arguments: TaskArguments) -> Outcome {
+    if arguments.runbook {
+        return runbook(screen, lab).await;
+    }
+    print(screen, lab, arguments.task, arguments.commands).await
+}
+
+/// Prints the current task, without the commands that solve it.
+pub async fn print_current(screen: &Screen, lab: &dyn Client) -> Outcome {
+    print(screen, lab, None, false).await
+}
+
 /// `wanted` is the number or id of a task. The default is the current one.
-pub async fn run(screen: &Screen, lab: &dyn Client, wanted: Option<String>, commands: bool) -> Outcome {
+pub async fn print(screen: &Screen, lab: &dyn Client, wanted: Option<String>, commands: bool) -> Outcome {
     let task = lab.ask(requests::Task { task: wanted, commands, title_only: false }).await?;
     if screen.json {
         screen.print_json(&task);
         return Ok(Exit::Passed);
     }
     let mut lines = screen.wrap("", &task.introduction);
-    lines.extend((!lines.is_empty()).then(String::new));
+    if !lines.is_empty() {
+        lines.push(String::new());
+    }
     let text = task.text.for_language(screen.language);
     let is_whole = commands || task.number != task.current;
     let text = if is_whole { text.to_owned() } else { until_open_quiz(screen, text, &task.answered_quizzes) };

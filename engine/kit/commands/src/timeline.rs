@@ -8,7 +8,7 @@ use labkit_reports::report::{FaultReport, Report, StepReport};
 use labkit_reports::store_history::StoreAtRevision;
 use labkit_screen::layout::{pad, truncate};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
-use labkit_text::text;
+use labkit_text::{Text, text};
 use serde_json::json;
 
 use crate::arguments::LabSelector;
@@ -56,7 +56,7 @@ pub enum TimelineFormat {
 
 pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) -> Outcome {
     if let Some(revision) = filter.at {
-        return at(screen, lab, revision, filter.object()).await;
+        return print_revision(screen, lab, revision, filter.object()).await;
     }
     let json = match filter.format {
         None => screen.json,
@@ -70,8 +70,13 @@ pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) 
     let (report, left_out) = report(screen, lab, filter).await?;
     if json {
         screen.print_json(&json!({
-            "lab": report.lab, "submission": report.submission, "faults": report.faults, "steps": report.steps,
-            "timeline": report.timeline, "leftOut": report.left_out, "warnings": report.warnings,
+            "lab": report.lab,
+            "submission": report.submission,
+            "faults": report.faults,
+            "steps": report.steps,
+            "timeline": report.timeline,
+            "leftOut": report.left_out,
+            "warnings": report.warnings,
         }));
     } else {
         print_text(screen, &report, &filter.messages(screen, lab).await?, left_out);
@@ -149,6 +154,13 @@ enum Line<'a> {
     Gap(usize),
 }
 
+struct TimedLine<'a> {
+    at_ms: u64,
+    /// Orders the lines of the same time: the id of the message, or of the last message before the event.
+    message_id: u64,
+    line: Line<'a>,
+}
+
 fn print_text(screen: &Screen, report: &Report, filter: &MessageFilter, left_out: usize) {
     let print_warnings =
         || report.warnings.iter().for_each(|warning| screen.print_prose(screen.paint(Style::Dim, warning)));
@@ -179,65 +191,76 @@ pub(super) fn print_messages(screen: &Screen, report: &Report, filter: &MessageF
     }
     let names = report.timeline.iter().flat_map(|entry| [&entry.from, &entry.to]);
     let columns = names.map(|name| name.len()).max().unwrap_or(0).min(20);
-    for (at_ms, line) in &lines(report, filter, left_out > 0) {
-        print_line(screen, *at_ms, line, columns);
+    for timed in lines(report, filter, left_out > 0) {
+        print_line(screen, timed.at_ms, &timed.line, columns);
     }
 }
 
 /// Returns messages, faults and steps in order of time. If earlier messages are cut off, earlier faults and steps are
 /// omitted, too.
-fn lines<'a>(report: &'a Report, filter: &MessageFilter, from_first_message: bool) -> Vec<(u64, Line<'a>)> {
-    // The order of events at the same time: the id of the message, or of the last message before the event.
-    let mut lines: Vec<((u64, u64, u8), Line<'a>)> = Vec::new();
-    lines.extend(report.timeline.iter().map(|entry| ((entry.at_ms, entry.id, 0), Line::Message(entry))));
-    let first = report.timeline.first().map_or(0, |entry| entry.at_ms);
-    for fault in report.faults.iter().filter(|fault| fault.error.is_none()) {
-        lines.push(((fault.at_ms, fault.after, 2), Line::FaultInjected(fault)));
-        let healed = fault.healed_ms.map(|healed| (healed, fault.healed_after, 2));
-        lines.extend(healed.map(|healed| (healed, Line::FaultHealed(fault))));
+fn lines<'a>(report: &'a Report, filter: &MessageFilter, from_first_message: bool) -> Vec<TimedLine<'a>> {
+    let mut lines = Vec::new();
+    let mut add = |at_ms, message_id, line| lines.push(TimedLine { at_ms, message_id, line });
+    for entry in &report.timeline {
+        add(entry.at_ms, entry.id, Line::Message(entry));
     }
     if filter.query == Query::default() {
-        lines.extend(report.steps.iter().map(|step| ((step.at_ms, step.after, 1), Line::Step(step))));
+        for step in &report.steps {
+            add(step.at_ms, step.after, Line::Step(step));
+        }
     }
-    lines.extend(report.left_out.iter().map(|gap| ((gap.from_ms, u64::MAX, 0), Line::Gap(gap.count))));
+    for fault in report.faults.iter().filter(|fault| fault.error.is_none()) {
+        add(fault.at_ms, fault.after, Line::FaultInjected(fault));
+        if let Some(healed_ms) = fault.healed_ms {
+            add(healed_ms, fault.healed_after, Line::FaultHealed(fault));
+        }
+    }
+    for gap in &report.left_out {
+        add(gap.from_ms, u64::MAX, Line::Gap(gap.count));
+    }
     if from_first_message {
-        lines.retain(|((at_ms, ..), _)| *at_ms >= first);
+        let first_ms = report.timeline.first().map_or(0, |entry| entry.at_ms);
+        lines.retain(|line| line.at_ms >= first_ms);
     }
-    lines.sort_by_key(|(order, _)| *order);
-    lines.into_iter().map(|((at_ms, ..), line)| (at_ms, line)).collect()
+    // The sort is stable, so a message comes before its steps, and those before its faults.
+    lines.sort_by_key(|line| (line.at_ms, line.message_id));
+    lines
 }
 
 fn print_line(screen: &Screen, at_ms: u64, line: &Line<'_>, columns: usize) {
     let time = screen.paint(Style::Dim, format!("{:>9}", clock(at_ms)));
-    let whole = |style: Style, text: &str| {
+    let print_event = |style: Style, text: &str| {
         let room = screen.width.saturating_sub(10);
         let text = if screen.is_terminal { truncate(text, room) } else { text.to_owned() };
         screen.print(format!("{time} {}", screen.paint(style, &text)));
     };
     match line {
         Line::FaultInjected(fault) => {
-            whole(Style::Red, &format!("⚡ {} {} ({})", fault.verb, fault.target, fault.id))
+            print_event(Style::Red, &format!("⚡ {} {} ({})", fault.verb, fault.target, fault.id))
         }
         Line::FaultHealed(fault) => {
             let word = screen.localize(text!("healed"));
-            whole(Style::Green, &format!("⚡ {word} {} ({})", fault.target, fault.id));
+            print_event(Style::Green, &format!("⚡ {word} {} ({})", fault.target, fault.id));
         }
         Line::Step(step) => {
             let first = step.command.lines().next().unwrap_or_default();
-            whole(if step.error.is_some() { Style::Red } else { Style::Cyan }, &format!("$ {first}"));
+            print_event(if step.error.is_some() { Style::Red } else { Style::Cyan }, &format!("$ {first}"));
         }
-        Line::Message(entry) => message(screen, &time, entry, columns),
-        Line::Gap(count) => whole(Style::Dim, &screen.localize(text!("… {count} messages omitted"))),
+        Line::Message(entry) => print_message(screen, &time, entry, columns),
+        Line::Gap(count) => print_event(Style::Dim, &screen.localize(text!("… {count} messages omitted"))),
     }
 }
 
-fn message(screen: &Screen, time: &str, entry: &TimelineEntry, columns: usize) {
+fn print_message(screen: &Screen, time: &str, entry: &TimelineEntry, columns: usize) {
     // What a program has logged is printed in full, because no other command shows the log of a trial.
     let is_log =
         entry.from.starts_with("program/") && matches!(entry.kind.as_str(), "Log" | "Error" | "Fault");
-    let localized = serde_json::from_value::<labkit_text::Text>(entry.fields["localizedText"].clone());
-    let line = localized
-        .map_or_else(|_| entry.text.clone(), |text| format!("{} {}", entry.kind, screen.localize(text)));
+    let localized =
+        entry.fields.get("localizedText").and_then(|text| serde_json::from_value::<Text>(text.clone()).ok());
+    let line = match localized {
+        Some(text) => format!("{} {}", entry.kind, screen.localize(text)),
+        None => entry.text.clone(),
+    };
     let is_cut = screen.is_terminal && !is_log;
     let room = |used: usize| if is_cut { screen.width.saturating_sub(used) } else { usize::MAX };
     // A program that reads the output needs each message on one line.
@@ -257,10 +280,8 @@ fn message(screen: &Screen, time: &str, entry: &TimelineEntry, columns: usize) {
     }
     let ends = pad(&ends, columns * 2 + 3);
     let text = truncate(&line, room(10 + columns * 2 + 3 + 2));
-    screen.print(format!(
-        "{time} {ends}  {}",
-        if style == Style::Red { screen.paint(style, &text) } else { text }
-    ));
+    let text = if style == Style::Red { screen.paint(style, &text) } else { text };
+    screen.print(format!("{time} {ends}  {text}"));
 }
 
 /// Whether a message reports an error or was lost.
@@ -275,7 +296,7 @@ fn clock(at_ms: u64) -> String {
 }
 
 /// Shows the store, or one object, at a revision.
-pub async fn at(screen: &Screen, lab: &dyn Client, revision: i64, name: Option<&str>) -> Outcome {
+pub async fn print_revision(screen: &Screen, lab: &dyn Client, revision: i64, name: Option<&str>) -> Outcome {
     let object = parse_object(lab, name).await?;
     if revision < 0 {
         let message = text!("a revision cannot be negative");

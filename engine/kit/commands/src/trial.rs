@@ -11,9 +11,10 @@ use labkit_reports::report::Report;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_text::text;
 
-use super::check::{check_lines, detail_rows, hanging, status_label};
+use super::check::{CheckDisplay, check_lines, detail_rows, status_label};
 use super::timeline::{MessageFilter, print_messages};
 use crate::arguments::LabSelector;
+use crate::wrapping::hanging;
 
 #[derive(Debug, Args)]
 pub struct TrialArguments {
@@ -81,12 +82,11 @@ impl CommandArguments {
     }
 
     pub(super) fn refuse(&self) -> Result<(), Failure> {
-        let refusal = Failure::usage(text!("this terminal is simulated, so it cannot run your own programs"));
-        if self.is_given() {
-            Err(refusal.next(text!("install labkit, and run this command on your computer")))
-        } else {
-            Ok(())
+        if !self.is_given() {
+            return Ok(());
         }
+        let refusal = Failure::usage(text!("this terminal is simulated, so it cannot run your own programs"));
+        Err(refusal.next(text!("install labkit, and run this command on your computer")))
     }
 }
 
@@ -121,7 +121,8 @@ fn print_list(screen: &Screen, trials: &[CheckView]) {
         screen.print_prose(text!("The tasks that you have begun have no trials."));
     }
     for trial in trials {
-        screen.print_lines(check_lines(screen, trial, false, false));
+        let display = CheckDisplay { explains: false, is_task_over: false };
+        screen.print_lines(check_lines(screen, trial, display));
         screen.print(format!("    {}", screen.paint(Style::Cyan, format!("labkit trial {}", trial.id))));
     }
 }
@@ -145,25 +146,17 @@ fn print_result(screen: &Screen, trial: &TrialView) {
     }
     screen.print("");
     for check in &trial.checks {
-        let (mark, style, _) = status_label(check);
-        screen.print_lines(hanging(
-            screen,
-            &format!("  {} ", screen.paint(style, mark)),
-            "    ",
-            &check.title,
-        ));
+        let label = status_label(check);
+        let head = format!("  {} ", screen.paint(label.style, label.mark));
+        screen.print_lines(hanging(screen, &head, "    ", &check.title));
         if !check.verdict.is_good() {
             screen.print_lines(detail_rows(screen, check, true));
         }
     }
     let bugs = trial.bugs.iter().map(|bug| text!("bug in labkit: {bug}"));
     for problem in trial.problem.iter().cloned().chain(bugs) {
-        screen.print_lines(hanging(
-            screen,
-            &format!("  {} ", screen.paint(Style::Red, "✗")),
-            "    ",
-            problem,
-        ));
+        let head = format!("  {} ", screen.paint(Style::Red, "✗"));
+        screen.print_lines(hanging(screen, &head, "    ", problem));
     }
 }
 

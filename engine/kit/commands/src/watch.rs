@@ -50,7 +50,9 @@ impl Page {
         let mut footer = self.footer();
         let rows_max = screen.height.saturating_sub(1).max(4);
         // If there is hardly any room, the empty row above the footer is omitted.
-        footer.drain(..usize::from(rows_max < footer.len() + 2));
+        if rows_max < footer.len() + 2 {
+            footer.remove(0);
+        }
         let room = rows_max.saturating_sub(footer.len());
         let mut rows = match (&self.overlay, &self.update) {
             (Some(overlay), _) => window(screen, overlay, &mut self.top, room),
@@ -121,9 +123,9 @@ fn header(screen: &Screen, update: &CheckUpdate) -> Vec<String> {
 fn bar(screen: &Screen, checked: &CheckResults) -> String {
     let length = (screen.prose_width() / 3).clamp(8, 30) as u32;
     let done = (checked.points * length).checked_div(checked.points_max).unwrap_or(0);
-    let part = |count: u32, text: &str| text.repeat(count as usize);
-    let (done, left) = (part(done, "█"), part(length - done, "░"));
-    format!("{}{}", screen.paint(Style::Green, &done), screen.paint(Style::Dim, &left))
+    let filled = "█".repeat(done as usize);
+    let empty = "░".repeat((length - done) as usize);
+    format!("{}{}", screen.paint(Style::Green, filled), screen.paint(Style::Dim, empty))
 }
 
 /// Returns the heading and the text of the current task.
@@ -149,7 +151,7 @@ fn check_rows(screen: &Screen, checked: &CheckResults, room: usize) -> Vec<Strin
         let done = text!("This task is done. Press n to open the next one.");
         news.extend(screen.wrap("", screen.paint(Style::Green, done)));
     }
-    let with = |detail, questions: &[String]| {
+    let rows_with = |detail, questions: &[String]| {
         [
             news.clone(),
             check::tasks(screen, checked, detail),
@@ -159,8 +161,8 @@ fn check_rows(screen: &Screen, checked: &CheckResults, room: usize) -> Vec<Strin
         .concat()
     };
     let details = [Detail::CurrentTask, Detail::FirstFailure, Detail::Minimal];
-    let mut attempts = details.into_iter().map(|detail| with(detail, &questions));
-    attempts.find(|rows| height(screen, rows) <= room).unwrap_or_else(|| with(Detail::Minimal, &[]))
+    let mut attempts = details.into_iter().map(|detail| rows_with(detail, &questions));
+    attempts.find(|rows| height(screen, rows) <= room).unwrap_or_else(|| rows_with(Detail::Minimal, &[]))
 }
 
 /// Returns `None` if the terminal is too narrow. A column is never narrower than its longest command.
@@ -175,7 +177,9 @@ fn side_by_side(
     let text_min = needed(task_rows(&of_width(COLUMN_MIN), checked));
     let checks_min = needed(check_rows(&of_width(COLUMN_MIN), checked, usize::MAX));
     let available = screen.width.saturating_sub(columns(SEPARATOR) + 1);
-    available.checked_sub(text_min + checks_min)?;
+    if available < text_min + checks_min {
+        return None;
+    }
     let width = of_width(available / 2).prose_width().clamp(text_min, available - checks_min);
     let left = of_width(width);
     let right = of_width(available - width);
@@ -228,15 +232,19 @@ fn shortened(screen: &Screen, mut rows: Vec<String>, room: usize) -> Vec<String>
 fn fitting<'a>(screen: &Screen, rows: impl Iterator<Item = &'a String>, room: usize) -> usize {
     let mut taken = 0;
     rows.take_while(|row| {
-        taken += height(screen, std::slice::from_ref(row));
+        taken += row_height(screen, row);
         taken <= room
     })
     .count()
 }
 
-/// The terminal wraps long commands, so they take several rows.
 fn height(screen: &Screen, rows: &[String]) -> usize {
-    rows.iter().map(|row| columns(row).div_ceil(screen.width).max(1)).sum()
+    rows.iter().map(|row| row_height(screen, row)).sum()
+}
+
+/// The terminal wraps long commands, so they take several rows.
+fn row_height(screen: &Screen, row: &str) -> usize {
+    columns(row).div_ceil(screen.width).max(1)
 }
 
 /// Whether the status, the points or a question has changed. The values that checks found are ignored, because they may
@@ -247,9 +255,12 @@ pub fn differs(one: &CheckResults, other: &CheckResults) -> bool {
         checks.map(|check| (check.verdict, check.points)).collect::<Vec<_>>()
     };
     one.missing_steps != other.missing_steps
-        || (one.is_waiting, &one.setback, &one.cluster) != (other.is_waiting, &other.setback, &other.cluster)
-        || (one.current_task, &one.questions, &one.bugs)
-            != (other.current_task, &other.questions, &other.bugs)
+        || one.is_waiting != other.is_waiting
+        || one.setback != other.setback
+        || one.cluster != other.cluster
+        || one.current_task != other.current_task
+        || one.questions != other.questions
+        || one.bugs != other.bugs
         || verdicts(one) != verdicts(other)
 }
 

@@ -45,9 +45,8 @@ pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &WhyArguments) ->
         screen.print_json(&explanation);
     } else if *history {
         let notes = explanation.links.iter().flat_map(|note| screen.wrap("", &note.text));
-        screen.print_lines(
-            notes.chain(explanation.history.iter().flat_map(|write| write_lines(screen, write))).collect(),
-        );
+        let writes = explanation.history.iter().flat_map(|write| write_lines(screen, write));
+        screen.print_lines(notes.chain(writes).collect());
     } else {
         screen.print_lines(page(screen, &explanation));
     }
@@ -78,9 +77,15 @@ async fn list(screen: &Screen, lab: &dyn Client, namespace: Option<String>) -> O
 fn page(screen: &Screen, Explanation { links, command, withheld, .. }: &Explanation) -> Vec<String> {
     let mut lines = Vec::new();
     for (index, Link { text, at_ms, .. }) in links.iter().enumerate() {
-        let mark = at_ms.map_or_else(|| if index == 0 { String::new() } else { "  - ".to_owned() }, time);
+        let mark = match at_ms {
+            Some(at_ms) => time(*at_ms),
+            None if index == 0 => String::new(),
+            None => "  - ".to_owned(),
+        };
         let mut wrapped = screen.wrap(&" ".repeat(mark.len()), text);
-        if let Some(first) = wrapped.first_mut().filter(|_| !mark.is_empty()) {
+        if !mark.is_empty()
+            && let Some(first) = wrapped.first_mut()
+        {
             first.replace_range(..mark.len(), &screen.paint(Style::Dim, mark.as_str()));
         }
         lines.extend(wrapped);

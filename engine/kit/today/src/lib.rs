@@ -17,5 +17,5 @@ pub mod reading;
 pub mod review;
 mod study;
 
-pub use progress::{StudentProgress, next_lab, open_lab};
+pub use progress::{RunningLab, StudentProgress, next_lab, open_lab};
 pub use study::{Study, latest_scores};

@@ -1,5 +1,6 @@
 //! The screen of plain `labkit`: the next lab, the review and the practice exam, and then what the student knows by topic.
 
+use labkit_notation::shell_words::shell_quoted;
 use labkit_practice::today::{Counts, Review, ReviewState, Today, Topic, TopicState};
 use labkit_screen::layout::{columns, pad, truncate};
 use labkit_screen::{Screen, Style};
@@ -34,9 +35,9 @@ pub fn lines(
 ) -> Vec<String> {
     let mut lines = title(screen, study, student);
     lines.push(String::new());
-    let offers =
-        [Some(lab_offer(study, student)), Some(review_offer(&today.review)), exam_offer(study, is_in_exam)];
-    lines.extend(offer_rows(screen, &offers.into_iter().flatten().collect::<Vec<_>>()));
+    let mut offers = vec![lab_offer(study, student), review_offer(&today.review)];
+    offers.extend(exam_offer(study, is_in_exam));
+    lines.extend(offer_rows(screen, &offers));
     // The topics need a blank line and a heading.
     let room = lines_max.saturating_sub(lines.len() + 2);
     if room > 0 && !today.topics.is_empty() {
@@ -64,16 +65,12 @@ fn lab_offer(study: &Study, student: &StudentProgress) -> Offer {
             Some(argument) => Offer {
                 label: text!("Continue"),
                 description: Text::default(),
-                command: Some(format!(
-                    "labkit shell {}",
-                    labkit_notation::shell_words::shell_quoted(&argument)
-                )),
+                command: Some(format!("labkit shell {}", shell_quoted(&argument))),
             },
             None => Offer { label: text!("Labs"), description: text!("All labs are done"), command: None },
         };
     };
-    let is_unfinished = student.unfinished.iter().any(|(name, _)| name == lab.name());
-    let has_begun = student.is_running(lab) || is_unfinished || student.points(lab).is_some();
+    let has_begun = student.is_running(lab) || student.is_unfinished(lab) || student.points(lab).is_some();
     Offer {
         label: if has_begun { text!("Continue") } else { text!("Next lab") },
         description: lab.lab.title.map(|title| format!("{number} {title}")),

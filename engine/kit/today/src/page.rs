@@ -32,9 +32,8 @@ fn try_answer(named: Option<&Path>, request: &TodayRequest, seed: Seed) -> Resul
     let mut on_disk = ProgressOnDisk::default();
     for (_, lab) in study.course.labs() {
         if let Some(points) = student.points(lab) {
-            on_disk
-                .scores
-                .insert(lab.name().to_owned(), ScoreOnDisk { points, points_max: lab.lab.points_max() });
+            let score = ScoreOnDisk { points, points_max: lab.lab.points_max() };
+            on_disk.scores.insert(lab.name().to_owned(), score);
         }
     }
     let mut reply = request.answer(&study.record, &study.syllabus, study.drills.as_ref(), seed)?;

@@ -14,12 +14,18 @@ use labkit_text::text;
 /// The student's progress and labs on this machine.
 pub struct StudentProgress {
     pub best: BestScores,
-    /// Whether each running lab belongs to this course, and its name.
-    pub running: Vec<(bool, String)>,
+    pub running: Vec<RunningLab>,
     /// Labs that ended without `labkit stop`.
     pub unfinished: Vec<(String, Summary)>,
     /// The lab with a score whose work was saved last.
     latest_lab: Option<String>,
+}
+
+/// A running lab with tasks.
+pub struct RunningLab {
+    pub name: String,
+    /// Another course can have a lab of the same name.
+    is_of_course: bool,
 }
 
 impl StudentProgress {
@@ -30,14 +36,17 @@ impl StudentProgress {
             Owner { course: course.key(), mode: mode.unwrap_or(Mode::Practice) }
         };
         let running = state.running().into_iter().filter(|lab| lab.mode().has_tasks());
-        let running =
-            running.map(|lab| (lab.occupant().is_none_or(|own| own.owner.is(&owner(&lab.name))), lab.name));
+        let running = running.map(|lab| {
+            let is_of_course = lab.occupant().is_none_or(|occupant| occupant.owner.is(&owner(&lab.name)));
+            RunningLab { name: lab.name, is_of_course }
+        });
         let all = SavedWork::all(&state);
         let student = student_of(&course.key(), None);
-        let own_work = |name: &str| owner(name).saved_work(&all, name, &student);
+        let students_work = |name: &str| owner(name).saved_work(&all, name, &student);
         // A lab of another course can be continued from here only by its path.
         let can_continue = |saved: &SavedWork, latest: &Summary| {
-            latest.lab_argument != saved.lab || own_work(&saved.lab).is_some_and(|own| own.name == saved.name)
+            latest.lab_argument != saved.lab
+                || students_work(&saved.lab).is_some_and(|work| work.name == saved.name)
         };
         let mut unfinished = ended(&state);
         unfinished.retain(|(saved, latest)| latest.is_unfinished() && can_continue(saved, latest));
@@ -47,7 +56,7 @@ impl StudentProgress {
         let mut best = progress::best_scores(&state, &course.key())?;
         let mut saves = Vec::new();
         for (_, lab) in course.labs().filter(|(_, lab)| lab.lab.mode().shows_results()) {
-            let saved = own_work(lab.name());
+            let saved = students_work(lab.name());
             // The record of best scores does not tell students apart.
             if owner(lab.name()).folders(&all, lab.name()).len() > usize::from(saved.is_some()) {
                 best.remove(lab.name());
@@ -84,7 +93,12 @@ impl StudentProgress {
     }
 
     pub fn is_running(&self, lab: &LabOutline) -> bool {
-        self.running.iter().any(|(is_own, name)| *is_own && name == lab.name())
+        self.running.iter().any(|running| running.is_of_course && running.name == lab.name())
+    }
+
+    /// Whether the lab has ended without `labkit stop`.
+    pub fn is_unfinished(&self, lab: &LabOutline) -> bool {
+        self.unfinished.iter().any(|(name, _)| name == lab.name())
     }
 }
 

@@ -1,13 +1,11 @@
 //! Loads a student's record, and the parts of the course that it refers to.
 
-use std::path::Path;
-
 use chrono::{Local, TimeZone};
 use labkit_class_client::student_of;
 use labkit_course::drills::Drills;
 use labkit_course::syllabus::Syllabus;
 use labkit_course::{Files, load_drills};
-use labkit_course_files::{Outline, course_files, course_outline};
+use labkit_course_files::{Outline, course_files};
 use labkit_live::BestScores;
 use labkit_practice::record::{Event, Fact, Record};
 use labkit_practice::today::{Calendar, Today};
@@ -28,11 +26,6 @@ pub struct Study {
 }
 
 impl Study {
-    /// `named` is the folder of `--course`.
-    pub fn load(named: Option<&Path>) -> Result<Study, Failure> {
-        Study::of(course_outline(named)?)
-    }
-
     pub fn of(course: Outline) -> Result<Study, Failure> {
         let key = course.key();
         let files = course_files(course.folder());

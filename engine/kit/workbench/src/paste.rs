@@ -72,7 +72,7 @@ pub(crate) async fn start(world: &World, lab: &LabFolder, pace: TaskPace) -> Opt
     options.pace = pace;
     let cluster = options.boot_cluster(world, None).await.ok()?;
     let (session, _) = options.start_session(cluster, None).await;
-    Some(Arc::new(LiveLab::new(session, options, Forgetful)))
+    Some(Arc::new(LiveLab::new(session, options, HostWithoutStorage)))
 }
 
 pub(crate) async fn run(live: &Arc<LiveLab>, script: String, gaps: &Arc<Gaps>) {
@@ -105,10 +105,10 @@ pub(crate) fn script(block: &Block<'_>) -> Option<String> {
 }
 
 /// A host that stores nothing, and whose real time is the lab's.
-struct Forgetful;
+struct HostWithoutStorage;
 
 #[async_trait]
-impl Host for Forgetful {
+impl Host for HostWithoutStorage {
     fn machine(&self) -> &dyn Machine {
         self
     }
@@ -123,7 +123,7 @@ impl Host for Forgetful {
 }
 
 #[async_trait]
-impl Machine for Forgetful {
+impl Machine for HostWithoutStorage {
     async fn grade(&self, _: LabFolder, _: Submission, _: GradeOptions) -> Result<Report, Failure> {
         Err(Failure::usage("lint creates no submissions"))
     }

@@ -17,7 +17,7 @@ use crate::paste::{PATIENCE, READING_TIME, run, script, start};
 /// The words with which a line continues a compound command.
 const CONTINUING_WORDS: [&str; 7] = ["do", "done", "then", "elif", "else", "fi", "esac"];
 
-enum Fault {
+enum Problem {
     DoneBefore { command: String },
     FalseAlarm { step: Text },
 }
@@ -52,10 +52,10 @@ pub fn follow_text(world: World, lab: &LabFolder) -> BoxFuture<'_, Vec<Text>> {
                 session.wait_for_setup().await;
             }
             match follow_task(&live, &commands).await {
-                Some(Fault::DoneBefore { command }) => warnings.push(text!(
+                Some(Problem::DoneBefore { command }) => warnings.push(text!(
                     "the task {task} is done before its text ends, where this command still changes the cluster: {command}. Describe its result under `endsWith`, or under `needs` of the next task"
                 )),
-                Some(Fault::FalseAlarm { step }) if !has_skipped => warnings.push(text!(
+                Some(Problem::FalseAlarm { step }) if !has_skipped => warnings.push(text!(
                     "a student who follows the text of the task {task} gets a notice of a missing step: {step}"
                 )),
                 _ => {}
@@ -65,37 +65,37 @@ pub fn follow_text(world: World, lab: &LabFolder) -> BoxFuture<'_, Vec<Text>> {
     })
 }
 
-/// Returns the first fault of the current task.
-async fn follow_task(live: &Arc<LiveLab>, commands: &[String]) -> Option<Fault> {
+/// Returns the first problem of the current task.
+async fn follow_task(live: &Arc<LiveLab>, commands: &[String]) -> Option<Problem> {
     let session = live.session();
-    let mut fault = false_alarm(session).await;
+    let mut problem = false_alarm(session).await;
     for command in commands {
         session.settle().await;
         let was_done = session.has_task_ended() && session.missing_steps().await.is_empty();
         let changes = session.changing_commands();
         enter(live, command).await;
-        if fault.is_some() {
+        if problem.is_some() {
             continue;
         }
         if was_done && session.changing_commands() > changes {
             let first_line = command.lines().next().unwrap_or_default();
-            fault = Some(Fault::DoneBefore { command: first_line.to_owned() });
+            problem = Some(Problem::DoneBefore { command: first_line.to_owned() });
         } else if !session.has_task_ended() {
-            fault = false_alarm(session).await;
+            problem = false_alarm(session).await;
         }
     }
     if !commands.is_empty() {
         finish(session).await;
     }
-    if fault.is_none() && session.has_task_ended() {
-        fault = false_alarm(session).await;
+    if problem.is_none() && session.has_task_ended() {
+        problem = false_alarm(session).await;
     }
-    fault
+    problem
 }
 
-async fn false_alarm(session: &Session) -> Option<Fault> {
+async fn false_alarm(session: &Session) -> Option<Problem> {
     let step = session.missing_steps().await.into_iter().next()?;
-    Some(Fault::FalseAlarm { step })
+    Some(Problem::FalseAlarm { step })
 }
 
 /// Runs a command, and gives the student time to read. A question gets its correct answer.

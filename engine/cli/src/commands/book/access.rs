@@ -31,7 +31,8 @@ impl Token {
 
     /// Refuses any other token. The time of the comparison does not depend on the position of a difference.
     pub fn require(&self, given: &str) -> Result<(), Rejection> {
-        let difference = self.0.bytes().zip(given.bytes()).fold(0, |bits, (own, given)| bits | (own ^ given));
+        let pairs = self.0.bytes().zip(given.bytes());
+        let difference = pairs.fold(0, |bits, (expected, actual)| bits | (expected ^ actual));
         let is_equal = difference == 0 && given.len() == self.0.len();
         allow_if(
             is_equal,

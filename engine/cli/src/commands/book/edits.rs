@@ -16,7 +16,7 @@ use super::access::Token;
 
 /// The state of the book that is served.
 #[derive(Debug, Default)]
-pub struct Edition {
+pub struct ServedBook {
     /// The number of builds after the first.
     pub number: u64,
     /// The names of the labs.
@@ -25,7 +25,7 @@ pub struct Edition {
     pub problem: Option<Failure>,
 }
 
-pub type SharedEdition = Arc<Mutex<Edition>>;
+pub type SharedBook = Arc<Mutex<ServedBook>>;
 
 /// Calls `build` after each change in a folder, until `has_ended`. `stamp` is from before the first build.
 pub fn follow(folder: PathBuf, mut stamp: Stamp, has_ended: impl Fn() -> bool, mut build: impl FnMut()) {
@@ -43,7 +43,7 @@ pub fn follow(folder: PathBuf, mut stamp: Stamp, has_ended: impl Fn() -> bool, m
 /// Handles `GET /edits?lang=ko&token=TOKEN`. The problems quote files, which may be solutions.
 pub fn route(
     token: Token,
-    edition: Option<SharedEdition>,
+    book: Option<SharedBook>,
 ) -> impl Filter<Extract = (impl Reply,), Error = Rejection> + Clone {
     warp::path!("edits").and(warp::get()).and(warp::query()).map(move |query: BTreeMap<String, String>| {
         let parameter = |name: &str| query.get(name).map_or("", String::as_str);
@@ -52,10 +52,11 @@ pub fn route(
             [] => failure.message.in_language(language),
             problems => render_plain(problems, language),
         };
-        let state = edition.as_ref().map(|edition| {
-            let edition = edition.lock();
-            let problem = edition.problem.as_ref().filter(|_| token.require(parameter("token")).is_ok());
-            json!({"edition": edition.number, "problem": problem.map(describe)})
+        let state = book.as_ref().map(|book| {
+            let book = book.lock();
+            let has_token = token.require(parameter("token")).is_ok();
+            let problem = if has_token { book.problem.as_ref() } else { None };
+            json!({"edition": book.number, "problem": problem.map(describe)})
         });
         warp::reply::json(&state)
     })

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_book::Engine;
-use labkit_course::drills::{self, DrillExam};
+use labkit_course::drills::{self, DrillExam, Drills};
 use labkit_course::translations::LOCALES;
 use labkit_course::{Files, files_below, is_of_solutions, load_drills};
 use labkit_course_files::OpenCourse;
@@ -38,29 +38,40 @@ pub(super) fn with_labs(
         };
         labs.insert(name.to_owned(), encode(&lab.dir, &files.0));
     }
-    if let Ok(Some(all)) = load_drills(source) {
-        let with_locales = |folder: &str| -> BTreeMap<String, Vec<u8>> {
-            let below = |folder: &str| {
-                let files = files_below(source, folder).0.into_iter();
-                files.map(|(path, bytes)| (format!("{folder}/{path}"), bytes)).collect::<Vec<_>>()
-            };
-            below(folder).into_iter().chain(below(LOCALES)).collect()
-        };
-        let mut files = with_locales(drills::FOLDER);
-        files.retain(|path, _| !path.starts_with(drills::QUESTIONS));
-        // Each question is packed separately. To load the exam, the engine only needs to see that it exists.
-        for name in all.exam.iter().flat_map(DrillExam::questions) {
-            files.insert(format!("{}/lab.yaml", drills::question_folder(name)), Vec::new());
-        }
-        labs.insert(drills::FOLDER.to_owned(), encode(Path::new(drills::FOLDER), &files));
-        for name in all.exam.iter().flat_map(DrillExam::questions) {
-            let folder = drills::question_folder(name);
-            let mut files = with_locales(&folder);
-            files.retain(|path, _| !path.strip_prefix(&format!("{folder}/")).is_some_and(is_of_solutions));
-            labs.insert(name.clone(), encode(Path::new(&folder), &files));
-        }
+    if let Ok(Some(drills)) = load_drills(source) {
+        labs.extend(pack_drills(source, &drills));
     }
     Engine { module, labs }
+}
+
+/// Packs the drills, and each question of the practice exam without its solutions.
+fn pack_drills(source: &dyn Files, drills: &Drills) -> Vec<(String, String)> {
+    let questions: Vec<&String> = drills.exam.iter().flat_map(DrillExam::questions).collect();
+    let mut files = files_with_locales(source, drills::FOLDER);
+    files.retain(|path, _| !path.starts_with(drills::QUESTIONS));
+    // Each question is packed separately. To load the exam, the engine only needs to see that it exists.
+    for name in &questions {
+        files.insert(format!("{}/lab.yaml", drills::question_folder(name)), Vec::new());
+    }
+    let mut packs = vec![(drills::FOLDER.to_owned(), encode(Path::new(drills::FOLDER), &files))];
+    for name in questions {
+        let folder = drills::question_folder(name);
+        let mut files = files_with_locales(source, &folder);
+        files.retain(|path, _| !path.strip_prefix(&format!("{folder}/")).is_some_and(is_of_solutions));
+        packs.push((name.clone(), encode(Path::new(&folder), &files)));
+    }
+    packs
+}
+
+/// Returns the files of a folder and the course's translations, by their path in the course.
+fn files_with_locales(source: &dyn Files, folder: &str) -> BTreeMap<String, Vec<u8>> {
+    let mut files = BTreeMap::new();
+    for folder in [folder, LOCALES] {
+        for (path, bytes) in files_below(source, folder).0 {
+            files.insert(format!("{folder}/{path}"), bytes);
+        }
+    }
+    files
 }
 
 fn encode(folder: &Path, files: &BTreeMap<String, Vec<u8>>) -> String {

@@ -29,8 +29,8 @@ const DIAGRAM_INTERVAL_MIN: Duration = Duration::from_secs(1);
 
 /// Handles `GET /live/LAB?lang=ko&token=TOKEN`.
 pub fn events(token: Token) -> impl Filter<Extract = (impl Reply,), Error = Rejection> + Clone {
-    let asked = warp::path!("live" / String).and(warp::get()).and(warp::query());
-    asked.and_then(move |lab: String, query: BTreeMap<String, String>| {
+    let request = warp::path!("live" / String).and(warp::get()).and(warp::query());
+    request.and_then(move |lab: String, query: BTreeMap<String, String>| {
         let parameter = |name: &str| query.get(name).map_or("", String::as_str);
         std::future::ready(token.require(parameter("token")).map(|()| {
             let events = event_stream(lab, Language::of_tag(parameter("lang")));
@@ -84,7 +84,7 @@ async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Even
     let mut after = None;
     let mut checks = Value::Null;
     let mut diagram = String::new();
-    let mut drawn: Option<tokio::time::Instant> = None;
+    let mut drawn_at: Option<tokio::time::Instant> = None;
     loop {
         let request = requests::CheckOnChange { after };
         let update = tokio::select! {
@@ -94,18 +94,18 @@ async fn follow_running(lab: &LabState, language: Language, sender: &Sender<Even
         };
         let Ok(Some(update)) = update else { return Ok(()) };
         after = Some(update.change_count);
-        let now = json!({"paused": update.paused, "checked": update.checked});
-        if now != checks {
-            send(sender, "checks", &now).await?;
-            checks = now;
+        let latest = json!({"paused": update.paused, "checked": update.checked});
+        if latest != checks {
+            send(sender, "checks", &latest).await?;
+            checks = latest;
         }
-        if drawn.is_none_or(|drawn| drawn.elapsed() >= DIAGRAM_INTERVAL_MIN) {
+        if drawn_at.is_none_or(|time| time.elapsed() >= DIAGRAM_INTERVAL_MIN) {
             let Ok(Some(report)) = ask_if_running(lab, requests::Timeline { query: Query::default() }).await
             else {
                 return Ok(());
             };
             let mermaid = labkit_book::diagram_of_run(&report, language);
-            drawn = Some(tokio::time::Instant::now());
+            drawn_at = Some(tokio::time::Instant::now());
             if mermaid != diagram {
                 let messages = report.timeline.len();
                 send(sender, "diagram", &json!({ "mermaid": mermaid, "messages": messages })).await?;

@@ -28,7 +28,7 @@ use labkit_reports::report::Report;
 use labkit_screen::layout::{format_duration, truncate};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_text::{Language, text};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::arguments::Global;
 use crate::commands::run::exit;
@@ -155,9 +155,9 @@ fn build(
     let invalid = require_submissions(course.loaded.labs.values(), is_shown).err();
     let source = Source::find(screen, global)?;
     let pages = source.pages()?;
-    lint_languages(source.files.as_ref(), &course.loaded)
-        .into_iter()
-        .for_each(|warning| screen.warn(warning));
+    for warning in lint_languages(source.files.as_ref(), &course.loaded) {
+        screen.warn(warning);
+    }
     let (course, withheld) =
         if arguments.for_students { course.for_students()? } else { (course, Vec::new()) };
     // The book leaves out drills that do not load, so report their problems here.
@@ -169,7 +169,7 @@ fn build(
     if !has_engine && !screen.json {
         screen.warn(text!("labs will run in this book only with labkit book serve; to add the engine for browsers, run ./scripts/install in labkit's repository"));
     }
-    let runs = graded(screen, &course, runs);
+    let runs = grade_solutions(screen, &course, runs);
     let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
     let interrupted = hold_interrupts()?;
     let progress = Progress::spinning(screen);
@@ -201,7 +201,7 @@ fn is_shown(name: &str) -> bool {
 }
 
 /// Grades each lab's reference solution, unless it is among the `known` runs.
-fn graded(screen: &Screen, course: &OpenCourse, known: &mut Runs) -> Vec<ReferenceRun> {
+fn grade_solutions(screen: &Screen, course: &OpenCourse, known: &mut Runs) -> Vec<ReferenceRun> {
     // A student's copy and a draft have no solution, so their pages show no run.
     let has_solution = |lab: &LabFolder| !lab.is_students_copy && !lab.invalid.contains_key("solution");
     let solved: Vec<_> = course.labs().filter(|(_, lab)| has_solution(lab)).collect();
@@ -264,13 +264,18 @@ fn failure(error: BookError) -> Failure {
 
 impl Built {
     fn show(&self, screen: &Screen) {
-        self.invalid.iter().for_each(|failure| failure.report(&screen.with_json(false)));
+        if let Some(failure) = &self.invalid {
+            failure.report(&screen.with_json(false));
+        }
         if screen.json {
-            let labs: Vec<_> = self.reports.iter().map(|report| {
-                json!({"lab": report.lab, "points": report.points, "pointsMax": report.points_max, "passed": report.passed(), "virtualMs": report.virtual_ms, "bugs": report.bugs})
-            }).collect();
+            let labs: Vec<_> = self.reports.iter().map(summary_json).collect();
             let withheld: Vec<_> = self.withheld.iter().map(LabEntry::name).collect();
-            screen.print_json(&json!({"index": self.index, "hasEngine": self.has_engine, "labs": labs, "withheld": withheld}));
+            screen.print_json(&json!({
+                "index": self.index,
+                "hasEngine": self.has_engine,
+                "labs": labs,
+                "withheld": withheld,
+            }));
             return;
         }
         print_table(screen, &self.reports);
@@ -280,16 +285,29 @@ impl Built {
     }
 }
 
+fn summary_json(report: &Report) -> Value {
+    json!({
+        "lab": report.lab,
+        "points": report.points,
+        "pointsMax": report.points_max,
+        "passed": report.passed(),
+        "virtualMs": report.virtual_ms,
+        "bugs": report.bugs,
+    })
+}
+
 /// Prints the results with one row per lab. A narrow terminal gets names instead of titles, and no times.
 fn print_table(screen: &Screen, reports: &[Report]) {
     let is_wide = screen.width >= 60;
     let header = [text!("Lab"), text!("Result"), text!("Solution"), text!("Virtual time")];
     let header = &header[..if is_wide { 4 } else { 3 }];
     let rows = reports.iter().map(|report| {
-        let result = match (report.bugs.is_empty(), report.passed()) {
-            (false, _) => screen.paint(Style::Red, text!("engine bug")),
-            (true, true) => screen.paint(Style::Green, text!("✓ full marks")),
-            (true, false) => screen.paint(Style::Red, text!("✗ lost points")),
+        let result = if !report.bugs.is_empty() {
+            screen.paint(Style::Red, text!("engine bug"))
+        } else if report.passed() {
+            screen.paint(Style::Green, text!("✓ full marks"))
+        } else {
+            screen.paint(Style::Red, text!("✗ lost points"))
         };
         let title = report.title.for_language(screen.language);
         let lab = if is_wide { truncate(title, screen.prose_width() - 38) } else { report.lab.clone() };
@@ -321,7 +339,7 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
     let global = Global { course: global.course.clone().or(beside), ..global.clone() };
     let course = course::open(&global)?;
     require_submissions(course.loaded.labs.values(), is_shown)?;
-    let runs = graded(&screen.with_json(true), &course, &mut Runs::new());
+    let runs = grade_solutions(&screen.with_json(true), &course, &mut Runs::new());
     let loaded: &LoadedCourse = &course.loaded;
     let program = |language| program(screen, language);
     screen.print(&labkit_book::preprocess(&input, loaded, &by_lab(&runs), &program).map_err(failure)?);

@@ -29,7 +29,7 @@ const EXAM_STACK_BYTES: usize = 8 << 20;
 pub struct Labs {
     pub global: Global,
     /// A page can start only its labs, and drills. It cannot name a folder.
-    pub edition: super::edits::SharedEdition,
+    pub book: super::edits::SharedBook,
 }
 
 /// Keeps the start of a lab from printing anything but warnings.
@@ -49,11 +49,13 @@ impl Labs {
     pub async fn serve(self: Arc<Self>, mut channel: Channel) {
         let Some(first) = channel.from_page.recv().await else { return };
         if page::is_question(&first) {
-            return drop(channel.to_page.send(page::answer(&first)));
+            let _ = channel.to_page.send(page::answer(&first));
+            return;
         }
         if let Some(kind) = page::ExamMessage::of(&first) {
             let serve = move || serve_practice_exam(kind, &first, self.global.course.as_deref(), channel);
-            return drop(std::thread::Builder::new().stack_size(EXAM_STACK_BYTES).spawn(serve));
+            let _ = std::thread::Builder::new().stack_size(EXAM_STACK_BYTES).spawn(serve);
+            return;
         }
         if let Some(request) = TodayRequest::parse(&first) {
             let answer =
@@ -65,7 +67,10 @@ impl Labs {
         }
         let start = match Start::parse(&first) {
             Ok(start) => start,
-            Err(failure) => return drop(channel.to_page.send(page::stopped(&failure, Language::En))),
+            Err(failure) => {
+                let _ = channel.to_page.send(page::stopped(&failure, Language::En));
+                return;
+            }
         };
         let Some(name) = start.lab.clone() else {
             // A world needs a thread of its own, which must not keep the server from exiting.
@@ -78,14 +83,16 @@ impl Labs {
             Ok((lab, notes)) => relay(&lab, language, notes, &mut channel).await,
             Err(failure) => Some(failure),
         };
-        let _ = channel
-            .to_page
-            .send(failure.map_or_else(page::ended, |failure| page::stopped(&failure, language)));
+        let last_message = match failure {
+            Some(failure) => page::stopped(&failure, language),
+            None => page::ended(),
+        };
+        let _ = channel.to_page.send(last_message);
     }
 
     /// Starts or continues a lab, unless it is running. Returns it with the notes for the page.
     fn start(&self, name: &str, start: Start) -> Result<(LabState, Vec<Text>), Failure> {
-        if !self.edition.lock().labs.iter().any(|lab| lab == name) && !labkit_course::drills::is_drawn(name) {
+        if !self.book.lock().labs.iter().any(|lab| lab == name) && !labkit_course::drills::is_drawn(name) {
             return Err(Failure::usage(text!("this book has no lab {name}")));
         }
         let place = State::open()?.lab(name);
@@ -93,12 +100,18 @@ impl Labs {
         let screen = Screen::new(Arc::new(NoTerminal), start.language);
         if place.is_running() {
             // The lab's files may have errors by now, which do not affect the running lab.
-            found.iter().try_for_each(|found| start::require_same_lab(&place, found))?;
+            if let Ok(found) = &found {
+                start::require_same_lab(&place, found)?;
+            }
             suspended::refuse(&place)?;
-            let refusal = start.student.and_then(|student| start::join_as(&screen, &place, &student).err());
-            let notes =
-                refusal.into_iter().flat_map(|failure| [Some(failure.message), failure.next]).flatten();
-            return Ok((place, notes.collect()));
+            let mut notes = Vec::new();
+            if let Some(student) = &start.student
+                && let Err(refusal) = start::join_as(&screen, &place, student)
+            {
+                notes.push(refusal.message);
+                notes.extend(refusal.next);
+            }
+            return Ok((place, notes));
         }
         let arguments = StartArguments {
             lab: name.to_owned(),

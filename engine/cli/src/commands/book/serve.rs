@@ -13,7 +13,7 @@ use labkit_text::text;
 use tokio::signal::unix::{SignalKind, signal};
 use warp::Filter;
 
-use super::edits::{self, Edition, SharedEdition};
+use super::edits::{self, ServedBook, SharedBook};
 use super::{
     BookBuildArguments, BookServeArguments, Runs, access, build, hold_interrupts, live, relay, socket,
 };
@@ -42,19 +42,18 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArgumen
     let folder = built.index.parent().unwrap_or(Path::new("."));
     // An absolute path is necessary because `with_socket_path` may change the current directory.
     let folder = std::path::absolute(folder).map_err(|error| cannot_read(folder, &error))?;
-    let edition = SharedEdition::new(
-        Edition { number: 0, labs: built.labs.clone(), problem: built.invalid.clone() }.into(),
-    );
-    let again = BookBuildArguments {
+    let served = ServedBook { number: 0, labs: built.labs.clone(), problem: built.invalid.clone() };
+    let book = SharedBook::new(served.into());
+    let rebuild_arguments = BookBuildArguments {
         out: Some(folder.clone()),
         engine: arguments.build.engine.clone(),
         ..arguments.build
     };
     let interrupted = &built.interrupted;
-    let site = Site { global, listener, folder, edition: edition.clone(), follows_edits: watched.is_some() };
+    let site = Site { global, listener, folder, book: book.clone(), follows_edits: watched.is_some() };
     std::thread::scope(|scope| {
         if let Some((stamp, course)) = watched {
-            let build = || build_again(screen, global, &again, &mut runs, &edition);
+            let build = || build_again(screen, global, &rebuild_arguments, &mut runs, &book);
             scope.spawn(move || edits::follow(course, stamp, || interrupted.load(Ordering::Relaxed), build));
         }
         let outcome = serve_site(screen, site, interrupted);
@@ -69,17 +68,15 @@ fn build_again(
     global: &Global,
     arguments: &BookBuildArguments,
     runs: &mut Runs,
-    edition: &SharedEdition,
+    book: &SharedBook,
 ) {
     let built = build(&screen.with_json(true), global, arguments, runs, &|| Ok(Arc::default()));
-    let mut edition = edition.lock();
+    let mut book = book.lock();
     match built {
-        Ok(built) => {
-            *edition = Edition { number: edition.number + 1, labs: built.labs, problem: built.invalid }
-        }
-        Err(failure) => edition.problem = Some(failure),
+        Ok(built) => *book = ServedBook { number: book.number + 1, labs: built.labs, problem: built.invalid },
+        Err(failure) => book.problem = Some(failure),
     }
-    match &edition.problem {
+    match &book.problem {
         Some(failure) => failure.report(screen),
         None => screen.print_error(text!("The book is up to date.")),
     }
@@ -89,12 +86,12 @@ struct Site<'a> {
     global: &'a Global,
     listener: std::net::TcpListener,
     folder: PathBuf,
-    edition: SharedEdition,
+    book: SharedBook,
     follows_edits: bool,
 }
 
 fn serve_site(screen: &Screen, site: Site<'_>, has_signal: &AtomicBool) -> Outcome {
-    let Site { global, listener, folder, edition, follows_edits } = site;
+    let Site { global, listener, folder, book, follows_edits } = site;
     let token = access::Token::generate()?;
     block_on(async {
         let listener = tokio::net::TcpListener::from_std(listener);
@@ -108,9 +105,8 @@ fn serve_site(screen: &Screen, site: Site<'_>, has_signal: &AtomicBool) -> Outco
         screen.print(text!("Serving {url} (press Ctrl-C to stop)"));
         // The page's script connects to this server only if the `Server` header has this value.
         let name = warp::reply::with::header("server", "labkit");
-        let labs =
-            socket::route(token.clone(), relay::Labs { global: global.clone(), edition: edition.clone() });
-        let edits = edits::route(token.clone(), follows_edits.then_some(edition));
+        let labs = socket::route(token.clone(), relay::Labs { global: global.clone(), book: book.clone() });
+        let edits = edits::route(token.clone(), follows_edits.then_some(book));
         let routes =
             access::same_origin().and(labs.or(live::events(token)).or(edits).or(labkit_class::site(folder)));
         // A browser must not mix the scripts of this book with those of an earlier one at the same address.

@@ -30,16 +30,19 @@ const ACCEPT_SUFFIX: &str = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 pub fn route(token: Token, labs: Labs) -> impl Filter<Extract = (Response,), Error = Rejection> + Clone {
     let labs = Arc::new(labs);
     let key = warp::header::optional::<String>("sec-websocket-key");
-    let asked = warp::path!("lab").and(warp::get()).and(warp::query()).and(key).and(warp::ext::optional());
-    asked.and_then(move |query: BTreeMap<String, String>, key: Option<String>, upgrade: Option<OnUpgrade>| {
-        let allowed = token.require(query.get("token").map_or("", String::as_str));
-        std::future::ready(allowed.map(|()| match key.zip(upgrade) {
-            Some((key, upgrade)) => accept(&key, upgrade, labs.clone()),
-            None => {
-                with_status("This address requires a WebSocket.\n", StatusCode::BAD_REQUEST).into_response()
-            }
-        }))
-    })
+    let request = warp::path!("lab").and(warp::get()).and(warp::query()).and(key).and(warp::ext::optional());
+    request.and_then(
+        move |query: BTreeMap<String, String>, key: Option<String>, upgrade: Option<OnUpgrade>| {
+            let allowed = token.require(query.get("token").map_or("", String::as_str));
+            std::future::ready(allowed.map(|()| {
+                match key.zip(upgrade) {
+                    Some((key, upgrade)) => accept(&key, upgrade, labs.clone()),
+                    None => with_status("This address requires a WebSocket.\n", StatusCode::BAD_REQUEST)
+                        .into_response(),
+                }
+            }))
+        },
+    )
 }
 
 fn accept(key: &str, upgrade: OnUpgrade, labs: Arc<Labs>) -> Response {

@@ -21,7 +21,7 @@ pub(super) struct Source {
     pub out: PathBuf,
     pub files: Box<dyn Files>,
     /// The folder of a course without a `book/` of its own.
-    own: Option<PathBuf>,
+    course_without_book: Option<PathBuf>,
     /// Keeps the unpacked files until the book is built.
     _unpacked: Option<tempfile::TempDir>,
 }
@@ -29,20 +29,21 @@ pub(super) struct Source {
 impl Source {
     /// Finds the `book/` beside the course's `labs/`, else unpacks the one in the binary.
     pub fn find(screen: &Screen, global: &Global) -> Result<Source, Failure> {
-        let own = course::folder(global)?;
-        let files = course_files(own.as_deref());
-        let labs = own.clone().map(|labs| labs.canonicalize().unwrap_or(labs));
+        let course = course::folder(global)?;
+        let files = course_files(course.as_deref());
+        let labs = course.clone().map(|labs| labs.canonicalize().unwrap_or(labs));
         let beside =
             labs.as_deref().and_then(Path::parent).filter(|root| root.join("book/book.toml").is_file());
         let Some(checkout) = beside else {
             let unpacked = unpack()?;
             let root = unpacked.path().to_owned();
             let out = PathBuf::from("labkit-book");
-            return Ok(Source { root, out, files, own, _unpacked: Some(unpacked) });
+            return Ok(Source { root, out, files, course_without_book: course, _unpacked: Some(unpacked) });
         };
-        let (book, out) = (checkout.join("book"), checkout.join("target/book"));
+        let book = checkout.join("book");
+        let out = checkout.join("target/book");
         if labkit_book::has_theme(&book) {
-            return Ok(Source { root: book, out, files, own: None, _unpacked: None });
+            return Ok(Source { root: book, out, files, course_without_book: None, _unpacked: None });
         }
         let shown = book.display();
         screen.warn(text!("{shown} does not have the theme of this version of labkit, so its chapters are built with labkit's own theme and book.toml"));
@@ -51,12 +52,18 @@ impl Source {
         std::fs::remove_dir_all(&chapters)
             .and_then(|()| std::os::unix::fs::symlink(book.join("src"), &chapters))
             .map_err(|error| cannot_write(&chapters, &error))?;
-        Ok(Source { root: unpacked.path().to_owned(), out, files, own: None, _unpacked: Some(unpacked) })
+        Ok(Source {
+            root: unpacked.path().to_owned(),
+            out,
+            files,
+            course_without_book: None,
+            _unpacked: Some(unpacked),
+        })
     }
 
     /// Loads the pages beside `course.yaml`, for a course without a `book/`.
     pub fn pages(&self) -> Result<Option<Vec<Page>>, Failure> {
-        self.own.as_deref().map(|folder| pages(folder, self.files.as_ref())).transpose()
+        self.course_without_book.as_deref().map(|folder| pages(folder, self.files.as_ref())).transpose()
     }
 }
 

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use labkit_class::Folder;
-use labkit_course::{LabEntry, files_below};
+use labkit_course::{Files, LabEntry, files_below};
 use labkit_course_files::{FolderFiles, OpenCourse, course_files};
 use labkit_screen::{Exit, Failure, Screen};
 use labkit_sim::seed::fnv1a;
@@ -44,15 +44,16 @@ impl Labkit {
 
     fn with(&self, course: Option<&Path>) -> Command {
         let mut command = Command::new(&self.program);
-        command
-            .args(course.iter().flat_map(|course| ["--course".as_ref(), course.as_os_str()]))
-            .stdin(Stdio::null());
+        if let Some(course) = course {
+            command.arg("--course").arg(course);
+        }
+        command.stdin(Stdio::null());
         command
     }
 }
 
-/// Returns the messages of a command if it has produced nothing. A score below full marks is no failure.
-pub fn messages(output: io::Result<Output>) -> Result<(), Text> {
+/// Fails with the command's error messages if it has produced nothing. A score below full marks is no failure.
+pub fn check_output(output: io::Result<Output>) -> Result<(), Text> {
     let output = output.map_err(|error| Text::of_io_error(&error))?;
     match output.status.code() {
         Some(0) => Ok(()),
@@ -112,7 +113,7 @@ impl Books {
             {
                 command.arg("--engine").arg(engine);
             }
-            messages(command.output()).map_err(Failure::usage)
+            check_output(command.output()).map_err(Failure::usage)
         };
         let handouts = tempfile::tempdir_in(site).map_err(unwritable)?;
         let practice = handouts.path().join(".practice");
@@ -131,29 +132,38 @@ impl Books {
 
     /// Returns a digest of the course's files, and of which labs are released now.
     pub fn edition(&self, course: &OpenCourse) -> String {
-        let source = course_files(self.labkit.course.as_deref());
-        // The folder of the class may be inside the course's, so only the labs and the pages count.
-        let labs = course.labs().map(|(_, lab)| lab.dir.to_string_lossy().into_owned());
-        let pages = source.list("").into_iter().filter(|name| {
-            FOLDERS_OF_PAGES.contains(&name.as_str())
-                || source.read(name).is_ok_and(|bytes| is_for_the_book(name, &bytes))
-        });
-        let sessions = course.loaded.course.sessions.iter().map(|session| session.id.clone());
+        let mut inputs = Vec::new();
         // The built-in course changes only with labkit.
-        let paths = labs.chain(pages).chain(sessions).filter(|_| self.labkit.course.is_some());
-        let files = paths.flat_map(|path| {
-            let own = source.read(&path).map(|bytes| (path.clone(), bytes));
-            files_below(source.as_ref(), &path).0.into_iter().chain(own)
-        });
-        let digests = files.flat_map(|(path, bytes)| [fnv1a(path.as_bytes()), fnv1a(&bytes)]);
+        if let Some(folder) = &self.labkit.course {
+            for (path, bytes) in book_inputs(course_files(Some(folder)).as_ref(), course) {
+                inputs.extend(fnv1a(path.as_bytes()).to_le_bytes());
+                inputs.extend(fnv1a(&bytes).to_le_bytes());
+            }
+        }
         let now = labkit_storage::real_time::date();
-        let withheld = course.loaded.course.entries().map(|entry| u8::from(entry.is_withheld(now)));
-        let release = Release::current().to_string().into_bytes();
-        format!(
-            "{:016x}",
-            fnv1a(&digests.flat_map(u64::to_le_bytes).chain(withheld).chain(release).collect::<Vec<_>>())
-        )
+        inputs.extend(course.loaded.course.entries().map(|entry| u8::from(entry.is_withheld(now))));
+        inputs.extend(Release::current().to_string().into_bytes());
+        format!("{:016x}", fnv1a(&inputs))
     }
+}
+
+/// Returns the files of the labs and the pages. Others do not count, because the class's folder may be inside the course's.
+fn book_inputs(source: &dyn Files, course: &OpenCourse) -> Vec<(String, Vec<u8>)> {
+    let labs = course.labs().map(|(_, lab)| lab.dir.to_string_lossy().into_owned());
+    let pages = source.list("").into_iter().filter(|name| {
+        FOLDERS_OF_PAGES.contains(&name.as_str())
+            || source.read(name).is_ok_and(|bytes| is_for_the_book(name, &bytes))
+    });
+    let sessions = course.loaded.course.sessions.iter().map(|session| session.id.clone());
+    let mut files = Vec::new();
+    // Each path is either a folder or a file.
+    for path in labs.chain(pages).chain(sessions) {
+        files.extend(files_below(source, &path).0);
+        if let Ok(bytes) = source.read(&path) {
+            files.push((path, bytes));
+        }
+    }
+    files
 }
 
 /// An instructor keeps the roster, the policy and logs beside `course.yaml`, too.

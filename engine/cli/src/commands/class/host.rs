@@ -22,8 +22,14 @@ pub struct ClassHost {
     screen: Screen,
     global: Global,
     books: Books,
-    /// The last course that could be loaded, and the edition at the last look.
-    seen: Mutex<(OpenCourse, String)>,
+    seen: Mutex<SeenCourse>,
+}
+
+struct SeenCourse {
+    /// The last version that could be loaded.
+    course: OpenCourse,
+    /// The edition when the files were last checked.
+    edition: String,
 }
 
 impl ClassHost {
@@ -39,18 +45,16 @@ impl ClassHost {
         let edition = books.edition(&course);
         books.build(screen, &course, &edition)?;
         let served = class_course(&course, &edition);
-        let seen = Mutex::new((course, edition));
+        let seen = Mutex::new(SeenCourse { course, edition });
         Ok((ClassHost { screen: screen.clone(), global: global.clone(), books, seen }, served))
     }
 
-    fn reload(&self, seen: &mut (OpenCourse, String)) -> Result<Course, Failure> {
+    fn reload(&self, seen: &mut SeenCourse) -> Result<Course, Failure> {
         // The edition covers only the labs that have loaded, so it would not change when a new one is corrected.
-        let course = course::open(&self.global).inspect_err(|_| seen.1.clear())?;
-        *seen = (course, String::new());
-        let (course, edition) = seen;
-        *edition = self.books.edition(course);
-        self.books.build(&self.screen, course, edition)?;
-        Ok(class_course(course, edition))
+        seen.course = course::open(&self.global).inspect_err(|_| seen.edition.clear())?;
+        seen.edition = self.books.edition(&seen.course);
+        self.books.build(&self.screen, &seen.course, &seen.edition)?;
+        Ok(class_course(&seen.course, &seen.edition))
     }
 
     fn has_work(&self) -> bool {
@@ -77,22 +81,27 @@ impl Host for ClassHost {
         command.arg("--all").arg(folder.path()).arg("--out").arg(folder.gradebook());
         // The students' requests come first. At the lowest priority, a busy computer would keep the staff waiting for minutes.
         // A small container may lack `nice`.
-        let mut nicely = Command::new("nice");
-        nicely.args(["-n", "5"]).arg(command.get_program()).args(command.get_args()).stdin(Stdio::null());
-        match nicely.output() {
-            Err(error) if error.kind() == ErrorKind::NotFound => books::messages(command.output()),
-            output => books::messages(output),
+        let mut with_nice = Command::new("nice");
+        with_nice.args(["-n", "5"]).arg(command.get_program()).args(command.get_args()).stdin(Stdio::null());
+        match with_nice.output() {
+            Err(error) if error.kind() == ErrorKind::NotFound => books::check_output(command.output()),
+            output => books::check_output(output),
         }
     }
 
     fn changed_course(&self) -> Option<Result<Course, Text>> {
         let mut seen = self.seen.lock();
-        let edition = self.books.edition(&seen.0);
-        if std::mem::replace(&mut seen.1, edition) == seen.1 {
+        let edition = self.books.edition(&seen.course);
+        if edition == seen.edition {
             return None;
         }
-        let describe = |Failure { message, diagnostics, .. }| {
-            if Vec::is_empty(&diagnostics) { message } else { describe_problems(&diagnostics) }
+        seen.edition = edition;
+        let describe = |failure: Failure| {
+            if failure.diagnostics.is_empty() {
+                failure.message
+            } else {
+                describe_problems(&failure.diagnostics)
+            }
         };
         Some(self.reload(&mut seen).map_err(describe))
     }

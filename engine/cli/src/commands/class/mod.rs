@@ -59,11 +59,8 @@ pub fn run(screen: &Screen, global: &Global, command: ClassCommand) -> Outcome {
         }
         ClassCommand::Revoke(arguments) => {
             let (folder, member) = arguments.find()?;
-            print_link(
-                folder
-                    .revoke(member.key(), &Author::Command)
-                    .map_err(|error| cannot_write(&arguments.dir, &error))?,
-            );
+            let link = folder.revoke(member.key(), &Author::Command);
+            print_link(link.map_err(|error| cannot_write(&arguments.dir, &error))?);
         }
         ClassCommand::Forget(arguments) => {
             let (folder, member) = arguments.find()?;
@@ -90,12 +87,12 @@ impl StudentArguments {
         let folder = Folder::existing(&self.dir).ok_or_else(|| {
             Failure::usage(text!("{dir} is not the folder of a class")).next("labkit class serve DIR")
         })?;
-        let member = folder.members().map_err(|error| cannot_read(&self.dir, &error))?.find(id).cloned();
-        let links = folder.links();
-        let missing = || {
-            Failure::usage(text!("the class has no student {id}"))
-                .next(text!("{links} lists the students", links = links.display()))
+        let members = folder.members().map_err(|error| cannot_read(&self.dir, &error))?;
+        let Some(member) = members.find(id).cloned() else {
+            let links = folder.links();
+            return Err(Failure::usage(text!("the class has no student {id}"))
+                .next(text!("{links} lists the students", links = links.display())));
         };
-        Ok((folder, member.ok_or_else(missing)?))
+        Ok((folder, member))
     }
 }

@@ -97,11 +97,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     Err(cannot_serve(error))
 }
 
-fn parse_address(typed: &str) -> Result<SocketAddr, String> {
+fn parse_address(typed: &str) -> Result<SocketAddr, &'static str> {
     let address = typed.replacen("localhost:", "127.0.0.1:", 1).parse();
-    address.map_err(|_| {
-        "write an address and a port, such as 0.0.0.0:8080 for all networks of this computer".to_owned()
-    })
+    address.map_err(|_| "write an address and a port, such as 0.0.0.0:8080 for all networks of this computer")
 }
 
 fn listen(arguments: &ServeArguments) -> Result<Listener, Failure> {
@@ -122,7 +120,7 @@ fn listen(arguments: &ServeArguments) -> Result<Listener, Failure> {
 fn url(arguments: &ServeArguments, address: SocketAddr) -> Result<String, Failure> {
     let Some(url) = &arguments.url else {
         let scheme = if arguments.tls_cert.is_some() { "https" } else { "http" };
-        let ip = if address.ip().is_unspecified() { own_address() } else { address.ip() };
+        let ip = if address.ip().is_unspecified() { local_address() } else { address.ip() };
         return Ok(format!("{scheme}://{}/", SocketAddr::new(ip, address.port())));
     };
     let rest = url.strip_prefix("https://").or(url.strip_prefix("http://")).unwrap_or_default();
@@ -135,7 +133,7 @@ fn url(arguments: &ServeArguments, address: SocketAddr) -> Result<String, Failur
 }
 
 /// Returns this computer's address on the network of its default route. Connecting a UDP socket sends nothing.
-fn own_address() -> IpAddr {
+fn local_address() -> IpAddr {
     let documentation = (Ipv4Addr::new(192, 0, 2, 1), 9);
     let routed = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0))
         .and_then(|socket| socket.connect(documentation).and(socket.local_addr()));
@@ -144,8 +142,9 @@ fn own_address() -> IpAddr {
 
 /// Refuses a policy with a mistake, unless the class has a good version of it.
 fn check_policy(arguments: &ServeArguments, course: &OpenCourse, folder: &Folder) -> Result<(), Failure> {
-    let own = Some(folder.policy()).filter(|own| own.is_file());
-    let Some(path) = arguments.policy.clone().or(own).filter(|path| !folder.follows_policy(path)) else {
+    let in_folder = Some(folder.policy()).filter(|path| path.is_file());
+    let Some(path) = arguments.policy.clone().or(in_folder).filter(|path| !folder.follows_policy(path))
+    else {
         return Ok(());
     };
     let labs: Vec<_> = course.labs().map(|(number, lab)| KnownLab::new(number, lab)).collect();

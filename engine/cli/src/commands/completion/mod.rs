@@ -29,9 +29,12 @@ pub fn script(screen: &Screen, global: &Global, shell: Shell) -> String {
     let takes_lab = |argument: &Arg| {
         LabSelector::has_argument(argument) || ["lab", "labs"].contains(&argument.get_id().as_str())
     };
-    let with_labs = |argument: Arg| match takes_lab(&argument) && !labs.is_empty() {
-        true => argument.value_parser(PossibleValuesParser::new(labs.clone())),
-        false => argument,
+    let with_labs = |argument: Arg| {
+        if takes_lab(&argument) && !labs.is_empty() {
+            argument.value_parser(PossibleValuesParser::new(labs.clone()))
+        } else {
+            argument
+        }
     };
     // The generator would also offer the hidden commands.
     let all = super::clap_command(screen);

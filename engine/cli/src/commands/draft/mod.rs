@@ -47,8 +47,8 @@ pub struct DraftArguments {
     pub cluster: Option<Value>,
 }
 
-fn parse_cluster(yaml: &str) -> Result<Value, String> {
-    serde_yaml::from_str(yaml).map_err(|error| error.to_string())
+fn parse_cluster(yaml: &str) -> Result<Value, serde_yaml::Error> {
+    serde_yaml::from_str(yaml)
 }
 
 /// `labkit new lab NAME --solution PATH`

@@ -12,7 +12,7 @@ use serde_json::json;
 use crate::commands::course_file::add_to_its_course;
 use crate::commands::schema::schema;
 
-/// Returns the new `earlier`.
+/// `earlier` are the files of the last draft. Returns the files that the next draft is merged with.
 pub(super) fn write(
     screen: &Screen,
     draft: &Draft,
@@ -45,7 +45,13 @@ pub(super) fn write(
     if screen.json {
         let tasks: Vec<_> =
             draft.tasks.iter().map(|(title, checks)| json!({"title": title, "checks": checks})).collect();
-        screen.print_json(&json!({"folder": folder, "files": written, "session": session, "tasks": tasks, "warnings": notes}));
+        screen.print_json(&json!({
+            "folder": folder,
+            "files": written,
+            "session": session,
+            "tasks": tasks,
+            "warnings": notes,
+        }));
     } else {
         print(screen, draft, folder, &notes);
     }
@@ -66,6 +72,8 @@ fn print(screen: &Screen, draft: &Draft, folder: &Path, notes: &[Text]) {
             screen.print_indented("    ", format!("- {}", check.for_language(screen.language)));
         }
     }
-    notes.iter().for_each(|note| screen.warn(note));
+    for note in notes {
+        screen.warn(note);
+    }
     screen.print_prose(text!("Compare the checks in lab.yaml with your text. The checks of the other values are comments there: turn on those that your text requires. Then test the lab: labkit lint {shown}"));
 }

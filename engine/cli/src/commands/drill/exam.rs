@@ -56,7 +56,7 @@ fn begin(screen: &Screen, global: &Global, level: usize, earlier: Option<SavedEx
         question.taught_in.take_if(|lab| outline.lab(lab).is_err());
     }
     if let Some(place) = earlier.and_then(|earlier| earlier.running_lab()) {
-        stop::end(screen, &place, true)?;
+        stop::end(screen, &place, stop::Force::Yes)?;
     }
     proceed(screen, global, SavedExam::create(course, exam)?)
 }
@@ -129,7 +129,7 @@ fn review(screen: &Screen, global: &Global, number: &str) -> Outcome {
     let place = State::open()?.lab(&question.lab);
     if place.is_running() {
         start::require_same_lab(&place, &found)?;
-        stop::end(screen, &place, true)?;
+        stop::end(screen, &place, stop::Force::Yes)?;
     }
     let file = saved.snapshot_file(index);
     let snapshot = file.exists().then(|| file.display().to_string());
@@ -239,7 +239,7 @@ fn grade_current(screen: &Screen, global: &Global, saved: &mut SavedExam) -> Res
     let score = saved.exam.questions[index].record(result);
     drop(spinner);
 
-    stop::end(screen, &place, true)?;
+    stop::end(screen, &place, stop::Force::Yes)?;
     progress::record(screen, &saved.course, lab.name(), score);
     saved.save()
 }

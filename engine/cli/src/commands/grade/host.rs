@@ -35,8 +35,8 @@ impl Host for GradeHost<'_> {
         let course_folder = course::folder(self.global)?;
         let lab_folder = as_path(lab).and_then(|path| path.canonicalize().ok());
         let files = course_files(lab_folder.as_deref().map_or(course_folder.as_deref(), Path::parent));
-        let around = lab_folder.as_deref().and_then(course_above);
-        let course_files = course_files(around.as_deref().or(course_folder.as_deref()));
+        let enclosing_course = lab_folder.as_deref().and_then(course_above);
+        let course_files = course_files(enclosing_course.as_deref().or(course_folder.as_deref()));
         Ok(LabSource { course_folder, lab_folder, files, course_files })
     }
 
@@ -66,10 +66,10 @@ impl Host for GradeHost<'_> {
         grading.run(pool, self.interrupted, &|event| match event {
             Event::Graded(graded) => {
                 let count = done.fetch_add(1, Ordering::Relaxed) + 1;
-                let student = truncate(&graded.student, 40);
-                let points = graded.points_or_dash();
-                progress.set_message(format!("{prefix}[{count}/{total}] {student} {points}/{}", graded.points_max));
-                progress.step();
+let student = truncate(&graded.student, 40);
+let score = format!("{}/{}", graded.points_or_dash(), graded.points_max);
+progress.set_message(format!("{prefix}[{count}/{total}] {student} {score}"));
+progress.step();
             }
             Event::Cluster(notice) => progress.suspend(|| screen.print_error(notice)),
             Event::LimitsRefused(limits) => {

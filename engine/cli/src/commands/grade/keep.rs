@@ -76,12 +76,18 @@ pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outc
     for (file, content) in &files {
         write_submission(&folder.join(file), content)?;
     }
-    warnings.iter().for_each(|warning| screen.warn(warning));
+    for warning in &warnings {
+        screen.warn(warning);
+    }
     let points = report.points;
     let most = report.points_max;
     if screen.json {
         screen.print_json(&json!({
-            "lab": report.lab, "folder": folder, "points": points, "pointsMax": most, "fails": report.failed(),
+            "lab": report.lab,
+            "folder": folder,
+            "points": points,
+            "pointsMax": most,
+            "fails": report.failed(),
         }));
     } else {
         screen.print_prose(text!(

@@ -70,7 +70,9 @@ fn grade(
         && !arguments.cluster.is_empty()
     {
         real_cluster::require_portable(found)?;
-        options.clusters.unused_build(&found.folder).iter().for_each(|warning| screen.warn(warning));
+        if let Some(warning) = options.clusters.unused_build(&found.folder) {
+            screen.warn(warning);
+        }
     }
     let lab = found.map(|found| found.folder);
     if let Some(GradeOn::Kubernetes) = arguments.on {
@@ -89,9 +91,9 @@ fn grade(
     let finished = graded.check_finished(options).map_err(Failure::from);
     if inputs.has_previous_gradebook() && interrupted.load(Ordering::Relaxed) {
         screen.print_error(text!("The gradebook was not changed."));
-        return Ok(finished
-            .and(Err(Failure::failed(text!("interrupted"))
-                .next(text!("rerun the command with --resume to continue")))));
+        let interruption =
+            Failure::failed(text!("interrupted")).next(text!("rerun the command with --resume to continue"));
+        return Ok(finished.and(Err(interruption)));
     }
     let format = arguments.format(screen.json);
     if arguments.shards.is_some() {
@@ -166,10 +168,11 @@ pub fn worker(screen: &Screen, global: &Global, arguments: &WorkerArguments) -> 
 pub(super) fn install_interrupt_flag() -> Result<Arc<AtomicBool>, Failure> {
     use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
     let interrupted = Arc::new(AtomicBool::new(false));
-    let unable = |error| Failure::failed(text!("cannot listen for Ctrl-C: {error}"));
+    let cannot_listen = |error| Failure::failed(text!("cannot listen for Ctrl-C: {error}"));
     for signal in [SIGINT, SIGTERM, SIGHUP] {
-        signal_hook::flag::register_conditional_shutdown(signal, 130, interrupted.clone()).map_err(unable)?;
-        signal_hook::flag::register(signal, interrupted.clone()).map_err(unable)?;
+        signal_hook::flag::register_conditional_shutdown(signal, 130, interrupted.clone())
+            .map_err(cannot_listen)?;
+        signal_hook::flag::register(signal, interrupted.clone()).map_err(cannot_listen)?;
     }
     Ok(interrupted)
 }

@@ -1,6 +1,6 @@
-//! `labkit join LINK`: takes a place in a class, and fetches its course.
+//! `labkit join LINK`: enrolls the student in a class, and fetches its course.
 
-use std::io::{IsTerminal, stdin};
+use std::io::stdin;
 use std::path::{Path, PathBuf};
 
 use labkit_class_client::{Membership, Seat, Server, printable, send_rest};
@@ -15,7 +15,7 @@ use super::{JoinArguments, folder, in_folder, overview};
 use crate::arguments::Global;
 use crate::commands::{start, stop};
 use crate::course;
-use crate::terminal::print_raw;
+use crate::terminal::{has_person, print_raw};
 
 pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArguments) -> Outcome {
     let mut server = Server::of_link(link, screen.language)?;
@@ -49,18 +49,16 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
         Some(seat) => seat,
         None => {
             // A token is sent only to the class that has issued it.
-            let own = earlier.filter(|class| is_same(class) || class.server.url == server.url);
-            take_seat(screen, &server, own, arguments.name.as_deref())?
+            let issued_here = earlier.filter(|class| is_same(class) || class.server.url == server.url);
+            take_seat(screen, &server, issued_here, arguments.name.as_deref())?
         }
     };
-    let id = seat.id;
-    let name = seat.name;
     let server = Server { token: seat.token, ..server };
     let edition = server.pulse(None, None).ok().and_then(|pulse| pulse.edition);
     let class = Membership {
         server,
-        id,
-        name,
+        id: seat.id,
+        name: seat.name,
         title,
         course,
         announced: Default::default(),
@@ -75,8 +73,8 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
     let exit = overview::run(screen, &class)?;
     screen.print("");
     screen.print_prose(text!("To list the labs:"));
-    screen
-        .print(screen.paint(Style::Cyan, format!("  cd {} && labkit", shell_quoted(&out.to_string_lossy()))));
+    let command = format!("  cd {} && labkit", shell_quoted(&out.to_string_lossy()));
+    screen.print(screen.paint(Style::Cyan, command));
     Ok(exit)
 }
 
@@ -96,7 +94,7 @@ fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
         if class.owns(&place.saved_work()?) {
             start::join_as(screen, &place, &class.id).unwrap_or_else(|failure| screen.warn(failure.message));
         } else {
-            stop::end(screen, &place, false)?;
+            stop::end(screen, &place, stop::Force::No)?;
             screen.warn(text!(
                 "stopped {name}, because its work is not saved under your student ID",
                 name = place.name
@@ -109,7 +107,7 @@ fn replace_member(screen: &Screen, class: &Membership) -> Result<(), Failure> {
 /// Stores a class in place of an earlier one of the same course, and makes its ID the student's.
 pub fn remember(class: &Membership) -> Result<(), Failure> {
     Membership::change(|all| {
-        all.retain(|own| !own.is_for(&class.course));
+        all.retain(|earlier| !earlier.is_for(&class.course));
         all.push(class.clone());
     })?;
     progress::remember_student(&class.course, &class.id)
@@ -132,10 +130,13 @@ fn take_seat(
     earlier: Option<&Membership>,
     name: Option<&str>,
 ) -> Result<Seat, Failure> {
-    let own = earlier.filter(|class| name.is_none_or(|name| name == class.name));
-    let at_this_address = |class: &Membership| Server { token: class.server.token.clone(), ..server.clone() };
-    if let Some(seat) = own.and_then(|class| at_this_address(class).join(None).ok()?.seat) {
-        return Ok(seat);
+    if let Some(class) = earlier
+        && name.is_none_or(|name| name == class.name)
+    {
+        let with_token = Server { token: class.server.token.clone(), ..server.clone() };
+        if let Some(seat) = with_token.join(None).ok().and_then(|welcome| welcome.seat) {
+            return Ok(seat);
+        }
     }
     let name = name.map(str::to_owned).or_else(|| ask_name(screen));
     server.join(name.as_deref())?.seat.ok_or_else(|| {
@@ -146,7 +147,7 @@ fn take_seat(
 }
 
 fn ask_name(screen: &Screen) -> Option<String> {
-    if screen.json || !screen.is_terminal || !stdin().is_terminal() {
+    if !has_person(screen) {
         return None;
     }
     print_raw(&format!("\n{} ", screen.localize(text!("Your name:"))));
@@ -157,6 +158,6 @@ fn ask_name(screen: &Screen) -> Option<String> {
 fn folder_name(title: &Text) -> PathBuf {
     let title = printable(&title.en).to_lowercase();
     let words = title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
-    let name: String = Vec::from_iter(words).join("-").chars().take(60).collect();
+    let name: String = words.collect::<Vec<_>>().join("-").chars().take(60).collect();
     PathBuf::from(if name.is_empty() { "class" } else { &name })
 }

@@ -90,7 +90,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &JoinArguments) -> Outco
         class.course = enter::fetch_course(screen, global, &class.server, folder(&class))?;
         enter::remember(&class)?;
     } else if arguments.hand {
-        class.server.pulse(None, Some(!class.server.pulse(None, None)?.hand))?;
+        let is_raised = class.server.pulse(None, None)?.hand;
+        class.server.pulse(None, Some(!is_raised))?;
     } else if let Some(lab) = &arguments.keep_local {
         keep::run(screen, global, &class, lab, Side::Local)?;
     } else if let Some(lab) = &arguments.keep_server {
@@ -170,7 +171,7 @@ fn take_exam(screen: &Screen, global: &Global, class: &Membership, lab: &str) ->
 
 fn leave(screen: &Screen, class: &Membership) -> Outcome {
     send_rest(screen, &class.course);
-    Membership::change(|all| all.retain(|own| !own.is_for(&class.course)))?;
+    Membership::change(|all| all.retain(|joined| !joined.is_for(&class.course)))?;
     labkit_storage::progress::remember_student(&class.course, "")?;
     if screen.json {
         screen.print_json(&json!({"left": class.title}));

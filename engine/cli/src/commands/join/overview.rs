@@ -24,14 +24,23 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
         let work: BTreeMap<_, _> =
             labs.iter().map(|(lab, standing)| (lab, standing.describe(lab).0)).collect();
         screen.print_json(&json!({
-            "course": class.title, "url": class.server.url, "id": class.id, "name": class.name, "folder": folder(class),
-            "online": pulse.is_some(), "work": work, "hand": pulse.map(|pulse| pulse.hand),
-            "exams": pulse.map(|pulse| &pulse.exams), "announcements": pulse.map(|pulse| &pulse.announcements),
+            "course": class.title,
+            "url": class.server.url,
+            "id": class.id,
+            "name": class.name,
+            "folder": folder(class),
+            "online": pulse.is_some(),
+            "work": work,
+            "hand": pulse.map(|pulse| pulse.hand),
+            "exams": pulse.map(|pulse| &pulse.exams),
+            "announcements": pulse.map(|pulse| &pulse.announcements),
         }));
     } else {
         print(screen, class, &labs, pulse);
     }
-    class.work_kept_apart().into_iter().for_each(|warning| screen.warn(warning));
+    for warning in class.work_kept_apart() {
+        screen.warn(warning);
+    }
     let pulse = reached?;
     class.note_pulse(&pulse);
     sent?;
@@ -72,18 +81,19 @@ fn print(screen: &Screen, class: &Membership, labs: &BTreeMap<String, Standing>,
         screen.print_indented("  ", screen.paint(style, standing.line(lab)));
     }
     let Some(pulse) = pulse else { return };
-    let has_new_labs =
-        class.edition.as_ref().zip(pulse.edition.as_ref()).is_some_and(|(own, latest)| own != latest);
-    let news = [
-        student
-            .is_some_and(|student| student.has_left)
-            .then(|| text!("You are no longer in this class. If that is a mistake, tell your instructor.")),
-        has_new_labs
-            .then(|| text!("The course has new or changed labs. To fetch them, run labkit join --update.")),
-        (!pulse.released.is_empty()).then(|| text!("To see your grades, run labkit join --grades.")),
-    ];
-    news.into_iter().flatten().for_each(|line| screen.print_prose(screen.paint(Style::Cyan, line)));
-    pulse.exams.iter().for_each(|exam| screen.print_prose(screen.paint(Style::Cyan, describe(exam))));
+    let print_news = |news: Text| screen.print_prose(screen.paint(Style::Cyan, news));
+    if student.is_some_and(|student| student.has_left) {
+        print_news(text!("You are no longer in this class. If that is a mistake, tell your instructor."));
+    }
+    if class.edition.is_some() && pulse.edition.is_some() && class.edition != pulse.edition {
+        print_news(text!("The course has new or changed labs. To fetch them, run labkit join --update."));
+    }
+    if !pulse.released.is_empty() {
+        print_news(text!("To see your grades, run labkit join --grades."));
+    }
+    for exam in &pulse.exams {
+        print_news(describe(exam));
+    }
     for announcement in &pulse.announcements {
         screen.print_prose(text!("From your instructor: {text}", text = printable(&announcement.text)));
     }

@@ -1,33 +1,32 @@
-//! `labkit lint`: tests labs. `printing` shows the results.
+//! `labkit lint`: tests labs. `selection` loads the labs and drills that the arguments name, and `printing` shows the results.
 
 mod printing;
+mod selection;
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
 use clap::Args;
 use labkit_cluster_runs::{ClusterComparison, LabOnClusters};
-use labkit_course::drills::{self, Catalogue};
-use labkit_course::{Files, LabFolder, Page, load_pages};
-use labkit_course_files::{
-    SelectedLab, as_path, course_files, course_lock, lab_lock, read_lab, require_submissions, with_folder,
-};
+use labkit_course::{LabFolder, drills};
+use labkit_course_files::{course_lock, lab_lock, require_submissions};
 use labkit_lint::executor::{Executor, in_order, reporting};
-use labkit_lint::{
-    DrillSelection, LintOptions, LintResult, lint_drills, lint_languages, lint_numbers, lint_with,
-    misnamed_pages,
-};
+use labkit_lint::{LintOptions, LintResult, lint_drills, lint_with};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::Pace;
 use labkit_text::{Text, text};
 use labkit_workbench::{follow_text, paste};
 
 use self::printing::{FreeListing, print_results};
+use self::selection::{catalogues, is_course, labs, portable_labs};
 use super::grade::install_interrupt_flag;
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
 use crate::real_cluster::BuildArguments;
 use crate::{course, parallel, real_cluster};
+
+#[cfg(feature = "book")]
+pub(super) use selection::pages;
 
 #[derive(Debug, Args)]
 pub struct LintArguments {
@@ -75,26 +74,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     let catalogues = catalogues(global, arguments)?;
     require_submissions(&labs, |_| true)?;
     let progress = Progress::of_steps(screen, (labs.len() + catalogues.len()) as u64);
-    let lint = |lab: &LabFolder, executor: Executor<'_>| {
-        progress.set_message(lab.name());
-        let report = |stage: Text| progress.set_detail(stage.map(|stage| format!("{}: {stage}", lab.name())));
-        let seeds = arguments.seeds;
-        let probes = !arguments.quick;
-        let mutants = probes && !arguments.probes;
-        let mut result = lint_with(lab, LintOptions { seeds, mutants, probes, executor, progress: &report });
-        if !lab.is_referred()
-            && let Some(pasted) = labkit_sim::run(Pace::Virtual, 1, |world| paste(world, lab))
-        {
-            result.pasted = Some(pasted.points);
-            let warning = |gap: &Text| {
-                text!("a command on the page prints this, and the page does not quote it: {gap}")
-            };
-            result.warnings.extend(pasted.unexplained_gaps.iter().map(warning));
-            result.warnings.extend(labkit_sim::run(Pace::Virtual, 1, |world| follow_text(world, lab)));
-        }
-        progress.step();
-        result
-    };
+    let lint = |lab: &LabFolder, executor: Executor<'_>| lint_lab(lab, arguments, executor, &progress);
     // Many labs keep the cores busy with one lab each. A few labs share them run by run.
     let mut results: Vec<LintResult> = if labs.len() > 2 * parallel::cores() {
         parallel::map(labs.iter(), |lab| lint(lab, &in_order))
@@ -114,7 +94,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
         progress.step();
     }
     drop(progress);
-    let all_right = results.iter().all(|result| result.problems.is_empty());
+    let has_passed = results.iter().all(|result| result.problems.is_empty());
     if screen.json {
         screen.print_json(&results);
     } else {
@@ -128,7 +108,38 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
             course_lock::compare(screen, &folder, arguments.accept);
         }
     }
-    Ok(if all_right { Exit::Passed } else { Exit::Failed })
+    Ok(if has_passed { Exit::Passed } else { Exit::Failed })
+}
+
+/// Grades the lab's own submissions and their variations, and then follows the commands of its page.
+fn lint_lab(
+    lab: &LabFolder,
+    arguments: &LintArguments,
+    executor: Executor<'_>,
+    progress: &Progress,
+) -> LintResult {
+    progress.set_message(lab.name());
+    let report = |stage: Text| progress.set_detail(stage.map(|stage| format!("{}: {stage}", lab.name())));
+    let options = LintOptions {
+        seeds: arguments.seeds,
+        mutants: !arguments.quick && !arguments.probes,
+        probes: !arguments.quick,
+        executor,
+        progress: &report,
+    };
+    let mut result = lint_with(lab, options);
+    if !lab.is_referred()
+        && let Some(pasted) = labkit_sim::run(Pace::Virtual, 1, |world| paste(world, lab))
+    {
+        result.pasted = Some(pasted.points);
+        for gap in &pasted.unexplained_gaps {
+            let warning = text!("a command on the page prints this, and the page does not quote it: {gap}");
+            result.warnings.push(warning);
+        }
+        result.warnings.extend(labkit_sim::run(Pace::Virtual, 1, |world| follow_text(world, lab)));
+    }
+    progress.step();
+    result
 }
 
 fn compare_with_clusters(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
@@ -170,29 +181,6 @@ fn compare_with_clusters(screen: &Screen, global: &Global, arguments: &LintArgum
     Ok(if comparisons.iter().all(ClusterComparison::agrees) { Exit::Passed } else { Exit::Failed })
 }
 
-/// Returns the named labs, which must be portable, and the portable labs of courses. Counts the other labs of these.
-fn portable_labs(global: &Global, arguments: &LintArguments) -> Result<(Vec<SelectedLab>, usize), Failure> {
-    let (courses, named): (Vec<&PathBuf>, Vec<&PathBuf>) =
-        arguments.labs.iter().partition(|path| is_course(path));
-    let named: Vec<_> = named.iter().map(|path| path.to_string_lossy().into_owned()).collect();
-    let mut labs = course::find_all(global, &named)?;
-    labs.iter().try_for_each(real_cluster::require_portable)?;
-    let whole = arguments.labs.is_empty().then(|| global.course.clone());
-    let mut simulated = 0;
-    for course in courses.into_iter().cloned().map(Some).chain(whole) {
-        let global = Global { course, ..global.clone() };
-        let open = course::open(&global)?;
-        for folder in open.labs().map(|(_, lab)| lab.clone()).chain(questions(&global)?) {
-            if labkit_real_cluster::obstacles_to_grading(&folder).is_empty() {
-                labs.push(SelectedLab { folder, course: course::key_of(&global)?, path: None });
-            } else {
-                simulated += 1;
-            }
-        }
-    }
-    Ok((labs, simulated))
-}
-
 fn record_version(
     screen: &Screen,
     global: &Global,
@@ -211,105 +199,4 @@ fn record_version(
 
 fn on_all_cores(count: usize, job: &(dyn Fn(usize) + Sync)) {
     parallel::map(0..count, job);
-}
-
-/// Loads the named labs, or the whole course. Reports the problems of all files together.
-fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<Vec<LabFolder>, Failure> {
-    if arguments.labs.is_empty() {
-        return of_course(screen, global);
-    }
-    let mut labs = Vec::new();
-    let mut problems = Vec::new();
-    for path in arguments.labs.iter().filter(|path| in_catalogue(path).is_none()) {
-        let read = if is_course(path) {
-            of_course(screen, &Global { course: Some(path.clone()), ..global.clone() })
-        } else {
-            one_lab(screen, global, &path.to_string_lossy()).map(|lab| vec![lab])
-        };
-        match read {
-            Ok(read) => labs.extend(read),
-            Err(failure) if failure.diagnostics.is_empty() => return Err(failure),
-            Err(failure) => problems.extend(failure.diagnostics),
-        }
-    }
-    if problems.is_empty() { Ok(labs) } else { Err(Failure::diagnostics(problems)) }
-}
-
-/// Loads a lab by its name, number or path, and warns about translations that are not read.
-fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<LabFolder, Failure> {
-    let warn = |root: Option<&Path>, folder: &str| {
-        misnamed_pages(course_files(root).as_ref(), folder)
-            .into_iter()
-            .for_each(|warning| screen.warn(warning));
-    };
-    if let Some(path) = as_path(word) {
-        // The warning may explain why the lab does not load.
-        warn(Some(path.as_path()), "");
-        return read_lab(&path);
-    }
-    let lab = course::find(global, word)?.folder;
-    warn(course::folder(global)?.as_deref(), &lab.dir.to_string_lossy());
-    Ok(lab)
-}
-
-/// Loads the drills that the arguments name, each with the only cause to test, if one is named.
-fn catalogues(
-    global: &Global,
-    arguments: &LintArguments,
-) -> Result<Vec<(Catalogue, Option<String>)>, Failure> {
-    let all = DrillSelection::default;
-    let of_path =
-        |path: &PathBuf| if is_course(path) { Some((path.clone(), all())) } else { in_catalogue(path) };
-    let named = arguments.labs.iter().filter_map(of_path).map(|(course, part)| (Some(course), part));
-    let mut catalogues = Vec::new();
-    for (course, part) in named.chain(arguments.labs.is_empty().then(|| (global.course.clone(), all()))) {
-        let global = Global { course, ..global.clone() };
-        // labkit's own tests cover the drills that a course refers to.
-        if course_files(course::folder(&global)?.as_deref()).is_built_in(drills::FOLDER) {
-            continue;
-        }
-        let Some(drills) = course::drills(&global)? else { continue };
-        let selected = match &part.application {
-            Some(name) => vec![labkit_practice::find_application(&drills, name)?.clone()],
-            None => drills.catalogues,
-        };
-        catalogues.extend(selected.into_iter().map(|catalogue| (catalogue, part.cause.clone())));
-    }
-    Ok(catalogues)
-}
-
-fn in_catalogue(path: &Path) -> Option<(PathBuf, DrillSelection)> {
-    let path = path.canonicalize().ok()?;
-    DrillSelection::of_path(&path, Path::is_dir).map(|(course, part)| (course.to_owned(), part))
-}
-
-/// Loads all labs of a course, and checks the pages beside them.
-fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure> {
-    let course = course::open(global)?;
-    if let Some(folder) = course::folder(global)? {
-        let files = course_files(Some(&folder));
-        pages(&folder, files.as_ref())?;
-        lint_languages(files.as_ref(), &course.loaded).into_iter().for_each(|warning| screen.warn(warning));
-    }
-    lint_numbers(&course.loaded).into_iter().for_each(|warning| screen.warn(warning));
-    Ok(course.labs().map(|(_, lab)| lab.clone()).chain(questions(global)?).collect())
-}
-
-/// Loads the questions of a course's own practice exam.
-fn questions(global: &Global) -> Result<Vec<LabFolder>, Failure> {
-    if course_files(course::folder(global)?.as_deref()).is_built_in(drills::FOLDER) {
-        return Ok(Vec::new());
-    }
-    let exam = course::drills(global)?.and_then(|drills| drills.exam);
-    let names: Vec<_> = exam.iter().flat_map(|exam| exam.questions()).cloned().collect();
-    Ok(course::find_all(global, &names)?.into_iter().map(|found| found.folder).collect())
-}
-
-/// Loads the pages that a course has beside its labs.
-pub(super) fn pages(folder: &Path, files: &dyn Files) -> Result<Vec<Page>, Failure> {
-    load_pages(files).map_err(|problems| Failure::diagnostics(with_folder(folder, problems)))
-}
-
-fn is_course(path: &Path) -> bool {
-    path.join("course.yaml").is_file() || path.join("labs/course.yaml").is_file()
 }

@@ -13,7 +13,9 @@ pub enum FreeListing {
 
 /// Prints each result, and the share of points that the pages of all labs give away.
 pub fn print_results(screen: &Screen, results: &[LintResult], listing: FreeListing) {
-    results.iter().for_each(|result| print(screen, result, listing));
+    for result in results {
+        print(screen, result, listing);
+    }
     if let Some((count, share)) = PastedShare::of_course(results) {
         screen.print_prose(text!("{count} labs: {share}", share = pasted_share(screen, share)));
     }
@@ -99,13 +101,14 @@ fn print_mutants(screen: &Screen, result: &LintResult) {
     for survivor in &result.survivors {
         let name = &survivor.mutant;
         let what = survivor.what.for_language(language);
-        let on = if survivor.seeds.len() as u64 == seeds || survivor.seeds == [1] {
+        let seed_note = if survivor.seeds.len() as u64 == seeds || survivor.seeds == [1] {
             String::new()
         } else {
             let numbers = survivor.seeds.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
             screen.localize(text!(" (on seeds {numbers} only)"))
         };
-        screen.print_indented("      ", format!("- {}: {what}{on}", screen.paint(Style::Yellow, name)));
+        screen
+            .print_indented("      ", format!("- {}: {what}{seed_note}", screen.paint(Style::Yellow, name)));
     }
     if survivors > 0 {
         let text = text!(

@@ -181,12 +181,12 @@ fn print_next_steps(screen: &Screen, folder: &Path, written: &[PathBuf]) {
     }
     screen.print("");
     let path = shown.to_string();
-    let plays = format!("labkit shell ./{}", path.trim_start_matches("./"));
+    let start_command = format!("labkit shell ./{}", path.trim_start_matches("./"));
     steps(
         screen,
         &[
             (format!("labkit lint {shown}"), text!("tests the lab")),
-            (plays, text!("starts it")),
+            (start_command, text!("starts it")),
             (format!("labkit run {shown}/ --solution"), text!("grades its solution")),
         ],
     );

@@ -45,8 +45,13 @@ pub(super) fn import(screen: &Screen, name: &str, folder: &Path, source: &Path) 
     if screen.json {
         let ImportedLab { tasks, gaps, warnings, .. } = &imported;
         screen.print_json(&json!({
-            "lab": name, "folder": folder, "files": written, "session": session,
-            "tasks": tasks, "gaps": gaps, "warnings": warnings,
+            "lab": name,
+            "folder": folder,
+            "files": written,
+            "session": session,
+            "tasks": tasks,
+            "gaps": gaps,
+            "warnings": warnings,
         }));
     } else {
         print_next_steps(screen, folder, &imported);
@@ -69,7 +74,9 @@ fn print_outcome(screen: &Screen, imported: &ImportedLab) {
         }
         screen.print("");
     }
-    imported.warnings.iter().for_each(|warning| screen.warn(warning));
+    for warning in &imported.warnings {
+        screen.warn(warning);
+    }
     for task in &imported.tasks {
         print_task(screen, task);
     }

@@ -99,7 +99,7 @@ impl UserShell {
                 }
                 signal = signals.first() => {
                     // An interactive shell ignores SIGTERM, and it gets Ctrl-C from the terminal.
-                    if let Some(process) = process.filter(|_| signal != SignalKind::interrupt()) {
+                    if signal != SignalKind::interrupt() && let Some(process) = process {
                         let _ = kill(process, Signal::SIGHUP);
                     }
                 }
@@ -134,9 +134,10 @@ fn add_start_up_file(
             )
         }
         Shell::Zsh => {
-            command
-                .envs(std::env::var_os("ZDOTDIR").map(|own| ("LABKIT_ZDOTDIR", own)))
-                .env("ZDOTDIR", folder);
+            if let Some(original) = std::env::var_os("ZDOTDIR") {
+                command.env("LABKIT_ZDOTDIR", original);
+            }
+            command.env("ZDOTDIR", folder);
             write_file(&folder.join(".zshenv"), include_str!("scripts/zshenv.zsh"))?;
             let script = [&variables, functions, include_str!("scripts/zshrc.zsh"), completion];
             write_file(&folder.join(".zshrc"), script.concat())

@@ -15,6 +15,7 @@ use std::os::unix::process::CommandExt;
 use clap::Args;
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::task;
+use labkit_course_files::SelectedLab;
 use labkit_live::protocol::replies::Status;
 use labkit_live::protocol::requests;
 use labkit_notation::shell_words::shell_quoted;
@@ -68,7 +69,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outc
     let environment = Environment::new(screen, global, &place, &status.host.env)?;
     let shell = UserShell::find();
     if !arguments.is_interactive() {
-        started.iter().for_each(|started| started.print_briefly(screen));
+        if let Some(started) = &started {
+            started.print_briefly(screen);
+        }
         return run_command(screen, arguments, &environment, &shell);
     }
     let has_switched = shell_link::switch_to(&place, global.output.lang)?;
@@ -145,9 +148,11 @@ fn find_or_start(
 /// Returns the lab of this terminal, else the one that was started last. In a lab's shell, `labkit shell` is only useful
 /// for following another terminal to the next lab.
 fn default_running(state: &State) -> Option<LabState> {
-    let own = terminals_cluster().or_else(|| Some(state.lab(&variable(LAB_VARIABLE)?)));
-    let own = own.filter(|own| own.is_running() && !shell_link::is_in_shell());
-    own.or_else(|| state.running().into_iter().max_by_key(LabState::started_at))
+    let of_terminal = terminals_cluster().or_else(|| Some(state.lab(&variable(LAB_VARIABLE)?)));
+    match of_terminal {
+        Some(place) if place.is_running() && !shell_link::is_in_shell() => Some(place),
+        _ => state.running().into_iter().max_by_key(LabState::started_at),
+    }
 }
 
 /// Fails if the flags ask for another start than the running lab had.
@@ -171,12 +176,9 @@ fn check_course(
     arguments: &ShellArguments,
     place: &LabState,
 ) -> Result<(), Failure> {
-    let wanted = arguments.lab.as_ref().unwrap_or(&place.name);
-    let is_listed =
-        || Ok::<_, Failure>(course::folder(global)?.is_some() && course::lab_names(global)?.contains(wanted));
-    let is_meant = if *wanted == place.name { is_listed() } else { Ok(true) };
-    match is_meant.and_then(|is_meant| is_meant.then(|| course::find(global, wanted)).transpose()) {
-        Ok(found) => found.map_or(Ok(()), |found| start::require_same_lab(place, &found)),
+    match find_intended_lab(global, arguments, place) {
+        Ok(Some(found)) => start::require_same_lab(place, &found),
+        Ok(None) => Ok(()),
         Err(_) => {
             let name = &place.name;
             screen.warn(text!("the course here cannot be loaded, so the running lab {name} may belong to another course; labkit lint shows the errors"));
@@ -185,11 +187,27 @@ fn check_course(
     }
 }
 
+/// Returns `None` if the command has only the running lab's name, and the course here has no lab of that name.
+fn find_intended_lab(
+    global: &Global,
+    arguments: &ShellArguments,
+    place: &LabState,
+) -> Result<Option<SelectedLab>, Failure> {
+    let wanted = arguments.lab.as_ref().unwrap_or(&place.name);
+    if *wanted == place.name {
+        let is_listed = course::folder(global)?.is_some() && course::lab_names(global)?.contains(wanted);
+        if !is_listed {
+            return Ok(None);
+        }
+    }
+    course::find(global, wanted).map(Some)
+}
+
 /// Prints the title of a lab that was already running, and its current task if it has one.
 fn print_position(screen: &Screen, place: &LabState, status: &Status) {
     screen.print_prose(screen.paint(Style::Bold, &status.title));
-    if let Ok(current) = ask(screen, place, requests::Task { task: None, commands: false, title_only: true })
-    {
+    let request = requests::Task { task: None, commands: false, title_only: true };
+    if let Ok(current) = ask(screen, place, request) {
         screen.print_lines(task::page(screen, (current.number, current.count), &current.title, ""));
     }
 }

@@ -1,6 +1,6 @@
 //! The output of `labkit start` and `labkit shell`: the first task, how to connect, and the next commands.
 
-use labkit_commands::{exam, restore, task};
+use labkit_commands::{exam, quiz, restore, task};
 use labkit_course::{LabFolder, drills};
 use labkit_live::protocol::replies::{ExamView, Ready, Resumed};
 use labkit_live::readme::{Part, Readme};
@@ -53,8 +53,11 @@ impl Started {
     /// Returns the messages about the previous lab.
     #[cfg(feature = "book")]
     pub fn into_messages(self) -> Vec<Text> {
-        let advice = self.student_advice.filter(|_| self.ready.student.is_some());
-        self.messages.into_iter().chain(advice).collect()
+        let mut messages = self.messages;
+        if self.ready.student.is_some() {
+            messages.extend(self.student_advice);
+        }
+        messages
     }
 
     /// Prints the introduction and the current task.
@@ -77,25 +80,7 @@ impl Started {
             screen.print_prose(&introduction);
         }
         restore::print_differences(screen, ready);
-        let index = ready.task.saturating_sub(1);
-        if let Some(task) = lab.lab.tasks.get(index) {
-            let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
-            let instructions = Text::plain(page.text(Part::Task(&task.id)));
-            // Only the running lab knows how many tries a student who continues has left.
-            let instructions = match resumed {
-                Some(_) => instructions,
-                None => {
-                    let whole = task.with_limits(instructions, |_| 0);
-                    Text::plain(labkit_commands::quiz::until_open_quiz(
-                        screen,
-                        whole.for_language(language),
-                        &[],
-                    ))
-                }
-            };
-            screen.print("");
-            screen.print_lines(task::page(screen, (index + 1, lab.lab.tasks.len()), title, instructions));
-        }
+        self.print_task(screen, &page);
         if let Some(advice) = student_advice {
             screen.print("");
             screen.print_prose(screen.paint(Style::Yellow, advice));
@@ -109,6 +94,23 @@ impl Started {
         if let Some(id) = &ready.student {
             screen.print_prose(text!("Student ID: {id}"));
         }
+    }
+
+    fn print_task(&self, screen: &Screen, page: &Readme) {
+        let language = screen.language;
+        let tasks = &self.lab.lab.tasks;
+        let index = self.ready.task.saturating_sub(1);
+        let Some(task) = tasks.get(index) else { return };
+        let title = task.title.as_ref().map_or(task.id.as_str(), |title| title.for_language(language));
+        let mut instructions = Text::plain(page.text(Part::Task(&task.id)));
+        // Only the running lab knows how many tries a student who continues has left.
+        if self.resumed.is_none() {
+            let with_limits = task.with_limits(instructions, |_| 0);
+            instructions =
+                Text::plain(quiz::until_open_quiz(screen, with_limits.for_language(language), &[]));
+        }
+        screen.print("");
+        screen.print_lines(task::page(screen, (index + 1, tasks.len()), title, instructions));
     }
 
     /// Also names the components, for `labkit start`. A shell leaves the room to the task.
@@ -130,7 +132,9 @@ impl Started {
     /// Prints only on the error stream, because the output belongs to a command.
     pub fn print_briefly(&self, screen: &Screen) {
         let name = self.lab.name();
-        self.messages.iter().for_each(|message| screen.print_error(message));
+        for message in &self.messages {
+            screen.print_error(message);
+        }
         if let (Some(advice), Some(_)) = (&self.student_advice, &self.ready.student) {
             screen.print_error(advice);
         }
@@ -172,15 +176,14 @@ fn print_commands(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
     if let Some(limit) = exam {
         return exam::print_rules(screen, limit);
     }
-    let commands = match place.mode().has_tasks() {
-        false => "labkit status, labkit fault, labkit clock, labkit timeline, labkit stop",
-        true if place.is_on_real_cluster() => {
-            "labkit check, labkit watch, labkit hint, labkit next, labkit stop"
-        }
-        true if drills::is_drawn(&place.name) => {
-            "labkit task, labkit check, labkit hint, labkit undo, labkit give-up, labkit stop"
-        }
-        true => "labkit check, labkit hint, labkit undo, labkit next, labkit help",
+    let commands = if !place.mode().has_tasks() {
+        "labkit status, labkit fault, labkit clock, labkit timeline, labkit stop"
+    } else if place.is_on_real_cluster() {
+        "labkit check, labkit watch, labkit hint, labkit next, labkit stop"
+    } else if drills::is_drawn(&place.name) {
+        "labkit task, labkit check, labkit hint, labkit undo, labkit give-up, labkit stop"
+    } else {
+        "labkit check, labkit hint, labkit undo, labkit next, labkit help"
     };
     screen.print_prose(text!("Commands: {commands}"));
 }

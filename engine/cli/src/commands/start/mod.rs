@@ -112,11 +112,13 @@ fn print_started(
     let exam = started.ready.exam.as_ref();
     let has_switched = shell_link::switch_to(place, global.output.lang)?;
     started.print_with_components(screen);
-    match (screen.json, has_switched) {
-        (true, _) => {}
-        (false, true) => print_connected(screen, place, exam)?,
-        (false, false) => banner::print_how_to_connect(screen, place, exam),
+    if screen.json {
+        return Ok(());
     }
+    if has_switched {
+        return print_connected(screen, place, exam);
+    }
+    banner::print_how_to_connect(screen, place, exam);
     Ok(())
 }
 
@@ -266,8 +268,11 @@ fn daemon_command(
     if let Some(course) = &global.course {
         command.arg("--course").arg(course);
     }
-    for (flag, value) in [("--student", student), ("--snapshot", arguments.snapshot.as_deref())] {
-        command.args(value.map(|value| format!("{flag}={value}")));
+    if let Some(student) = student {
+        command.arg(format!("--student={student}"));
+    }
+    if let Some(snapshot) = &arguments.snapshot {
+        command.arg(format!("--snapshot={snapshot}"));
     }
     Ok(command)
 }

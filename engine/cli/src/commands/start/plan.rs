@@ -51,7 +51,7 @@ impl StartPlan {
                 Err(_) => continue_unfinished(lab, &loaded),
             },
         };
-        let mut messages = Vec::from_iter(message);
+        let mut messages: Vec<Text> = message.into_iter().collect();
         let mut student = student::given(arguments);
         match from {
             Origin::Beginning if lab.lab.assigns_variants() => {
@@ -116,7 +116,7 @@ impl StartPlan {
         foreground: bool,
     ) -> Result<DaemonOptions, Failure> {
         let point = self.point()?;
-        let own_course = found.owner().course;
+        let owning_course = found.owner().course;
         let folder = found.authors_folder();
         let SelectedLab { folder: lab, course, path } = found;
         let lab_argument = path.map_or_else(|| lab.name().to_owned(), |path| path.display().to_string());
@@ -132,10 +132,10 @@ impl StartPlan {
             student::require(&live.lab, live.student().as_deref())?;
         }
         match &self.student {
-            Some(id) => progress::remember_student(&own_course, id)
+            Some(id) => progress::remember_student(&owning_course, id)
                 .unwrap_or_else(|failure| screen.warn(failure.message)),
             None if live.lab.lab.assigns_variants() => {}
-            None => live.default_student(progress::remembered_student(&own_course)),
+            None => live.default_student(progress::remembered_student(&owning_course)),
         }
         Ok(DaemonOptions {
             live,

@@ -1,7 +1,7 @@
 //! Finds the student's ID for a lab that starts or is joined. The first of these counts: `--student`, `LABKIT_STUDENT`,
 //! the ID of the saved work, and the ID that was entered last in the course. An exam asks instead of using the last.
 
-use std::io::{IsTerminal, stdin};
+use std::io::stdin;
 
 use labkit_commands::student::is_same_id;
 use labkit_course::LabFolder;
@@ -17,7 +17,7 @@ use labkit_text::{Text, text};
 
 use super::StartArguments;
 use crate::control::ask;
-use crate::terminal::print_raw;
+use crate::terminal::{has_person, print_raw};
 
 /// Returns the ID of the flag or the variable. It is empty if the student wants none.
 pub(super) fn given(arguments: &StartArguments) -> Option<String> {
@@ -27,7 +27,7 @@ pub(super) fn given(arguments: &StartArguments) -> Option<String> {
 /// Asks for the ID before an exam starts, if there is a terminal. The remembered ID needs a confirmation, because
 /// computers in an exam room are shared.
 pub(super) fn ask_before_exam(screen: &Screen, found: &SelectedLab) -> Option<String> {
-    if screen.json || !screen.is_terminal || !stdin().is_terminal() {
+    if !has_person(screen) {
         return None;
     }
     let remembered = remembered_student(&found.owner().course);
@@ -71,10 +71,12 @@ pub fn join_as(screen: &Screen, place: &LabState, student: &str) -> Result<(), F
         _ if student.is_empty() => Ok(()),
         None => {
             let entered = ask(screen, place, requests::Student { id: Some(student.to_owned()) })?;
-            entered.advice.into_iter().for_each(|advice| screen.print_error(advice));
+            if let Some(advice) = entered.advice {
+                screen.print_error(advice);
+            }
             Ok(())
         }
-        Some(own) if own == student => Ok(()),
+        Some(current) if current == student => Ok(()),
         Some(_) => {
             let message = text!("{name} is already running, but not for the student {student}");
             let id = shell_quoted(student);

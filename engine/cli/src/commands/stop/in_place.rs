@@ -8,7 +8,7 @@ use labkit_storage::{ClusterRecord, LabState};
 use labkit_text::text;
 use nix::sys::signal::Signal;
 
-use super::{END_TIMEOUT, send};
+use super::{END_TIMEOUT, Force, send};
 use crate::progress_bar::Progress;
 
 /// The lab's own attempt to clean up ends earlier than this.
@@ -17,9 +17,9 @@ const CLEANUP_TIMEOUT: Duration = Duration::from_secs(180);
 /// The most objects that are listed.
 const NAMES_MAX: usize = 20;
 
-/// Ends the lab if it runs on a real cluster, and sees to it that its objects are removed. Returns `None` if that cluster is
+/// Ends the lab if it runs on a real cluster, and makes sure that its objects are removed. Returns `None` if that cluster is
 /// gone. With `force`, an unreachable one counts as gone.
-pub(super) fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<Option<ClusterRecord>, Failure> {
+pub(super) fn end(screen: &Screen, lab: &LabState, force: Force) -> Result<Option<ClusterRecord>, Failure> {
     let Some(record) = lab.cluster_record() else { return Ok(None) };
     let context = &record.context;
     let progress = Progress::spinning(screen);
@@ -46,7 +46,7 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<Option
             screen.warn(error.message(context));
             None
         }
-        Err(error) if force => {
+        Err(error) if force == Force::Yes => {
             screen.warn(error.message(context));
             None
         }

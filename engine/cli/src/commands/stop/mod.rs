@@ -38,25 +38,33 @@ pub struct StopArguments {
     pub selector: LabSelector,
 }
 
+/// Whether a lab is stopped even if its latest work cannot be saved, or its real cluster cannot be reached.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Force {
+    Yes,
+    No,
+}
+
 pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
+    let force = if arguments.force { Force::Yes } else { Force::No };
     let (on_real_clusters, labs): (Vec<_>, Vec<_>) = select(&arguments)?
         .into_iter()
         .partition(|lab| lab.is_on_real_cluster() || (!lab.is_running() && lab.cluster_record().is_some()));
     let saved = labs.iter().map(LabState::saved_work).collect::<Result<Vec<_>, _>>()?;
     let mut courses: Vec<_> =
-        labs.iter().filter_map(LabState::occupant).map(|own| own.owner.course).collect();
+        labs.iter().filter_map(LabState::occupant).map(|occupant| occupant.owner.course).collect();
     courses.dedup();
     // These come first, because their cluster can be one of `labkit up`. A failure must not keep the others running.
-    let ended: Vec<_> =
-        on_real_clusters.iter().map(|lab| in_place::end(screen, lab, arguments.force)).collect();
+    let ended: Vec<_> = on_real_clusters.iter().map(|lab| in_place::end(screen, lab, force)).collect();
     for lab in &labs {
-        end(screen, lab, arguments.force)?;
+        end(screen, lab, force)?;
     }
     let cleaned = ended.into_iter().filter_map(Result::transpose).collect::<Result<Vec<_>, _>>()?;
     let names: Vec<&str> = labs.iter().chain(&on_real_clusters).map(|lab| lab.name.as_str()).collect();
     if screen.json && !cleaned.is_empty() {
-        let clusters = cleaned.iter().map(|record| json!({"context": record.context, "kept": record.kept}));
-        screen.print_json(&json!({"stopped": names, "clusters": Vec::from_iter(clusters)}));
+        let clusters: Vec<_> =
+            cleaned.iter().map(|record| json!({"context": record.context, "kept": record.kept})).collect();
+        screen.print_json(&json!({"stopped": names, "clusters": clusters}));
     } else if screen.json {
         screen.print_json(&json!({ "stopped": names }));
     } else if names.is_empty() {
@@ -65,7 +73,9 @@ pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
         let names = names.join(", ");
         screen.print(text!("Stopped: {names}"));
         print_saved_work(screen, &saved);
-        cleaned.iter().for_each(|record| print_cleanup(screen, record));
+        for record in &cleaned {
+            print_cleanup(screen, record);
+        }
     }
     for course in &courses {
         send_rest(screen, course);
@@ -101,7 +111,7 @@ fn print_saved_work(screen: &Screen, saved: &[SavedWork]) {
 }
 
 /// Asks a lab to end. If it does not, sends SIGTERM, then SIGKILL. A lab refuses to end if that would lose work.
-pub(super) fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<(), Failure> {
+pub(super) fn end(screen: &Screen, lab: &LabState, force: Force) -> Result<(), Failure> {
     if lab.is_on_real_cluster() {
         return in_place::end(screen, lab, force).map(drop);
     }
@@ -110,7 +120,7 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<(), Fa
     send(lab, Signal::SIGCONT);
     match ask(screen, lab, requests::Stop {}) {
         Ok(()) if lab.wait_until_ended(END_TIMEOUT) => return Ok(()),
-        Err(refusal) if refusal.exit == Exit::Usage && !force => return Err(refusal),
+        Err(refusal) if refusal.exit == Exit::Usage && force == Force::No => return Err(refusal),
         Err(refusal) if refusal.exit == Exit::Usage => screen.warn(refusal.message),
         _ => {}
     }
@@ -137,8 +147,9 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: bool) -> Result<(), Fa
 }
 
 fn send(lab: &LabState, signal: Signal) {
-    if let Some(process) =
-        lab.process_id().filter(|_| lab.is_running()).and_then(|pid| i32::try_from(pid).ok())
+    if let Some(pid) = lab.process_id()
+        && lab.is_running()
+        && let Ok(process) = i32::try_from(pid)
     {
         // The process may have ended since the check. That is not an error.
         let _ = kill(Pid::from_raw(process), signal);

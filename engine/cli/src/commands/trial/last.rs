@@ -32,8 +32,8 @@ pub fn store(findings: &Findings) -> Result<(), Failure> {
         let (opened, messages) = attempt.opened.clone()?;
         Some(FailedRun { view: trial_view(check, check.trial.as_ref()?, opened, false), messages })
     };
-    let runs = serde_json::to_vec(&findings.trials.iter().filter_map(failed).collect::<Vec<_>>())
-        .expect("a run is plain data");
+    let runs: Vec<FailedRun> = findings.trials.iter().filter_map(failed).collect();
+    let runs = serde_json::to_vec(&runs).expect("a run is plain data");
     let file = file()?;
     write_atomically(&file, &runs, 0o600).map_err(|error| cannot_write(&file, &error))
 }

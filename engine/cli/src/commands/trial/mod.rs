@@ -84,11 +84,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TrialArguments) -> Outc
     if let Some(file) = &options.junit {
         write_file(file, findings.report.to_junit())?;
     }
-    Ok(if findings.trials.iter().all(|trial| !trial.finding.is_problem()) {
-        Exit::Passed
-    } else {
-        Exit::Failed
-    })
+    let has_problems = findings.trials.iter().any(|trial| trial.finding.is_problem());
+    Ok(if has_problems { Exit::Failed } else { Exit::Passed })
 }
 
 fn without_lab() -> labkit_text::Text {
@@ -129,7 +126,9 @@ fn read(screen: &Screen, path: &std::path::Path) -> Result<Samples, Failure> {
     if !problems.is_empty() {
         return Err(Failure::diagnostics(problems));
     }
-    notes.into_iter().for_each(|note| screen.warn(note));
+    for note in notes {
+        screen.warn(note);
+    }
     let path = path.display().to_string();
     if objects.is_empty() {
         return Err(Failure::usage(text!("{shown} has no manifest that can be applied", shown = path)));
@@ -176,8 +175,7 @@ fn print(screen: &Screen, Findings { report, trials }: &Findings, shows_points: 
         let Report { points, points_max, .. } = report;
         screen.print_prose(text!("{points}/{points_max} points. Grading also tries three more seeds."));
     }
-    report
-        .warnings
-        .iter()
-        .for_each(|warning| screen.print_prose(screen.paint(Style::Dim, text!("Note: {warning}"))));
+    for warning in &report.warnings {
+        screen.print_prose(screen.paint(Style::Dim, text!("Note: {warning}")));
+    }
 }

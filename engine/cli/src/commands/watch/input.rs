@@ -1,7 +1,7 @@
 //! Reads keys and signals of the terminal: Ctrl-C, Ctrl-Z, and changes of its size.
 //!
 //! Only echo and line editing are turned off. Raw mode, which is all that `crossterm` offers, would also turn off the
-//! signals of Ctrl-C and Ctrl-Z.
+//! signals of Ctrl-C and Ctrl-Z. Its parser would replace only the escape sequences of the arrow keys.
 
 use std::collections::VecDeque;
 use std::io::{IsTerminal, Stdin, stdin};
@@ -9,7 +9,7 @@ use std::task::{Context, Poll};
 
 use labkit_screen::Failure;
 use labkit_text::text;
-use nix::sys::signal::{Signal as Number, raise};
+use nix::sys::signal::{Signal as SignalNumber, raise};
 use nix::sys::termios::{
     LocalFlags, SetArg, SpecialCharacterIndices as Index, Termios, tcgetattr, tcsetattr,
 };
@@ -54,12 +54,12 @@ impl TerminalInput {
         let listen = || -> std::io::Result<TerminalInput> {
             let quit_signals = quit_signals.into_iter().map(signal).collect::<Result<_, _>>()?;
             let resized = signal(SignalKind::window_change())?;
-            let suspended = signal(SignalKind::from_raw(Number::SIGTSTP as i32))?;
+            let suspended = signal(SignalKind::from_raw(SignalNumber::SIGTSTP as i32))?;
             Ok(TerminalInput {
                 quit_signals,
                 resized,
                 suspended,
-                keyboard: with_keys.then(Keyboard::open).flatten(),
+                keyboard: if with_keys { Keyboard::open() } else { None },
             })
         };
         listen().map_err(|error| Failure::failed(text!("cannot listen for Ctrl-C: {error}")))
@@ -96,7 +96,7 @@ impl TerminalInput {
             keyboard.set_mode(&keyboard.before);
         }
         // A process may always stop itself.
-        let _ = raise(Number::SIGSTOP);
+        let _ = raise(SignalNumber::SIGSTOP);
         if let Some(keyboard) = &self.keyboard
             && is_foreground()
         {

@@ -113,7 +113,8 @@ impl Watch<'_> {
     }
 
     fn handle_outage(&mut self, failure: &Failure) {
-        if !std::mem::replace(&mut self.is_in_outage, true) {
+        if !self.is_in_outage {
+            self.is_in_outage = true;
             self.view.show_outage(text!(
                 "{why}. The checks continue when the cluster is back.",
                 why = failure.message
@@ -173,8 +174,7 @@ impl Watch<'_> {
             Key::Quit | Key::Other => drop(self.view.close_overlay()),
             Key::Check => {
                 self.view.close_overlay();
-                self.last_change = None;
-                self.next_check = Instant::now();
+                self.check_now();
             }
             Key::Task => self.open(Ok(self.last.clone()), |screen, checked| task_rows(screen, &checked)),
             Key::Hint => {
@@ -189,6 +189,12 @@ impl Watch<'_> {
             Key::Next => self.next().await,
         }
         Ok(())
+    }
+
+    /// Makes the next check start at once, even without a change.
+    fn check_now(&mut self) {
+        self.last_change = None;
+        self.next_check = Instant::now();
     }
 
     /// Begins the next task. If the current one has no full marks, the key must be pressed twice, and the first press
@@ -210,17 +216,17 @@ impl Watch<'_> {
             return self.view.ask_to_confirm(id, text);
         }
         match ask_if_running(self.lab, requests::Next {}).await {
-            Ok(_) => (self.last_change, self.next_check) = (None, Instant::now()),
+            Ok(_) => self.check_now(),
             Err(failure) => self.view.note(failure.message),
         }
     }
 
     /// Shows the requested text in an overlay, or the error as a note.
-    fn open<T>(&mut self, what: Result<Option<T>, Failure>, rows: impl FnOnce(&Screen, T) -> Vec<String>) {
-        match what {
-            Ok(Some(what)) => {
+    fn open<T>(&mut self, reply: Result<Option<T>, Failure>, rows: impl FnOnce(&Screen, T) -> Vec<String>) {
+        match reply {
+            Ok(Some(content)) => {
                 let Some(screen) = self.view.screen() else { return };
-                let rows = rows(screen, what);
+                let rows = rows(screen, content);
                 self.view.open_overlay(rows);
             }
             Ok(None) => {}
@@ -247,7 +253,9 @@ fn print_summary(
     if let Some(checked) = last {
         screen.print(check::points(screen, checked));
     }
-    closing.iter().for_each(|line| screen.print(line));
+    for line in closing {
+        screen.print(line);
+    }
     let is_practice = last.is_some_and(|checked| checked.cluster.is_some());
     let text = match reason {
         ExitReason::Quit => {

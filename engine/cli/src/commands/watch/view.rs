@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use labkit_commands::check;
 use labkit_commands::watch::{Page, differs};
-use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
+use labkit_live::protocol::replies::{CheckResults, CheckUpdate, CheckView};
 use labkit_reports::report::Verdict;
 use labkit_screen::Screen;
-use labkit_text::{Text, text};
+use labkit_text::{Language, Text, text};
 
 use crate::terminal::{has_cursor_control, print_raw, resized};
 
@@ -49,7 +49,7 @@ impl<'a> View<'a> {
                     page.top = 0;
                 }
             }),
-            View::Lines { screen, shown, task } => lines(screen, shown, task, &update.checked),
+            View::Lines { screen, shown, task } => print_changes(screen, shown, task, &update.checked),
             View::Json { screen, printed } => {
                 if printed.as_ref().is_none_or(|before| differs(before, &update.checked)) {
                     screen.print_json_line(&update.checked);
@@ -135,7 +135,11 @@ impl<'a> View<'a> {
     }
 
     pub fn ask_to_confirm(&mut self, task: String, text: Text) {
-        self.change(|page| (page.overlay, page.confirms, page.note) = (None, Some(task), Some(text)));
+        self.change(|page| {
+            page.overlay = None;
+            page.confirms = Some(task);
+            page.note = Some(text);
+        });
     }
 
     fn change(&mut self, change: impl FnOnce(&mut Page)) {
@@ -157,44 +161,44 @@ impl Drop for View<'_> {
 }
 
 /// Prints a line for each check whose status has changed.
-fn lines(
+fn print_changes(
     screen: &Screen,
     shown: &mut BTreeMap<String, Verdict>,
-    task: &mut Option<usize>,
+    announced_task: &mut Option<usize>,
     checked: &CheckResults,
 ) {
     let language = screen.language;
-    for (index, of) in checked.tasks.iter().enumerate().filter(|(_, task)| task.begun) {
-        if task.is_none_or(|task| index > task) {
-            *task = Some(index);
+    for (index, task) in checked.tasks.iter().enumerate().filter(|(_, task)| task.begun) {
+        if announced_task.is_none_or(|announced| index > announced) {
+            *announced_task = Some(index);
             let number = index + 1;
             let count = checked.tasks.len();
-            let title = of.title(language);
+            let title = task.title(language);
             screen.print(text!("task {number} of {count}: {title}"));
         }
-        for check in &of.checks {
-            let id = format!("{}/{}", of.id, check.id);
+        for check in &task.checks {
+            let id = format!("{}/{}", task.id, check.id);
             if shown.insert(id.clone(), check.verdict) == Some(check.verdict) {
                 continue;
             }
-            let (_, _, word) = check::status_label(check);
+            let status = screen.localize(check::status_label(check).word);
             let title = check.title.for_language(language);
-            let (expected, actual) = check.expected_and_actual(screen.language);
-            let why = match check.verdict {
-                Verdict::NotYet | Verdict::Failed if check.unanswered.is_some() => Text::default(),
-                Verdict::NotYet | Verdict::Failed if check.shown_values().expected => {
-                    text!(" (expected {expected}; found {actual})")
-                }
-                Verdict::NotYet | Verdict::Failed => {
-                    Text::plain(format!(" ({})", actual.replace('\n', "; ")))
-                }
-                _ => Text::default(),
-            };
-            let points = checked.points;
-            let of = checked.points_max;
-            let word = screen.localize(word);
-            let why = screen.localize(why);
-            screen.print(format!("{points}/{of} {word}: {id}: {title}{why}"));
+            let reason = screen.localize(failure_reason(check, language));
+            let points = format!("{}/{}", checked.points, checked.points_max);
+            screen.print(format!("{points} {status}: {id}: {title}{reason}"));
         }
+    }
+}
+
+/// Returns the end of a check's line. It is empty unless the check fails for a reason other than a missing answer.
+fn failure_reason(check: &CheckView, language: Language) -> Text {
+    if !matches!(check.verdict, Verdict::NotYet | Verdict::Failed) || check.unanswered.is_some() {
+        return Text::default();
+    }
+    let (expected, actual) = check.expected_and_actual(language);
+    if check.shown_values().expected {
+        text!(" (expected {expected}; found {actual})")
+    } else {
+        Text::plain(format!(" ({})", actual.replace('\n', "; ")))
     }
 }

@@ -26,10 +26,10 @@ pub(super) fn translate(error: &clap::Error, screen: &Screen) -> Option<String> 
 }
 
 fn describe(error: &clap::Error) -> Option<Text> {
-    let of = |kind| quoted_values(error, kind).unwrap_or_default();
-    let argument = of(ContextKind::InvalidArg);
-    let value = of(ContextKind::InvalidValue);
-    let command = of(ContextKind::InvalidSubcommand);
+    let quoted = |kind| quoted_values(error, kind).unwrap_or_default();
+    let argument = quoted(ContextKind::InvalidArg);
+    let value = quoted(ContextKind::InvalidValue);
+    let command = quoted(ContextKind::InvalidSubcommand);
     let what = match error.kind() {
         ErrorKind::InvalidValue if value == "''" => text!("{argument} needs a value"),
         ErrorKind::InvalidValue | ErrorKind::ValueValidation => {
@@ -43,7 +43,7 @@ fn describe(error: &clap::Error) -> Option<Text> {
         ErrorKind::TooFewValues | ErrorKind::WrongNumberOfValues => {
             text!("wrong number of values for {argument}")
         }
-        ErrorKind::ArgumentConflict => match of(ContextKind::PriorArg) {
+        ErrorKind::ArgumentConflict => match quoted(ContextKind::PriorArg) {
             prior if prior == argument => text!("{argument} can be used only once"),
             prior => text!("{argument} cannot be used with {prior}"),
         },

@@ -67,11 +67,8 @@ fn print_help_or_error(screen: &Screen, error: &clap::Error, examples: &[String]
     if error.use_stderr() {
         screen.print_error(text.trim_end());
         if !examples.is_empty() && error.kind() != ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand {
-            screen.print_error(format!(
-                "\n{}\n  {}",
-                screen.localize(text!("Examples:")),
-                examples.join("\n  ")
-            ));
+            let heading = screen.localize(text!("Examples:"));
+            screen.print_error(format!("\n{heading}\n  {}", examples.join("\n  ")));
         }
         return Exit::Usage;
     }

@@ -32,19 +32,7 @@ pub fn serve<'a>(
     Box::pin(async move {
         let (sender, mut outgoing) = unbounded_channel();
         let outbox = Outbox { sender, language };
-        let localize = |notes: &[Text]| {
-            notes.iter().map(|note| note.for_language(language).to_owned()).collect::<Vec<_>>()
-        };
-        outbox.send(&ToPage::Started {
-            lab: lab.options().lab.name().to_owned(),
-            title: lab.session().lab().title.clone(),
-            has_tasks: lab.session().mode().has_tasks(),
-            task: lab.task_number(),
-            notes: localize(notes),
-            moved: moved.map(|moved| localize(&moved.notes()).join("\n")),
-            programs: lab.session().lab().cluster.programs.keys().cloned().collect(),
-            picture: lab.session().first_view(),
-        });
+        outbox.send(&started(&lab, language, notes, moved));
         let mut student = lab.options().student.subscribe();
         let mut connection = Connection { lab, outbox, edits: Edits::default(), terminals: BTreeMap::new() };
         loop {
@@ -62,6 +50,22 @@ pub fn serve<'a>(
             }
         }
     })
+}
+
+fn started(lab: &LiveLab, language: Language, notes: &[Text], moved: Option<Moved>) -> ToPage {
+    let localize = |notes: &[Text]| -> Vec<String> {
+        notes.iter().map(|note| note.for_language(language).to_owned()).collect()
+    };
+    ToPage::Started {
+        lab: lab.options().lab.name().to_owned(),
+        title: lab.session().lab().title.clone(),
+        has_tasks: lab.session().mode().has_tasks(),
+        task: lab.task_number(),
+        notes: localize(notes),
+        moved: moved.map(|moved| localize(&moved.notes()).join("\n")),
+        programs: lab.session().lab().cluster.programs.keys().cloned().collect(),
+        picture: lab.session().first_view(),
+    }
 }
 
 struct Connection {
@@ -136,7 +140,9 @@ async fn answer(lab: Arc<LiveLab>, outbox: Outbox, id: u64, request: Value) {
     let answer = execute(&lab, request, &reply).await;
     // A page may never send the requests that return these warnings. If it has gone, they wait for the next one.
     if !outbox.sender.is_closed() {
-        lab.session().take_warnings().iter().for_each(|warning| outbox.warn(warning));
+        for warning in &lab.session().take_warnings() {
+            outbox.warn(warning);
+        }
     }
     match answer {
         Ok(Answer::Done(value)) => reply(Reply::Done(value)),

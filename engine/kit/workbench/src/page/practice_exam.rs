@@ -126,8 +126,9 @@ pub fn answer_practice_exam(
 ) -> String {
     let reply = match serde_json::from_str(message) {
         Ok(ExamRequest::DrawExam { language, seen, record }) => {
-            match load().and_then(|drills| draw(&drills, &scores(&record, seen), language, now, Seed(random)))
-            {
+            let drawn =
+                load().and_then(|drills| draw(&drills, &scores(&record, seen), language, now, Seed(random)));
+            match drawn {
                 Ok(reply) => reply,
                 Err(failure) => return stopped(&failure, language),
             }

@@ -253,7 +253,9 @@ async fn save_changes(lab: &LiveLab, host: &PageStorage) -> Ending {
     loop {
         let warning = lab.save(None).await.err().or_else(|| playground_limit(lab.session()));
         if warning != reported {
-            warning.iter().for_each(|warning| host.outbox.warn(warning));
+            if let Some(warning) = &warning {
+                host.outbox.warn(warning);
+            }
             reported = warning;
         }
         host.machine.sleep(SAVE_PAUSE).await;

@@ -122,11 +122,11 @@ fn answer_one(question: &WorkQuestion) -> Result<WorkAnswer, WorkError> {
     match &question.action {
         WorkAction::Summarize => {}
         WorkAction::Merge { stored } => {
-            let mut own = Work::new(work.lab());
+            let mut merged = Work::new(work.lab());
             // The lab reports damage to the stored lines when it starts.
-            own.merge_lines(stored.as_bytes())?;
-            changes = own.merge(&work)?;
-            work = own;
+            merged.merge_lines(stored.as_bytes())?;
+            changes = merged.merge(&work)?;
+            work = merged;
         }
         WorkAction::Export { student } => {
             let version = work.best().map_or_else(|| latest(&work), |best| best.version);

@@ -50,8 +50,8 @@ impl PageWork {
 
     /// Returns the seed of the cluster's keys. Work that was converted from a journal has it under another computer.
     pub fn secret(&self, computer: &str) -> Option<u64> {
-        let own = self.work.computer(computer).and_then(|computer| computer.secret);
-        own.or_else(|| self.work.journal::<RawSnapshot>(self.work.latest()?).ok()?.header.secret)
+        let recorded = self.work.computer(computer).and_then(|computer| computer.secret);
+        recorded.or_else(|| self.work.journal::<RawSnapshot>(self.work.latest()?).ok()?.header.secret)
     }
 }
 
@@ -66,8 +66,8 @@ pub(super) struct PageStorage {
 
 impl PageStorage {
     pub fn send(&self, changes: Changes) {
-        self.outbox
-            .send(&ToPage::Saved { changes: changes.0, summary: self.options.with_work(WorkSummary::of) });
+        let summary = self.options.with_work(WorkSummary::of);
+        self.outbox.send(&ToPage::Saved { changes: changes.0, summary });
         self.saves.send_modify(|saves| *saves += 1);
     }
 }

@@ -80,7 +80,9 @@ impl Terminal {
         loop {
             self.send_output();
             let shell = &mut self.shell;
-            if let Some(code) = shell.exit_code.filter(|_| shell.printed.is_empty()) {
+            if shell.printed.is_empty()
+                && let Some(code) = shell.exit_code
+            {
                 return self.outbox.send(&ToPage::Exited { terminal: self.number, code });
             }
             let input = shell.session.input.clone();
@@ -175,7 +177,7 @@ impl Shell {
                     self.exit_code = Some(1);
                 }
             }
-            next = (self.printed.len() < OUTPUT_MAX).then(|| self.session.output.try_recv().ok()).flatten();
+            next = if self.printed.len() < OUTPUT_MAX { self.session.output.try_recv().ok() } else { None };
         }
     }
 }

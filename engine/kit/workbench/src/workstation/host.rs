@@ -122,7 +122,9 @@ impl Client for OwnLab<'_> {
             if let Ending::Restart(restart) = &ending {
                 // A page shows the notes itself, after the restart.
                 if let (Some(moved), None) = (&restart.moved, &program.download) {
-                    moved.notes().iter().for_each(|note| screen.print_error(note));
+                    for note in &moved.notes() {
+                        screen.print_error(note);
+                    }
                 }
                 screen.print_error(text!("Restarting the lab and the workstation. Your files are kept."));
             }

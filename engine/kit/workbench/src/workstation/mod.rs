@@ -14,7 +14,7 @@ use labkit_cluster::node::{SessionOptions, WORKSTATION, Workstation};
 use labkit_cluster::shell::{Call, CommandResult, Editor, ProcessContext, Program, Sink, StreamError};
 use labkit_commands::arguments::{LabSelector, OutputOptions};
 use labkit_commands::help::{self, EarlyOptions};
-use labkit_commands::{CommandHost, HostCommand, LabCommand, check, timeline};
+use labkit_commands::{CommandHost, HostCommand, LabCommand, answer, check, timeline};
 use labkit_live::LiveLab;
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Terminal};
@@ -80,17 +80,24 @@ struct Labkit {
     download: Option<Download>,
 }
 
-/// Collects the texts of a command, each with whether it is an error.
+/// A text that a command has printed.
 #[derive(Debug)]
-struct Printed(mpsc::UnboundedSender<(bool, String)>);
+struct Printed {
+    text: String,
+    is_error: bool,
+}
 
-impl Terminal for Printed {
+/// Passes a command's texts to the future that writes them, because a [`Terminal`] cannot wait.
+#[derive(Debug)]
+struct ChannelTerminal(mpsc::UnboundedSender<Printed>);
+
+impl Terminal for ChannelTerminal {
     fn write_output(&self, text: &str) {
-        let _ = self.0.send((false, text.to_owned()));
+        let _ = self.0.send(Printed { text: text.to_owned(), is_error: false });
     }
 
     fn write_error(&self, text: &str) {
-        let _ = self.0.send((true, text.to_owned()));
+        let _ = self.0.send(Printed { text: text.to_owned(), is_error: true });
     }
 }
 
@@ -100,7 +107,7 @@ impl Program for Labkit {
             let (sender, mut texts) = mpsc::unbounded_channel();
             let screen = self.screen(sender, call);
             let printing = async {
-                while let Some((is_error, text)) = texts.recv().await {
+                while let Some(Printed { text, is_error }) = texts.recv().await {
                     let sink = if is_error { &call.io.stderr } else { &call.io.stdout };
                     sink.write(text).await?;
                 }
@@ -117,11 +124,11 @@ impl Program for Labkit {
             width: usize::from(columns).max(24),
             is_terminal: true,
             color_errors: context.variable("NO_COLOR").is_none_or(str::is_empty),
-            ..Screen::new(Arc::new(Printed(sender)), self.language)
+            ..Screen::new(Arc::new(ChannelTerminal(sender)), self.language)
         };
         Box::pin(async move {
             labkit_commands::announce::run(&screen, &*self.lab).await;
-            std::iter::from_fn(|| texts.try_recv().ok()).map(|(_, text)| text).collect()
+            std::iter::from_fn(|| texts.try_recv().ok()).map(|printed| printed.text).collect()
         })
     }
 
@@ -135,12 +142,12 @@ impl Program for Labkit {
         let cluster = self.lab.session().cluster();
         match (command.get_name(), before.len()) {
             _ if arguments.last().is_some_and(|partial| partial.starts_with('-')) => {
-                words.extend(
-                    command.get_arguments().filter_map(|flag| Some(format!("--{}", flag.get_long()?))),
-                );
+                let flags = command.get_arguments().filter_map(clap::Arg::get_long);
+                words.extend(flags.map(|flag| format!("--{flag}")));
             }
-            ("answer", _) => words
-                .extend(labkit_commands::answer::completions(&self.lab.question_outlines(), &arguments[1..])),
+            ("answer", _) => {
+                words.extend(answer::completions(&self.lab.question_outlines(), &arguments[1..]));
+            }
             ("node", 1) => words.extend(cluster.node_names().into_iter().map(str::to_owned)),
             ("logs" | "skeleton", 1) => {
                 words.extend(cluster.spec().programs.keys().cloned().chain(cluster.programs().names()));
@@ -161,7 +168,7 @@ impl Program for Labkit {
 }
 
 impl Labkit {
-    fn screen(&self, printed: mpsc::UnboundedSender<(bool, String)>, call: &Call<'_>) -> Screen {
+    fn screen(&self, printed: mpsc::UnboundedSender<Printed>, call: &Call<'_>) -> Screen {
         let is_terminal = |sink: &Sink| matches!(sink, Sink::Session { is_terminal: true, .. });
         let has_color = call.context.variable("NO_COLOR").is_none_or(str::is_empty);
         let (width, height) = call.io.stdin.size().unwrap_or((80, 24));
@@ -177,7 +184,7 @@ impl Labkit {
             is_terminal: is_terminal(&call.io.stdout),
             color: has_color && is_terminal(&call.io.stdout),
             color_errors: has_color && is_terminal(&call.io.stderr),
-            ..Screen::new(Arc::new(Printed(printed)), language)
+            ..Screen::new(Arc::new(ChannelTerminal(printed)), language)
         }
     }
 
@@ -192,31 +199,10 @@ impl Labkit {
                 Ok(Exit::Passed)
             }
             _ if help::is_command(name) && !Command::has_subcommand(name) => Err(not_available(name)),
-            _ => {
-                match help::parse(&screen, &words_of(call), command).map(|Arguments { command, .. }| command)
-                {
-                    Err(exit) => Ok(exit),
-                    Ok(None) => check::run(&screen, &*host.lab(&LabSelector { name: None })).await,
-                    Ok(Some(Command::Lab(command))) => labkit_commands::run(&screen, command, &host).await,
-                    Ok(Some(Command::Stop(selector))) => {
-                        host.lab(&selector).ask(requests::Stop {}).await.map(|()| Exit::Passed)
-                    }
-                    Ok(Some(Command::Host(HostCommand::Timeline(arguments)))) if arguments.last => {
-                        Err(not_available("timeline --last"))
-                    }
-                    Ok(Some(Command::Host(HostCommand::Timeline(arguments)))) => {
-                        timeline::run(&screen, &*host.lab(&arguments.selector), &arguments).await
-                    }
-                    Ok(Some(Command::Host(HostCommand::Node(arguments)))) => {
-                        match node::open(host, &arguments) {
-                            Ok(opened) => {
-                                return node::connect(&screen, &arguments.node_command, opened, call).await;
-                            }
-                            Err(failure) => Err(failure),
-                        }
-                    }
-                }
-            }
+            _ => match help::parse::<Arguments>(&screen, &words_of(call), command) {
+                Ok(arguments) => return dispatch(host, arguments.command).await,
+                Err(exit) => Ok(exit),
+            },
         };
         Ok(exit_code(&screen, outcome))
     }
@@ -226,6 +212,29 @@ impl Labkit {
         let folder = &self.lab.options().lab;
         word == folder.name() || folder.lab.metadata.number.as_deref() == Some(word)
     }
+}
+
+/// Runs a parsed command. Without one, checks the lab.
+async fn dispatch(host: Invocation<'_>, command: Option<Command>) -> CommandResult {
+    let screen = host.screen;
+    let outcome = match command {
+        None => check::run(screen, &*host.lab(&LabSelector { name: None })).await,
+        Some(Command::Lab(command)) => labkit_commands::run(screen, command, &host).await,
+        Some(Command::Stop(selector)) => {
+            host.lab(&selector).ask(requests::Stop {}).await.map(|()| Exit::Passed)
+        }
+        Some(Command::Host(HostCommand::Timeline(arguments))) if arguments.last => {
+            Err(not_available("timeline --last"))
+        }
+        Some(Command::Host(HostCommand::Timeline(arguments))) => {
+            timeline::run(screen, &*host.lab(&arguments.selector), &arguments).await
+        }
+        Some(Command::Host(HostCommand::Node(arguments))) => match node::open(host, &arguments) {
+            Ok(opened) => return node::connect(screen, &arguments.node_command, opened, host.call).await,
+            Err(failure) => Err(failure),
+        },
+    };
+    Ok(exit_code(screen, outcome))
 }
 
 fn words_of(call: &Call<'_>) -> Vec<OsString> {
@@ -248,5 +257,9 @@ fn not_available(command: &str) -> Failure {
 }
 
 fn exit_code(screen: &Screen, outcome: Outcome) -> i32 {
-    outcome.inspect_err(|failure| failure.report(screen)).unwrap_or_else(|failure| failure.exit) as i32
+    let exit = outcome.unwrap_or_else(|failure| {
+        failure.report(screen);
+        failure.exit
+    });
+    exit as i32
 }

@@ -26,12 +26,18 @@ pub(super) async fn connect(
     (session, tty): (Session, bool),
     call: &Call<'_>,
 ) -> CommandResult {
-    note_before(command).into_iter().for_each(|note| screen.print_error(note));
+    if let Some(note) = note_before(command) {
+        screen.print_error(note);
+    }
     let code = match relay(call, session, tty).await? {
         Some(Ok(code)) => code,
         Some(Err(why)) => call.print_error(why).await?,
         None => call.print_error(screen.localize(text!("the node has closed the connection"))).await?,
     };
-    note_after_failure(command).filter(|_| code != 0).into_iter().for_each(|note| screen.print_error(note));
+    if code != 0
+        && let Some(note) = note_after_failure(command)
+    {
+        screen.print_error(note);
+    }
     Ok(code)
 }

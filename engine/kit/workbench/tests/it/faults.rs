@@ -1,10 +1,9 @@
 //! Tests `labkit fault` and `labkit raft`.
 
 use labkit_commands::fault::{self, FaultVerb, Injection};
-use labkit_commands::raft;
+use labkit_commands::raft::{self, RaftVerb};
 use labkit_live::protocol::requests;
 use labkit_screen::Exit::{Passed, Usage};
-use labkit_steps::Raft;
 use serde_json::json;
 
 use crate::student::play;
@@ -19,7 +18,7 @@ fn faults_are_injected_listed_and_healed() {
     play(LAB, None, async |student| {
         let screen = &student.screen;
         let lab = &student.lab;
-        let run = |verb| fault::run(screen, lab, verb);
+        let run = |verb| fault::run(screen, lab, Some(verb));
         let heal = |id: &str| run(FaultVerb::Heal { id: Some(id.to_owned()) });
         student.check(run(kill("etcd1")), Passed, &["labkit fault heal fault-1"]).await;
         student
@@ -42,7 +41,7 @@ fn faults_are_injected_listed_and_healed() {
 #[test]
 fn a_fault_is_undone_by_the_name_of_its_target() {
     play(LAB, None, async |student| {
-        let run = |verb| fault::run(&student.screen, &student.lab, verb);
+        let run = |verb| fault::run(&student.screen, &student.lab, Some(verb));
         let heal = |id: &str| run(FaultVerb::Heal { id: Some(id.to_owned()) });
         student.check(run(kill("etcd")), Usage, &["several", "etcd/leader, etcd/etcd1, etcd/etcd2"]).await;
         let pause = FaultVerb::Inject(Injection::Pause { target: "ETCD-1".into() });
@@ -81,7 +80,7 @@ fn simultaneous_faults_get_different_ids() {
 #[test]
 fn holding_raft_twice_is_not_reported_as_a_missing_message() {
     play(LAB, None, async |student| {
-        let hold = || raft::run(&student.screen, &student.lab, Some(Raft::Hold));
+        let hold = || raft::run(&student.screen, &student.lab, Some(RaftVerb::Hold));
         student.check(hold(), Passed, &["MEMBER ROLE TERM"]).await;
         assert!(!student.check(hold(), Usage, &["already"]).await.contains("no messages are pending"));
     });

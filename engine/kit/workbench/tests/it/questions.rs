@@ -37,7 +37,7 @@ tasks:
 ";
 
 async fn answer_without_id(student: &Student, word: &str) -> labkit_screen::Outcome {
-    answer::run(&student.screen, &student.lab, word, &[]).await
+    answer::record_answer(&student.screen, &student.lab, word, &[]).await
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn ids_and_candidates_are_completed() {
                 complete: true,
                 selector: LabSelector { name: None },
             };
-            let command = answer::execute(&student.screen, &student.lab, &arguments);
+            let command = answer::run(&student.screen, &student.lab, &arguments);
             assert_eq!(student.check(command, Passed, &[]).await, expected);
         }
     });

@@ -53,7 +53,7 @@ fn the_checks_of_a_task_never_precede_its_text() {
                 "title" => {
                     drop(student.send(requests::Task { task: None, commands: false, title_only: true }).await)
                 }
-                "text" => drop(student.check(task::run(screen, lab, None, false), Passed, &[]).await),
+                "text" => drop(student.check(task::print_current(screen, lab), Passed, &[]).await),
                 "attempt" => drop(student.check(student.answer("color", "red"), Passed, &[]).await),
                 _ => {}
             }
@@ -95,9 +95,9 @@ fn a_terminal_shows_the_text_below_a_quiz_after_the_prediction() {
         let screen = &labkit_screen::Screen { is_terminal: true, ..student.screen.clone() };
         let lab = &student.lab;
         student.send(requests::Next {}).await;
-        let before = student.check(task::run(screen, lab, None, false), Passed, &["continues after"]).await;
+        let before = student.check(task::print_current(screen, lab), Passed, &["continues after"]).await;
         assert!(!before.contains("Why?"), "{before}");
         student.check(quiz::run(screen, lab, &["1".into(), "b".into()]), Passed, &["The sky.", "Why?"]).await;
-        student.check(task::run(screen, lab, None, false), Passed, &["a) red", "Why?"]).await;
+        student.check(task::print_current(screen, lab), Passed, &["a) red", "Why?"]).await;
     });
 }

@@ -169,7 +169,7 @@ impl Student {
     }
 
     pub async fn answer(&self, id: &str, value: &str) -> Outcome {
-        answer::run(&self.screen, &self.lab, id, &[value.to_owned()]).await
+        answer::record_answer(&self.screen, &self.lab, id, &[value.to_owned()]).await
     }
 
     /// Returns the progress and the warnings that precede the result of a request.

@@ -46,7 +46,7 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
 
         student.put("a", b"b").await;
         student.check(clock::run(screen, lab, Some("+1m")), Passed, &["1m0"]).await;
-        student.check(timeline::at(screen, lab, 0, Some("key/a")), Passed, &["version 1 b"]).await;
+        student.check(timeline::print_revision(screen, lab, 0, Some("key/a")), Passed, &["version 1 b"]).await;
         student.check(student.answer("first", "etcd1"), Passed, &["the task is done"]).await;
         student.check(status::run(screen, lab, |_| None), Passed, &["6 of 6 points", "leader"]).await;
         let submitted = student.send(requests::Submit {}).await;
@@ -81,7 +81,7 @@ fn the_text_of_a_task_can_be_read_again_without_using_a_hint() {
     play(LAB, None, async |student| {
         let screen = &student.screen;
         let lab = &student.lab;
-        let task = |wanted: Option<&str>| task::run(screen, lab, wanted.map(str::to_owned), false);
+        let task = |wanted: Option<&str>| task::print(screen, lab, wanted.map(str::to_owned), false);
         assert_eq!(student.check(task(None), Passed, &[]).await, "Welcome. Task 1 of 3: count Do count.");
         student.send(requests::Next {}).await;
         assert_eq!(student.check(task(None), Passed, &[]).await, "Task 2 of 3: put Do put.");

@@ -84,7 +84,7 @@ fn going_back_returns_no_try() {
             assert_eq!(live_and_graded_points(student).await, [0, 0]);
             let screen = &student.screen;
             let lab = &student.lab;
-            student.check(task::run(screen, lab, None, false), Passed, &["`color`: No tries are left"]).await;
+            student.check(task::print_current(screen, lab), Passed, &["`color`: No tries are left"]).await;
             student.check(check::run(screen, lab), Failed, &["0/8 failed", "Next: labkit next"]).await;
             assert!(
                 !student

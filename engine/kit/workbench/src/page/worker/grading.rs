@@ -68,9 +68,8 @@ impl GradingJob {
             }
         };
         let progress = |done, total| send(FromGrader::Grading { done, total });
-        let mut report = Grading { progress: &progress, ..Grading::of(lab, &submission, &self.options) }
-            .run(Keep::Report)
-            .report;
+        let grading = Grading { progress: &progress, ..Grading::of(lab, &submission, &self.options) };
+        let mut report = grading.run(Keep::Report).report;
         // It is most of the report, and the lab only compares points.
         report.timeline.clear();
         send(FromGrader::Report { report: serde_json::to_string(&report).expect("a report is plain data") });

@@ -1,0 +1,151 @@
+//! Loads the labs and the drills that `labkit lint` tests.
+
+use std::path::{Path, PathBuf};
+
+use labkit_course::drills::{self, Catalogue};
+use labkit_course::{Files, LabFolder, Page, load_pages};
+use labkit_course_files::{SelectedLab, as_path, course_files, read_lab, with_folder};
+use labkit_lint::{DrillSelection, lint_languages, lint_numbers, misnamed_pages};
+use labkit_screen::{Failure, Screen};
+
+use super::LintArguments;
+use crate::arguments::Global;
+use crate::{course, real_cluster};
+
+/// Loads the named labs, or the whole course. Reports the problems of all files together.
+pub fn labs(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<Vec<LabFolder>, Failure> {
+    if arguments.labs.is_empty() {
+        return of_course(screen, global);
+    }
+    let mut labs = Vec::new();
+    let mut problems = Vec::new();
+    for path in arguments.labs.iter().filter(|path| in_catalogue(path).is_none()) {
+        let read = if is_course(path) {
+            of_course(screen, &Global { course: Some(path.clone()), ..global.clone() })
+        } else {
+            one_lab(screen, global, &path.to_string_lossy()).map(|lab| vec![lab])
+        };
+        match read {
+            Ok(read) => labs.extend(read),
+            Err(failure) if failure.diagnostics.is_empty() => return Err(failure),
+            Err(failure) => problems.extend(failure.diagnostics),
+        }
+    }
+    if problems.is_empty() { Ok(labs) } else { Err(Failure::diagnostics(problems)) }
+}
+
+/// Loads a lab by its name, number or path, and warns about translations that are not read.
+fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<LabFolder, Failure> {
+    let warn = |root: Option<&Path>, folder: &str| {
+        for warning in misnamed_pages(course_files(root).as_ref(), folder) {
+            screen.warn(warning);
+        }
+    };
+    if let Some(path) = as_path(word) {
+        // The warning may explain why the lab does not load.
+        warn(Some(path.as_path()), "");
+        return read_lab(&path);
+    }
+    let lab = course::find(global, word)?.folder;
+    warn(course::folder(global)?.as_deref(), &lab.dir.to_string_lossy());
+    Ok(lab)
+}
+
+/// Loads the drills that the arguments name, each with the only cause to test, if one is named.
+pub fn catalogues(
+    global: &Global,
+    arguments: &LintArguments,
+) -> Result<Vec<(Catalogue, Option<String>)>, Failure> {
+    let mut selections = Vec::new();
+    if arguments.labs.is_empty() {
+        selections.push((global.course.clone(), DrillSelection::default()));
+    }
+    for path in &arguments.labs {
+        if is_course(path) {
+            selections.push((Some(path.clone()), DrillSelection::default()));
+        } else if let Some((course, part)) = in_catalogue(path) {
+            selections.push((Some(course), part));
+        }
+    }
+    let mut catalogues = Vec::new();
+    for (course, part) in selections {
+        let global = Global { course, ..global.clone() };
+        // labkit's own tests cover the drills that a course refers to.
+        if course_files(course::folder(&global)?.as_deref()).is_built_in(drills::FOLDER) {
+            continue;
+        }
+        let Some(drills) = course::drills(&global)? else { continue };
+        let selected = match &part.application {
+            Some(name) => vec![labkit_practice::find_application(&drills, name)?.clone()],
+            None => drills.catalogues,
+        };
+        catalogues.extend(selected.into_iter().map(|catalogue| (catalogue, part.cause.clone())));
+    }
+    Ok(catalogues)
+}
+
+fn in_catalogue(path: &Path) -> Option<(PathBuf, DrillSelection)> {
+    let path = path.canonicalize().ok()?;
+    DrillSelection::of_path(&path, Path::is_dir).map(|(course, part)| (course.to_owned(), part))
+}
+
+/// Loads all labs of a course, and checks the pages beside them.
+fn of_course(screen: &Screen, global: &Global) -> Result<Vec<LabFolder>, Failure> {
+    let course = course::open(global)?;
+    if let Some(folder) = course::folder(global)? {
+        let files = course_files(Some(&folder));
+        pages(&folder, files.as_ref())?;
+        for warning in lint_languages(files.as_ref(), &course.loaded) {
+            screen.warn(warning);
+        }
+    }
+    for warning in lint_numbers(&course.loaded) {
+        screen.warn(warning);
+    }
+    Ok(course.labs().map(|(_, lab)| lab.clone()).chain(questions(global)?).collect())
+}
+
+/// Loads the questions of a course's own practice exam.
+fn questions(global: &Global) -> Result<Vec<LabFolder>, Failure> {
+    if course_files(course::folder(global)?.as_deref()).is_built_in(drills::FOLDER) {
+        return Ok(Vec::new());
+    }
+    let exam = course::drills(global)?.and_then(|drills| drills.exam);
+    let names: Vec<_> = exam.iter().flat_map(|exam| exam.questions()).cloned().collect();
+    Ok(course::find_all(global, &names)?.into_iter().map(|found| found.folder).collect())
+}
+
+/// Loads the pages that a course has beside its labs.
+pub fn pages(folder: &Path, files: &dyn Files) -> Result<Vec<Page>, Failure> {
+    load_pages(files).map_err(|problems| Failure::diagnostics(with_folder(folder, problems)))
+}
+
+pub fn is_course(path: &Path) -> bool {
+    path.join("course.yaml").is_file() || path.join("labs/course.yaml").is_file()
+}
+
+/// Returns the named labs, which must be portable, and the portable labs of courses. Counts the other labs of these.
+pub fn portable_labs(
+    global: &Global,
+    arguments: &LintArguments,
+) -> Result<(Vec<SelectedLab>, usize), Failure> {
+    let (courses, named): (Vec<&PathBuf>, Vec<&PathBuf>) =
+        arguments.labs.iter().partition(|path| is_course(path));
+    let named: Vec<_> = named.iter().map(|path| path.to_string_lossy().into_owned()).collect();
+    let mut labs = course::find_all(global, &named)?;
+    labs.iter().try_for_each(real_cluster::require_portable)?;
+    let whole = arguments.labs.is_empty().then(|| global.course.clone());
+    let mut simulated = 0;
+    for course in courses.into_iter().cloned().map(Some).chain(whole) {
+        let global = Global { course, ..global.clone() };
+        let open = course::open(&global)?;
+        for folder in open.labs().map(|(_, lab)| lab.clone()).chain(questions(&global)?) {
+            if labkit_real_cluster::obstacles_to_grading(&folder).is_empty() {
+                labs.push(SelectedLab { folder, course: course::key_of(&global)?, path: None });
+            } else {
+                simulated += 1;
+            }
+        }
+    }
+    Ok((labs, simulated))
+}
