@@ -14,9 +14,9 @@ pub const ETCDCTL: &str = "etcdctl";
 
 /// Whether a user is not a component, node or service account of the control plane.
 pub fn is_external_user(user: &str) -> bool {
-    const OWN: [&str; 4] =
+    const SYSTEM_PREFIXES: [&str; 4] =
         ["system:kube-", "system:node:", "system:apiserver", "system:serviceaccount:kube-system:"];
-    !OWN.iter().any(|own| user.starts_with(own))
+    !SYSTEM_PREFIXES.iter().any(|prefix| user.starts_with(prefix))
 }
 
 /// Whether the student sent a request. A student may act as a component, and the replay repeats that as a step.

@@ -1,6 +1,8 @@
 //! The results of a run: its `report` with the `finding` of each failed check, its `picture`, and the detection of `copies`.
 //! `groups` lists what the submissions of a class have in common.
-//! `application` is the graph of its objects. The other modules answer questions about the trace and the store.
+//! `application` is the graph of its objects. The other public modules answer questions about the trace and the store.
+//!
+//! `metadata`, `pod` and `message_fields` read the JSON of objects and messages for the pictures.
 
 pub mod application;
 pub mod clients;
@@ -10,7 +12,10 @@ pub mod finding;
 pub mod groups;
 pub mod key_history;
 mod markdown_text;
+mod message_fields;
+mod metadata;
 pub mod picture;
+mod pod;
 pub mod program_timeline;
 pub mod query;
 pub mod report;

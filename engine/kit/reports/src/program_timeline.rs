@@ -1,9 +1,10 @@
-//! The timeline of a program's trial: its calls, log lines, faults and requests, and the errors that it has got. Pure.
+//! The timeline of a program's trial: its calls, log lines, faults and requests, and the errors that it has received.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use labkit_cluster::TimelineEntry;
 
+use crate::message_fields::MessageFields;
 use crate::report::TimelineGap;
 
 const LINES_MAX: usize = 100;
@@ -13,12 +14,12 @@ const CYCLE_CALLS_MAX: usize = 4;
 /// Fewer calls that succeed in the same way are not folded, because each may follow a step of its own.
 const SUCCESSES_MIN: usize = 10;
 
-/// What a replica does after it was silent for this long matters as much as a fault. It may have been paused.
+/// The first line of a replica after this long a silence matters as much as a fault, because it may have been paused.
 const SILENCE_MS: u64 = 8000;
 
 pub fn program_timeline(mut messages: Vec<TimelineEntry>) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
-    let calls =
-        BTreeSet::from_iter(messages.iter().filter(|message| message.kind == "Call").map(|call| call.id));
+    let calls: BTreeSet<u64> =
+        messages.iter().filter(|message| message.kind == "Call").map(|call| call.id).collect();
     let is_program = |name: &str| name.starts_with("program/");
     messages.retain(|message| match message.kind.as_str() {
         _ if is_error(message) => is_program(&message.to),
@@ -26,24 +27,26 @@ pub fn program_timeline(mut messages: Vec<TimelineEntry>) -> (Vec<TimelineEntry>
         "GET" => message.cause.is_some_and(|cause| calls.contains(&cause)) && !is_discovery(message),
         _ => is_program(&message.from),
     });
-    messages.iter_mut().for_each(|message| message.noise = false);
+    for message in &mut messages {
+        message.noise = false;
+    }
     around_faults(fold_cycles(messages))
 }
 
 fn is_error(message: &TimelineEntry) -> bool {
-    message.fields["code"].as_u64().is_some_and(|code| code >= 400)
+    message.fields.status_code().is_some_and(|code| code >= 400)
 }
 
 fn is_discovery(message: &TimelineEntry) -> bool {
-    message.fields["target"]
-        .as_str()
-        .is_some_and(|path| path.starts_with("/apis") && path.matches('/').count() <= 3)
+    message.fields.target().is_some_and(|path| path.starts_with("/apis") && path.matches('/').count() <= 3)
 }
 
 /// Shows a cycle of calls that repeats only once, and counts it.
 fn fold_cycles(messages: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
-    let calls = Vec::from_iter(messages.chunk_by(|_, next| next.kind != "Call"));
-    let (mut lines, mut rest) = (Vec::new(), calls.as_slice());
+    // Each call, with the lines that follow it.
+    let calls: Vec<&[TimelineEntry]> = messages.chunk_by(|_, next| next.kind != "Call").collect();
+    let mut lines = Vec::new();
+    let mut rest = calls.as_slice();
     while !rest.is_empty() {
         let mut cycles =
             (1..=CYCLE_CALLS_MAX.min(rest.len())).filter_map(|length| Some((length, repeats(rest, length)?)));
@@ -69,27 +72,33 @@ fn repeats(calls: &[&[TimelineEntry]], length: usize) -> Option<usize> {
     };
     let count = calls.chunks_exact(length).take_while(is_same).count();
     let has_failed = lines().any(|line| is_error(line) || line.kind == "Error");
-    (count >= if has_failed { 2 } else { SUCCESSES_MIN }).then_some(count)
+    let count_min = if has_failed { 2 } else { SUCCESSES_MIN };
+    (count >= count_min).then_some(count)
 }
 
 /// Keeps the lines that are nearest to the start, the end, a fault, or the end of a silence.
 fn around_faults(lines: Vec<TimelineEntry>) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
-    let (mut last_at, mut anchors) = (BTreeMap::new(), vec![0, lines.len()]);
+    let mut last_at = BTreeMap::new();
+    let mut anchors = vec![0, lines.len()];
     for (index, line) in lines.iter().enumerate().filter(|(_, line)| !is_error(line)) {
-        let was_silent =
-            last_at.insert(&line.from, line.at_ms).is_none_or(|last| line.at_ms - last >= SILENCE_MS);
-        anchors.extend((was_silent || line.kind == "Fault").then_some(index));
+        let previous_ms = last_at.insert(&line.from, line.at_ms);
+        let was_silent = previous_ms.is_none_or(|previous_ms| line.at_ms - previous_ms >= SILENCE_MS);
+        if was_silent || line.kind == "Fault" {
+            anchors.push(index);
+        }
     }
-    let mut ranked = Vec::from_iter(0..lines.len());
+    let mut ranked: Vec<usize> = (0..lines.len()).collect();
     ranked.sort_by_cached_key(|index| anchors.iter().map(|anchor| anchor.abs_diff(*index)).min());
-    let shown = BTreeSet::from_iter(ranked.into_iter().take(LINES_MAX));
-    let (mut kept, mut gaps) = (Vec::<TimelineEntry>::new(), Vec::<TimelineGap>::new());
+    let shown: BTreeSet<usize> = ranked.into_iter().take(LINES_MAX).collect();
+
+    let mut kept: Vec<TimelineEntry> = Vec::new();
+    let mut gaps = Vec::new();
     for (index, line) in lines.into_iter().enumerate() {
-        let after = kept.last().map_or(0, |last| last.id);
-        match gaps.last_mut() {
-            _ if shown.contains(&index) => kept.push(line),
-            Some(gap) if gap.after == after => (gap.count, gap.to_ms) = (gap.count + 1, line.at_ms),
-            _ => gaps.push(TimelineGap { after, count: 1, from_ms: line.at_ms, to_ms: line.at_ms }),
+        if shown.contains(&index) {
+            kept.push(line);
+        } else {
+            let after = kept.last().map_or(0, |last| last.id);
+            TimelineGap::add_message(&mut gaps, after, line.at_ms);
         }
     }
     (kept, gaps)

@@ -158,7 +158,7 @@ impl Query {
             from_ms: entries[0].at_ms,
             to_ms: entries[count - 1].at_ms,
         });
-        (entries.split_off(count), Vec::from_iter(gap))
+        (entries.split_off(count), gap.into_iter().collect())
     }
 
     /// Filters recorded messages.
@@ -181,28 +181,37 @@ fn related_messages(wanted: &ObjectOrKey, entries: &[TimelineEntry]) -> BTreeSet
         entries.iter().filter(|entry| wanted.matches_entry(entry)).map(|entry| entry.id).collect();
     for entry in entries {
         let is_answer = entry.kind.ends_with("Response") || entry.fields.get("code").is_some();
-        about.extend(entry.cause.filter(|cause| is_answer && about.contains(cause)).map(|_| entry.id));
+        if is_answer && entry.cause.is_some_and(|cause| about.contains(&cause)) {
+            about.insert(entry.id);
+        }
     }
     // A cause always comes before its effects, so one pass in reverse order finds all causes.
     for entry in entries.iter().rev() {
         // The cause of a request is a watch event, which also causes requests about other objects. It is not included.
         let is_request = entry.fields.get("target").is_some() || entry.fields.get("request").is_some();
-        if let Some(cause) = entry.cause.filter(|_| about.contains(&entry.id) && !is_request) {
-            let found = entries.binary_search_by_key(&cause, |entry| entry.id).ok().map(|at| &entries[at]);
-            about.extend(found.filter(|found| found.fields.get("target").is_some()).map(|found| found.id));
+        if is_request || !about.contains(&entry.id) {
+            continue;
+        }
+        if let Some(cause) = entry.cause
+            && let Ok(index) = entries.binary_search_by_key(&cause, |entry| entry.id)
+            && entries[index].fields.get("target").is_some()
+        {
+            about.insert(cause);
         }
     }
     about
 }
 
 fn without_grader(mut entries: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
-    let mut own = BTreeSet::new();
+    let mut removed = BTreeSet::new();
     entries.retain(|entry| {
-        let is_own = entry.from == GRADER
+        let is_of_grader = entry.from == GRADER
             || entry.to == GRADER
-            || entry.cause.is_some_and(|cause| own.contains(&cause));
-        own.extend(is_own.then_some(entry.id));
-        !is_own
+            || entry.cause.is_some_and(|cause| removed.contains(&cause));
+        if is_of_grader {
+            removed.insert(entry.id);
+        }
+        !is_of_grader
     });
     entries
 }

@@ -38,15 +38,13 @@ impl<'a> RequestInfo<'a> {
         let parsed = ResourcePath::parse(&segments);
         let is_watch = query.split('&').any(|flag| matches!(flag, "watch=true" | "watch=1"));
         // Other paths have no collections.
-        let verb = parsed
-            .as_ref()
-            .unwrap_or(&ResourcePath { name: path, ..ResourcePath::default() })
-            .verb(method, is_watch);
+        let other_path = ResourcePath { name: path, ..ResourcePath::default() };
+        let method_verb = parsed.as_ref().unwrap_or(&other_path).verb(method, is_watch);
         let ResourcePath { path_verb, group, namespace, resource, name, subresource, .. } =
             parsed.unwrap_or_default();
-        let verb = if path_verb == Some("watch") { Verb::Watch } else { verb.unwrap_or(Verb::Get) }.as_str();
+        let verb = if path_verb == Some("watch") { Verb::Watch } else { method_verb.unwrap_or(Verb::Get) };
         let subresource = Some(subresource).filter(|name| !name.is_empty());
-        RequestInfo { verb, path, plural: resource, group, subresource, namespace, name }
+        RequestInfo { verb: verb.as_str(), path, plural: resource, group, subresource, namespace, name }
     }
 
     /// Whether a permission for `target` covers this request. A permission for `pods` does not cover their

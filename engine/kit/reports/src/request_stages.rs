@@ -1,6 +1,6 @@
 //! Describes the decisions of the API server about one request, for `labkit explain request` and for diagrams.
 
-use labkit_cluster::{PluginResult, RequestReport};
+use labkit_cluster::{CommittedWrite, PluginResult, RequestReport};
 use labkit_text::{Text, text};
 
 /// The name of each stage, with its results.
@@ -20,9 +20,11 @@ pub fn request_stages(report: &RequestReport) -> RequestStages {
 
 fn user(report: &RequestReport) -> Text {
     let RequestReport { user, groups, .. } = report;
+    if user.is_empty() {
+        return text!("not authenticated");
+    }
     let groups = groups.join(", ");
     match &report.impersonated_user {
-        _ if user.is_empty() => text!("not authenticated"),
         None => Text::plain(format!("{user} ({groups})")),
         Some(other) => text!("{user} ({groups}), as {other}"),
     }
@@ -30,7 +32,9 @@ fn user(report: &RequestReport) -> Text {
 
 fn flow_control(report: &RequestReport) -> Text {
     let Some(result) = &report.flow_control else { return none() };
-    let (schema, level, waited) = (&result.flow_schema, &result.priority_level, result.waited_milliseconds);
+    let schema = &result.flow_schema;
+    let level = &result.priority_level;
+    let waited = result.waited_milliseconds;
     let mut text = text!("flow schema {schema}, priority level {level}");
     if waited > 0 {
         text = text!("{text}, waited {waited} ms");
@@ -52,25 +56,28 @@ fn mutation(report: &RequestReport) -> Vec<Text> {
     if report.mutation.is_empty() {
         return vec![none()];
     }
-    let changes = report.mutation.iter().filter(|result| !result.changed.is_empty()).map(|result| {
-        let (plugin, fields) = (&result.plugin, result.changed.join(", "));
-        text!("{plugin} changed {fields}")
-    });
-    let results: Vec<Text> = changes.chain(refusals(&report.mutation)).collect();
+    let mut results = Vec::new();
+    for result in report.mutation.iter().filter(|result| !result.changed.is_empty()) {
+        let plugin = &result.plugin;
+        let fields = result.changed.join(", ");
+        results.push(text!("{plugin} changed {fields}"));
+    }
+    results.extend(refusals(&report.mutation));
     if results.is_empty() { vec![text!("no plugin changed the object")] } else { results }
 }
 
 fn validation(report: &RequestReport) -> Vec<Text> {
-    let refusals: Vec<Text> = refusals(&report.validation).collect();
     if report.validation.is_empty() {
         return vec![none()];
     }
+    let refusals: Vec<Text> = refusals(&report.validation).collect();
     if refusals.is_empty() { vec![text!("valid, and no plugin rejected it")] } else { refusals }
 }
 
 fn refusals(results: &[PluginResult]) -> impl Iterator<Item = Text> {
     results.iter().filter_map(|result| {
-        let (plugin, why) = (&result.plugin, result.refusal.as_ref()?);
+        let plugin = &result.plugin;
+        let why = result.refusal.as_ref()?;
         Some(text!("{plugin} rejected the request: {why}"))
     })
 }
@@ -79,11 +86,9 @@ fn writes(report: &RequestReport) -> Vec<Text> {
     if report.writes.is_empty() {
         return vec![text!("nothing written")];
     }
-    let write = |write: &labkit_cluster::CommittedWrite| {
-        let (key, revision) = (&write.key, write.revision);
-        text!("revision {revision}: {key}")
-    };
-    report.writes.iter().map(write).collect()
+    let describe =
+        |CommittedWrite { key, revision, .. }: &CommittedWrite| text!("revision {revision}: {key}");
+    report.writes.iter().map(describe).collect()
 }
 
 fn response(report: &RequestReport) -> Text {

@@ -79,9 +79,8 @@ pub async fn read_revision(
         count = i64::try_from(keys.len()).unwrap_or(i64::MAX);
     }
     let mut written_at = Vec::new();
-    if let Some(key) =
-        wanted.and_then(|wanted| keys.first().map(|key| key.key.clone()).or(default_key(wanted)))
-    {
+    if let Some(wanted) = wanted {
+        let key = keys.first().map_or_else(|| default_key(wanted), |first| first.key.clone());
         let writes = key_history(cluster, &key).await.unwrap_or_default();
         let revisions = writes.as_array().into_iter().flatten();
         written_at.extend(revisions.filter_map(|write| write["revision"].as_i64()));
@@ -116,8 +115,13 @@ impl Write {
         let text = |bytes: &[u8]| {
             String::from_utf8(bytes.to_vec()).unwrap_or_else(|_| String::from_utf8_lossy(bytes).into_owned())
         };
-        let (create_revision, mod_revision, version) = (kv.create_revision, kv.mod_revision, kv.version);
-        Write { key: text(&kv.key), create_revision, mod_revision, version, value: text(&kv.value) }
+        Write {
+            key: text(&kv.key),
+            create_revision: kv.create_revision,
+            mod_revision: kv.mod_revision,
+            version: kv.version,
+            value: text(&kv.value),
+        }
     }
 
     fn size(&self) -> usize {
@@ -164,8 +168,7 @@ async fn read_history(
     }
     let mut watch =
         client.watch(WatchRequest { start_revision: after + 1, ..WatchRequest::prefix("") }).await?;
-    loop {
-        let Some(response) = watch.next().await.transpose()? else { break };
+    while let Some(response) = watch.next().await.transpose()? {
         if response.compact_revision > 0 {
             history.oldest = response.compact_revision;
             let request = RangeRequest { revision: history.oldest, ..RangeRequest::prefix("") };
@@ -175,13 +178,14 @@ async fn read_history(
             let next = WatchRequest { start_revision: history.oldest + 1, ..WatchRequest::prefix("") };
             watch = client.watch(next).await?;
         }
-        let events = response.events.iter().filter(|event| event.kv.mod_revision <= present);
-        history.writes.extend(events.filter(|event| is_wanted(&event.kv.key)).map(
-            |event| match event.kind {
-                EventKind::Put => Write::of(&event.kv),
-                EventKind::Delete => Write { version: 0, ..Write::of(&event.kv) },
-            },
-        ));
+        for event in &response.events {
+            if event.kv.mod_revision <= present && is_wanted(&event.kv.key) {
+                history.writes.push(match event.kind {
+                    EventKind::Put => Write::of(&event.kv),
+                    EventKind::Delete => Write { version: 0, ..Write::of(&event.kv) },
+                });
+            }
+        }
         if response.events.last().map_or(history.oldest, |event| event.kv.mod_revision) >= present {
             break;
         }
@@ -246,13 +250,18 @@ impl StoreHistory {
                 _ => keys_then.insert(&write.key, write),
             };
         }
-        let is_wanted = |write: &&&Write| wanted.is_none_or(|wanted| wanted.is_key(&write.key));
+        if let Some(wanted) = wanted {
+            keys_then.retain(|key, _| wanted.is_key(key));
+        }
         let mut keys: Vec<KeyAtRevision> =
-            keys_then.values().filter(is_wanted).map(|write| write.as_key(wanted.is_some())).collect();
+            keys_then.values().map(|write| write.as_key(wanted.is_some())).collect();
         let count = i64::try_from(keys.len()).unwrap_or(i64::MAX);
         keys.truncate(usize::try_from(KEYS_MAX).unwrap_or(usize::MAX));
-        let key = wanted.and_then(|wanted| keys.first().map(|key| key.key.clone()).or(default_key(wanted)));
-        let written_at = key.map(|key| self.written_at(&key)).unwrap_or_default();
+        let written_at = match (wanted, keys.first()) {
+            (None, _) => Vec::new(),
+            (Some(_), Some(first)) => self.written_at(&first.key),
+            (Some(wanted), None) => self.written_at(&default_key(wanted)),
+        };
         Ok(StoreAtRevision { revision: at, present: self.present, keys, count, written_at })
     }
 
@@ -270,7 +279,9 @@ impl StoreHistory {
             if write.version <= 1 {
                 revisions.clear();
             }
-            revisions.extend((write.version > 0).then_some(write.mod_revision));
+            if write.version > 0 {
+                revisions.push(write.mod_revision);
+            }
         }
         revisions
     }
@@ -285,13 +296,13 @@ fn compacted(at: i64) -> Text {
 }
 
 /// The key of an object that does not exist. Namespaced objects are assumed to be in `default`.
-fn default_key(wanted: &ObjectOrKey) -> Option<String> {
+fn default_key(wanted: &ObjectOrKey) -> String {
     match wanted {
-        ObjectOrKey::Key(key) => Some(key.clone()),
+        ObjectOrKey::Key(key) => key.clone(),
         ObjectOrKey::Object { resource, name } => {
             let namespace = labkit_notation::objects::namespace(resource, None);
             let between = if namespace.is_empty() { String::new() } else { format!("{namespace}/") };
-            Some(format!("{}{between}{name}", wanted.prefix()))
+            format!("{}{between}{name}", wanted.prefix())
         }
     }
 }

@@ -8,7 +8,6 @@ use std::time::Duration;
 use jiff::Timestamp;
 use labkit_api::ObjectKey;
 use labkit_api::json::Json;
-use labkit_api::pod_phase::PodPhase;
 use labkit_cluster::network::ConnectError;
 use labkit_cluster::network::dns::ResponseCode;
 use labkit_cluster::network::route::End;
@@ -16,7 +15,9 @@ use labkit_cluster::{Call, CallEnd};
 use serde_json::Value;
 
 use super::inventory::Inventory;
-use super::{Breakage, Draft, RelationKind, id_of};
+use super::object::Object;
+use super::{Breakage, Draft, RelationKind};
+use crate::pod::Pod;
 
 /// After this time, a call that is still open counts as unanswered.
 const ANSWER_TIME: Duration = Duration::from_secs(5);
@@ -59,16 +60,16 @@ impl PodCall {
     }
 
     /// Addresses and names are reused, so a call says nothing about an object that was created later.
-    fn precedes(&self, object: &Value) -> bool {
-        let created = object["metadata"]["creationTimestamp"].text().parse::<Timestamp>();
-        created.is_ok_and(|created| self.date < created)
+    fn precedes(&self, object: &Object) -> bool {
+        object.metadata.creation_timestamp.is_some_and(|created| self.date < created)
     }
 }
 
 pub(super) fn link(calls: &[PodCall], inventory: &Inventory<'_>, draft: &mut Draft) {
     let addresses = addresses(inventory);
     for calls in calls.chunk_by(|one, next| one.pod == next.pod) {
-        let Some(pod) = inventory.find(&calls[0].pod.namespace, "Pod", &calls[0].pod.name) else { continue };
+        let key = &calls[0].pod;
+        let Some(pod) = inventory.find(&key.namespace, "Pod", &key.name) else { continue };
         // A later call to the same card replaces an earlier one, even if it uses another port.
         let mut results = BTreeMap::new();
         for call in calls.iter().filter(|call| !call.precedes(pod)) {
@@ -76,18 +77,17 @@ pub(super) fn link(calls: &[PodCall], inventory: &Inventory<'_>, draft: &mut Dra
                 && let Some(callee) = addresses.get(address).copied()
                 && !call.precedes(callee)
             {
-                let card = if callee["kind"] == "Pod" { inventory.workload_of(callee) } else { callee };
-                results.insert(id_of(card), call.problem.clone());
+                results.insert(inventory.card_of(callee), call.problem.clone());
             } else if let Some(host) = unresolved_host(call, calls) {
                 let card = match service_named(host, pod.namespace(), inventory) {
                     Some(service) if call.precedes(service) => continue,
-                    Some(service) => id_of(service),
+                    Some(service) => service.id(),
                     None => draft.require(pod.namespace(), "DNS", host),
                 };
                 results.insert(card, Some(Breakage::Unresolved));
             }
         }
-        let caller = id_of(inventory.workload_of(pod));
+        let caller = inventory.card_of(pod);
         results.remove(&caller);
         for (callee, problem) in results {
             draft.relate(caller.clone(), RelationKind::Calls, callee, problem).insert(pod.name().to_owned());
@@ -96,19 +96,27 @@ pub(super) fn link(calls: &[PodCall], inventory: &Inventory<'_>, draft: &mut Dra
 }
 
 /// Returns the address of a pod, unless it has released it or shares it with its node.
-fn pod_address(pod: &Value) -> Option<Ipv4Addr> {
-    if pod.has_ended() || pod["spec"]["hostNetwork"] == true {
+fn pod_address(pod: &Pod) -> Option<Ipv4Addr> {
+    if pod.has_ended() || pod.spec.host_network {
         return None;
     }
-    pod["status"]["podIP"].text().parse().ok()
+    pod.status.pod_ip.parse().ok()
 }
 
-fn addresses<'a>(inventory: &Inventory<'a>) -> BTreeMap<Ipv4Addr, &'a Value> {
-    let pods = inventory.list("Pod").into_iter().filter_map(|pod| Some((pod_address(pod)?, pod)));
-    let services = inventory.list("Service").into_iter();
-    let services = services
-        .filter_map(|service| Some((service["spec"]["clusterIP"].text().parse::<Ipv4Addr>().ok()?, service)));
-    pods.chain(services).collect()
+/// Returns the pod or the Service that has each address.
+fn addresses<'a>(inventory: &Inventory<'a>) -> BTreeMap<Ipv4Addr, &'a Object> {
+    let mut addresses = BTreeMap::new();
+    for (object, pod) in inventory.pods() {
+        if let Some(address) = pod_address(pod) {
+            addresses.insert(address, object);
+        }
+    }
+    for (object, service) in inventory.services() {
+        if let Ok(address) = service.cluster_ip.parse() {
+            addresses.insert(address, object);
+        }
+    }
+    addresses
 }
 
 /// If a call is the first query of a lookup that has failed in every search domain, returns the name that was looked up.
@@ -124,7 +132,7 @@ fn unresolved_host<'a>(call: &'a PodCall, calls: &[PodCall]) -> Option<&'a str> 
 }
 
 /// Returns the Service that a name such as `web` or `web.shop.svc` stands for in a namespace.
-fn service_named<'a>(host: &str, namespace: &str, inventory: &Inventory<'a>) -> Option<&'a Value> {
+fn service_named<'a>(host: &str, namespace: &str, inventory: &Inventory<'a>) -> Option<&'a Object> {
     let short = host.strip_suffix(".svc.cluster.local").or(host.strip_suffix(".svc")).unwrap_or(host);
     let (name, namespace) = short.split_once('.').unwrap_or((short, namespace));
     inventory.find(namespace, "Service", name)

@@ -1,23 +1,31 @@
 //! The facts that the graph shows of an object. They are close to the columns of `kubectl get -o wide`.
 
+use std::collections::BTreeMap;
+
 use labkit_api::LabelSelector;
-use labkit_api::json::{Json, controller_of};
+use labkit_api::json::Json;
 use serde_json::Value;
 
-use super::inventory::{Inventory, containers_of, is_workload, template_of};
+use super::inventory::Inventory;
+use super::object::{Body, Controller, Object, ServicePort};
 use super::{Card, CardPod, containers};
-use crate::picture::{is_ready, pod_status};
+use crate::picture::status_label;
+use crate::pod::Pod;
 
 /// Further pods of a workload are only counted.
 const PODS_MAX: usize = 30;
 
-pub(super) fn describe(object: &Value, inventory: &Inventory<'_>) -> Card {
+/// The name of a field, and its value.
+type Field = (&'static str, String);
+
+pub(super) fn describe(object: &Object, inventory: &Inventory<'_>) -> Card {
     let mut pods = inventory.pods_of(object).to_vec();
     let pod_count = pods.len();
     if pod_count > PODS_MAX {
-        pods.sort_by_key(|pod| is_ready(pod));
+        // The pods that are not ready matter most.
+        pods.sort_by_key(|pod| pod.is_ready());
         pods.truncate(PODS_MAX);
-        pods.sort_by(|one, other| one.name().cmp(other.name()));
+        pods.sort_by(|one, other| one.metadata.name.cmp(&other.metadata.name));
     }
     Card {
         summary: summary(object),
@@ -25,98 +33,101 @@ pub(super) fn describe(object: &Value, inventory: &Inventory<'_>) -> Card {
         pods: pods.into_iter().map(|pod| describe_pod(pod, object)).collect(),
         pod_count,
         contents: containers::describe(object, inventory.pods_of(object)),
-        ..Card::new(object.namespace(), object["kind"].text(), object.name())
+        ..Card::new(object.namespace(), &object.kind, object.name())
     }
 }
 
-fn describe_pod(pod: &Value, workload: &Value) -> CardPod {
-    let owner =
-        controller_of(pod).filter(|owner| workload["kind"] != "Pod" && owner["kind"] != workload["kind"]);
-    CardPod {
-        name: pod.name().to_owned(),
-        status: pod_status(pod),
-        node: pod["spec"]["nodeName"].text().to_owned(),
-        owner: owner.map(|owner| format!("{} {}", owner["kind"].text(), owner["name"].text())),
-    }
-}
-
-fn summary(object: &Value) -> String {
-    let spec = &object["spec"];
-    let status = &object["status"];
-    let ratio =
-        |actual: &Value, desired: &Value| format!("{}/{}", actual.integer(), desired.as_i64().unwrap_or(1));
-    match object["kind"].text() {
-        "Deployment" | "ReplicaSet" | "ReplicationController" | "StatefulSet" => {
-            ratio(&status["readyReplicas"], &spec["replicas"])
+fn describe_pod(pod: &Pod, workload: &Object) -> CardPod {
+    let owner = match pod.metadata.controller() {
+        Some(owner) if workload.kind != "Pod" && owner.kind != workload.kind => {
+            Some(format!("{} {}", owner.kind, owner.name))
         }
-        "DaemonSet" => ratio(&status["numberReady"], &status["desiredNumberScheduled"]),
-        "Job" => ratio(&status["succeeded"], &spec["completions"]),
-        "Service" => joined(spec["ports"].items().iter().map(port_mapping)),
-        "PersistentVolumeClaim" => status["phase"].text().to_owned(),
+        _ => None,
+    };
+    CardPod {
+        name: pod.metadata.name.clone(),
+        status: status_label(pod),
+        node: pod.spec.node_name.clone(),
+        owner,
+    }
+}
+
+fn summary(object: &Object) -> String {
+    match &object.body {
+        Body::Controller(controller) => progress(&object.kind, controller),
+        Body::Service(service) => joined(service.ports.iter().map(port_mapping)),
+        Body::Claim(claim) => claim.status.phase.clone(),
         _ => String::new(),
     }
 }
 
-fn fields(object: &Value) -> Vec<(&'static str, String)> {
-    let spec = &object["spec"];
-    let field = |name: &'static str| (name, plain(&spec[name]));
-    match object["kind"].text() {
-        "Ingress" => vec![("host", each(spec["rules"].items().iter(), "host")), field("ingressClassName")],
-        "Service" => vec![
-            ("selector", labels(&spec["selector"])),
-            field("type"),
-            field("clusterIP"),
-            field("externalName"),
-        ],
-        "ConfigMap" | "Secret" => vec![("keys", joined(keys_of(object).map(str::to_owned)))],
-        "PersistentVolumeClaim" => vec![
-            ("storage", plain(&spec["resources"]["requests"]["storage"])),
-            field("storageClassName"),
-            field("volumeName"),
-        ],
-        kind if is_workload(kind) => {
-            let template = template_of(object);
-            let ports = containers_of(template).flat_map(|container| container["ports"].items());
-            vec![
-                ("labels", labels(&template["metadata"]["labels"])),
-                ("image", each(containers_of(template), "image")),
-                ("containerPort", each(ports, "containerPort")),
-                field("schedule"),
-            ]
-        }
-        _ => Vec::new(),
+/// Returns the actual and the desired number of pods, such as `1/2`.
+fn progress(kind: &str, controller: &Controller) -> String {
+    let Controller { spec, status } = controller;
+    let ratio = |actual: i64, desired: Option<i64>| format!("{actual}/{}", desired.unwrap_or(1));
+    match kind {
+        "CronJob" => String::new(),
+        "DaemonSet" => ratio(status.number_ready, status.desired_number_scheduled),
+        "Job" => ratio(status.succeeded, spec.completions),
+        _ => ratio(status.ready_replicas, spec.replicas),
     }
 }
 
-/// Returns the keys of a ConfigMap or a Secret.
-pub(super) fn keys_of(object: &Value) -> impl Iterator<Item = &str> {
-    object["data"].entries().into_iter().chain(object["binaryData"].entries()).map(|(key, _)| key)
+fn fields(object: &Object) -> Vec<Field> {
+    match &object.body {
+        Body::Ingress(ingress) => vec![
+            ("host", joined(ingress.rules.iter().map(|rule| rule.host.clone()))),
+            ("ingressClassName", ingress.ingress_class_name.clone()),
+        ],
+        Body::Service(service) => vec![
+            ("selector", format_labels(&service.selector)),
+            ("type", service.service_type.clone()),
+            ("clusterIP", service.cluster_ip.clone()),
+            ("externalName", service.external_name.clone()),
+        ],
+        Body::Data(data) => vec![("keys", joined(data.keys().map(str::to_owned)))],
+        Body::Claim(claim) => vec![
+            ("storage", claim.spec.resources.requests.get("storage").map_or_else(String::new, format_scalar)),
+            ("storageClassName", claim.spec.storage_class_name.clone()),
+            ("volumeName", claim.spec.volume_name.clone()),
+        ],
+        Body::Pod(pod) => template_fields(pod),
+        Body::Controller(controller) => {
+            let mut fields = template_fields(controller.template());
+            fields.push(("schedule", controller.spec.schedule.clone()));
+            fields
+        }
+        Body::Other => Vec::new(),
+    }
+}
+
+fn template_fields(template: &Pod) -> Vec<Field> {
+    vec![
+        ("labels", format_labels(&template.metadata.labels)),
+        ("image", joined(template.all_containers().map(|container| container.image.clone()))),
+        ("containerPort", joined(template.ports().map(|port| port.container_port.to_string()))),
+    ]
 }
 
 /// Such as `80→8080`.
-fn port_mapping(port: &Value) -> String {
-    let target = &port["targetPort"];
-    if target.is_null() || *target == port["port"] {
-        plain(&port["port"])
+fn port_mapping(port: &ServicePort) -> String {
+    if port.target_port.is_null() || port.target_port == port.port {
+        port.port.to_string()
     } else {
-        format!("{}→{}", port["port"], plain(target))
+        format!("{}→{}", port.port, format_scalar(&port.target_port))
     }
 }
 
-fn labels(map: &Value) -> String {
-    LabelSelector::from_labels(&map.string_map()).to_string()
+fn format_labels(labels: &BTreeMap<String, String>) -> String {
+    LabelSelector::from_labels(labels).to_string()
 }
 
 /// Formats a number or a string.
-fn plain(value: &Value) -> String {
+fn format_scalar(value: &Value) -> String {
     if value.is_number() { value.to_string() } else { value.text().to_owned() }
 }
 
-/// Lists one field of each item.
-fn each<'a>(items: impl Iterator<Item = &'a Value>, field: &str) -> String {
-    joined(items.map(|item| plain(&item[field])))
-}
-
 fn joined(items: impl Iterator<Item = String>) -> String {
-    Vec::from_iter(items.filter(|item| !item.is_empty())).join(", ")
+    let items: Vec<String> = items.filter(|item| !item.is_empty()).collect();
+    items.join(", ")
 }

@@ -2,11 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use labkit_api::json::{Json, controller_of};
-use labkit_api::pod_phase::PodPhase;
-use serde_json::Value;
-
-use super::{card_id, id_of};
+use super::object::{Body, IngressSpec, Object, ServiceSpec, card_id, is_workload};
+use crate::pod::Pod;
 
 /// Every namespace has this ConfigMap, and every pod mounts it.
 pub(super) const ROOT_CERTIFICATE: &str = "kube-root-ca.crt";
@@ -16,50 +13,76 @@ const OWNERS_MAX: usize = 4;
 
 pub(super) struct Inventory<'a> {
     /// By id.
-    objects: BTreeMap<String, &'a Value>,
+    objects: BTreeMap<String, &'a Object>,
     /// By the id of their workload.
-    pods: BTreeMap<String, Vec<&'a Value>>,
+    pods: BTreeMap<String, Vec<&'a Pod>>,
 }
 
 impl<'a> Inventory<'a> {
-    pub fn new(objects: &[&'a Value]) -> Inventory<'a> {
-        let by_id = objects.iter().map(|object| (id_of(object), *object)).collect();
+    pub fn new(objects: &'a [Object]) -> Inventory<'a> {
+        let by_id = objects.iter().map(|object| (object.id(), object)).collect();
         let mut inventory = Inventory { objects: by_id, pods: BTreeMap::new() };
-        for pod in inventory.list("Pod") {
-            let workload = id_of(inventory.workload_of(pod));
-            inventory.pods.entry(workload).or_default().push(pod);
+        let mut by_workload: BTreeMap<String, Vec<&Pod>> = BTreeMap::new();
+        for (object, pod) in inventory.pods() {
+            by_workload.entry(inventory.card_of(object)).or_default().push(pod);
         }
+        inventory.pods = by_workload;
         inventory
     }
 
-    pub fn find(&self, namespace: &str, kind: &str, name: &str) -> Option<&'a Value> {
+    pub fn find(&self, namespace: &str, kind: &str, name: &str) -> Option<&'a Object> {
         self.objects.get(&card_id(namespace, kind, name)).copied()
     }
 
-    pub fn list(&self, kind: &str) -> Vec<&'a Value> {
-        self.objects.values().copied().filter(|object| object["kind"] == kind).collect()
+    pub fn pods(&self) -> impl Iterator<Item = (&'a Object, &'a Pod)> {
+        self.objects.values().filter_map(|&object| match &object.body {
+            Body::Pod(pod) => Some((object, pod.as_ref())),
+            _ => None,
+        })
+    }
+
+    pub fn services(&self) -> impl Iterator<Item = (&'a Object, &'a ServiceSpec)> {
+        self.objects.values().filter_map(|&object| match &object.body {
+            Body::Service(spec) => Some((object, spec)),
+            _ => None,
+        })
+    }
+
+    pub fn ingresses(&self) -> impl Iterator<Item = (&'a Object, &'a IngressSpec)> {
+        self.objects.values().filter_map(|&object| match &object.body {
+            Body::Ingress(spec) => Some((object, spec)),
+            _ => None,
+        })
     }
 
     /// Returns the objects that have their own card.
-    pub fn drawn(&self) -> Vec<&'a Value> {
-        let is_drawn = |object: &&'a Value| match object["kind"].text() {
+    pub fn drawn(&self) -> Vec<&'a Object> {
+        self.objects.values().copied().filter(|object| self.has_own_card(object)).collect()
+    }
+
+    pub fn workloads(&self) -> Vec<&'a Object> {
+        self.drawn().into_iter().filter(|object| is_workload(&object.kind)).collect()
+    }
+
+    pub fn pods_of(&self, workload: &Object) -> &[&'a Pod] {
+        self.pods.get(&workload.id()).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the id of the card that shows an object. A pod is shown in the card of its workload.
+    pub fn card_of(&self, object: &'a Object) -> String {
+        if is_workload(&object.kind) { self.workload_of(object).id() } else { object.id() }
+    }
+
+    fn has_own_card(&self, object: &'a Object) -> bool {
+        match object.kind.as_str() {
             "ConfigMap" => object.name() != ROOT_CERTIFICATE,
             "Service" => object.namespace() != "default" || object.name() != "kubernetes",
-            kind => !is_workload(kind) || std::ptr::eq(self.workload_of(object), *object),
-        };
-        self.objects.values().copied().filter(is_drawn).collect()
-    }
-
-    pub fn workloads(&self) -> Vec<&'a Value> {
-        self.drawn().into_iter().filter(|object| is_workload(object["kind"].text())).collect()
-    }
-
-    pub fn pods_of(&self, workload: &Value) -> &[&'a Value] {
-        self.pods.get(&id_of(workload)).map_or(&[], Vec::as_slice)
+            kind => !is_workload(kind) || std::ptr::eq(self.workload_of(object), object),
+        }
     }
 
     /// Returns the last workload in the chain of owners. That may be the object itself.
-    pub fn workload_of(&self, object: &'a Value) -> &'a Value {
+    fn workload_of(&self, object: &'a Object) -> &'a Object {
         let mut workload = object;
         for _ in 0..OWNERS_MAX {
             let Some(owner) = self.owner_of(workload) else { return workload };
@@ -68,34 +91,9 @@ impl<'a> Inventory<'a> {
         object
     }
 
-    fn owner_of(&self, object: &Value) -> Option<&'a Value> {
-        let reference = controller_of(object)?;
-        let kind = reference["kind"].text();
-        let owner = self.find(object.namespace(), kind, reference["name"].text())?;
-        (is_workload(kind) && owner["metadata"]["uid"] == reference["uid"]).then_some(owner)
+    fn owner_of(&self, object: &Object) -> Option<&'a Object> {
+        let reference = object.metadata.controller()?;
+        let owner = self.find(object.namespace(), &reference.kind, &reference.name)?;
+        (is_workload(&owner.kind) && owner.metadata.uid == reference.uid).then_some(owner)
     }
-}
-
-pub(super) fn is_workload(kind: &str) -> bool {
-    ["CronJob", "DaemonSet", "Deployment", "Job", "Pod", "ReplicaSet", "ReplicationController", "StatefulSet"]
-        .contains(&kind)
-}
-
-/// Returns the metadata and the spec that a workload gives its pods.
-pub(super) fn template_of(workload: &Value) -> &Value {
-    match workload["kind"].text() {
-        "Pod" => workload,
-        "CronJob" => &workload["spec"]["jobTemplate"]["spec"]["template"],
-        _ => &workload["spec"]["template"],
-    }
-}
-
-/// Returns the containers and the init containers of a pod or a template.
-pub(super) fn containers_of(pod: &Value) -> impl Iterator<Item = &Value> {
-    pod["spec"]["containers"].items().iter().chain(pod["spec"]["initContainers"].items())
-}
-
-/// Whether a pod has neither ended nor begun to terminate.
-pub(super) fn is_active(pod: &Value) -> bool {
-    !pod.has_ended() && pod["metadata"]["deletionTimestamp"].is_null()
 }

@@ -1,5 +1,6 @@
 //! The graph of the applications in a cluster, which `book/theme/picture/application` draws.
 //!
+//! - `object`: the fields that the graph needs of each kind.
 //! - `inventory`: finds objects by name, and the workload of a pod by its owners.
 //! - `cards`: the facts that the graph shows of an object.
 //! - `containers`: the containers and volumes of a workload's pod.
@@ -14,12 +15,12 @@ mod calls;
 mod cards;
 mod containers;
 mod inventory;
+mod object;
 mod references;
 mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use labkit_api::json::{Json, controller_of};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value;
@@ -27,6 +28,7 @@ use serde_json::Value;
 pub use calls::{Callee, PodCall};
 pub use containers::PodContents;
 use inventory::Inventory;
+use object::{Object, card_id, is_workload};
 
 /// Further objects are only counted.
 const CARDS_MAX: usize = 300;
@@ -112,7 +114,8 @@ pub enum Breakage {
 impl ApplicationGraph {
     /// `calls` has the recent calls of each pod, oldest first.
     pub fn new(objects: &[&Value], calls: &[PodCall]) -> ApplicationGraph {
-        let inventory = Inventory::new(objects);
+        let objects: Vec<Object> = objects.iter().copied().map(Object::parse).collect();
+        let inventory = Inventory::new(&objects);
         let mut draft = Draft::default();
         for object in inventory.drawn() {
             let card = cards::describe(object, &inventory);
@@ -142,7 +145,7 @@ impl ApplicationGraph {
     }
 
     fn remove_dangling_relations(&mut self) {
-        let ids = BTreeSet::from_iter(self.cards.iter().map(|card| &card.id));
+        let ids: BTreeSet<&String> = self.cards.iter().map(|card| &card.id).collect();
         self.relations.retain(|relation| ids.contains(&relation.from) && ids.contains(&relation.to));
     }
 }
@@ -159,16 +162,14 @@ impl Card {
     }
 }
 
-fn card_id(namespace: &str, kind: &str, name: &str) -> String {
-    format!("{namespace}/{kind}/{name}")
+/// A relation without its items. The order of the fields is that of the relations in a graph.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct RelationKey {
+    from: String,
+    to: String,
+    kind: RelationKind,
+    problem: Option<Breakage>,
 }
-
-fn id_of(object: &Value) -> String {
-    card_id(object.namespace(), object["kind"].text(), object.name())
-}
-
-/// A relation without its items.
-type RelationKey = (String, String, RelationKind, Option<Breakage>);
 
 /// A graph under construction.
 #[derive(Default)]
@@ -192,23 +193,20 @@ impl Draft {
         to: String,
         problem: Option<Breakage>,
     ) -> &mut BTreeSet<String> {
-        self.relations.entry((from, to, kind, problem)).or_default()
+        self.relations.entry(RelationKey { from, to, kind, problem }).or_default()
     }
 
     fn finish(self) -> ApplicationGraph {
-        let relations = self.relations.into_iter();
-        let relations = Vec::from_iter(relations.map(|((from, to, kind, problem), items)| Relation {
-            from,
-            to,
-            kind,
-            items,
-            problem,
-        }));
-        let mut cards = Vec::from_iter(self.cards.into_values());
+        let mut relations = Vec::new();
+        for (RelationKey { from, to, kind, problem }, items) in self.relations {
+            relations.push(Relation { from, to, kind, items, problem });
+        }
+        let mut cards: Vec<Card> = self.cards.into_values().collect();
         let omitted = cards.len().saturating_sub(CARDS_MAX);
         if omitted > 0 {
-            let linked =
-                BTreeSet::from_iter(relations.iter().flat_map(|relation| [&relation.from, &relation.to]));
+            // Cards with links are kept first, and then those with pods.
+            let linked: BTreeSet<&String> =
+                relations.iter().flat_map(|relation| [&relation.from, &relation.to]).collect();
             cards.sort_by_key(|card| (!linked.contains(&card.id), card.pods.is_empty()));
             cards.truncate(CARDS_MAX);
         }
@@ -221,14 +219,13 @@ impl Draft {
 /// Links the owners that do not contain their objects in the picture, such as the custom resource of an operator.
 fn link_owners(inventory: &Inventory<'_>, draft: &mut Draft) {
     for object in inventory.drawn() {
-        let Some(owner) = controller_of(object) else { continue };
-        let kind = owner["kind"].text();
-        let card = Card::new(object.namespace(), kind, owner["name"].text());
+        let Some(owner) = object.metadata.controller() else { continue };
+        let card = Card::new(object.namespace(), &owner.kind, &owner.name);
         // A deleted workload is still named by its pods until they have terminated.
-        if inventory::is_workload(kind) && !draft.cards.contains_key(&card.id) {
+        if is_workload(&owner.kind) && !draft.cards.contains_key(&card.id) {
             continue;
         }
-        draft.relate(card.id.clone(), RelationKind::Owns, id_of(object), None);
+        draft.relate(card.id.clone(), RelationKind::Owns, object.id(), None);
         draft.cards.entry(card.id.clone()).or_insert(card);
     }
 }

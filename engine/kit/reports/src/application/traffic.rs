@@ -1,67 +1,77 @@
 //! Links Ingresses to their Services, and Services to the workloads whose pods they select.
 
 use labkit_api::LabelSelector;
-use labkit_api::json::Json;
-use serde_json::Value;
 
-use super::inventory::{Inventory, containers_of, is_active, template_of};
-use super::{Breakage, Draft, RelationKind, id_of};
-use crate::picture::is_ready;
+use super::inventory::Inventory;
+use super::object::{BackendPort, Body, IngressBackend, IngressSpec, Object, ServiceSpec};
+use super::{Breakage, Draft, RelationKind};
+use crate::pod::Pod;
 
 pub(super) fn link(inventory: &Inventory<'_>, draft: &mut Draft) {
     let workloads = inventory.workloads();
-    for service in inventory.list("Service") {
-        link_service(service, &workloads, inventory, draft);
+    for (service, spec) in inventory.services() {
+        link_service(service, spec, &workloads, inventory, draft);
     }
-    for ingress in inventory.list("Ingress") {
-        for (path, backend) in backends_of(ingress) {
-            let Some(name) = backend["name"].as_str() else { continue };
-            let problem = match inventory.find(ingress.namespace(), "Service", name) {
-                Some(service) => missing_service_port(service, &backend["port"]),
-                None => Some(Breakage::NotFound),
-            };
-            let service = draft.require(ingress.namespace(), "Service", name);
-            draft.relate(id_of(ingress), RelationKind::Routes, service, problem).insert(path);
-        }
+    for (ingress, spec) in inventory.ingresses() {
+        link_ingress(ingress, spec, inventory, draft);
     }
 }
 
-/// Returns the host and the path of each rule, with its reference to a Service.
-fn backends_of(ingress: &Value) -> Vec<(String, &Value)> {
-    let mut backends = vec![("*".to_owned(), &ingress["spec"]["defaultBackend"]["service"])];
-    for rule in ingress["spec"]["rules"].items() {
-        for path in rule["http"]["paths"].items() {
-            let address = format!("{}{}", rule["host"].text(), path["path"].as_str().unwrap_or("/"));
-            backends.push((address, &path["backend"]["service"]));
+fn link_ingress(ingress: &Object, spec: &IngressSpec, inventory: &Inventory<'_>, draft: &mut Draft) {
+    for (address, backend) in backends_of(spec) {
+        let Some(backend) = &backend.service else { continue };
+        let problem = match inventory.find(ingress.namespace(), "Service", &backend.name) {
+            Some(Object { body: Body::Service(service), .. }) => missing_service_port(service, &backend.port),
+            _ => Some(Breakage::NotFound),
+        };
+        let service = draft.require(ingress.namespace(), "Service", &backend.name);
+        draft.relate(ingress.id(), RelationKind::Routes, service, problem).insert(address);
+    }
+}
+
+/// Returns the host and the path of each rule, with its backend.
+fn backends_of(ingress: &IngressSpec) -> Vec<(String, &IngressBackend)> {
+    let mut backends = vec![("*".to_owned(), &ingress.default_backend)];
+    for rule in &ingress.rules {
+        for path in &rule.http.paths {
+            let address = format!("{}{}", rule.host, path.path.as_deref().unwrap_or("/"));
+            backends.push((address, &path.backend));
         }
     }
     backends
 }
 
-fn missing_service_port(service: &Value, wanted: &Value) -> Option<Breakage> {
-    if service["spec"]["type"] == "ExternalName" {
+fn missing_service_port(service: &ServiceSpec, wanted: &BackendPort) -> Option<Breakage> {
+    if service.is_external_name() {
         return None;
     }
-    let mut ports = service["spec"]["ports"].items().iter();
-    let (exists, port) = match wanted["name"].text() {
-        "" => (ports.any(|port| port["port"] == wanted["number"]), wanted["number"].to_string()),
-        name => (ports.any(|port| port["name"] == name), name.to_owned()),
-    };
-    (!exists).then_some(Breakage::NoPort { port })
+    if wanted.name.is_empty() {
+        let exists = service.ports.iter().any(|port| port.port == wanted.number);
+        (!exists).then(|| Breakage::NoPort { port: wanted.number.to_string() })
+    } else {
+        let exists = service.ports.iter().any(|port| port.name == wanted.name);
+        (!exists).then(|| Breakage::NoPort { port: wanted.name.clone() })
+    }
 }
 
-fn link_service(service: &Value, workloads: &[&Value], inventory: &Inventory<'_>, draft: &mut Draft) {
-    let labels = service["spec"]["selector"].string_map();
-    if labels.is_empty() || service["spec"]["type"] == "ExternalName" {
+fn link_service(
+    service: &Object,
+    spec: &ServiceSpec,
+    workloads: &[&Object],
+    inventory: &Inventory<'_>,
+    draft: &mut Draft,
+) {
+    if spec.selector.is_empty() || spec.is_external_name() {
         return;
     }
-    let selector = LabelSelector::from_labels(&labels);
-    let selects = |pod: &Value| is_active(pod) && selector.matches(&pod["metadata"]["labels"].string_map());
+    let selector = LabelSelector::from_labels(&spec.selector);
+    let selects = |pod: &Pod| pod.is_active() && selector.matches(&pod.metadata.labels);
     let mut selected = Vec::new();
     for workload in workloads.iter().filter(|workload| workload.namespace() == service.namespace()) {
-        let pods = Vec::from_iter(inventory.pods_of(workload).iter().copied().filter(|pod| selects(pod)));
-        if !pods.is_empty() || selects(template_of(workload)) {
-            selected.push((id_of(workload), pods));
+        let pods: Vec<&Pod> =
+            inventory.pods_of(workload).iter().copied().filter(|pod| selects(pod)).collect();
+        if !pods.is_empty() || workload.template().is_some_and(selects) {
+            selected.push((workload.id(), pods));
         }
     }
     if selected.is_empty() {
@@ -72,25 +82,23 @@ fn link_service(service: &Value, workloads: &[&Value], inventory: &Inventory<'_>
         selected.retain(|(_, pods)| !pods.is_empty());
     }
     for (workload, pods) in selected {
-        let names =
-            draft.relate(id_of(service), RelationKind::Selects, workload, missing_endpoints(service, &pods));
-        names.extend(pods.iter().map(|pod| pod.name().to_owned()));
+        let problem = missing_endpoints(spec, &pods);
+        let names = draft.relate(service.id(), RelationKind::Selects, workload, problem);
+        names.extend(pods.iter().map(|pod| pod.metadata.name.clone()));
     }
 }
 
 /// A container can listen on a port that it does not declare, so only a named port is known to be missing.
-fn missing_endpoints(service: &Value, pods: &[&Value]) -> Option<Breakage> {
+fn missing_endpoints(service: &ServiceSpec, pods: &[&Pod]) -> Option<Breakage> {
     if pods.is_empty() {
         return Some(Breakage::NoPod);
     }
-    let containers = pods.iter().flat_map(|pod| containers_of(pod));
-    let ports = containers.flat_map(|container| container["ports"].items());
-    let declared = Vec::from_iter(ports.map(|port| port["name"].text()));
-    let mut targets = service["spec"]["ports"].items().iter().filter_map(|port| port["targetPort"].as_str());
+    let declared: Vec<&str> =
+        pods.iter().flat_map(|pod| pod.ports()).map(|port| port.name.as_str()).collect();
+    let mut targets = service.ports.iter().filter_map(|port| port.target_port.as_str());
     if let Some(port) = targets.find(|name| !declared.contains(name)) {
         return Some(Breakage::NoPort { port: port.to_owned() });
     }
-    let is_served =
-        service["spec"]["publishNotReadyAddresses"] == true || pods.iter().any(|pod| is_ready(pod));
+    let is_served = service.publish_not_ready_addresses || pods.iter().any(|pod| pod.is_ready());
     (!is_served).then_some(Breakage::NoReadyPod)
 }

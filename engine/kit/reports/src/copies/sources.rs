@@ -22,7 +22,8 @@ const DIGITS: usize = 8;
 const SHARED_MIN: usize = 100;
 const PERCENT_MIN: usize = 70;
 /// A passage is an idiom if more than a tenth of the class has it. These are the bounds of that number.
-const HOLDERS_MAX: (usize, usize) = (5, 20);
+const IDIOM_THRESHOLD_MIN: usize = 5;
+const IDIOM_THRESHOLD_MAX: usize = 20;
 
 /// The words that a student cannot rename.
 const KEYWORDS: &str = "async await break case catch continue default delete do else false finally for function if in \
@@ -39,10 +40,11 @@ static TOKEN: LazyLock<Regex> = LazyLock::new(|| {
 pub struct Passages(String);
 
 impl Passages {
-    /// Returns the passages of the `own` sources that are in none of the `given` ones.
-    pub fn of(own: &[&str], given: &[&str]) -> Passages {
-        let (own, given) = (hashes(own), hashes(given));
-        let kept = own.difference(&given).take(PASSAGES_MAX);
+    /// Returns the passages of the `submitted` sources that are in none of the `given` ones.
+    pub fn of(submitted: &[&str], given: &[&str]) -> Passages {
+        let submitted = hashes(submitted);
+        let given = hashes(given);
+        let kept = submitted.difference(&given).take(PASSAGES_MAX);
         Passages(kept.map(|hash| format!("{hash:0DIGITS$x}")).collect::<Vec<_>>().concat())
     }
 
@@ -54,9 +56,10 @@ impl Passages {
 fn hashes(sources: &[&str]) -> BTreeSet<u32> {
     let mut hashes = BTreeSet::new();
     for source in sources {
-        let tokens = tokens(source);
-        hashes
-            .extend(tokens.windows(PASSAGE_TOKENS).map(|run| (fnv1a(run.join(" ").as_bytes()) >> 32) as u32));
+        for passage in tokens(source).windows(PASSAGE_TOKENS) {
+            let hash = fnv1a(passage.join(" ").as_bytes());
+            hashes.insert((hash >> 32) as u32);
+        }
     }
     hashes
 }
@@ -86,36 +89,61 @@ fn tokens(source: &str) -> Vec<&str> {
     tokens
 }
 
+/// Two similar programs, by index. Pairs are ordered by their similarity.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct SimilarPair {
+    percent: usize,
+    one: usize,
+    other: usize,
+}
+
 /// Links the submissions with similar programs.
 pub(super) fn links(prints: &[&Fingerprint]) -> Vec<Link> {
+    let mut pairs = Vec::new();
     // Equal programs count as one. Otherwise a program that many have copied would consist of idioms.
-    let (mut links, mut first_with) = (Vec::new(), BTreeMap::new());
+    let mut first_with = BTreeMap::new();
     let mut holders: BTreeMap<&[u8], Vec<usize>> = BTreeMap::new();
     for (index, print) in prints.iter().enumerate() {
         let passages = print.passages.0.as_bytes();
         let first = *first_with.entry(passages).or_insert(index);
         if first == index {
-            passages.chunks(DIGITS).for_each(|passage| holders.entry(passage).or_default().push(index));
+            for passage in passages.chunks(DIGITS) {
+                holders.entry(passage).or_default().push(index);
+            }
         } else if passages.len() / DIGITS >= SHARED_MIN {
-            links.push((100, first, index));
+            pairs.push(SimilarPair { percent: 100, one: first, other: index });
         }
     }
-    let holders_max = (prints.len() / 10).clamp(HOLDERS_MAX.0, HOLDERS_MAX.1);
-    let mut own = vec![0_usize; prints.len()];
+    pairs.extend(similar_pairs(&holders, prints.len()));
+    // A group is reported with its first link, so the weakest comes first.
+    pairs.sort_unstable();
+    let link = |SimilarPair { percent, one, other }| Link {
+        one,
+        other,
+        evidence: Evidence::SimilarSource { percent },
+    };
+    pairs.into_iter().map(link).collect()
+}
+
+/// `holders` has the programs that contain each passage.
+fn similar_pairs(holders: &BTreeMap<&[u8], Vec<usize>>, class_size: usize) -> Vec<SimilarPair> {
+    let holders_max = (class_size / 10).clamp(IDIOM_THRESHOLD_MIN, IDIOM_THRESHOLD_MAX);
+    let mut passage_counts = vec![0_usize; class_size];
     let mut shared: BTreeMap<(usize, usize), usize> = BTreeMap::new();
     for holders in holders.values().filter(|holders| holders.len() <= holders_max) {
         for (place, &one) in holders.iter().enumerate() {
-            own[one] += 1;
-            holders[place + 1..].iter().for_each(|&other| *shared.entry((one, other)).or_default() += 1);
+            passage_counts[one] += 1;
+            for &other in &holders[place + 1..] {
+                *shared.entry((one, other)).or_default() += 1;
+            }
         }
     }
+    let mut pairs = Vec::new();
     for ((one, other), count) in shared {
-        let percent = 100 * count / own[one].min(own[other]);
+        let percent = 100 * count / passage_counts[one].min(passage_counts[other]);
         if count >= SHARED_MIN && percent >= PERCENT_MIN {
-            links.push((percent, one, other));
+            pairs.push(SimilarPair { percent, one, other });
         }
     }
-    // A group is reported with its first link, so the weakest comes first.
-    links.sort_unstable();
-    links.into_iter().map(|(percent, one, other)| (one, other, Evidence::SimilarSource { percent })).collect()
+    pairs
 }

@@ -54,7 +54,8 @@ pub struct Times {
 
 impl Times {
     pub fn of<'a>(steps: impl Iterator<Item = StepTime<'a>>) -> Times {
-        let (mut times, mut previous) = (Times::default(), None);
+        let mut times = Times::default();
+        let mut previous = None;
         for step in steps.take(STEPS_MAX) {
             let before = previous.replace(step).filter(|before| before.task == step.task);
             let interval = step.at_ms.saturating_sub(before.map_or(0, |before| before.at_ms));
@@ -100,22 +101,29 @@ pub(super) fn links(prints: &[&Fingerprint], bits_min: f64) -> Vec<Link> {
 
 /// Returns the pauses of each submission, without those that many others have in nearly the same length.
 fn personal_pauses(class: &[&Times]) -> Vec<Vec<u64>> {
+    // Each pause with its position in its submission, sorted so that a range can be counted quickly.
     let mut all: Vec<(usize, u64)> =
         class.iter().flat_map(|times| times.pauses.iter().copied().enumerate()).collect();
     all.sort_unstable();
     let count = |position: usize, low: u64, high: u64| {
-        all.partition_point(|pause| *pause <= (position, high))
-            - all.partition_point(|pause| *pause < (position, low))
+        let start = all.partition_point(|pause| *pause < (position, low));
+        let end = all.partition_point(|pause| *pause <= (position, high));
+        end - start
     };
-    let is_personal = |&(position, pause): &(usize, u64)| {
-        let near = count(position, pause.saturating_sub(JITTER_MS), pause + JITTER_MS)
-            - count(position, pause, pause);
-        near < 2 + class.len() / 100
-    };
-    let of = |times: &&Times| {
-        times.pauses.iter().copied().enumerate().filter(is_personal).map(|(_, pause)| pause).collect()
-    };
-    class.iter().map(of).collect()
+    let mut personal = Vec::new();
+    for times in class {
+        let mut pauses = Vec::new();
+        for (position, &pause) in times.pauses.iter().enumerate() {
+            let near = count(position, pause.saturating_sub(JITTER_MS), pause + JITTER_MS);
+            // Equal pauses may be those of copies.
+            let equal = count(position, pause, pause);
+            if near - equal < 2 + class.len() / 100 {
+                pauses.push(pause);
+            }
+        }
+        personal.push(pauses);
+    }
+    personal
 }
 
 /// Randomness of a pause that is known to within `window_ms`.
@@ -127,49 +135,65 @@ fn pause_bits(pause: u64, window_ms: f64) -> f64 {
 fn identical(class: &[&Times], pauses: &[Vec<u64>], bits_min: f64) -> Vec<Link> {
     let mut order: Vec<usize> = (0..class.len()).collect();
     order.sort_by_key(|index| (&class[*index].intervals, &class[*index].starts));
-    let link = |pair: &[usize]| {
-        let (one, other) = (class[pair[0]], class[pair[1]]);
-        let starts = one.starts.iter().filter(|_| one.starts == other.starts);
-        let equal: Vec<u64> = one.intervals.iter().chain(starts).copied().collect();
+    let mut links = Vec::new();
+    for pair in order.windows(2) {
+        let one = class[pair[0]];
+        let other = class[pair[1]];
+        if one.intervals != other.intervals {
+            continue;
+        }
+        let mut equal = one.intervals.clone();
+        if one.starts == other.starts {
+            equal.extend(&one.starts);
+        }
         let random: BTreeSet<u64> =
             equal.iter().copied().filter(|ms| *ms >= COMMAND_MIN_MS && !is_round(*ms)).collect();
         let is_pause = |ms: &u64| pair.iter().all(|index| pauses[*index].contains(ms));
         let bits: f64 =
             random.iter().map(|ms| if is_pause(ms) { pause_bits(*ms, 1.0) } else { COMMAND_BITS }).sum();
-        let is_copy = one.intervals == other.intervals && random.len() >= 3 && bits >= bits_min;
-        is_copy.then_some((pair[0], pair[1], Evidence::SameTimes { intervals: equal.len() }))
-    };
-    order.windows(2).filter_map(link).collect()
+        if random.len() >= 3 && bits >= bits_min {
+            let evidence = Evidence::SameTimes { intervals: equal.len() };
+            links.push(Link { one: pair[0], other: pair[1], evidence });
+        }
+    }
+    links
+}
+
+/// The ratio of two consecutive pauses of a student.
+struct Ratio {
+    value: f64,
+    student: usize,
+    /// The position of the first of the two pauses.
+    at: usize,
 }
 
 /// Finds submissions that share a sequence of pauses. Scaling does not change the ratio of two consecutive pauses, so
 /// sorting by this ratio brings a copy next to its original.
-fn aligned(pauses: &[Vec<u64>], bits_min: f64) -> Vec<Link> {
-    let mut ratios: Vec<(f64, usize, usize)> = Vec::new();
-    for (student, own) in pauses.iter().enumerate() {
-        ratios.extend(
-            own.windows(2).enumerate().map(|(at, pair)| (pair[1] as f64 / pair[0] as f64, student, at)),
-        );
+fn aligned(class: &[Vec<u64>], bits_min: f64) -> Vec<Link> {
+    let mut ratios = Vec::new();
+    for (student, pauses) in class.iter().enumerate() {
+        for (at, pair) in pauses.windows(2).enumerate() {
+            ratios.push(Ratio { value: pair[1] as f64 / pair[0] as f64, student, at });
+        }
     }
-    ratios.sort_by(|one, other| one.0.total_cmp(&other.0));
+    ratios.sort_by(|one, other| one.value.total_cmp(&other.value));
+
     let mut found = Vec::new();
-    for (index, &(_, one, at)) in ratios.iter().enumerate() {
-        for &(_, other, other_at) in ratios[index + 1..].iter().take(NEIGHBORS).filter(|next| next.1 != one) {
-            let Some(alignment) = align(&pauses[one], &pauses[other], at, other_at) else { continue };
-            if alignment.pauses >= ALIGNED_MIN && alignment.bits >= bits_min + START_BITS {
-                found.push((one, other, alignment));
+    for (index, one) in ratios.iter().enumerate() {
+        let neighbors = ratios[index + 1..].iter().take(NEIGHBORS);
+        for other in neighbors.filter(|other| other.student != one.student) {
+            if let Some(alignment) = align(&class[one.student], &class[other.student], one.at, other.at)
+                && alignment.pauses >= ALIGNED_MIN
+                && alignment.bits >= bits_min + START_BITS
+            {
+                let link = Link { one: one.student, other: other.student, evidence: alignment.evidence() };
+                found.push((alignment.pauses, link));
             }
         }
     }
-    found.sort_by_key(|(_, _, alignment)| std::cmp::Reverse(alignment.pauses));
-    let link = |(one, other, Alignment { pauses: intervals, scale, .. })| match scale {
-        None => (one, other, Evidence::SameTimes { intervals }),
-        Some(scale) => {
-            let factor = (f64::max(scale, 1.0 / scale) * 100.0).round() / 100.0;
-            (one, other, Evidence::ScaledTimes { intervals, factor })
-        }
-    };
-    found.into_iter().map(link).collect()
+    // A group is reported with its first link.
+    found.sort_by_key(|(pauses, _)| std::cmp::Reverse(*pauses));
+    found.into_iter().map(|(_, link)| link).collect()
 }
 
 /// Pauses that two submissions have in common.
@@ -180,35 +204,56 @@ struct Alignment {
     scale: Option<f64>,
 }
 
+impl Alignment {
+    fn evidence(&self) -> Evidence {
+        let Some(scale) = self.scale else { return Evidence::SameTimes { intervals: self.pauses } };
+        let factor = (f64::max(scale, 1.0 / scale) * 100.0).round() / 100.0;
+        Evidence::ScaledTimes { intervals: self.pauses, factor }
+    }
+}
+
 /// Matches the two pauses at `at` with the two at `other_at`, and then as many of the following pauses as possible.
 fn align(one: &[u64], other: &[u64], at: usize, other_at: usize) -> Option<Alignment> {
     let span = (one[at] + one[at + 1]) as f64;
     let is_equal = one[at..at + 2] == other[other_at..other_at + 2];
     let scale = (!is_equal).then(|| (other[other_at] + other[other_at + 1]) as f64 / span);
-    let bits_of = |at: usize, other_at: usize| {
-        let (pause, theirs) = (*one.get(at)?, *other.get(other_at)?);
-        let Some(scale) = scale else { return (pause == theirs).then(|| pause_bits(pause, 1.0)) };
-        // Scaled times were rounded to milliseconds, which also makes the scale inexact.
-        let error_max = (1.0 + pause as f64 / span) * scale.max(1.0);
-        let fits = (pause as f64 * scale - theirs as f64).abs() <= error_max;
-        (fits && pause.abs_diff(theirs) > 6 * JITTER_MS).then(|| pause_bits(theirs, 2.0 * error_max))
-    };
-    let (first, second) = (bits_of(at, other_at)?, bits_of(at + 1, other_at + 1)?);
+    let bits_at = |at: usize, other_at: usize| match_bits(*one.get(at)?, *other.get(other_at)?, scale, span);
+
+    let first = bits_at(at, other_at)?;
+    let second = bits_at(at + 1, other_at + 1)?;
     // The scale was chosen to fit, which uses up one of the two pauses.
-    let mut alignment =
-        Alignment { pauses: 2, bits: if is_equal { first + second } else { first.min(second) }, scale };
-    let mut next = (at + 2, other_at + 2);
-    let skips = || (0..=SKIPPED_MAX).flat_map(|own| (0..=SKIPPED_MAX).map(move |theirs| (own, theirs)));
-    while let Some((skip, bits)) =
-        skips().find_map(|skip| Some((skip, bits_of(next.0 + skip.0, next.1 + skip.1)?)))
-    {
-        alignment.pauses += 1;
-        alignment.bits += if skip == (0, 0) { bits } else { bits - SKIP_BITS };
-        next = (next.0 + skip.0 + 1, next.1 + skip.1 + 1);
+    let bits = if is_equal { first + second } else { first.min(second) };
+    let mut alignment = Alignment { pauses: 2, bits, scale };
+
+    let mut next = at + 2;
+    let mut other_next = other_at + 2;
+    'pauses: loop {
+        for skipped in 0..=SKIPPED_MAX {
+            for other_skipped in 0..=SKIPPED_MAX {
+                let Some(bits) = bits_at(next + skipped, other_next + other_skipped) else { continue };
+                alignment.pauses += 1;
+                alignment.bits += if skipped + other_skipped == 0 { bits } else { bits - SKIP_BITS };
+                next += skipped + 1;
+                other_next += other_skipped + 1;
+                continue 'pauses;
+            }
+        }
+        break;
     }
+
     // Two runs of one script have some equal pauses by chance. Unlike in a copy, the others are nearly equal.
     let before = at.min(other_at);
     let pairs = one[at - before..].iter().zip(&other[other_at - before..]);
     let nearly_equal = pairs.filter(|(pause, theirs)| pause != theirs && is_close(**pause, **theirs)).count();
     (nearly_equal * ALIGNED_MIN <= alignment.pauses).then_some(alignment)
+}
+
+/// Returns the randomness that two pauses share, or `None` if they do not match. `span` is the time from which the scale
+/// was computed.
+fn match_bits(pause: u64, theirs: u64, scale: Option<f64>, span: f64) -> Option<f64> {
+    let Some(scale) = scale else { return (pause == theirs).then(|| pause_bits(pause, 1.0)) };
+    // Scaled times were rounded to milliseconds, which also makes the scale inexact.
+    let error_max = (1.0 + pause as f64 / span) * scale.max(1.0);
+    let fits = (pause as f64 * scale - theirs as f64).abs() <= error_max;
+    (fits && pause.abs_diff(theirs) > 6 * JITTER_MS).then(|| pause_bits(theirs, 2.0 * error_max))
 }

@@ -98,7 +98,10 @@ impl Literal {
     pub fn of(value: &Value) -> Literal {
         let text = match value {
             Value::String(text) => format!("\"{}\"", escaped(&both_ends(text))),
-            other => printable(&to_flow_yaml(&pruned(other, &mut { LITERAL_MAX })), LITERAL_MAX, &[]),
+            other => {
+                let mut room = LITERAL_MAX;
+                printable(&to_flow_yaml(&pruned(other, &mut room)), LITERAL_MAX, &[])
+            }
         };
         Literal { text, mark: None }
     }
@@ -108,20 +111,17 @@ impl Literal {
         let offset =
             |count| self.text.char_indices().nth(count).map_or(self.text.len(), |(offset, _)| offset);
         let [start, end] = self.mark.map_or([self.text.len(); 2], |mark| mark.map(offset));
-        [&self.text[..start], &self.text[start..end.max(start)], &self.text[end.max(start)..]]
+        let end = end.max(start);
+        [&self.text[..start], &self.text[start..end], &self.text[end..]]
     }
 
-    /// Marks what lies between the first and the last characters, which another text also has.
+    /// Marks the part between a prefix and a suffix that the text shares with another one.
     fn between(letters: &[char], same_start: usize, same_end: usize) -> Literal {
         let (before, rest) = letters.split_at(same_start);
         let (marked, after) = rest.split_at(rest.len() - same_end);
-        // What is not needed after the mark is available before it.
+        // The room that the suffix does not need is available to the prefix.
         let room = 2 * MARGIN_MAX - after.len().min(MARGIN_MAX);
-        let before = match before.len().saturating_sub(room + 1) {
-            0 => String::from_iter(before),
-            _ => String::from_iter(['…'].iter().chain(&before[before.len() - room..])),
-        };
-        let before = format!("\"{}", escaped(&before));
+        let before = format!("\"{}", escaped(&ending(before, room)));
         let marked = escaped(&beginning(marked, MARKED_MAX));
         let after = escaped(&beginning(after, MARGIN_MAX));
         let start = before.chars().count();
@@ -149,15 +149,25 @@ fn marked(found: &str, wanted: &str) -> Option<[Literal; 2]> {
     let same_end = backwards.take_while(|(one, other)| one == other).count();
     let same = same_start + same_end;
     let is_similar = same > 0 && (2 * same >= shorter || same > MARGIN_MAX);
-    (is_similar && found != wanted)
-        .then(|| [found, wanted].map(|text| Literal::between(&text, same_start, same_end)))
+    if !is_similar || found == wanted {
+        return None;
+    }
+    Some([Literal::between(&found, same_start, same_end), Literal::between(&wanted, same_start, same_end)])
 }
 
 fn beginning(letters: &[char], length_max: usize) -> String {
+    // An ellipsis in place of a single letter would save nothing.
     if letters.len() <= length_max + 1 {
-        return String::from_iter(letters);
+        return letters.iter().collect();
     }
-    String::from_iter(letters[..length_max].iter().chain(&['…']))
+    letters[..length_max].iter().chain(&['…']).collect()
+}
+
+fn ending(letters: &[char], length_max: usize) -> String {
+    if letters.len() <= length_max + 1 {
+        return letters.iter().collect();
+    }
+    ['…'].iter().chain(&letters[letters.len() - length_max..]).collect()
 }
 
 fn both_ends(text: &str) -> String {

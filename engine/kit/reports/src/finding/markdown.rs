@@ -14,16 +14,24 @@ impl Finding {
         if !self.subjects.is_empty() {
             blocks.push(self.table(language));
         }
-        blocks.extend((self.omitted > 0).then(|| prose(&more(self.omitted))));
+        if self.omitted > 0 {
+            blocks.push(prose(&more(self.omitted)));
+        }
         blocks.extend(self.notes.iter().map(prose));
         if !self.work.is_empty() {
             blocks.extend([prose(&your_work()), self.table_of_work(language)]);
         }
         let mut markdown: String = blocks.iter().map(|block| format!("{block}\n\n")).collect();
-        let places = self.places.iter().map(|place| (file(), code(place)));
-        let rows = self.cause.iter().map(|text| (cause(), prose(text))).chain(places);
-        for (label, value) in rows.chain(self.command.iter().map(|command| (look(), code(command)))) {
-            markdown += &format!("- {}: {value}\n", prose(&label));
+        let mut add_item =
+            |label: Text, value: String| markdown += &format!("- {}: {value}\n", prose(&label));
+        if let Some(text) = &self.cause {
+            add_item(cause(), prose(text));
+        }
+        for place in &self.places {
+            add_item(file(), code(place));
+        }
+        if let Some(command) = &self.command {
+            add_item(look(), code(command));
         }
         markdown
     }

@@ -172,7 +172,7 @@ impl Finding {
         self
     }
 
-    /// Appends another finding. Of what a finding has only once, the first is kept.
+    /// Appends another finding. If both have a cause, a command or another single value, the first is kept.
     pub fn and(mut self, other: Finding) -> Finding {
         for subject in other.subjects {
             let Some(known) = self.subjects.iter_mut().find(|known| known.name == subject.name) else {
@@ -222,18 +222,17 @@ impl Finding {
         self.says.iter_mut().chain(&mut self.context).chain(&mut self.notes).chain(&mut self.cause)
     }
 
-    /// Returns the finding as a report has it. Doing so again changes nothing.
+    /// Shortens and escapes the finding for a report. Doing so again changes nothing.
     pub fn finished(mut self) -> Finding {
         self.subjects.retain(|subject| !subject.facts.is_empty());
-        let count = |finding: &mut Finding| finding.facts_mut().count();
-        let all = count(&mut self);
+        let fact_count = self.facts_mut().count();
         self.subjects.truncate(SUBJECTS_MAX);
         for subject in &mut self.subjects {
             subject.name = one_line(&subject.name);
             subject.object = None;
             subject.facts = subject.facts.drain(..).take(FACTS_MAX).map(Fact::finished).collect();
         }
-        self.omitted += all - count(&mut self);
+        self.omitted += fact_count - self.facts_mut().count();
         for subject in &mut self.work {
             *subject = Subject::new(
                 with_lines(&subject.name),

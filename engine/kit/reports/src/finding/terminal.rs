@@ -89,6 +89,13 @@ impl Line {
     }
 }
 
+/// The widths of the labels and of the found values in a table of facts. The default aligns nothing.
+#[derive(Clone, Copy, Default)]
+struct Columns {
+    label: usize,
+    found: usize,
+}
+
 struct Page {
     lines: Vec<Line>,
     language: Language,
@@ -102,7 +109,9 @@ impl Finding {
         for sentence in self.says.iter().chain(&self.context) {
             page.wrap(Line::default(), Role::Plain, sentence);
         }
-        self.subjects.iter().for_each(|subject| page.subject(subject));
+        for subject in &self.subjects {
+            page.subject(subject);
+        }
         if self.omitted > 0 {
             page.wrap(Line::default(), Role::Label, &more(self.omitted));
         }
@@ -114,7 +123,9 @@ impl Finding {
         }
         if !self.work.is_empty() {
             page.wrap(Line::default(), Role::Label, &your_work());
-            self.work.iter().for_each(|subject| page.work(subject));
+            for subject in &self.work {
+                page.work(subject);
+            }
         }
         if !self.places.is_empty() {
             page.wrap(page.label(0, &file()), Role::Plain, &self.places.join(", ").into());
@@ -131,18 +142,22 @@ impl Finding {
 impl Page {
     fn subject(&mut self, Subject { name, facts, .. }: &Subject) {
         if name.en.is_empty() {
-            return facts.iter().for_each(|fact| self.stacked(0, fact));
+            for fact in facts {
+                self.stacked(0, fact);
+            }
+            return;
         }
-        let mut head = Line::of(0, Role::Name, name.for_language(self.language));
+        let head = Line::of(0, Role::Name, name.for_language(self.language));
         let mut facts = facts.as_slice();
         match facts.split_first() {
             Some((whole, others)) if whole.label.en.is_empty() => {
-                let column = head.width();
-                self.fact(head, whole, [column, 0], 2);
+                // A fact without a label is about the subject as a whole, and shares its line.
+                let columns = Columns { label: head.width(), found: 0 };
+                self.fact(head, whole, columns, 2);
                 facts = others;
             }
             _ if head.width() > self.width => self.wrap(Line::default(), Role::Name, name),
-            _ => self.lines.push(std::mem::take(&mut head)),
+            _ => self.lines.push(head),
         }
         let columns = self.columns(facts);
         for fact in facts {
@@ -194,19 +209,21 @@ impl Page {
         Line::of(2, Role::Plain, fact.label.for_language(self.language))
     }
 
-    /// The widths of the labels and of the found values, if the facts that fit on a line also fit as a table.
-    fn columns(&self, facts: &[Fact]) -> [usize; 2] {
+    /// Aligns the facts that fit on a line, unless one of them would then be too wide.
+    fn columns(&self, facts: &[Fact]) -> Columns {
         let fits = |fact: &Fact, columns| self.inline(self.head(fact), fact, columns).is_some();
-        let short: Vec<&Fact> = facts.iter().filter(|fact| fits(fact, [0, 0])).collect();
-        let compared = short.iter().filter(|fact| fact.wanted.is_some());
-        let columns = [
-            short.iter().map(|fact| self.head(fact).width()).max().unwrap_or(0),
-            compared.map(|fact| fact.found.text().for_language(self.language).width()).max().unwrap_or(0),
-        ];
-        if short.iter().all(|fact| fits(fact, columns)) { columns } else { [0, 0] }
+        let short: Vec<&Fact> = facts.iter().filter(|fact| fits(fact, Columns::default())).collect();
+        let mut columns = Columns::default();
+        for fact in &short {
+            columns.label = columns.label.max(self.head(fact).width());
+            if fact.wanted.is_some() {
+                columns.found = columns.found.max(fact.found.text().for_language(self.language).width());
+            }
+        }
+        if short.iter().all(|fact| fits(fact, columns)) { columns } else { Columns::default() }
     }
 
-    fn fact(&mut self, mut head: Line, fact: &Fact, columns: [usize; 2], indent: usize) {
+    fn fact(&mut self, mut head: Line, fact: &Fact, columns: Columns, indent: usize) {
         if let Some(line) = self.inline(head.clone(), fact, columns) {
             return self.lines.push(line);
         }
@@ -216,16 +233,17 @@ impl Page {
         self.stacked(indent, fact);
     }
 
-    fn inline(&self, mut line: Line, fact: &Fact, [label_width, found_width]: [usize; 2]) -> Option<Line> {
+    /// Continues `line` with the values of a fact. Returns `None` if they do not fit.
+    fn inline(&self, mut line: Line, fact: &Fact, columns: Columns) -> Option<Line> {
         let label = |label: Text| (Role::Label, format!("  {} ", label.for_language(self.language)));
-        line.pad_to(label_width);
+        line.pad_to(columns.label);
         // A label says enough about a value that is compared with nothing.
         let is_plain = fact.wanted.is_none() && !fact.label.en.is_empty();
         line.0.push(if is_plain { (Role::Plain, "  ".to_owned()) } else { label(text!("found")) });
         let start = line.width();
         line.push_datum(role_of_found(fact), &fact.found, self.language);
         if let Some(wanted) = &fact.wanted {
-            line.pad_to(start + found_width);
+            line.pad_to(start + columns.found);
             line.0.push(label(text!("wanted")));
             line.push_datum(role_of_wanted(fact), wanted, self.language);
         }

@@ -68,9 +68,8 @@ struct Failure<'a> {
 impl ClassReport {
     /// Returns the checks that any submission fails, those with the most failures first.
     pub fn findings(&self) -> Vec<CheckGroups> {
-        let replayed = || self.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded);
         let mut failures: BTreeMap<String, Vec<Failure<'_>>> = BTreeMap::new();
-        for graded in replayed() {
+        for graded in self.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded) {
             for (task, check) in graded.checks().filter(|(_, check)| has_failed(check)) {
                 let failure = Failure { student: &graded.student, check, variants: variants_of(graded) };
                 failures.entry(format!("{task}/{}", check.id)).or_default().push(failure);
@@ -182,23 +181,17 @@ impl FindingGroup {
     fn of(members: &[Failure<'_>]) -> FindingGroup {
         let first = &members[0];
         let mut seen = BTreeSet::new();
-        let keys = first.facts().into_iter().map(|(subject, fact)| first.key(subject, fact));
-        let facts: Vec<GroupedFact> =
-            keys.filter(|key| seen.insert(key.clone())).map(|key| GroupedFact::of(&key, members)).collect();
+        let mut facts = Vec::new();
+        for (subject, fact) in first.facts() {
+            let key = first.key(subject, fact);
+            if seen.insert(key.clone()) {
+                facts.push(GroupedFact::of(&key, members));
+            }
+        }
         let summary = if facts.is_empty() {
             shared(members.iter().map(Failure::sentences), first)
         } else {
-            let mut lines = Vec::new();
-            for (index, fact) in facts.iter().enumerate() {
-                let is_new_subject = index == 0 || facts[index - 1].subject != fact.subject;
-                if is_new_subject && !fact.subject.en.is_empty() {
-                    lines.push(Text::joined([&fact.subject, &fact.line()], ": "));
-                } else {
-                    lines.push(fact.line());
-                }
-            }
-            lines.extend(details(members));
-            Text::joined(&lines, "; ")
+            summarize(&facts, members)
         };
         FindingGroup {
             students: members.iter().map(|member| member.student.to_owned()).collect(),
@@ -209,14 +202,28 @@ impl FindingGroup {
     }
 }
 
+/// Lists the facts of a group and their details. Consecutive facts about one subject name it only once.
+fn summarize(facts: &[GroupedFact], members: &[Failure<'_>]) -> Text {
+    let mut lines = Vec::new();
+    for (index, fact) in facts.iter().enumerate() {
+        let is_new_subject = index == 0 || facts[index - 1].subject != fact.subject;
+        if is_new_subject && !fact.subject.en.is_empty() {
+            lines.push(Text::joined([&fact.subject, &fact.line()], ": "));
+        } else {
+            lines.push(fact.line());
+        }
+    }
+    lines.extend(details(members));
+    Text::joined(&lines, "; ")
+}
+
 impl GroupedFact {
     fn of(key: &FactKey, members: &[Failure<'_>]) -> GroupedFact {
-        let facts: Vec<(&Text, &Fact)> = members
-            .iter()
-            .filter_map(|member| {
-                member.facts().into_iter().find(|(subject, fact)| member.key(subject, fact) == *key)
-            })
-            .collect();
+        let mut facts: Vec<(&Text, &Fact)> = Vec::new();
+        for member in members {
+            facts
+                .extend(member.facts().into_iter().find(|(subject, fact)| member.key(subject, fact) == *key));
+        }
         let wanted: Vec<Text> =
             facts.iter().filter_map(|(_, fact)| fact.wanted.as_ref()).map(Datum::text).collect();
         GroupedFact {
@@ -242,12 +249,15 @@ impl GroupedFact {
 /// Lists the facts that only help to understand a failure, such as `similar (9 of 12 submissions): pvc/claim | pvc/pvc`.
 fn details(members: &[Failure<'_>]) -> Vec<Text> {
     let mut by_label: BTreeMap<&str, BTreeMap<&str, &Fact>> = BTreeMap::new();
-    for member in members.iter().filter(|member| member.facts().iter().any(|(_, fact)| fact.wanted.is_some()))
-    {
-        for (_, fact) in
-            member.all_facts().filter(|(_, fact)| fact.wanted.is_none() && !fact.label.en.is_empty())
-        {
-            by_label.entry(&fact.label.en).or_default().entry(member.student).or_insert(fact);
+    for member in members {
+        // Without a wanted value, the summary already has all facts.
+        if member.all_facts().all(|(_, fact)| fact.wanted.is_none()) {
+            continue;
+        }
+        for (_, fact) in member.all_facts() {
+            if fact.wanted.is_none() && !fact.label.en.is_empty() {
+                by_label.entry(&fact.label.en).or_default().entry(member.student).or_insert(fact);
+            }
         }
     }
     let mut details: Vec<Vec<&Fact>> =

@@ -1,6 +1,7 @@
 //! Groups the submissions of a class by what they have in common, so that an instructor sees where the lab may be wrong.
 //!
-//! - `findings`: for each check, the submissions with the same finding. `masks`: what does not split such a group.
+//! - `findings`: for each check, the submissions with the same finding.
+//! - `masks`: removes names and variants, which must not split such a group.
 //! - `differences`: how the submissions with full marks differ from the solution.
 //!
 //! Invariant: the largest group comes first, and the same grades give the same groups.

@@ -93,8 +93,13 @@ fn group_rounds<'a>(messages: &[&'a TimelineEntry], keys: &[Key<'a>]) -> Vec<Mes
 }
 
 pub(super) fn single(message: &TimelineEntry) -> MessageGroup<'_> {
-    let (text, kind) = (message.text.clone(), kind_of(message));
-    MessageGroup { first: message, ids: vec![message.id], text, label: label(message), kind }
+    MessageGroup {
+        first: message,
+        ids: vec![message.id],
+        text: message.text.clone(),
+        label: label(message),
+        kind: kind_of(message),
+    }
 }
 
 /// Splits a text after spaces, `/` and `=`.
@@ -108,12 +113,18 @@ fn shape(text: &str) -> String {
 }
 
 /// Keeps the parts that are the same in both texts and replaces the others by `…`.
-fn common(a: &str, b: &str) -> String {
-    let differing = |part: &str| match part.chars().next_back().filter(|c| [' ', '/', '='].contains(c)) {
-        Some(end) => format!("…{end}"),
-        None => "…".to_owned(),
-    };
-    parts(a).zip(parts(b)).map(|(a, b)| if a == b { a.to_owned() } else { differing(a) }).collect()
+fn common(one: &str, other: &str) -> String {
+    let mut common = String::new();
+    for (part, other_part) in parts(one).zip(parts(other)) {
+        if part == other_part {
+            common.push_str(part);
+        } else {
+            common.push('…');
+            let separator = part.chars().next_back().filter(|last| [' ', '/', '='].contains(last));
+            common.extend(separator);
+        }
+    }
+    common
 }
 
 impl MessageGroup<'_> {

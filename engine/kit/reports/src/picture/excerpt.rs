@@ -46,8 +46,8 @@ pub struct Excerpt {
     pub(super) events: Vec<(Position, Frame)>,
     /// The last record of the boot and the setup.
     pub(super) start: RecordId,
-    /// The id of each task that began, with the last records before its setup and before the task itself.
-    pub(super) tasks: Vec<(String, (RecordId, RecordId))>,
+    /// The tasks that began.
+    pub(super) tasks: Vec<TaskStart>,
     /// The messages that each `trace` check has matched, by check id.
     pub(super) matched: BTreeMap<String, Vec<RecordId>>,
     pub(super) has_api: bool,
@@ -55,6 +55,15 @@ pub struct Excerpt {
     pub hidden_task: Option<usize>,
     /// Empty for a student's submission.
     pub writes: Writes,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct TaskStart {
+    pub id: String,
+    /// The last record before the setup of the task.
+    pub before_setup: RecordId,
+    /// The last record of that setup.
+    pub after_setup: RecordId,
 }
 
 /// A run, or the part of it that an extractor has not read yet.
@@ -98,23 +107,28 @@ impl Extractor {
 
     /// Reads a graded run.
     pub fn read_run(sources: Sources<'_>, report: &Report, task_setups: &[(RecordId, RecordId)]) -> Excerpt {
-        let met = report.checks().filter_map(|(_, check)| {
-            let ids = check.evidence["met"].as_array()?.iter().filter_map(|message| message["id"].as_u64());
-            Some((check.id.clone(), ids))
-        });
         // Checks of different tasks may have the same id.
         let mut matched: BTreeMap<String, Vec<RecordId>> = BTreeMap::new();
-        met.for_each(|(id, records)| matched.entry(id).or_default().extend(records));
-        let mut excerpt = Extractor::default().read(sources, &matched.values().flatten().copied().collect());
+        for (_, check) in report.checks() {
+            if let Some(messages) = check.matched_messages() {
+                matched.entry(check.id.clone()).or_default().extend(messages);
+            }
+        }
+        let required = matched.values().flatten().copied().collect();
+        let mut excerpt = Extractor::default().read(sources, &required);
         excerpt.events.extend(commands(report));
         excerpt.events.sort_by_key(|(position, frame)| (*position, frame.at_ms));
-        let tasks = report.tasks.iter().map(|task| task.id.clone()).zip(task_setups.iter().copied());
-        Excerpt { tasks: tasks.collect(), matched, ..excerpt }
+        for (task, &(before_setup, after_setup)) in report.tasks.iter().zip(task_setups) {
+            excerpt.tasks.push(TaskStart { id: task.id.clone(), before_setup, after_setup });
+        }
+        Excerpt { matched, ..excerpt }
     }
 
     /// Reads the next piece of a run. The messages in `required` are never left out.
     pub fn read(&mut self, sources: Sources<'_>, required: &BTreeSet<RecordId>) -> Excerpt {
-        sources.store.into_iter().for_each(|history| self.scene.add_history(history));
+        if let Some(history) = sources.store {
+            self.scene.add_history(history);
+        }
         self.has_api |= sources.states.iter().any(|change| change.component.starts_with("apiServer/"));
         let mut events = fault_frames(sources.faults, &mut self.faults);
         let faults: BTreeSet<RecordId> = events.iter().map(|((after, _), _)| *after).collect();
@@ -198,9 +212,10 @@ impl Excerpt {
         let messages: Vec<TimelineEntry> =
             report.timeline.iter().filter(|entry| !entry.noise).cloned().collect();
         let first_request = messages.iter().find(|message| super::tier::is_client(&message.from));
-        let starts = first_request.map(|message| message.id - 1).into_iter();
+        let before_first_request = first_request.map(|message| message.id - 1);
+        let before_first_event = events.first().map(|((after, _), _)| *after);
         Excerpt {
-            start: starts.chain(events.first().map(|((after, _), _)| *after)).min().unwrap_or_default(),
+            start: before_first_request.into_iter().chain(before_first_event).min().unwrap_or(0),
             has_api: messages.iter().any(|message| message.to.starts_with("apiServer/")),
             omitted: report.left_out.iter().map(|gap| gap.count).sum(),
             messages,
@@ -223,18 +238,30 @@ fn is_notable(record: &Record) -> bool {
 fn fault_frames(faults: &[FaultReport], known: &mut BTreeSet<(String, bool)>) -> Vec<(Position, Frame)> {
     let mut frames = Vec::new();
     for fault in faults.iter().filter(|fault| fault.error.is_none()) {
-        let active = Part { status: fault.verb.clone(), on: fault.target.clone(), ..Part::default() };
-        let injected = (FrameKind::Fault, fault.at_ms, fault.after, Some(active));
-        let healed = fault.healed_ms.map(|at_ms| (FrameKind::Healed, at_ms, fault.healed_after, None));
-        for (kind, at_ms, after, part) in [injected].into_iter().chain(healed) {
-            if known.insert((fault.id.clone(), part.is_none())) {
-                let (to, text) = (fault.target.clone(), fault.verb.clone());
-                let set = [(format!("fault/{}", fault.id), part)].into();
-                frames.push(((after, Stage::Step), Frame { at_ms, kind, to, text, set, ..Frame::default() }));
-            }
+        if known.insert((fault.id.clone(), false)) {
+            let active = Part { status: fault.verb.clone(), on: fault.target.clone(), ..Part::default() };
+            let frame = fault_frame(fault, FrameKind::Fault, fault.at_ms, Some(active));
+            frames.push(((fault.after, Stage::Step), frame));
+        }
+        if let Some(healed_ms) = fault.healed_ms
+            && known.insert((fault.id.clone(), true))
+        {
+            let frame = fault_frame(fault, FrameKind::Healed, healed_ms, None);
+            frames.push(((fault.healed_after, Stage::Step), frame));
         }
     }
     frames
+}
+
+fn fault_frame(fault: &FaultReport, kind: FrameKind, at_ms: u64, part: Option<Part>) -> Frame {
+    Frame {
+        at_ms,
+        kind,
+        to: fault.target.clone(),
+        text: fault.verb.clone(),
+        set: [(format!("fault/{}", fault.id), part)].into(),
+        ..Frame::default()
+    }
 }
 
 /// Returns the steps that the trace does not show: changes to components and to the clock, and failed steps. Steps that inject or heal a
@@ -244,7 +271,8 @@ fn commands(report: &Report) -> impl Iterator<Item = (Position, Frame)> {
         step.error.is_some() || matches!(step.kind, StepKind::Power | StepKind::ClockJump)
     };
     report.steps.iter().filter(is_shown).map(|step| {
-        let (text, error) = (cut(&step.command), cut(step.error.as_deref().unwrap_or_default()));
+        let text = cut(&step.command);
+        let error = step.error.as_deref().map_or_else(String::new, cut);
         let frame = Frame { at_ms: step.at_ms, kind: FrameKind::Command, text, error, ..Frame::default() };
         // The changes that a fault has just caused belong to that fault.
         let stage = if step.kind == StepKind::ClockJump { Stage::State } else { Stage::Step };

@@ -12,6 +12,7 @@ use super::label::cut;
 use super::selection::{Selection, is_named};
 use super::summary::{MessageGroup, Summary, summarize};
 use super::{Frame, FrameKind, Picture, apply, collapse, tier};
+use crate::message_fields::MessageFields;
 
 /// A change belongs to the frame before it if it follows within this time.
 const SAME_MOMENT_MS: u64 = 50;
@@ -34,7 +35,7 @@ impl Excerpt {
             Some(_) => {
                 within.iter().copied().filter(|message| is_selected(message)).map(collapse::single).collect()
             }
-            None => summarize(self, &within, is_selected, (messages_max, tier::PICTURED)),
+            None => summarize(self, &within, is_selected, messages_max, tier::PICTURED),
         };
         let shown = groups.iter().map(|group| group.ids.len()).sum();
         let mut picture = Picture { shown, messages: within.len() + self.omitted, ..Picture::default() };
@@ -56,59 +57,73 @@ impl Excerpt {
         let (_, (end, _)) = self.range(&Selection::default(), None);
         let messages: Vec<&TimelineEntry> =
             self.messages.iter().filter(|message| message.id <= end).collect();
-        let groups = summarize(self, &messages, |_| true, (groups_max, tier::LAST));
+        let groups = summarize(self, &messages, |_| true, groups_max, tier::LAST);
         let shown = groups.iter().map(|group| group.ids.len()).sum();
         Summary { groups, shown, messages: messages.len() + self.omitted }
     }
 
     fn validate(&self, selection: &Selection) -> Result<(), Text> {
-        let tasks: Vec<&str> = self.tasks.iter().map(|(id, _)| id.as_str()).collect();
-        selection.validate(&tasks, &self.matched.keys().map(String::as_str).collect::<Vec<_>>())?;
+        let tasks: Vec<&str> = self.tasks.iter().map(|task| task.id.as_str()).collect();
+        let checks: Vec<&str> = self.matched.keys().map(String::as_str).collect();
+        selection.validate(&tasks, &checks)?;
         let ends = || self.messages.iter().flat_map(|message| [message.from.as_str(), message.to.as_str()]);
-        let unknown = selection.components.iter().find(|name| !ends().any(|end| is_named(end, name)));
-        unknown.map_or(Ok(()), |name| {
-            let known = list_of(ends().collect::<BTreeSet<_>>());
-            Err(text!("the run has no messages of `{name}`; available: {known}"))
-        })
+        for name in &selection.components {
+            if !ends().any(|end| is_named(end, name)) {
+                let known = list_of(ends().collect::<BTreeSet<_>>());
+                return Err(text!("the run has no messages of `{name}`; available: {known}"));
+            }
+        }
+        Ok(())
     }
 
     /// Returns the start and the end of the selected task, or of the time of the matched messages.
     fn range(&self, selection: &Selection, matched: Option<&Vec<RecordId>>) -> (Position, Position) {
-        let task_start = |index: usize| self.tasks.get(index).map(|(_, (_, after))| (*after, Stage::Step));
-        let setup_start = |index: usize| self.tasks.get(index).map(|(_, (before, _))| (*before, Stage::Step));
-        let task = self.tasks.iter().position(|(id, _)| Some(id) == selection.task.as_ref());
-        let start = task.and_then(task_start).unwrap_or((self.start, Stage::Step));
-        let next = task.map(|index| index + 1).or(self.hidden_task.filter(|_| matched.is_none()));
-        let end = next.and_then(setup_start).unwrap_or((RecordId::MAX, Stage::Step));
-        let Some((first, last)) = matched.and_then(|ids| ids.first().zip(ids.last())) else {
+        let selected = self.tasks.iter().position(|task| Some(&task.id) == selection.task.as_ref());
+        let next = match selected {
+            Some(index) => Some(index + 1),
+            None if matched.is_none() => self.hidden_task,
+            None => None,
+        };
+        let next_task = next.and_then(|index| self.tasks.get(index));
+        let start = (selected.map_or(self.start, |index| self.tasks[index].after_setup), Stage::Step);
+        let end = (next_task.map_or(RecordId::MAX, |task| task.before_setup), Stage::Step);
+        let Some((&first, &last)) = matched.and_then(|ids| ids.first().zip(ids.last())) else {
             return (start, end);
         };
-        let last_ms = self.messages.iter().find(|message| message.id == *last).map(|message| message.at_ms);
-        let last = self
-            .messages
-            .iter()
-            .rfind(|message| Some(message.at_ms) == last_ms)
-            .map_or(*last, |last| last.id);
-        (start.max((*first, Stage::Message)), end.min((last, Stage::Step)))
+        let last = self.last_at_same_time(last).unwrap_or(last);
+        (start.max((first, Stage::Message)), end.min((last, Stage::Step)))
+    }
+
+    /// Returns the last message that was sent in the same millisecond as another one.
+    fn last_at_same_time(&self, id: RecordId) -> Option<RecordId> {
+        let at_ms = self.messages.iter().find(|message| message.id == id)?.at_ms;
+        let last = self.messages.iter().rfind(|message| message.at_ms == at_ms)?;
+        Some(last.id)
     }
 }
 
 fn message_frame(group: &MessageGroup<'_>) -> (Position, Frame) {
     let message = group.first;
-    let has_agents = |name: &&String| name.starts_with("controllerManager/") || name.starts_with("node/");
-    let agent =
-        [&message.from, &message.to].into_iter().find(has_agents).and(message.fields["userAgent"].as_str());
     let frame = Frame {
         at_ms: message.at_ms,
         kind: group.kind,
         from: cut(&message.from),
         to: cut(&message.to),
-        agent: cut(agent.filter(|agent| !agent.starts_with("controllerManager")).unwrap_or_default()),
+        agent: agent_of(message).map_or_else(String::new, cut),
         text: group.label.clone(),
         repeats: group.ids.len() - 1,
         ..Frame::default()
     };
     ((message.id, Stage::Message), frame)
+}
+
+/// Returns the program within a controller manager or a node that takes part in a message.
+fn agent_of(message: &TimelineEntry) -> Option<&str> {
+    let has_agents = |name: &str| name.starts_with("controllerManager/") || name.starts_with("node/");
+    if !has_agents(&message.from) && !has_agents(&message.to) {
+        return None;
+    }
+    message.fields.user_agent().filter(|agent| !agent.starts_with("controllerManager"))
 }
 
 /// Merges changes into the frames before them, until at most `most` frames without a message remain.

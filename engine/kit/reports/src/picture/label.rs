@@ -3,6 +3,7 @@
 
 use std::sync::LazyLock;
 
+use labkit_api::json::Json;
 use labkit_cluster::TimelineEntry;
 use regex::Regex;
 use serde_json::Value;
@@ -39,12 +40,17 @@ pub(super) fn label(message: &TimelineEntry) -> String {
 
 /// Shortens a text to one line of limited length.
 pub(super) fn cut(text: &str) -> String {
-    let line = text.chars().take(TEXT_MAX).map(|c| if c.is_control() { ' ' } else { c });
-    line.chain(text.chars().nth(TEXT_MAX).map(|_| '…')).collect()
+    let mut line: String =
+        text.chars().take(TEXT_MAX).map(|c| if c.is_control() { ' ' } else { c }).collect();
+    if text.chars().nth(TEXT_MAX).is_some() {
+        line.push('…');
+    }
+    line
 }
 
 fn long_label(message: &TimelineEntry) -> String {
     let field = |name: &str| message.fields.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
+    let list = |name: &str| message.fields.get(name).map_or(&[][..], Json::items);
     let kind = &message.kind;
     if is_program(&message.from) && message.from == message.to {
         return format!("{kind} {}", field("text").and_then(|text| text.lines().next()).unwrap_or_default());
@@ -60,13 +66,12 @@ fn long_label(message: &TimelineEntry) -> String {
         return format!("{kind} {}/{name}", resource.split('.').next().unwrap_or(resource));
     }
     // The API server wraps each write in a transaction. In any other, the comparison is the point, and may fail.
-    if let Some([Value::String(write)]) =
-        message.fields.get("writes").and_then(Value::as_array).map(Vec::as_slice)
+    if let [Value::String(write)] = list("writes")
         && write.contains(" /registry/")
     {
         return write.clone();
     }
-    if let Some([event]) = message.fields.get("events").and_then(Value::as_array).map(Vec::as_slice)
+    if let [event] = list("events")
         && let (Some(change), Some(key)) = (event["type"].as_str(), event["key"].as_str())
     {
         return format!("{change} event {key}");

@@ -7,9 +7,14 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use labkit_cluster::StateChange;
 use labkit_cluster::etcd::records::{replication_term, watch_events};
 use labkit_sim::{ComponentState, Record};
+use serde::Deserialize;
 use serde_json::Value;
 
+use super::label::cut;
 use super::{Part, is_etcd, is_plugin};
+use crate::message_fields::MessageFields;
+use crate::metadata::parse_or_empty;
+use crate::pod::{Condition, Pod};
 use crate::store_history::StoreHistory;
 
 const PODS: &str = "/registry/pods/";
@@ -36,24 +41,35 @@ pub(super) struct Scene {
     nodes: BTreeSet<String>,
     pod_count: usize,
     /// The ids of the nodes and of the pods that are only counted.
-    counted: [BTreeSet<String>; 2],
-    /// Writes that the trace has not reached yet: revision, id and new part.
-    writes: VecDeque<(i64, String, Option<Part>)>,
-    /// The revisions that the history covers.
-    known: (i64, i64),
+    counted_nodes: BTreeSet<String>,
+    counted_pods: BTreeSet<String>,
+    /// Writes that the trace has not reached yet.
+    writes: VecDeque<StoredPart>,
+    /// The history covers the revisions after this one, up to `known_until`.
+    known_after: i64,
+    known_until: i64,
     /// Pods whose latest revision is missing in the history.
     inferred: BTreeSet<String>,
 }
 
+/// A pod or a node at one revision.
+#[derive(Debug)]
+struct StoredPart {
+    revision: i64,
+    id: String,
+    /// `None` if the object was deleted.
+    part: Option<Part>,
+}
+
 impl Scene {
     pub fn add_history(&mut self, history: &StoreHistory) {
-        for (revision, key, value) in history.writes().filter(|(revision, ..)| *revision > self.known.1) {
+        for (revision, key, value) in history.writes().filter(|(revision, ..)| *revision > self.known_until) {
             let Some(id) = id_of(key) else { continue };
-            let object = value.map(|value| value.parse::<Value>().unwrap_or_default());
-            let part = object.map(|object| if key.starts_with(PODS) { pod(&object) } else { node(&object) });
-            self.writes.push_back((revision, id, part));
+            let part = value.map(|value| parse_part(key, value));
+            self.writes.push_back(StoredPart { revision, id, part });
         }
-        self.known = (history.oldest, history.present);
+        self.known_after = history.oldest;
+        self.known_until = history.present;
     }
 
     pub fn has_started(&self, component: &str) -> bool {
@@ -71,7 +87,9 @@ impl Scene {
     }
 
     pub fn read(&mut self, record: &Record) {
-        let (from, to, kind) = (&*record.from, &*record.to, record.payload.kind());
+        let from = &*record.from;
+        let to = &*record.to;
+        let kind = record.payload.kind();
         if is_etcd(from) && is_etcd(to) {
             self.read_raft(record);
         } else if kind == "WatchResponse" && to.starts_with("apiServer/") {
@@ -86,12 +104,16 @@ impl Scene {
     }
 
     fn read_raft(&mut self, record: &Record) {
-        let (member, fields) = (&*record.from, || record.payload.fields());
+        if self.hides_states {
+            return;
+        }
+        let member = &*record.from;
+        // Most messages change nothing, so their fields are not built until they are needed.
+        let fields = || record.payload.fields();
         let role = match record.payload.kind() {
-            _ if self.hides_states => return,
             "AppendEntries" | "BecomeLeader" => "leader",
             "AppendEntriesResponse" => "follower",
-            "VoteResponse" if fields()["granted"] == true => "follower",
+            "VoteResponse" if fields().grants_vote() => "follower",
             "PreVote" => "preCandidate",
             "Vote" => "candidate",
             "Exit" => return self.set_state(member, "down"),
@@ -109,12 +131,16 @@ impl Scene {
             return;
         }
         // A leader also responds to its predecessor, with a refusal.
-        if role == "follower" && fields()["success"] == false {
+        if role == "follower" && fields().refuses_entries() {
             return;
         }
         // A pre-vote names the next term, which the member has not entered yet.
-        let term = fields()["term"].as_u64().map(|term| term.saturating_sub((role == "preCandidate").into()));
-        self.update(member, |part| (part.role, part.term) = (Some(role), term));
+        let terms_ahead = u64::from(role == "preCandidate");
+        let term = fields().term().map(|term| term.saturating_sub(terms_ahead));
+        self.update(member, |part| {
+            part.role = Some(role);
+            part.term = term;
+        });
     }
 
     /// The replica that has renewed its Lease last is the leader.
@@ -126,8 +152,7 @@ impl Scene {
         if is_leader || self.hides_states || !self.parts.contains_key(&format!("{program}/1")) {
             return;
         }
-        if record.payload.fields()["target"].as_str().is_some_and(|path| path.contains("/kube-system/leases"))
-        {
+        if record.payload.fields().target().is_some_and(|path| path.contains("/kube-system/leases")) {
             for replica in self.ids(|id| id.starts_with(program)) {
                 self.update(&replica, |part| part.role = (replica == *record.to).then_some("leader"));
             }
@@ -137,21 +162,26 @@ impl Scene {
     /// Applies the writes up to the revision that an API server has seen.
     fn read_revisions(&mut self, response: &Record) {
         for &(kind, ref key, revision) in watch_events(response) {
-            let id = str::from_utf8(key).ok().filter(|key| key.starts_with(PODS)).and_then(id_of);
-            match id.filter(|_| revision <= self.known.0 || revision > self.known.1) {
-                Some(id) if kind == "DELETE" => self.store(id, None),
-                Some(id) => {
-                    if !self.parts.contains_key(&id) {
-                        self.set(&id, Some(Part { status: "Pending".to_owned(), ..Part::default() }));
-                    }
-                    self.inferred.insert(id);
+            let is_in_history = self.known_after < revision && revision <= self.known_until;
+            let pod_key = str::from_utf8(key).ok().filter(|key| key.starts_with(PODS));
+            if !is_in_history && let Some(id) = pod_key.and_then(id_of) {
+                if kind == "DELETE" {
+                    self.store(id, None);
+                } else {
+                    self.begin_inferring(id);
                 }
-                None => {}
             }
-            while let Some((_, id, part)) = self.writes.pop_front_if(|write| write.0 <= revision) {
-                self.store(id, part);
+            while let Some(write) = self.writes.pop_front_if(|write| write.revision <= revision) {
+                self.store(write.id, write.part);
             }
         }
+    }
+
+    fn begin_inferring(&mut self, id: String) {
+        if !self.parts.contains_key(&id) {
+            self.set(&id, Some(Part { status: "Pending".to_owned(), ..Part::default() }));
+        }
+        self.inferred.insert(id);
     }
 
     fn store(&mut self, id: String, stored: Option<Part>) {
@@ -169,19 +199,24 @@ impl Scene {
             "RunPodSandbox" => "ContainerCreating",
             "StartContainer" => "Running",
             "StopContainer" => "Terminating",
-            "ContainerDied" if fields["exitCode"] == 0 => "Completed",
+            "ContainerDied" if fields.exit_code() == Some(0) => "Completed",
             "ContainerDied" => "Error",
             _ => return,
         };
-        let id = format!("pod/{}", fields["pod"].as_str().unwrap_or_default());
-        if let Some((_, node)) = record.from.split_once('/').filter(|_| self.inferred.contains(&id)) {
+        let id = format!("pod/{}", fields.pod().unwrap_or_default());
+        if self.inferred.contains(&id)
+            && let Some((_, node)) = record.from.split_once('/')
+        {
             self.set(&id, Some(Part { status: status.to_owned(), on: node.to_owned(), ..Part::default() }));
         }
     }
 
     fn set_state(&mut self, component: &str, state: &'static str) {
         self.update(component, |part| {
-            (part.state, part.role) = (Some(state), part.role.filter(|_| state != "down"));
+            part.state = Some(state);
+            if state == "down" {
+                part.role = None;
+            }
         });
         if !is_etcd(component) {
             return;
@@ -190,7 +225,9 @@ impl Scene {
         let members = self.ids(is_etcd);
         let down = members.iter().filter(|member| self.parts[*member].state == Some("down")).count();
         if down * 2 >= members.len() {
-            members.iter().for_each(|member| self.update(member, |part| part.role = None));
+            for member in &members {
+                self.update(member, |part| part.role = None);
+            }
         }
     }
 
@@ -216,15 +253,19 @@ impl Scene {
             }
             _ => true,
         };
-        if let Some(index) = ["node", "pod"].iter().position(|counted| *counted == kind) {
-            let counted = &mut self.counted[index];
+        let counted = match kind {
+            "node" => Some(&mut self.counted_nodes),
+            "pod" => Some(&mut self.counted_pods),
+            _ => None,
+        };
+        if let Some(counted) = counted {
             let is_changed = if fits { counted.remove(id) } else { counted.insert(id.to_owned()) };
             if is_changed {
                 let more = (!counted.is_empty()).then(|| Part { count: counted.len(), ..Part::default() });
                 self.replace(&format!("more/{kind}"), more);
             }
         }
-        self.replace(id, part.filter(|_| fits));
+        self.replace(id, if fits { part } else { None });
     }
 
     fn admit_node(&mut self, name: &str) -> bool {
@@ -250,58 +291,55 @@ fn id_of(key: &str) -> Option<String> {
     pod.or_else(|| key.strip_prefix(NODES).map(|name| format!("node/{name}")))
 }
 
-fn pod(object: &Value) -> Part {
-    let on = object["spec"]["nodeName"].as_str().unwrap_or_default().to_owned();
-    Part { status: pod_status(object), on, ..Part::default() }
-}
-
-/// The status is that of `kubectl get pods`, or `NotReady` for a running pod that is not ready.
-pub fn pod_status(object: &Value) -> String {
-    let status = &object["status"];
-    let containers = status["containerStatuses"].as_array().into_iter().flatten();
-    let mut reasons = containers.filter_map(container_reason);
-    let shown = match status["reason"].as_str().or(reasons.next()).or(status["phase"].as_str()) {
-        _ if object["metadata"]["deletionTimestamp"].is_string() => "Terminating",
-        Some("Running") if !is_ready(object) => "NotReady",
-        other => other.unwrap_or("Pending"),
-    };
-    let init_containers = status["initContainerStatuses"].as_array().into_iter().flatten();
-    let mut init_reasons = init_containers.filter_map(container_reason);
-    match init_reasons.find(|reason| !["Completed", "PodInitializing"].contains(reason)) {
-        Some(reason) if shown == "PodInitializing" => super::label::cut(&format!("Init:{reason}")),
-        None if shown == "PodInitializing" => init_progress(object).unwrap_or_else(|| shown.to_owned()),
-        _ => super::label::cut(shown),
+fn parse_part(key: &str, stored: &str) -> Part {
+    // An object that is encrypted at rest is not JSON, and is drawn without details.
+    let json: Value = stored.parse().unwrap_or_default();
+    if key.starts_with(PODS) {
+        let pod: Pod = parse_or_empty(&json);
+        Part { status: status_label(&pod), on: pod.spec.node_name, ..Part::default() }
+    } else {
+        let node: Node = parse_or_empty(&json);
+        Part { status: node.printed_status(), ..Part::default() }
     }
 }
 
-/// Returns a status such as `Init:0/1` while an init container has not finished, or a sidecar has not started.
-fn init_progress(pod: &Value) -> Option<String> {
-    let containers = pod["spec"]["initContainers"].as_array()?;
-    let statuses = pod["status"]["initContainerStatuses"].as_array()?;
-    let finished = containers.iter().zip(statuses).position(|(container, status)| {
-        if container["restartPolicy"] == "Always" {
-            status["started"] != true
-        } else {
-            container_reason(status) != Some("Completed")
-        }
-    })?;
-    Some(format!("Init:{finished}/{}", containers.len()))
+/// The status is that of `kubectl get pods`, or `NotReady` for a running pod that is not ready.
+pub fn pod_status(pod: &Value) -> String {
+    status_label(&parse_or_empty(pod))
 }
 
-/// Returns why a container does not run.
-fn container_reason(container: &Value) -> Option<&str> {
-    let state = &container["state"];
-    state["waiting"]["reason"].as_str().or(state["terminated"]["reason"].as_str())
+pub(crate) fn status_label(pod: &Pod) -> String {
+    cut(&pod.printed_status())
 }
 
-/// The status is that of `kubectl get nodes`.
-fn node(object: &Value) -> Part {
-    let ready = if is_ready(object) { "Ready" } else { "NotReady" };
-    let cordoned = if object["spec"]["unschedulable"] == true { ",SchedulingDisabled" } else { "" };
-    Part { status: format!("{ready}{cordoned}"), ..Part::default() }
+pub fn is_ready(pod: &Value) -> bool {
+    parse_or_empty::<Pod>(pod).is_ready()
 }
 
-pub fn is_ready(object: &Value) -> bool {
-    let mut conditions = object["status"]["conditions"].as_array().into_iter().flatten();
-    conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True")
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Node {
+    spec: NodeSpec,
+    status: NodeStatus,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct NodeSpec {
+    unschedulable: bool,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct NodeStatus {
+    conditions: Vec<Condition>,
+}
+
+impl Node {
+    /// Returns the status of `kubectl get nodes`.
+    fn printed_status(&self) -> String {
+        let ready = if self.status.conditions.iter().any(Condition::is_ready) { "Ready" } else { "NotReady" };
+        let cordoned = if self.spec.unschedulable { ",SchedulingDisabled" } else { "" };
+        format!("{ready}{cordoned}")
+    }
 }

@@ -5,6 +5,7 @@ use labkit_cluster::TimelineEntry;
 use super::collapse::collapse;
 use super::excerpt::Excerpt;
 use super::{FrameKind, tier};
+use crate::message_fields::MessageFields;
 
 /// Maximum number of messages that are grouped, for each group that fits.
 const MESSAGES_PER_GROUP_MAX: usize = 20;
@@ -39,7 +40,8 @@ pub(super) fn summarize<'a>(
     excerpt: &Excerpt,
     messages: &[&'a TimelineEntry],
     is_selected: impl Fn(&TimelineEntry) -> bool,
-    (groups_max, tier_max): (usize, u8),
+    groups_max: usize,
+    tier_max: u8,
 ) -> Vec<MessageGroup<'a>> {
     let steps = excerpt.events.iter().filter(|(_, frame)| frame.kind != FrameKind::Change);
     let step_times: Vec<u64> = steps.map(|(_, frame)| frame.at_ms).collect();
@@ -67,16 +69,17 @@ pub(super) fn summarize<'a>(
 
 /// Kind of a message, derived from its fields.
 pub(super) fn kind_of(message: &TimelineEntry) -> FrameKind {
-    match message.fields["code"].as_u64() {
-        _ if message.from == message.to => FrameKind::Event,
-        _ if !message.fields["error"].is_null() => FrameKind::Failure,
+    const WATCH_EVENTS: [&str; 5] = ["ADDED", "MODIFIED", "DELETED", "BOOKMARK", "WatchResponse"];
+    if message.from == message.to {
+        return FrameKind::Event;
+    }
+    if message.fields.has_error() {
+        return FrameKind::Failure;
+    }
+    match message.fields.status_code() {
         Some(400..) => FrameKind::Failure,
         Some(_) => FrameKind::Reply,
-        None if ["ADDED", "MODIFIED", "DELETED", "BOOKMARK", "WatchResponse"]
-            .contains(&message.kind.as_str()) =>
-        {
-            FrameKind::Notice
-        }
+        None if WATCH_EVENTS.contains(&message.kind.as_str()) => FrameKind::Notice,
         None if message.kind.ends_with("Response") => FrameKind::Reply,
         None => FrameKind::Request,
     }

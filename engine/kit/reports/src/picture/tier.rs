@@ -8,7 +8,7 @@
 //! | 3 | the status of other objects; requests between pods; the calls of a program's functions, and its reads of single objects |
 //! | 4 | the API server's writes to etcd; the preparation of containers |
 //! | 5 | all other requests, responses and watch events |
-//! | 6 | the boot, Events, and labkit's own requests |
+//! | 6 | the boot, Events, and the requests of labkit itself |
 
 use std::collections::BTreeMap;
 
@@ -17,6 +17,7 @@ use labkit_sim::RecordId;
 
 use super::summary::kind_of;
 use super::{FrameKind, is_etcd, is_plugin, is_program};
+use crate::message_fields::MessageFields;
 
 /// The last tier that pictures and diagrams show.
 pub(super) const PICTURED: u8 = 4;
@@ -32,29 +33,25 @@ pub(super) fn tiers(messages: &[&TimelineEntry], start: RecordId, has_api: bool)
         let is_about_events = message.text.contains("/events") || message.text.contains(" events ");
         let cause = message.cause.and_then(|cause| tiers.get(&cause).copied());
         let tier = match kind_of(message) {
-            FrameKind::Event if message.id > start && is_program(&message.from) => {
-                match message.kind.as_str() {
-                    "Fault" => 0,
-                    "Error" => 1,
-                    "Log" => 2,
-                    _ => 3,
-                }
-            }
+            FrameKind::Event if message.id > start && is_program(&message.from) => of_program_event(message),
             _ if message.id <= start || is_internal || is_about_events => LAST,
             kind if has_api && (is_etcd(&message.from) || is_etcd(&message.to)) => {
                 behind_api_server(message, kind, cause)
             }
             FrameKind::Event if message.from.starts_with("node/") => 3,
-            FrameKind::Event => u8::from(!is_etcd(&message.from)),
+            FrameKind::Event if is_etcd(&message.from) => 0,
+            FrameKind::Event => 1,
             FrameKind::Request => of_request(message),
-            kind => of_response(message, kind).max(cause.filter(|_| kind != FrameKind::Notice).unwrap_or(0)),
+            FrameKind::Notice => of_response(message, FrameKind::Notice),
+            // A response is never more relevant than its request.
+            kind => of_response(message, kind).max(cause.unwrap_or(0)),
         };
         tiers.insert(message.id, tier);
     }
     // A watch event is almost as relevant as the messages that it caused.
     let is_notice = |id: &RecordId| {
         let index = messages.binary_search_by_key(id, |message| message.id);
-        *id > start && index.is_ok_and(|index| messages[index].fields["resource"].is_string())
+        *id > start && index.is_ok_and(|index| messages[index].fields.resource().is_some())
     };
     for message in messages {
         if let Some(notice) = message.cause.filter(is_notice) {
@@ -62,6 +59,15 @@ pub(super) fn tiers(messages: &[&TimelineEntry], start: RecordId, has_api: bool)
         }
     }
     tiers
+}
+
+fn of_program_event(message: &TimelineEntry) -> u8 {
+    match message.kind.as_str() {
+        "Fault" => 0,
+        "Error" => 1,
+        "Log" => 2,
+        _ => 3,
+    }
 }
 
 /// Tier of a message to or from etcd, in a cluster with an API server.
@@ -77,9 +83,10 @@ fn behind_api_server(message: &TimelineEntry, kind: FrameKind, cause: Option<u8>
 }
 
 fn of_request(message: &TimelineEntry) -> u8 {
-    let path = message.fields["target"].as_str().and_then(|target| target.split('?').next());
+    let path = message.fields.path();
     let resource = path.map(super::label::short_path).unwrap_or_default();
-    let (by_client, by_kubelet) = (is_client(&message.from), message.from.starts_with("kubelet/"));
+    let by_client = is_client(&message.from);
+    let by_kubelet = message.from.starts_with("kubelet/");
     let is_system = path.is_some_and(|path| path.contains("/namespaces/kube-"));
     match message.kind.as_str() {
         // Discovery and OpenAPI.

@@ -9,6 +9,7 @@ use labkit_sim::Record;
 use labkit_text::{Text, text};
 
 use super::selection::is_named;
+use crate::message_fields::MessageFields;
 use crate::request_info::RequestInfo;
 use crate::request_stages::{RequestStages, request_stages};
 
@@ -45,25 +46,21 @@ impl Writes {
 
     /// Returns the resources that a component wrote. For an API server, these are folders in etcd.
     pub fn by(&self, component: &str) -> Result<Vec<(&Writer, &BTreeSet<String>)>, Text> {
-        let own =
-            Vec::from_iter(self.resources.iter().filter(|(writer, _)| is_named(&writer.from, component)));
-        if own.is_empty() {
-            return Err(not_found(
-                component,
-                self.resources.keys().map(|writer| writer.from.as_str()).collect(),
-            ));
+        let writers: Vec<_> =
+            self.resources.iter().filter(|(writer, _)| is_named(&writer.from, component)).collect();
+        if writers.is_empty() {
+            let known = self.resources.keys().map(|writer| writer.from.as_str()).collect();
+            return Err(not_found(component, known));
         }
-        Ok(own)
+        Ok(writers)
     }
 
     /// Returns the verb and the path of the first request that wrote a key, and its stages.
     pub fn request(&self, key: &str) -> Result<(String, RequestStages), Text> {
-        let writes = self
-            .requests
-            .iter()
-            .flat_map(|report| report.writes.iter().map(move |write| (write.key.as_str(), report)));
-        let Some((_, report)) = writes.clone().find(|(written, _)| *written == key) else {
-            return Err(not_found(key, writes.map(|(written, _)| written).collect()));
+        let has_written = |report: &&RequestReport| report.writes.iter().any(|write| write.key == key);
+        let Some(report) = self.requests.iter().find(has_written) else {
+            let writes = self.requests.iter().flat_map(|report| &report.writes);
+            return Err(not_found(key, writes.map(|write| write.key.as_str()).collect()));
         };
         let path = report.request_uri.split('?').next().unwrap_or_default();
         Ok((format!("{} {path}", report.verb), request_stages(report)))
@@ -74,8 +71,11 @@ fn written_resource(record: &Record) -> Option<String> {
     if let Some(request) = record.payload_as::<HttpRequest>().filter(|request| !request.method.is_safe()) {
         return Some(RequestInfo::of(request.method.as_str(), &request.target).plural.to_owned());
     }
-    let fields = (record.payload.kind() == "Txn").then(|| record.payload.fields())?;
-    let (folder, _) = fields["key"].as_str()?.strip_prefix("/registry/")?.split_once('/')?;
+    if record.payload.kind() != "Txn" {
+        return None;
+    }
+    let fields = record.payload.fields();
+    let (folder, _) = fields.key()?.strip_prefix("/registry/")?.split_once('/')?;
     Some(format!("/registry/{folder}"))
 }
 

@@ -57,11 +57,12 @@ impl Report {
         for check in self.tasks.iter_mut().flat_map(|task| &mut task.checks) {
             let size = check.evidence.to_string().len();
             if size > ABRIDGED_EVIDENCE_MAX {
-                let is_self_reported = check.evidence["selfReported"] == true;
-                check.evidence = json!({"omittedBytes": size, "selfReported": is_self_reported});
+                check.evidence = json!({"omittedBytes": size, "selfReported": check.is_self_reported()});
             }
         }
-        self.steps.iter_mut().for_each(|step| cut_to(&mut step.output, ABRIDGED_OUTPUT_MAX));
+        for step in &mut self.steps {
+            cut_to(&mut step.output, ABRIDGED_OUTPUT_MAX);
+        }
         let kept = std::mem::take(&mut self.timeline).len();
         let count = kept + self.left_out.iter().map(|gap| gap.count).sum::<usize>();
         let gap = TimelineGap { after: 0, count, from_ms: 0, to_ms: self.virtual_ms };
@@ -106,14 +107,11 @@ fn cut_all(value: &mut Value) {
             items.iter_mut().for_each(cut_all);
         }
         Value::Object(fields) => {
-            let kept = std::mem::take(fields).into_iter().take(ITEMS_MAX);
-            *fields = kept
-                .map(|(mut name, mut field)| {
-                    cut(&mut name);
-                    cut_all(&mut field);
-                    (name, field)
-                })
-                .collect();
+            for (mut name, mut field) in std::mem::take(fields).into_iter().take(ITEMS_MAX) {
+                cut(&mut name);
+                cut_all(&mut field);
+                fields.insert(name, field);
+            }
         }
         _ => {}
     }

@@ -186,7 +186,7 @@ impl GradedSubmission {
             title: task.title.clone(),
             checks: task.checks.iter().map(without_evidence).collect(),
         };
-        let self_reported = report.checks().filter(|(_, check)| check.evidence["selfReported"] == true);
+        let self_reported = report.checks().filter(|(_, check)| check.is_self_reported());
         GradedSubmission {
             student: report.submission.clone(),
             source: None,
@@ -203,7 +203,7 @@ impl GradedSubmission {
             seed: report.seed,
             self_reported: self_reported.map(|(_, check)| check.points).sum(),
             problems: problems.into_iter().chain(report.bugs.iter().cloned()).collect(),
-            warnings: report.warnings.iter().cloned().chain(doubts(&report.gaps)).collect(),
+            warnings: report.warnings.iter().cloned().chain(gap_warnings(&report.gaps)).collect(),
             divergence: report.divergence.clone(),
             choice: None,
             tasks: report.tasks.iter().map(task).collect(),
@@ -272,9 +272,9 @@ impl GradedSubmission {
 
     /// Notes on the score: errors during grading, and warnings.
     pub fn notes(&self, language: Language) -> impl Iterator<Item = &str> {
-        let on_the_way = self.problems.iter().filter(|_| self.outcome == Outcome::Graded);
+        let problems = if self.outcome == Outcome::Graded { self.problems.as_slice() } else { &[] };
         let warnings = self.warnings.iter().map(move |warning| warning.for_language(language));
-        on_the_way.map(String::as_str).chain(warnings)
+        problems.iter().map(String::as_str).chain(warnings)
     }
 
     /// The report for the student, followed by errors during grading or the reasons why there is no grade.
@@ -285,10 +285,12 @@ impl GradedSubmission {
         } else {
             report.to_markdown(language)
         };
-        for problem in self.problems.iter().filter(|_| self.outcome == Outcome::Graded) {
-            let _ = writeln!(out, "\n> {}: {}", text!("warning").for_language(language), escaped(problem));
-        }
-        if self.outcome != Outcome::Graded {
+        if self.outcome == Outcome::Graded {
+            for problem in &self.problems {
+                let _ =
+                    writeln!(out, "\n> {}: {}", text!("warning").for_language(language), escaped(problem));
+            }
+        } else {
             let _ = writeln!(out, "\n## {}\n", self.outcome.word(language));
             for problem in &self.problems {
                 let _ = writeln!(out, "```text\n{}\n```", problem.replace("```", "'''"));
@@ -300,16 +302,16 @@ impl GradedSubmission {
 
 /// The gaps that may have earned points. In homework, nearly every pod has a stand-in and an image from a registry. These
 /// get one sentence that is the same for all students, and the report has the details.
-fn doubts(gaps: &[GapReport]) -> Vec<Text> {
+fn gap_warnings(gaps: &[GapReport]) -> Vec<Text> {
     let (usual, others): (Vec<&GapReport>, Vec<&GapReport>) =
         gaps.iter().filter(|gap| gap.hides_failure).partition(|gap| gap.is_stand_in || gap.is_offline);
-    let mut doubts: Vec<Text> = others.into_iter().map(|gap| gap.text.clone()).collect();
+    let mut warnings: Vec<Text> = others.into_iter().map(|gap| gap.text.clone()).collect();
     if !usual.is_empty() {
-        doubts.push(text!(
+        warnings.push(text!(
             "some images or servers are not simulated, and are assumed to work; the report lists them"
         ));
     }
-    doubts
+    warnings
 }
 
 /// Tells a student that a grade is pending.
@@ -356,11 +358,12 @@ impl ClassReport {
     /// Formats the results of the class as JSON.
     pub fn to_json(&self) -> String {
         let mut value = serde_json::to_value(self).expect("a report is plain data");
-        // JavaScript and jq round integers above 2^53.
         for (index, graded) in self.submissions.iter().enumerate() {
-            value["submissions"][index]["seedText"] = graded.seed.to_string().into();
+            let row = &mut value["submissions"][index];
+            // JavaScript and jq round integers above 2^53.
+            row["seedText"] = graded.seed.to_string().into();
             if graded.outcome.is_pending() {
-                value["submissions"][index]["isPending"] = true.into();
+                row["isPending"] = true.into();
             }
         }
         value["madeWith"] = serde_json::to_value(Release::current()).expect("a release is plain data");
@@ -381,24 +384,26 @@ impl ClassReport {
     /// The real clusters that have graded the class, each with its version.
     pub fn clusters(&self) -> Vec<String> {
         let clusters = self.submissions.iter().filter_map(|graded| graded.cluster.as_ref());
-        Vec::from_iter(BTreeSet::from_iter(clusters.map(ClusterReport::to_string)))
+        let names: BTreeSet<String> = clusters.map(ClusterReport::to_string).collect();
+        names.into_iter().collect()
     }
 
     /// Finds the submissions that may be copies. Those of one student or one group may share a run.
     pub fn copies(&self) -> Vec<Finding> {
-        let prints = self
-            .submissions
-            .iter()
-            .filter_map(|graded| Some((graded.student.as_str(), &graded.work.as_ref()?.fingerprint)));
-        let authors: BTreeMap<&str, _> =
-            self.submissions.iter().map(|graded| (graded.student.as_str(), graded.author())).collect();
-        let mut findings = copies::find(&prints.collect::<Vec<_>>());
+        let mut prints = Vec::new();
+        let mut authors = BTreeMap::new();
+        for graded in &self.submissions {
+            authors.insert(graded.student.as_str(), graded.author());
+            if let Some(work) = &graded.work {
+                prints.push((graded.student.as_str(), &work.fingerprint));
+            }
+        }
+        let mut findings = copies::find(&prints);
         for Finding { students, evidence } in &mut findings {
-            let is_one_author =
-                students.iter().all(|student| authors[student.as_str()] == authors[students[0].as_str()]);
-            evidence.retain(|evidence| {
-                !is_one_author || matches!(evidence, Evidence::Solution | Evidence::SeedRemoved)
-            });
+            let first_author = authors[students[0].as_str()];
+            if students.iter().all(|student| authors[student.as_str()] == first_author) {
+                evidence.retain(|evidence| matches!(evidence, Evidence::Solution | Evidence::SeedRemoved));
+            }
         }
         findings.retain(|finding| !finding.evidence.is_empty());
         findings
@@ -419,19 +424,6 @@ impl ClassReport {
         let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
         let _ = writeln!(out, "| {student} | {points} | {result} | |\n|---|---:|---|---|");
         for graded in &self.submissions {
-            let failed: Vec<String> = graded
-                .checks()
-                .filter(|(_, check)| check.verdict == Verdict::Failed)
-                .map(|(task, check)| format!("{task}/{}", check.id))
-                .collect();
-            let why = match graded.outcome {
-                Outcome::Graded => escaped(&failed.join(", ")),
-                // A code span does not escape `|`, which would end the table cell.
-                _ => first_problem(graded).map(|line| code(line).replace('|', "\\|")).unwrap_or_default(),
-            };
-            let notes = graded.notes(language).map(escaped);
-            let why = Some(why).filter(|why| !why.is_empty()).into_iter().chain(notes);
-            let why = why.collect::<Vec<_>>().join("; ");
             let _ = writeln!(
                 out,
                 "| {} | {}/{} | {} | {} |",
@@ -439,7 +431,7 @@ impl ClassReport {
                 graded.points_or_dash(),
                 graded.points_max,
                 graded.outcome.word(language),
-                why
+                remarks(graded, language)
             );
         }
         let [passed, failed, skipped] =
@@ -464,6 +456,25 @@ impl ClassReport {
     }
 }
 
+/// Returns the last cell of a student's row in Markdown: the failed checks or the reason why there is no grade, and the
+/// notes.
+fn remarks(graded: &GradedSubmission, language: Language) -> String {
+    let reason = if graded.outcome == Outcome::Graded {
+        let failed = graded.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
+        let ids: Vec<String> = failed.map(|(task, check)| format!("{task}/{}", check.id)).collect();
+        escaped(&ids.join(", "))
+    } else {
+        // A code span does not escape `|`, which would end the table cell.
+        first_problem(graded).map_or_else(String::new, |line| code(line).replace('|', "\\|"))
+    };
+    let mut remarks = Vec::new();
+    if !reason.is_empty() {
+        remarks.push(reason);
+    }
+    remarks.extend(graded.notes(language).map(escaped));
+    remarks.join("; ")
+}
+
 /// First line of the reason why there is no grade.
 fn first_problem(graded: &GradedSubmission) -> Option<&str> {
     graded.problems.first()?.lines().next()
@@ -472,11 +483,11 @@ fn first_problem(graded: &GradedSubmission) -> Option<&str> {
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
+    use crate::report::Visibility;
 
     fn in_both(en: &str, ko: &str) -> Text {
         serde_json::from_value(serde_json::json!({"en": en, "ko": ko})).unwrap()
     }
-    use crate::report::Visibility;
 
     /// Results of three students: one with full marks, one with a failed and a skipped check, and one whose submission
     /// was refused.

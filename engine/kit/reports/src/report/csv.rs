@@ -7,23 +7,51 @@ use labkit_text::Language;
 use super::class::{ClassReport, GradedSubmission, Outcome};
 use super::types::Verdict;
 
+/// The program that reads a table.
+#[derive(Clone, Copy)]
+enum Reader {
+    /// It takes each cell as it is.
+    Importer,
+    /// It converts the cells that look like numbers or dates.
+    Spreadsheet,
+}
+
+impl Reader {
+    fn id_cell(self, id: &str) -> String {
+        match self {
+            Reader::Importer => id.to_owned(),
+            Reader::Spreadsheet => id_cell(id),
+        }
+    }
+
+    fn seed_cell(self, seed: u64) -> String {
+        match self {
+            Reader::Importer => seed.to_string(),
+            Reader::Spreadsheet => as_text(&seed.to_string()),
+        }
+    }
+}
+
 impl ClassReport {
     /// Formats the results as CSV with one row per student and one column per check. Skipped checks and pending grades have
     /// empty cells.
     pub fn to_csv(&self) -> String {
-        self.table(str::to_owned, str::to_owned)
+        self.table(Reader::Importer)
     }
 
     /// Formats the results as CSV for Excel, which needs a byte order mark to recognize UTF-8.
     pub fn to_spreadsheet(&self) -> String {
-        format!("\u{feff}{}", self.table(id_cell, as_text))
+        format!("\u{feff}{}", self.table(Reader::Spreadsheet))
     }
 
-    fn table(&self, student: fn(&str) -> String, seed: fn(&str) -> String) -> String {
+    fn table(&self, reader: Reader) -> String {
         let checks: Vec<String> = self.statistics().into_iter().map(|row| row.check).collect();
         let has_sources = self.submissions.iter().any(|graded| graded.source.is_some());
-        let head = ["student", "points", "points_max", "percent", "outcome", "self_reported", "seed"];
-        let mut head = [&head.map(str::to_owned)[..], &checks[..], &["problem".to_owned()][..]].concat();
+        let first_columns =
+            ["student", "points", "points_max", "percent", "outcome", "self_reported", "seed"];
+        let mut head = first_columns.map(str::to_owned).to_vec();
+        head.extend_from_slice(&checks);
+        head.push("problem".to_owned());
         if has_sources {
             head.extend(["platform_name", "platform_id", "late", "submitted"].map(str::to_owned));
         }
@@ -33,14 +61,13 @@ impl ClassReport {
         }
         let mut out = line(&head);
         for graded in &self.submissions {
-            let mut row = row(graded, [student(&graded.student), seed(&graded.seed.to_string())], &checks);
+            let mut row = row(graded, &checks, reader);
             if has_sources {
                 let source = graded.source.clone().unwrap_or_default();
-                let (number, late) =
-                    (source.number.unwrap_or_default(), if source.late { "yes" } else { "" });
+                let late = if source.late { "yes" } else { "" };
                 row.extend([
                     source.name,
-                    student(&number),
+                    reader.id_cell(&source.number.unwrap_or_default()),
                     late.to_owned(),
                     source.submitted.unwrap_or_default(),
                 ]);
@@ -55,24 +82,24 @@ impl ClassReport {
     }
 }
 
-fn row(graded: &GradedSubmission, [student, seed]: [String; 2], checks: &[String]) -> Vec<String> {
+fn row(graded: &GradedSubmission, checks: &[String], reader: Reader) -> Vec<String> {
     let earned = graded.earned_points();
     let percent = earned.map(|points| 100.0 * f64::from(points) / f64::from(graded.points_max.max(1)));
     let mut row = vec![
-        student,
+        reader.id_cell(&graded.student),
         earned.map(|points| points.to_string()).unwrap_or_default(),
         graded.points_max.to_string(),
         percent.map(|percent| format!("{percent:.1}")).unwrap_or_default(),
         graded.outcome.word(Language::En),
         if earned.is_some() { graded.self_reported.to_string() } else { String::new() },
-        seed,
+        reader.seed_cell(graded.seed),
     ];
     let evaluated =
         graded.checks().filter(|(_, check)| earned.is_some() && check.verdict != Verdict::Skipped);
     let points: BTreeMap<String, u32> =
         evaluated.map(|(task, check)| (format!("{task}/{}", check.id), check.points)).collect();
     row.extend(checks.iter().map(|check| points.get(check).map(u32::to_string).unwrap_or_default()));
-    let problem = graded.problems.first().filter(|_| graded.outcome != Outcome::Graded);
+    let problem = if graded.outcome == Outcome::Graded { None } else { graded.problems.first() };
     let notes = problem.map(String::as_str).into_iter().chain(graded.notes(Language::En));
     let notes = notes.filter_map(|text| text.lines().next()).collect::<Vec<_>>();
     row.push(notes.join("; "));

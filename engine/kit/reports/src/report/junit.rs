@@ -1,6 +1,7 @@
 //! Reports as JUnit XML, for CI systems.
 //!
-//! The root of a single report is `<testsuite>`, which the `quick-junit` crate cannot write.
+//! The `quick-junit` crate does not fit. It cannot write `<testsuite>` as the root, as a single report has it, and it
+//! would add an XML library, a second library for dates and one for UUIDs to the WebAssembly module.
 
 use std::fmt::Write as _;
 
@@ -13,10 +14,9 @@ use super::types::{CheckReport, Report, Verdict};
 impl Report {
     /// Formats the report as one test suite with one test case per check.
     pub fn to_junit(&self) -> String {
-        let count =
-            |verdict: fn(Verdict) -> bool| self.checks().filter(|(_, check)| verdict(check.verdict)).count();
-        let failures = count(|verdict| matches!(verdict, Verdict::Failed | Verdict::NotYet));
-        let skipped = count(|verdict| verdict == Verdict::Skipped);
+        let count = |wanted| self.checks().filter(|(_, check)| check.verdict == wanted).count();
+        let failures = count(Verdict::Failed) + count(Verdict::NotYet);
+        let skipped = count(Verdict::Skipped);
         let seconds = self.virtual_ms as f64 / 1000.0;
         let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
         let _ = writeln!(
@@ -30,8 +30,10 @@ impl Report {
         for (task, check) in self.checks() {
             out.push_str(&case(&self.lab, task, check));
         }
-        self.bugs.iter().for_each(|bug| out.push_str(&error_case(&self.lab, "engine", bug)));
-        out.push_str(&printed(self.all_warnings().iter().map(|warning| warning.en.as_str())));
+        for bug in &self.bugs {
+            out.push_str(&error_case(&self.lab, "engine", bug));
+        }
+        out.push_str(&system_out(self.all_warnings().iter().map(|warning| warning.en.as_str())));
         out.push_str("</testsuite>\n");
         out
     }
@@ -56,12 +58,14 @@ impl ClassReport {
                 count(Verdict::Skipped),
             );
             out.push_str(&properties(&graded.made_with));
-            let whose = format!("{}.{}", self.lab, graded.student);
-            checks.iter().for_each(|(task, check)| out.push_str(&case(&whose, task, check)));
-            for error in errors {
-                out.push_str(&error_case(&whose, &graded.outcome.word(Language::En), error));
+            let class_name = format!("{}.{}", self.lab, graded.student);
+            for (task, check) in &checks {
+                out.push_str(&case(&class_name, task, check));
             }
-            out.push_str(&printed(graded.notes(Language::En)));
+            for error in errors {
+                out.push_str(&error_case(&class_name, &graded.outcome.word(Language::En), error));
+            }
+            out.push_str(&system_out(graded.notes(Language::En)));
             out.push_str("</testsuite>\n");
         }
         out.push_str("</testsuites>\n");
@@ -74,9 +78,10 @@ fn properties(release: &Release) -> String {
     format!("  <properties><property name=\"labkit\" value=\"{release}\"/></properties>\n")
 }
 
-fn case(whose: &str, task: &str, check: &CheckReport) -> String {
+fn case(class_name: &str, task: &str, check: &CheckReport) -> String {
+    let class_name = escaped(&format!("{class_name}.{task}"));
     let name = escaped(&format!("{}: {}", check.id, check.title.en));
-    let head = format!("  <testcase classname=\"{}\" name=\"{name}\"", escaped(&format!("{whose}.{task}")));
+    let head = format!("  <testcase classname=\"{class_name}\" name=\"{name}\"");
     match check.verdict {
         Verdict::Passed | Verdict::SoFar => format!("{head}/>\n"),
         Verdict::Skipped => format!("{head}><skipped message=\"{}\"/></testcase>\n", escaped(&check.actual)),
@@ -93,16 +98,18 @@ fn case(whose: &str, task: &str, check: &CheckReport) -> String {
     }
 }
 
-fn error_case(whose: &str, name: &str, text: &str) -> String {
+fn error_case(class_name: &str, name: &str, text: &str) -> String {
     let message = escaped(text.lines().next().unwrap_or_default());
-    let (whose, name, text) = (escaped(whose), escaped(name), escaped(text));
+    let class_name = escaped(class_name);
+    let name = escaped(name);
+    let text = escaped(text);
     format!(
-        "  <testcase classname=\"{whose}\" name=\"{name}\"><error message=\"{message}\">{text}</error></testcase>\n"
+        "  <testcase classname=\"{class_name}\" name=\"{name}\"><error message=\"{message}\">{text}</error></testcase>\n"
     )
 }
 
 /// The output of a test suite. It does not affect the result.
-fn printed<'a>(lines: impl Iterator<Item = &'a str>) -> String {
+fn system_out<'a>(lines: impl Iterator<Item = &'a str>) -> String {
     let lines: Vec<String> = lines.map(escaped).collect();
     if lines.is_empty() {
         String::new()

@@ -6,7 +6,7 @@ use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 
 use super::text::{bugs_heading, duration, target_and_healing};
-use super::types::Report;
+use super::types::{CheckReport, Report};
 use crate::markdown_text::{code, escaped};
 
 impl Report {
@@ -14,7 +14,9 @@ impl Report {
     pub fn to_markdown(&self, language: Language) -> String {
         let word = |word: Text| word.in_language(language);
         let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
-        let (points, seed, name) = (word(text!("points")), word(text!("seed")), escaped(&self.submission));
+        let points = word(text!("points"));
+        let seed = word(text!("seed"));
+        let name = escaped(&self.submission);
         let cluster = self.cluster.as_ref().map(|cluster| format!(" · {}", escaped(&cluster.to_string())));
         let _ = writeln!(
             out,
@@ -36,25 +38,19 @@ impl Report {
         let _ = writeln!(out, "| {} |\n|---|---|---:|", columns.join(" | "));
         for (_, check) in self.checks() {
             let title = escaped(check.title.for_language(language));
-            let (mark, verdict) = (check.verdict.mark(), check.verdict.word(language));
+            let mark = check.verdict.mark();
+            let verdict = check.verdict.word(language);
             let _ = writeln!(out, "| {title} | {mark} {verdict} | {} |", check.score(language));
         }
         for (task, check) in self.checks().filter(|(_, check)| !check.verdict.is_good()) {
-            let _ =
-                writeln!(out, "\n**{task}/{}**: {}\n", check.id, escaped(check.title.for_language(language)));
-            out.extend(check.finding.iter().map(|finding| finding.to_markdown(language)));
-            for (label, value) in check.details(language) {
-                let _ = writeln!(out, "- {label}: {}", escaped(value));
-            }
-            if let Some(hint) = &check.hint {
-                let _ = writeln!(out, "- {}: {}", word(text!("hint")), escaped(hint.for_language(language)));
-            }
+            write_failure(&mut out, task, check, language);
         }
         if !self.faults.is_empty() {
             let _ = writeln!(out, "\n## {}\n", word(text!("Faults")));
             for fault in &self.faults {
-                let (what, healed) = target_and_healing(fault, language);
-                let _ = writeln!(out, "- {}: {} {}{healed}", duration(fault.at_ms), fault.verb, code(&what));
+                let (target, healed) = target_and_healing(fault, language);
+                let _ =
+                    writeln!(out, "- {}: {} {}{healed}", duration(fault.at_ms), fault.verb, code(&target));
             }
         }
         if !self.bugs.is_empty() {
@@ -65,5 +61,20 @@ impl Report {
             let _ = writeln!(out, "\n{}", word(text!("All checks passed.")));
         }
         out
+    }
+}
+
+/// Writes the title of a check that has not passed, its finding, its details and its hint.
+fn write_failure(out: &mut String, task: &str, check: &CheckReport, language: Language) {
+    let _ = writeln!(out, "\n**{task}/{}**: {}\n", check.id, escaped(check.title.for_language(language)));
+    if let Some(finding) = &check.finding {
+        out.push_str(&finding.to_markdown(language));
+    }
+    for (label, value) in check.details(language) {
+        let _ = writeln!(out, "- {label}: {}", escaped(value));
+    }
+    if let Some(hint) = &check.hint {
+        let label = text!("hint").in_language(language);
+        let _ = writeln!(out, "- {label}: {}", escaped(hint.for_language(language)));
     }
 }

@@ -26,7 +26,8 @@ pub use divergence::{Divergence, StepOutcome};
 pub use gradescope::{Visibility, gradescope_without_replay};
 pub use pasted::Pasted;
 pub use source::{Platform, Source};
-pub use timeline::{relevant_messages, timeline_excerpt};
+pub(crate) use timeline::relevant_messages;
+pub use timeline::timeline_excerpt;
 pub use translations::is_translated;
 pub use translations::{Translations, Values};
 pub use types::{

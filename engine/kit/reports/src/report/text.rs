@@ -32,30 +32,15 @@ impl Report {
         for task in &self.tasks {
             page.heading(&task.title.clone().unwrap_or_else(|| Text::plain(&task.id)));
             for check in &task.checks {
-                for (index, line) in head(check, language, column.min(width - 26)).iter().enumerate() {
-                    page.line(if index == 0 { 2 } else { 4 }, line);
-                }
-                if !check.verdict.is_good() {
-                    for line in check.finding.iter().flat_map(|finding| finding.lines(language, width - 4)) {
-                        page.line(4, &line.text());
-                    }
-                    for (label, value) in check.details(language) {
-                        page.labelled(&label.into(), value);
-                    }
-                    if let Some(hint) = &check.hint {
-                        page.labelled(&text!("hint"), hint.for_language(language));
-                    }
-                }
+                page.check(check, column.min(width - 26));
             }
         }
         if !self.faults.is_empty() {
             page.heading(&text!("Faults"));
             for fault in &self.faults {
-                let (what, healed) = target_and_healing(fault, language);
-                page.line(
-                    2,
-                    &format!("{} {} {what} ({}){healed}", duration(fault.at_ms), fault.verb, fault.id),
-                );
+                let (target, healed) = target_and_healing(fault, language);
+                let at = duration(fault.at_ms);
+                page.line(2, &format!("{at} {} {target} ({}){healed}", fault.verb, fault.id));
             }
         }
         let failed: Vec<_> = self.steps.iter().filter(|step| step.error.is_some()).collect();
@@ -68,7 +53,9 @@ impl Report {
         }
         if !self.bugs.is_empty() {
             page.heading(&bugs_heading());
-            self.bugs.iter().for_each(|bug| page.line(2, bug));
+            for bug in &self.bugs {
+                page.line(2, bug);
+            }
         }
         page.line(0, "");
         page.line(0, &format!("{}/{} {points}", self.points, self.points_max));
@@ -82,9 +69,9 @@ pub(super) fn bugs_heading() -> Text {
 
 /// Returns the target of a fault or its error, and a suffix such as `, healed 3s`.
 pub(super) fn target_and_healing(fault: &FaultReport, language: Language) -> (String, String) {
-    let what = fault.error_text().map_or(fault.target.clone(), |error| error.in_language(language));
+    let target = fault.error_text().map_or(fault.target.clone(), |error| error.in_language(language));
     let healed = |at| format!(", {} {}", text!("healed").for_language(language), duration(at));
-    (what, fault.healed_ms.map(healed).unwrap_or_default())
+    (target, fault.healed_ms.map(healed).unwrap_or_default())
 }
 
 /// Formats the first line of a check. A long title continues on further lines.
@@ -92,7 +79,8 @@ fn head(check: &CheckReport, language: Language, column: usize) -> Vec<String> {
     let mut lines = wrapped(check.title.for_language(language), column);
     let points = check.score(language);
     let blanks = " ".repeat(column.saturating_sub(lines[0].width()) + 5_usize.saturating_sub(points.width()));
-    let (mark, word) = (check.verdict.mark(), check.verdict.word(language));
+    let mark = check.verdict.mark();
+    let word = check.verdict.word(language);
     lines[0] = format!("{mark} {}{blanks}  {points}  {word}", lines[0]);
     lines
 }
@@ -117,6 +105,28 @@ impl Page {
     fn heading(&mut self, title: &Text) {
         self.line(0, "");
         self.line(0, title.for_language(self.language));
+    }
+
+    /// Writes the result of a check, and explains it unless the check has passed.
+    fn check(&mut self, check: &CheckReport, title_width: usize) {
+        let language = self.language;
+        for (index, line) in head(check, language, title_width).iter().enumerate() {
+            self.line(if index == 0 { 2 } else { 4 }, line);
+        }
+        if check.verdict.is_good() {
+            return;
+        }
+        if let Some(finding) = &check.finding {
+            for line in finding.lines(language, self.width - 4) {
+                self.line(4, &line.text());
+            }
+        }
+        for (label, value) in check.details(language) {
+            self.labelled(&label.into(), value);
+        }
+        if let Some(hint) = &check.hint {
+            self.labelled(&text!("hint"), hint.for_language(language));
+        }
     }
 
     /// Writes a label and its text below a check, in line with those of a finding.

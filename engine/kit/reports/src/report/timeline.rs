@@ -48,17 +48,17 @@ pub fn timeline_excerpt(
 
 /// Keeps at most `most` messages: first those near each event in `cues`, then one third of the rest from the start and
 /// two thirds from the end.
-fn shortened<'a>(story: Vec<&'a Record>, cues: &[u64], most: usize) -> (Vec<&'a Record>, Vec<TimelineGap>) {
-    if story.len() <= most {
-        return (story, Vec::new());
+fn shortened<'a>(records: Vec<&'a Record>, cues: &[u64], most: usize) -> (Vec<&'a Record>, Vec<TimelineGap>) {
+    if records.len() <= most {
+        return (records, Vec::new());
     }
-    let mut keep = vec![false; story.len()];
+    let mut keep = vec![false; records.len()];
     let around = most * NEAR_CUES_MAX / MESSAGES_MAX / cues.len().max(1);
     for cue in cues {
-        let at = story.partition_point(|record| millis(record.at) < *cue);
+        let at = records.partition_point(|record| millis(record.at) < *cue);
         // Keep one quarter before the event and three quarters after it.
-        let cited = at.saturating_sub(around / 4)..(at + around - around / 4).min(story.len());
-        keep[cited].fill(true);
+        let near = at.saturating_sub(around / 4)..(at + around - around / 4).min(records.len());
+        keep[near].fill(true);
     }
     let mut left = most.saturating_sub(keep.iter().filter(|keep| **keep).count());
     let head = left / 3;
@@ -66,29 +66,26 @@ fn shortened<'a>(story: Vec<&'a Record>, cues: &[u64], most: usize) -> (Vec<&'a 
         *keep = true;
         left -= 1;
     }
-    keep.iter_mut().rev().filter(|keep| !**keep).take(left).for_each(|keep| *keep = true);
-    let (mut kept, mut gaps) = (Vec::with_capacity(most), Vec::new());
-    let mut after = 0;
-    for (record, keep) in story.into_iter().zip(keep) {
+    for keep in keep.iter_mut().rev().filter(|keep| !**keep).take(left) {
+        *keep = true;
+    }
+
+    let mut kept = Vec::with_capacity(most);
+    let mut gaps = Vec::new();
+    let mut last_kept = 0;
+    for (record, keep) in records.into_iter().zip(keep) {
         if keep {
-            after = record.id;
+            last_kept = record.id;
             kept.push(record);
-            continue;
-        }
-        let at_ms = millis(record.at);
-        match gaps.last_mut() {
-            Some(TimelineGap { after: of, count, to_ms, .. }) if *of == after => {
-                *count += 1;
-                *to_ms = at_ms;
-            }
-            _ => gaps.push(TimelineGap { after, count: 1, from_ms: at_ms, to_ms: at_ms }),
+        } else {
+            TimelineGap::add_message(&mut gaps, last_kept, millis(record.at));
         }
     }
     (kept, gaps)
 }
 
 /// Returns the relevant messages, without a limit on their number. Other messages are not rendered.
-pub fn relevant_messages(
+pub(crate) fn relevant_messages(
     records: &[Record],
     loads: &BTreeSet<String>,
     faults: &[FaultReport],
@@ -108,20 +105,24 @@ fn relevant_records<'a>(
     let selected = selected_writes(&groups.writes, faults);
     // Sorted, because the records are.
     let mut hidden: Vec<RecordId> = Vec::new();
-    let is_kept = |record: &&Record| {
+    let mut relevant = Vec::new();
+    for record in records {
         if let Some(root) = groups.roots.get(&record.id) {
-            return selected.contains(root);
+            if selected.contains(root) {
+                relevant.push(record);
+            }
+            continue;
         }
-        let caused_by_hidden = record
+        let has_hidden_cause = record
             .cause
             .is_some_and(|cause| hidden.last() == Some(&cause) || hidden.binary_search(&cause).is_ok());
-        let hide = caused_by_hidden || record.payload.is_routine() || is_commit_update(record);
-        if hide {
+        if has_hidden_cause || record.payload.is_routine() || is_commit_update(record) {
             hidden.push(record.id);
+        } else if !groups.graders.contains(&record.id) {
+            relevant.push(record);
         }
-        !hide && !groups.graders.contains(&record.id)
-    };
-    records.iter().filter(is_kept).collect()
+    }
+    relevant
 }
 
 /// Groups the records that belong to load writes or to the grader.
@@ -162,14 +163,14 @@ fn selected_writes(writes: &[Write], faults: &[FaultReport]) -> BTreeSet<RecordI
     let fault_times: Vec<u64> =
         faults.iter().filter(|fault| fault.error.is_none()).map(|fault| fault.at_ms).collect();
     let first = writes.iter().take(FIRST_WRITES);
-    let near = writes
-        .iter()
-        .filter(|write| fault_times.iter().any(|at| write.sent_ms.abs_diff(*at) <= NEAR_FAULT_MS));
     let unanswered = writes.iter().filter(|write| write.answered_ms.is_none()).take(UNANSWERED_MAX);
-    let recovered = fault_times.iter().filter_map(|at| {
-        writes.iter().find(|write| write.answered_ms.is_some_and(|a| a > at + NEAR_FAULT_MS))
-    });
-    first.chain(near).chain(unanswered).chain(recovered).map(|write| write.root).collect()
+    let mut selected: BTreeSet<RecordId> = first.chain(unanswered).map(|write| write.root).collect();
+    for fault_ms in fault_times {
+        let near = writes.iter().filter(|write| write.sent_ms.abs_diff(fault_ms) <= NEAR_FAULT_MS);
+        let recovered = writes.iter().find(|write| write.answered_ms > Some(fault_ms + NEAR_FAULT_MS));
+        selected.extend(near.chain(recovered).map(|write| write.root));
+    }
+    selected
 }
 
 #[cfg(test)]

@@ -92,6 +92,19 @@ pub struct TimelineGap {
     pub to_ms: u64,
 }
 
+impl TimelineGap {
+    /// Counts an omitted message in the gap after the message `after`, and begins that gap if it is new.
+    pub(crate) fn add_message(gaps: &mut Vec<TimelineGap>, after: u64, at_ms: u64) {
+        match gaps.last_mut() {
+            Some(gap) if gap.after == after => {
+                gap.count += 1;
+                gap.to_ms = at_ms;
+            }
+            _ => gaps.push(TimelineGap { after, count: 1, from_ms: at_ms, to_ms: at_ms }),
+        }
+    }
+}
+
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct TaskReport {
@@ -137,11 +150,10 @@ pub struct CheckReport {
 impl CheckReport {
     /// Returns the expected value for a reader. It is empty if the title takes its place.
     pub fn expected_in(&self, language: Language) -> &str {
-        match self.translations.get(language) {
-            _ if self.expects_code => "",
-            Some(values) => &values.expected,
-            None => &self.expected,
+        if self.expects_code {
+            return "";
         }
+        self.translations.get(language).map_or(&self.expected, |values| &values.expected)
     }
 
     pub fn actual_in(&self, language: Language) -> &str {
@@ -166,21 +178,35 @@ impl CheckReport {
 
     /// Returns the labels and the values that explain a failure besides its finding, or the reason why the check was skipped.
     pub(super) fn details(&self, language: Language) -> impl Iterator<Item = (String, &str)> {
-        let is_skipped = self.verdict == Verdict::Skipped;
-        let expected =
-            Some(self.expected_in(language)).filter(|expected| !expected.is_empty() && !is_skipped);
-        let rows = [
-            (text!("expected"), expected),
-            (
-                if is_skipped { text!("reason", context = "of a skipped check") } else { text!("actual") },
-                Some(self.actual_in(language)),
-            ),
-            (text!("error"), self.error_in(language)),
-        ];
-        let summarized = if self.finding.is_some() { 2 } else { 0 };
-        rows.into_iter()
-            .skip(summarized)
-            .filter_map(move |(label, value)| Some((label.in_language(language), value?)))
+        let mut rows = Vec::new();
+        // A finding already shows the expected and the actual value.
+        if self.finding.is_none() {
+            let expected = self.expected_in(language);
+            let actual = self.actual_in(language);
+            if self.verdict == Verdict::Skipped {
+                rows.push((text!("reason", context = "of a skipped check"), actual));
+            } else {
+                if !expected.is_empty() {
+                    rows.push((text!("expected"), expected));
+                }
+                rows.push((text!("actual"), actual));
+            }
+        }
+        if let Some(error) = self.error_in(language) {
+            rows.push((text!("error"), error));
+        }
+        rows.into_iter().map(move |(label, value)| (label.in_language(language), value))
+    }
+
+    /// Whether the check has compared an answer with a value that the student's own run has reported.
+    pub(super) fn is_self_reported(&self) -> bool {
+        self.evidence["selfReported"] == true
+    }
+
+    /// Returns the ids of the messages that a `trace` check has matched, or `None` for any other check.
+    pub(crate) fn matched_messages(&self) -> Option<Vec<u64>> {
+        let messages = self.evidence["met"].as_array()?;
+        Some(messages.iter().filter_map(|message| message["id"].as_u64()).collect())
     }
 
     /// The expected and the actual value for the lab's author, who also sees code.
@@ -283,6 +309,16 @@ impl StepReport {
     pub fn error_text(&self) -> Option<Text> {
         error_text(self.error.as_deref(), self.localized_error.as_ref())
     }
+
+    /// Returns the command. If that does not name its objects, a comment with its output follows.
+    pub fn with_objects(&self) -> String {
+        if self.command.ends_with("-f -") && !self.output.is_empty() {
+            let objects: Vec<&str> = self.output.lines().collect();
+            format!("{} # {}", self.command, objects.join(", "))
+        } else {
+            self.command.clone()
+        }
+    }
 }
 
 /// A fault that was injected.
@@ -344,17 +380,6 @@ struct StampedReport<'a> {
     made_with: Release,
     #[serde(flatten)]
     report: &'a Report,
-}
-
-impl StepReport {
-    /// Returns the command. If that does not name its objects, a comment with its output follows.
-    pub fn with_objects(&self) -> String {
-        if self.command.ends_with("-f -") && !self.output.is_empty() {
-            format!("{} # {}", self.command, Vec::from_iter(self.output.lines()).join(", "))
-        } else {
-            self.command.clone()
-        }
-    }
 }
 
 impl Report {
