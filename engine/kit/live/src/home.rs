@@ -24,30 +24,45 @@ pub(crate) fn copy(files: &Files, starters: &BTreeMap<String, String>) -> (HomeF
     let mut found = list(files);
     found.retain(|(name, _)| !is_unchanged(files, starters, name));
     found.sort_by_key(|(_, size)| *size);
-    let (mut saved, mut total, mut left_out) = (BTreeMap::new(), 0, None);
+    let mut saved = BTreeMap::new();
+    let mut total_bytes = 0;
+    let mut left_out = None;
     for (name, size) in found {
-        total += name.len() + size;
-        let (root, path) = (files.root(), absolute(HOME, &name));
-        let read = || Some((root.read(&path).ok()?, root.node(&path)?));
-        match (total <= SAVED_MIB_MAX << 20).then(read).flatten() {
-            Some((bytes, node)) => {
-                let owner = Some((node.owner.user, node.owner.group)).filter(|ids| *ids != (0, 0));
-                saved.insert(name, HomeFile { mode: node.mode, owner, base64: STANDARD.encode(bytes) });
-            }
-            None => left_out = Some(name),
+        total_bytes += name.len() + size;
+        if total_bytes <= SAVED_MIB_MAX << 20
+            && let Some(file) = read_regular_file(files, &name)
+        {
+            saved.insert(name, file);
+        } else {
+            left_out = Some(name);
         }
     }
     let warning = left_out.map(|name| {
-            text!("~/{name} is not saved with your work: labkit saves only regular files, up to {SAVED_MIB_MAX} MiB in total")
-        });
+        text!("~/{name} is not saved with your work: labkit saves only regular files, up to {SAVED_MIB_MAX} MiB in total")
+    });
     (HomeFiles(saved), warning)
+}
+
+fn read_regular_file(files: &Files, name: &str) -> Option<HomeFile> {
+    let root = files.root();
+    let path = absolute(HOME, name);
+    let bytes = root.read(&path).ok()?;
+    let node = root.node(&path)?;
+    let ids = (node.owner.user, node.owner.group);
+    let is_owned_by_root = ids == (0, 0);
+    Some(HomeFile {
+        mode: node.mode,
+        owner: (!is_owned_by_root).then_some(ids),
+        base64: STANDARD.encode(bytes),
+    })
 }
 
 /// Writes the files, and overwrites only unchanged `starters`. If `NAME` exists with another content, writes
 /// `NAME.restored`.
 pub(crate) fn restore(saved: &HomeFiles, files: &Files, starters: &BTreeMap<String, String>, now: Timestamp) {
     for (name, HomeFile { mode, owner, base64 }) in &saved.0 {
-        let (path, Ok(bytes)) = (absolute(HOME, name), STANDARD.decode(base64)) else { continue };
+        let Ok(bytes) = STANDARD.decode(base64) else { continue };
+        let path = absolute(HOME, name);
         let path = match files.read(&path) {
             Ok(present) if present == bytes || HomeFiles::is_hidden(name) => continue,
             Ok(_) if !is_unchanged(files, starters, name) => format!("{path}.restored"),
@@ -56,12 +71,13 @@ pub(crate) fn restore(saved: &HomeFiles, files: &Files, starters: &BTreeMap<Stri
         // The journal still has the file if the workstation's disk is full.
         if write(files, &path, &bytes, now).is_ok() {
             let (user, group) = owner.unwrap_or_default();
-            let _ = (files.set_mode(&path, *mode), files.set_owner(&path, Owner { user, group }));
+            let _ = files.set_mode(&path, *mode);
+            let _ = files.set_owner(&path, Owner { user, group });
         }
     }
 }
 
-/// Writes the files that the home folder has from the start, unless the student has own ones with their names.
+/// Writes the files that the home folder has from the start, unless the student already has files with their names.
 pub(crate) fn write_missing(files: &Files, starters: &BTreeMap<String, String>, now: Timestamp) {
     for (name, text) in starters {
         let path = absolute(HOME, name);
@@ -74,13 +90,15 @@ pub(crate) fn write_missing(files: &Files, starters: &BTreeMap<String, String>, 
 
 /// Whether a file is one of the `starters`, and still has their content.
 fn is_unchanged(files: &Files, starters: &BTreeMap<String, String>, name: &str) -> bool {
-    let has = |text: &String| files.read(&absolute(HOME, name)).is_ok_and(|bytes| bytes == text.as_bytes());
-    starters.get(name).is_some_and(has)
+    let Some(text) = starters.get(name) else { return false };
+    files.read(&absolute(HOME, name)).is_ok_and(|bytes| bytes == text.as_bytes())
 }
 
 /// Returns the path and the size of each file in the home folder and below it, sorted. Links are not followed.
 pub(crate) fn list(files: &Files) -> Vec<(String, usize)> {
-    let (root, mut folders, mut found) = (files.root(), vec![HOME.to_owned()], Vec::new());
+    let root = files.root();
+    let mut folders = vec![HOME.to_owned()];
+    let mut found = Vec::new();
     while let Some(folder) = folders.pop() {
         for path in root.list(&folder).into_iter().flatten().map(|name| format!("{folder}/{name}")) {
             if root.is_directory(&path) == Some(true) {

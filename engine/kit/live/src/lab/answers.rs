@@ -3,7 +3,7 @@
 use labkit_checks::AnswerType;
 use labkit_reports::report::{Report, Verdict};
 use labkit_screen::Failure;
-use labkit_text::text;
+use labkit_text::{Text, text};
 use serde_json::Value;
 
 use super::LiveLab;
@@ -37,17 +37,22 @@ pub(super) fn questions(live: &LiveLab, current: usize, report: &Report) -> Vec<
         for check in &task.checks {
             let Some(answer) = &check.answer else { continue };
             let judged = report.checks().find(|(id, judged)| *id == task.id && judged.id == check.id);
+            let judged = judged.map(|(_, judged)| judged);
             let given = report.tables.answers.get(&answer.id).cloned();
             let limit = task.answer_limit(&answer.id);
             let wrong = live.session.wrong_answers(&answer.id);
-            let skipped = judged.filter(|(_, judged)| given.is_some() && judged.verdict == Verdict::Skipped);
+            let waits = match judged {
+                Some(judged) if given.is_some() && judged.verdict == Verdict::Skipped => {
+                    Some(judged.actual_text())
+                }
+                _ => None,
+            };
             questions.push(Question {
                 id: answer.id.clone(),
                 title: check.title.clone(),
-                is_right: judged.is_some_and(|(_, judged)| judged.verdict.is_good()),
-                is_wrong: given.is_some()
-                    && judged.is_some_and(|(_, judged)| judged.verdict == Verdict::Failed),
-                waits: skipped.map(|(_, judged)| judged.actual_text()),
+                is_right: judged.is_some_and(|judged| judged.verdict.is_good()),
+                is_wrong: given.is_some() && judged.is_some_and(|judged| judged.verdict == Verdict::Failed),
+                waits,
                 is_over: index < current,
                 answer: given,
                 tries_left: limit.and_then(|limit| limit.tries_left(wrong)),
@@ -67,23 +72,31 @@ pub(super) async fn answer(live: &LiveLab, id: &str, value: Value) -> Result<Opt
         // The answer is recorded, although the time is paused or its task is over.
         _ if live.session.has_answer(id, &value) => Ok(None),
         Err(timeout) => Err(timeout),
-        Ok(Err(error))
-            if live.session.is_simulated()
-                && let Some(number) = earlier_task(live, id) =>
-        {
-            Err(Failure::usage(error).next(text!("to retry that task, run labkit reset --task {number}")))
-        }
-        Ok(Err(error)) if live.session.is_waiting() => {
-            Err(Failure::usage(error).next(text!("run labkit next to open the next task")))
-        }
-        Ok(Err(error)) if is_of_a_later_task(live, id) => Err(Failure::usage(error).next(text!(
+        Ok(Err(error)) => match advice_after_refusal(live, id) {
+            Some(advice) => Err(Failure::usage(error).next(advice)),
+            None => Err(Failure::usage(error)),
+        },
+    }
+}
+
+fn advice_after_refusal(live: &LiveLab, id: &str) -> Option<Text> {
+    if live.session.is_simulated()
+        && let Some(number) = earlier_task(live, id)
+    {
+        Some(text!("to retry that task, run labkit reset --task {number}"))
+    } else if live.session.is_waiting() {
+        Some(text!("run labkit next to open the next task"))
+    } else if is_of_a_later_task(live, id) {
+        Some(text!(
             "run labkit check to see what is missing from the current task, or labkit next to skip the task"
-        ))),
-        Ok(Err(error)) if live.session.question_form(id).is_some() => Err(Failure::usage(error)),
-        Ok(Err(error)) if id.starts_with("quiz") => {
-            Err(Failure::usage(error).next(text!("to answer a quiz, use labkit quiz")))
-        }
-        Ok(Err(error)) => Err(Failure::usage(error).next(text!("labkit answer lists the questions"))),
+        ))
+    } else if live.session.question_form(id).is_some() {
+        // The error already says what the question expects.
+        None
+    } else if id.starts_with("quiz") {
+        Some(text!("to answer a quiz, use labkit quiz"))
+    } else {
+        Some(text!("labkit answer lists the questions"))
     }
 }
 
@@ -96,6 +109,7 @@ fn earlier_task(live: &LiveLab, id: &str) -> Option<usize> {
 
 /// Whether the question belongs to a task that has not begun.
 fn is_of_a_later_task(live: &LiveLab, id: &str) -> bool {
-    let (lab, present) = (live.session.lab(), &live.session.task().id);
-    lab.tasks.iter().skip_while(|task| task.id != *present).skip(1).any(|task| lab.asks(task, id))
+    let lab = live.session.lab();
+    let later = &lab.tasks[live.session.task_index() + 1..];
+    later.iter().any(|task| lab.asks(task, id))
 }

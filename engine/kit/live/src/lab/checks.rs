@@ -12,6 +12,7 @@ use labkit_screen::layout::millis;
 use labkit_text::{Text, text};
 
 use super::announcements::Position;
+use super::tasks::Folds;
 use super::{LiveLab, answers, exam, tasks};
 use crate::host::BestScore;
 use crate::protocol::replies::{
@@ -29,13 +30,19 @@ const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(1);
 const POINTS_TIMEOUT: Duration = Duration::from_millis(500);
 const REAL_POINTS_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Checks the lab. `marks_task_shown` is set for requests that show the text of a new task to the student.
-pub(super) fn check(live: &LiveLab, marks_task_shown: bool) -> BoxFuture<'_, CheckResults> {
-    // Many requests check the lab, and each would have a copy of this future on the stack.
-    Box::pin(results(live, marks_task_shown))
+/// Whether the reply to a request shows the text of a new task to the student.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum NewTask {
+    Shown,
+    NotShown,
 }
 
-async fn results(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
+pub(super) fn check(live: &LiveLab, new_task: NewTask) -> BoxFuture<'_, CheckResults> {
+    // Many requests check the lab, and each would have a copy of this future on the stack.
+    Box::pin(results(live, new_task))
+}
+
+async fn results(live: &LiveLab, new_task: NewTask) -> CheckResults {
     let report = live.session.check().await;
     record_score(live, report.points);
     let missing_steps = live.session.missing_steps().await;
@@ -49,39 +56,38 @@ async fn results(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
         let mut state = live.state();
         state.points = Some(report.points);
         let is_new = state.shown_task != current;
-        if marks_task_shown {
+        if new_task == NewTask::Shown {
             state.shown_task = current;
             state.announced = Position::of(&live.session);
         }
         is_new
     };
-    let mut tasks: Vec<TaskView> = lab
-        .tasks
-        .iter()
-        .zip(&report.tasks)
-        .enumerate()
-        .map(|(index, (task, report))| task_view(live, task, &report.checks, index <= current))
-        .collect();
+    let mut tasks = Vec::new();
+    for (index, (task, judged)) in lab.tasks.iter().zip(&report.tasks).enumerate() {
+        tasks.push(task_view(live, task, &judged.checks, index <= current));
+    }
     if pending.is_some() {
         tasks[current].explanation = None;
     }
     // The advice of a check assumes that the task has what it needs.
     if !missing_steps.is_empty() {
-        tasks[current].checks.iter_mut().for_each(|check| check.hint = None);
+        for check in &mut tasks[current].checks {
+            check.hint = None;
+        }
     }
     let gave_up = live.session.has_given_up();
+    let is_waiting = live.session.is_waiting();
+    let setback =
+        live.session.setback(&report.tasks[current].checks).map(|setback| setback_view(live, setback));
+    let mut questions = answers::questions(live, current, &report);
+    questions.extend(exam::questions(&live.session, current, &report));
+    let cluster =
+        live.session.real_cluster().map(|cluster| RealClusterView { context: cluster.context, pending });
     CheckResults {
-        is_waiting: live.session.is_waiting(),
+        is_waiting,
         missing_steps,
-        setback: live
-            .session
-            .setback(&report.tasks[current].checks)
-            .map(|setback| setback_view(live, setback)),
-        questions: [
-            answers::questions(live, current, &report),
-            exam::questions(&live.session, current, &report),
-        ]
-        .concat(),
+        setback,
+        questions,
         lab: report.lab,
         title: report.title,
         points: report.points,
@@ -94,24 +100,23 @@ async fn results(live: &LiveLab, marks_task_shown: bool) -> CheckResults {
         bugs: report.bugs,
         exam: live.exam(),
         lost: Vec::new(),
-        cluster: live
-            .session
-            .real_cluster()
-            .map(|cluster| RealClusterView { context: cluster.context, pending }),
+        cluster,
     }
 }
 
 fn setback_view(live: &LiveLab, Setback { text, at_ms }: Setback) -> SetbackView {
-    let undo_count = at_ms.and_then(|at_ms| {
+    SetbackView { text, undo_count: at_ms.and_then(|at_ms| undo_count(live, at_ms)) }
+}
+
+/// Returns the number of commands that undo must take back to reach this time.
+fn undo_count(live: &LiveLab, at_ms: u64) -> Option<u32> {
+    if live.has_unsaved_work() {
         // The next save reports an error.
-        if live.has_unsaved_work() {
-            live.record(None).ok()?;
-        }
-        let open = live.options.work.lock();
-        let mut targets = (1..).zip(open.work.undo_targets(open.cursor.entry()?));
-        targets.find(|(_, reversal)| reversal.target.at_ms <= at_ms).map(|(count, _)| count)
-    });
-    SetbackView { text, undo_count }
+        live.record(None).ok()?;
+    }
+    let open = live.options.work.lock();
+    let mut targets = (1..).zip(open.work.undo_targets(open.cursor.entry()?));
+    targets.find(|(_, reversal)| reversal.target.at_ms <= at_ms).map(|(count, _)| count)
 }
 
 pub(super) fn record_score(live: &LiveLab, points: u32) {
@@ -129,15 +134,15 @@ pub(super) fn record_score(live: &LiveLab, points: u32) {
 
 /// Checks the lab for `labkit check`, which explains every failing check.
 pub(super) async fn check_for_student(live: &LiveLab) -> Result<CheckResults, Failure> {
-    let checked = live.with_host_timeout(check(live, true)).await?;
+    let checked = live.with_host_timeout(check(live, NewTask::Shown)).await?;
     mark_hints_shown(live, &checked, usize::MAX);
     Ok(checked)
 }
 
 /// Keeps `labkit hint` from repeating the hints that the student sees below the first `count` failing checks.
 fn mark_hints_shown(live: &LiveLab, checked: &CheckResults, count: usize) {
-    let checks = checked.current_task.into_iter().flat_map(|index| &checked.tasks[index].checks);
-    let explained = checks.filter(|check| {
+    let Some(current) = checked.current_task else { return };
+    let explained = checked.tasks[current].checks.iter().filter(|check| {
         matches!(check.verdict, Verdict::Failed | Verdict::NotYet) && check.unanswered.is_none()
     });
     for hint in explained.take(count).filter_map(|check| check.hint.as_ref()) {
@@ -154,8 +159,9 @@ pub(super) async fn check_on_change(live: &LiveLab, after: Option<u64>) -> Resul
             () = tokio::time::sleep(CHECK_INTERVAL_MAX) => {}
         }
     }
-    let (change_count, began) = (live.session.change_count(), live.host.machine().uptime());
-    let checked = live.with_host_timeout(check(live, false)).await?;
+    let change_count = live.session.change_count();
+    let began = live.host.machine().uptime();
+    let checked = live.with_host_timeout(check(live, NewTask::NotShown)).await?;
     // In a small terminal, `labkit watch` explains only the first failing check.
     mark_hints_shown(live, &checked, 1);
     let took_ms = millis(live.host.machine().uptime().saturating_sub(began));
@@ -189,7 +195,7 @@ async fn check_briefly(live: &LiveLab) -> Option<CheckResults> {
     };
     tokio::select! {
         biased;
-        checked = live.session.unless_cluster_fails(check(live, false)) => checked.ok(),
+        checked = live.session.unless_cluster_fails(check(live, NewTask::NotShown)) => checked.ok(),
         () = timeout => None,
     }
 }
@@ -212,18 +218,19 @@ fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -
         let hint = if gives_advice { view.hint } else { advice_after_reading_ahead(live, check, report) };
         let is_untried = report.finding.as_ref().is_some_and(|finding| finding.notes.contains(&untried()));
         CheckView {
-            hint: hint.filter(|_| has_tries && !is_untried),
+            hint: if has_tries && !is_untried { hint } else { None },
             is_trial: view.is_trial && live.session.is_simulated(),
             can_still_pass: view.can_still_pass && has_tries,
             ..view
         }
     };
+    let is_solved = checks.iter().all(|check| check.verdict.is_good());
     TaskView {
         id: task.id.clone(),
         title: task.title.clone(),
-        text: tasks::from_page(live, false, Part::Task(&task.id)),
+        text: tasks::from_page(live, Folds::Closed, Part::Task(&task.id)),
         begun,
-        explanation: task.explanation.clone().filter(|_| checks.iter().all(|check| check.verdict.is_good())),
+        explanation: if is_solved { task.explanation.clone() } else { None },
         checks: judged().map(view).collect(),
     }
 }
@@ -270,6 +277,7 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
         let report_of_sentence = report.with_values(&Text::default(), &finding.summary(), None);
         report = CheckReport { finding: Some(finding), ..report_of_sentence };
     }
+    let question = check.answer.as_ref().map(|answer| answer.id.clone());
     CheckView {
         id: report.id.clone(),
         title: report.title.clone(),
@@ -277,11 +285,7 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
         points_max: report.points_max,
         instructor_points: report.instructor_points,
         verdict: report.verdict,
-        unanswered: check
-            .answer
-            .as_ref()
-            .filter(|_| report.verdict == Verdict::NotYet)
-            .map(|answer| answer.id.clone()),
+        unanswered: if report.verdict == Verdict::NotYet { question.clone() } else { None },
         can_still_pass: report.verdict == Verdict::Failed && check.can_still_pass(),
         expected: report.expected.clone(),
         expects_expression: check.expects_code(),
@@ -291,7 +295,7 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
         finding: report.finding.clone(),
         error: report.error.clone(),
         hint: report.hint.clone(),
-        question: check.answer.as_ref().map(|answer| answer.id.clone()),
+        question,
         shows: Some(shows),
         is_trial: check.has_trial(),
     }
@@ -299,28 +303,32 @@ pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question:
 
 /// Ends the current task, even if not all checks pass.
 pub(super) async fn next(live: &LiveLab) -> Result<CheckResults, Failure> {
-    let next = live.with_host_timeout(live.session.next()).await?;
-    next.map_err(|error| {
-        Failure::usage(error).next(match live.session.mode().shows_results() {
-            false => crate::finish::finish_advice(live.options().is_in_class),
-            true => text!("labkit check shows your progress"),
-        })
-    })?;
-    live.with_host_timeout(check(live, true)).await
+    if let Err(error) = live.with_host_timeout(live.session.next()).await? {
+        let advice = if live.session.mode().shows_results() {
+            text!("labkit check shows your progress")
+        } else {
+            crate::finish::finish_advice(live.options().is_in_class)
+        };
+        return Err(Failure::usage(error).next(advice));
+    }
+    live.with_host_timeout(check(live, NewTask::Shown)).await
 }
 
 pub(super) async fn open_next(live: &LiveLab) -> Result<CheckResults, Failure> {
     live.with_host_timeout(live.session.open_next()).await?;
-    live.with_host_timeout(check(live, true)).await
+    live.with_host_timeout(check(live, NewTask::Shown)).await
 }
 
 /// Returns the explanation of a drill, and records that the student has given up.
 pub(super) async fn give_up(live: &LiveLab) -> Result<Text, Failure> {
     let is_drill = drills::is_drawn(live.options.lab.name());
-    let explanation = live.session.task().explanation.clone().filter(|_| is_drill).ok_or_else(|| {
-        Failure::usage(text!("only a drill can be given up"))
-            .next(text!("run labkit hint for a hint, or labkit next to skip the task"))
-    })?;
+    let explanation = match &live.session.task().explanation {
+        Some(explanation) if is_drill => explanation.clone(),
+        _ => {
+            let advice = text!("run labkit hint for a hint, or labkit next to skip the task");
+            return Err(Failure::usage(text!("only a drill can be given up")).next(advice));
+        }
+    };
     // The student's last command may have repaired it.
     let score = BestScore::new(points(live).await.unwrap_or(0), live.session.lab().points_max());
     if !score.is_full() {
@@ -341,12 +349,10 @@ pub(super) async fn hint(live: &LiveLab) -> Hints {
     let hints = live.session.hint();
     let tasks = &live.session.lab().tasks;
     let number = |id: &str| tasks.iter().position(|task| task.id == id).map_or(0, |index| index + 1);
-    let given = hints.given.into_iter().map(|hint| HintView {
-        task_number: number(&hint.task),
-        task: hint.task,
-        text: hint.text,
-    });
-    let given = given.collect();
+    let mut given = Vec::new();
+    for hint in hints.given {
+        given.push(HintView { task_number: number(&hint.task), task: hint.task, text: hint.text });
+    }
     Hints {
         given,
         left: hints.left,

@@ -3,6 +3,7 @@
 use labkit_notation::document::to_yaml;
 use labkit_screen::Failure;
 use labkit_text::text;
+use serde::Deserialize;
 use serde_json::Value;
 
 use crate::protocol::replies::{ObjectRow, Objects};
@@ -35,6 +36,46 @@ const RESOURCES: [(&str, &[&str]); 5] = [
 
 const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
+/// The fields that are read of a `meta.k8s.io/v1` Table. A real API server writes null for an empty list.
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Table {
+    metadata: Metadata,
+    column_definitions: Option<Vec<Column>>,
+    rows: Option<Vec<Row>>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Column {
+    name: String,
+    /// Only `kubectl get -o wide` shows a column with a priority above 0.
+    priority: i64,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Row {
+    cells: Vec<Value>,
+    object: Option<RowObject>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct RowObject {
+    metadata: Metadata,
+}
+
+/// The metadata of an object, or of a list.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Metadata {
+    namespace: Option<String>,
+    name: String,
+    #[serde(rename = "continue")]
+    continue_token: String,
+}
+
 /// Returns the table of a resource in one namespace or in all, or one object.
 pub(super) async fn read(session: &Session, request: &requests::Objects) -> Result<Objects, Failure> {
     let requests::Objects { resource, namespace, name } = request;
@@ -49,7 +90,7 @@ pub(super) async fn read(session: &Session, request: &requests::Objects) -> Resu
         return Err(Failure::failed(body["message"].as_str().unwrap_or_default()));
     }
     if name.is_none() {
-        return Ok(table(&body));
+        return Ok(shown_table(Table::deserialize(&body).unwrap_or_default()));
     }
     if let Some(metadata) = body["metadata"].as_object_mut() {
         metadata.shift_remove("managedFields");
@@ -62,9 +103,8 @@ fn path(plural: &str, namespace: Option<&str>, name: Option<&str>) -> Result<Str
         .iter()
         .find(|(_, plurals)| plurals.contains(&plural))
         .ok_or_else(|| Failure::usage(text!("the dashboard does not show {plural}")))?;
-    if let Some(part) =
-        [namespace, name].into_iter().flatten().find(|part| part.contains(['/', '?', '#', '%']))
-    {
+    let mut names = namespace.into_iter().chain(name);
+    if let Some(part) = names.find(|part| part.contains(['/', '?', '#', '%'])) {
         return Err(Failure::usage(text!("{part} is not a valid name")));
     }
     let scope = namespace.map(|namespace| format!("/namespaces/{namespace}")).unwrap_or_default();
@@ -73,22 +113,21 @@ fn path(plural: &str, namespace: Option<&str>, name: Option<&str>) -> Result<Str
 }
 
 /// Keeps the columns of `kubectl get`, and the node of a pod.
-fn table(table: &Value) -> Objects {
-    let text = |value: &Value| value.as_str().map(str::to_owned);
-    let items = |list: &Value| list.as_array().cloned().unwrap_or_default();
-    let columns = items(&table["columnDefinitions"]).into_iter().enumerate();
-    let shown = columns
-        .filter(|(_, column)| column["priority"].as_i64().unwrap_or(0) == 0 || column["name"] == "Node");
-    let (indexes, columns): (Vec<usize>, Vec<String>) =
-        shown.map(|(index, column)| (index, text(&column["name"]).unwrap_or_default())).unzip();
-    let rows = items(&table["rows"]).into_iter().map(|row| {
-        let metadata = &row["object"]["metadata"];
-        ObjectRow {
-            namespace: text(&metadata["namespace"]),
-            name: text(&metadata["name"]).unwrap_or_default(),
-            cells: indexes.iter().map(|index| row["cells"][index].clone()).collect(),
+fn shown_table(table: Table) -> Objects {
+    let mut indexes = Vec::new();
+    let mut columns = Vec::new();
+    for (index, column) in table.column_definitions.into_iter().flatten().enumerate() {
+        if column.priority == 0 || column.name == "Node" {
+            indexes.push(index);
+            columns.push(column.name);
         }
-    });
-    let is_complete = table["metadata"]["continue"].as_str().is_none_or(str::is_empty);
-    Objects::Table { columns, rows: rows.collect(), is_complete }
+    }
+    let mut rows = Vec::new();
+    for row in table.rows.into_iter().flatten() {
+        let Metadata { namespace, name, .. } = row.object.unwrap_or_default().metadata;
+        let cells =
+            indexes.iter().map(|index| row.cells.get(*index).cloned().unwrap_or(Value::Null)).collect();
+        rows.push(ObjectRow { namespace, name, cells });
+    }
+    Objects::Table { columns, rows, is_complete: table.metadata.continue_token.is_empty() }
 }

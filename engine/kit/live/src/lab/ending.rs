@@ -9,6 +9,7 @@ use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use labkit_work::{Cause, EndReason, Journal};
 
+use super::checks::NewTask;
 use super::{LiveLab, StartPoint, checks, exam, tasks};
 use crate::protocol::requests::{Import, ResetTask, Restore, Return, ReturnToTask, Undo};
 use crate::protocol::{Property, Request};
@@ -127,7 +128,9 @@ impl LiveLab {
         let has_trial = self.session.task().checks.iter().any(|check| check.has_trial());
         let timeout = if has_trial { TRIAL_TIMEOUT } else { CHECK_TIMEOUT };
         // Without a result, the work keeps the points of the last evaluation.
-        let _ = self.with_host_timeout(tokio::time::timeout(timeout, checks::check(self, false))).await;
+        let _ = self
+            .with_host_timeout(tokio::time::timeout(timeout, checks::check(self, NewTask::NotShown)))
+            .await;
     }
 
     async fn save_before_end(&self, end: Option<EndReason>) -> Result<(), Failure> {

@@ -38,31 +38,27 @@ impl LiveLab {
 /// Moves the start of the attempt, so that its time ends when the class server's does. This computer's clock may be wrong.
 pub(super) fn set_deadline(live: &LiveLab, seconds_left: u32, minutes: u32) {
     let calendar = live.host.machine().calendar();
-    let started =
-        Timestamp::from_second(calendar().as_second() + i64::from(seconds_left) - 60 * i64::from(minutes));
-    if let (Ok(started), true) = (started, live.session.exam().is_some()) {
+    let end = calendar().as_second() + i64::from(seconds_left);
+    if let Ok(started) = Timestamp::from_second(end - 60 * i64::from(minutes))
+        && live.session.exam().is_some()
+    {
         live.session.limit_time(ExamAttempt { attempt: 1, started, minutes }, calendar);
     }
 }
 
 /// Rejects the requests that an exam does not allow.
 pub(super) fn permit(live: &LiveLab, request: &Request) -> Result<(), Failure> {
+    let refuse =
+        |message: Text| Err(Failure::usage(message).next(text!("labkit task shows the current task")));
+    let mode = live.session.mode();
     match request {
-        Request::Hint(_) | Request::Why(_) | Request::Stuck(_) if live.session.mode() == Mode::Exam => {
-            Err(Failure::usage(text!("an exam has no hints"))
-                .next(text!("labkit task shows the current task")))
+        Request::Hint(_) | Request::Why(_) | Request::Stuck(_) if mode == Mode::Exam => {
+            refuse(text!("an exam has no hints"))
         }
-        Request::GiveUp(_) if !live.session.mode().gives_hints() => {
-            Err(Failure::usage(text!("an exam shows no explanations"))
-                .next(text!("labkit task shows the current task")))
-        }
-        Request::Trial(_) if !live.session.mode().shows_results() => {
-            Err(Failure::usage(text!("an exam shows no trials"))
-                .next(text!("labkit task shows the current task")))
-        }
-        Request::Quizzes(_) | Request::Lesson(_) if !live.session.mode().shows_results() => {
-            Err(Failure::usage(text!("an exam shows no outcomes or explanations"))
-                .next(text!("labkit task shows the current task")))
+        Request::GiveUp(_) if !mode.gives_hints() => refuse(text!("an exam shows no explanations")),
+        Request::Trial(_) if !mode.shows_results() => refuse(text!("an exam shows no trials")),
+        Request::Quizzes(_) | Request::Lesson(_) if !mode.shows_results() => {
+            refuse(text!("an exam shows no outcomes or explanations"))
         }
         Request::Undo(_) | Request::Redo(_) if !live.session.lab().allows_undo() => Err(no_undo()),
         _ if request.has(Property::NeedsExamTime) => require_time(live),
@@ -95,7 +91,8 @@ pub(super) fn new_disallowed_verbs(live: &LiveLab) -> Option<Text> {
     if live.session.mode().shows_results() {
         return None;
     }
-    let (mut left_out, omissions) = (live.session.left_out(), live.session.omissions());
+    let mut left_out = live.session.left_out();
+    let omissions = live.session.omissions();
     let mut state = live.state();
     left_out.retain(|verb, _| {
         verb != "fastForward"
@@ -128,9 +125,11 @@ pub(super) fn new_copied_revision(live: &LiveLab) -> Option<Text> {
 /// Returns the questions of an exam up to the current task, with their answers.
 pub(super) fn questions(session: &Session, current: usize, report: &Report) -> Vec<Question> {
     let lab = session.lab();
-    let begun = lab.exam_questions().iter().filter_map(|question| {
-        let index = lab.tasks[..=current].iter().position(|task| task.id == question.task)?;
-        Some(Question {
+    let mut questions = Vec::new();
+    for question in lab.exam_questions() {
+        let begun = &lab.tasks[..=current];
+        let Some(index) = begun.iter().position(|task| task.id == question.task) else { continue };
+        questions.push(Question {
             id: question.id.clone(),
             title: question.title.clone(),
             answer: report.tables.answers.get(&question.id).cloned(),
@@ -141,7 +140,7 @@ pub(super) fn questions(session: &Session, current: usize, report: &Report) -> V
             tries_left: None,
             limit: None,
             form: session.question_form(&question.id),
-        })
-    });
-    begun.collect()
+        });
+    }
+    questions
 }

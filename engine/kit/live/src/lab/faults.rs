@@ -32,8 +32,8 @@ pub(super) async fn inject(live: &LiveLab, mut fault: Value) -> Result<AffectedT
 /// Returns the highest number in the ids of the student's faults. It is not 0 if the session was restored.
 pub(super) fn last_number(session: &crate::session::Session) -> u32 {
     let snapshot = session.snapshot(0);
-    let faults =
-        snapshot.steps().into_iter().chain(snapshot.later_steps()).filter_map(|step| step.fault.as_ref());
+    let steps = snapshot.steps().into_iter().chain(snapshot.later_steps());
+    let faults = steps.filter_map(|step| step.fault.as_ref());
     faults.filter_map(|fault| fault.id.strip_prefix("fault-")?.parse().ok()).max().unwrap_or(0)
 }
 
@@ -49,29 +49,30 @@ pub(super) async fn heal(live: &LiveLab, wanted: Option<&str>) -> Result<Affecte
     let names = targets::candidates(cluster, wanted).unwrap_or_default();
     let named: Vec<Target> = names.iter().filter_map(|name| cluster.resolve(name).ok()).collect();
     let is_named = |name: &str| {
-        let Ok(target) = cluster.resolve(name) else { return names.iter().any(|own| own == name) };
+        let Ok(target) = cluster.resolve(name) else { return names.iter().any(|known| known == name) };
         named.contains(&target)
             || cluster.node_of(&target).is_some_and(|node| named.contains(&Target::Node(node)))
     };
-    let mut own = active(live);
-    own.retain(|fault| fault.target.split(['|', ',']).map(str::trim).any(is_named));
-    if !own.is_empty() {
-        return heal_each(live, own, None).await;
+    let mut affecting = active(live);
+    affecting.retain(|fault| fault.target.split(['|', ',']).map(str::trim).any(is_named));
+    if !affecting.is_empty() {
+        return heal_each(live, affecting, None).await;
     }
     // A stopped component has no fault, but its user wants it back all the same.
     let mut stopped = components(live);
-    stopped.retain(|it| {
-        it.state == ComponentState::Down && named.iter().any(|own| own.to_string() == it.target)
+    stopped.retain(|component| {
+        component.state == ComponentState::Down
+            && named.iter().any(|target| target.to_string() == component.target)
     });
-    match &stopped[..] {
-        [only] => start(live, &only.target).await,
-        _ if names.is_empty() => Err(fault_failure(live, text!("there is no fault {id}", id = wanted))),
-        _ => Err(Failure::usage(text!("there is no fault of {wanted} to heal")).next(
-            how_to_heal(live).unwrap_or_else(|| {
-                text!("to start a component that is not running: labkit fault start {wanted}")
-            }),
-        )),
+    if let [only] = stopped.as_slice() {
+        return start(live, &only.target).await;
     }
+    if names.is_empty() {
+        return Err(fault_failure(live, text!("there is no fault {id}", id = wanted)));
+    }
+    let advice = how_to_heal(live)
+        .unwrap_or_else(|| text!("to start a component that is not running: labkit fault start {wanted}"));
+    Err(Failure::usage(text!("there is no fault of {wanted} to heal")).next(advice))
 }
 
 async fn heal_each(
@@ -91,7 +92,7 @@ pub(super) async fn stop(live: &LiveLab, name: &str) -> Result<AffectedTargets, 
     } else {
         targets::find(live.session.cluster(), name)?
     };
-    match hidden_repetition(live, &target, false) {
+    match hidden_repetition(live, &target, Power::Off) {
         Some(affected) => Ok(affected),
         None => affected(live, live.session.stop(&target).await),
     }
@@ -105,25 +106,35 @@ pub(super) async fn start(live: &LiveLab, name: &str) -> Result<AffectedTargets,
     let is_paused = cluster
         .components()
         .iter()
-        .any(|it| it.state == State::Paused && Some(&it.target) == resolved.as_ref());
+        .any(|component| component.state == State::Paused && Some(&component.target) == resolved.as_ref());
     let mut pauses = active(live);
     pauses.retain(|fault| fault.verb == "pause" && cluster.resolve(&fault.target).ok() == resolved);
     if is_paused && !pauses.is_empty() {
         return heal_each(live, pauses, None).await;
     }
-    match hidden_repetition(live, &target, true) {
+    match hidden_repetition(live, &target, Power::On) {
         Some(affected) => Ok(affected),
         None => affected(live, live.session.start_component(&target).await),
     }
 }
 
+#[derive(PartialEq)]
+enum Power {
+    On,
+    Off,
+}
+
 /// If the lab hides its faults, an error for a component that already is in the wanted state would give them away. So
 /// that succeeds, as it does with `systemctl`.
-fn hidden_repetition(live: &LiveLab, target: &str, is_wanted_up: bool) -> Option<AffectedTargets> {
+fn hidden_repetition(live: &LiveLab, target: &str, wanted: Power) -> Option<AffectedTargets> {
+    if !live.session.lab().hides_faults {
+        return None;
+    }
     let cluster = live.session.cluster();
-    let target = cluster.resolve(target).ok().filter(|_| live.session.lab().hides_faults)?;
+    let target = cluster.resolve(target).ok()?;
     let is_up = cluster.components().iter().any(|info| info.target == target && info.state != State::Killed);
-    (is_up == is_wanted_up).then(|| AffectedTargets { id: None, targets: vec![target.to_string()] })
+    let power = if is_up { Power::On } else { Power::Off };
+    (power == wanted).then(|| AffectedTargets { id: None, targets: vec![target.to_string()] })
 }
 
 fn affected(live: &LiveLab, outcome: Result<String, Text>) -> Result<AffectedTargets, Failure> {
@@ -161,7 +172,7 @@ pub(super) fn components(live: &LiveLab) -> Vec<ComponentView> {
             State::Paused => ComponentState::Paused,
             State::Killed => ComponentState::Down,
         },
-        role: info.role.filter(|_| !is_hidden).map(str::to_owned),
+        role: if is_hidden { None } else { info.role.map(str::to_owned) },
     };
     live.session.cluster().components().into_iter().map(view).collect()
 }

@@ -62,8 +62,10 @@ pub(super) fn download(lab: &LiveLab, name: &str) -> Result<String, Failure> {
 
 /// Moves a file with its mode, or a link, and creates the new folder if necessary.
 pub(super) fn rename(lab: &LiveLab, name: &str, new_name: &str) -> Result<(), Failure> {
-    let (files, now) = (lab.files(), lab.clock().now());
-    let (from, to) = (absolute(HOME, name), absolute(HOME, new_name));
+    let files = lab.files();
+    let now = lab.clock().now();
+    let from = absolute(HOME, name);
+    let to = absolute(HOME, new_name);
     let rename = || {
         files.node_itself(&from).ok_or(FileError::NotFound)?;
         if files.node_itself(&to).is_some() {

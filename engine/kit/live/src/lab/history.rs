@@ -22,8 +22,9 @@ const NAMES_LISTED_MAX: usize = 10;
 struct History<'a> {
     work: &'a Work,
     attempts: Vec<Attempt>,
-    /// The actions that have led to that entry, and to the version with the most points.
+    /// The action that has led to that entry.
     current: Option<EntryId>,
+    /// The action that has led to the version with the most points.
     best: Option<EntryId>,
 }
 
@@ -156,16 +157,20 @@ impl History<'_> {
             |attempt: &&Attempt| attempt.actions.iter().all(|action| Some(action.id) != self.current);
         let mut versions: Vec<Version> =
             self.attempts.iter().rev().filter(is_other).map(|attempt| attempt.end).collect();
-        if let Some(stopped) = stopped.filter(|stopped| versions.iter().all(|end| end.entry != stopped.entry))
+        if let Some(stopped) = stopped
+            && versions.iter().all(|end| end.entry != stopped.entry)
         {
             versions.push(stopped);
         }
         versions.retain(|version| self.work.has_progress(version.entry));
         versions
             .sort_by_key(|version| Reverse(self.work.last_moment(version.entry).map(|moment| moment.date)));
-        let names = std::iter::once("previous".to_owned())
-            .chain((2..).map(|number: u32| format!("previous-{number}")));
-        names.zip(versions).collect()
+        let mut named = Vec::new();
+        for (number, version) in (1_u32..).zip(versions) {
+            let name = if number == 1 { "previous".to_owned() } else { format!("previous-{number}") };
+            named.push((name, version));
+        }
+        named
     }
 }
 

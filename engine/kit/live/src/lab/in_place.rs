@@ -20,8 +20,10 @@ pub(super) fn permit(session: &Session, request: &Request) -> Result<(), Failure
     let Some(cluster) = session.real_cluster() else { return Ok(()) };
     let context = cluster.context;
     let name = &session.lab().metadata.name;
+    if request.has(Property::Portable) {
+        return Ok(());
+    }
     let failure = match request {
-        _ if request.has(Property::Portable) => return Ok(()),
         Request::Clock(Clock { forward_ms: 0 }) => return Ok(()),
         Request::Submit(_) | Request::SubmitCurrent(_) => Failure::usage(text!(
             "the points on the cluster {context} are practice, and labkit has no recording of your work to submit"
@@ -56,7 +58,9 @@ pub(super) async fn conclude(
         return Ok(false);
     }
     // Quick trials end before the first message about their progress.
-    notice.map(Reply::Warning).into_iter().for_each(events);
+    if let Some(notice) = notice {
+        events(Reply::Warning(notice));
+    }
     Ok(true)
 }
 
@@ -70,7 +74,9 @@ async fn report_progress(
     loop {
         tokio::time::sleep(PROGRESS_INTERVAL).await;
         let Some((time, trials)) = session.observation() else { continue };
-        notice.take().map(Reply::Warning).into_iter().for_each(events);
+        if let Some(notice) = notice.take() {
+            events(Reply::Warning(notice));
+        }
         let seconds = time.as_secs();
         let activity = match trials {
             Trials::Run => text!("checking whether this state lasts, then running the trials: {seconds}s"),
@@ -83,12 +89,12 @@ async fn report_progress(
 }
 
 fn describe_trials(checks: &[Check]) -> Option<Text> {
-    let accounts =
-        Vec::from_iter(trials_of(checks).iter().map(|trial| trial.does.map(|does| format!("  “{does}”"))));
-    if accounts.is_empty() {
+    let quoted = |trial: &TrialCheck| trial.does.map(|does| format!("  “{does}”"));
+    let lines: Vec<Text> = trials_of(checks).into_iter().map(quoted).collect();
+    if lines.is_empty() {
         return None;
     }
-    let trials = Text::joined(&accounts, "\n");
+    let trials = Text::joined(&lines, "\n");
     Some(text!("labkit runs these trials in your cluster, and does not undo them:\n{trials}"))
 }
 

@@ -173,7 +173,9 @@ impl LiveLab {
 
     /// Tells the host that the student is using the lab.
     pub fn note_request(&self) {
-        self.host.note_request().into_iter().for_each(|warning| self.session.warn(warning));
+        if let Some(warning) = self.host.note_request() {
+            self.session.warn(warning);
+        }
     }
 
     /// Executes a request, and returns its result once the work is stored. `events` receives progress and warnings.

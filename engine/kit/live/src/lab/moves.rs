@@ -148,7 +148,8 @@ impl LiveOptions {
         let keeps_tries = journal.snapshot.tries_used() > tries_before;
         let restart = Restart::of(self.lab.name(), journal.clone(), &self.lab)?;
         journal.header = JournalHeader { grading_digest: journal.header.grading_digest, ..self.header(now) };
-        (journal.files, _) = home::copy(&self.disk.files(now), &starter_files(&self.lab));
+        let (files, _) = home::copy(&self.disk.files(now), &starter_files(&self.lab));
+        journal.files = files;
 
         let open = &mut *self.work.lock();
         let points_before = open.current_points();

@@ -59,7 +59,7 @@ impl OpenWork {
         self.work.last_version(self.cursor.entry()?)
     }
 
-    pub fn current_points(&self) -> u32 {
+    pub(super) fn current_points(&self) -> u32 {
         let moment = self.cursor.entry().and_then(|entry| self.work.last_moment(entry));
         moment.map_or(0, |moment| moment.points)
     }

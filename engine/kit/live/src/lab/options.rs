@@ -79,9 +79,11 @@ impl LiveOptions {
 
     /// Returns advice for a student whose work has the variants of `seed`, unless they are those of the student's ID.
     pub fn student_advice(lab: &LabFolder, student: Option<&str>, seed: u64) -> Option<Text> {
+        let is_review = labkit_course::drills::parse_review_name(lab.name()).is_some();
+        if lab.lab.variants.is_empty() || lab.lab.practice_attempt().is_some() || is_review {
+            return None;
+        }
         match student {
-            _ if lab.lab.variants.is_empty() || lab.lab.practice_attempt().is_some() => None,
-            _ if labkit_course::drills::parse_review_name(lab.name()).is_some() => None,
             None => Some(text!(
                 "This lab differs between students. If an instructor will grade it, enter your ID with `labkit student ID`. Your work is kept."
             )),
@@ -116,14 +118,16 @@ impl LiveOptions {
         if !session.mode().has_time_limit() {
             return None;
         }
-        let current = || ExamAttempt::current(latest, session.lab().minutes, calendar());
-        let attempt = session
-            .lab()
-            .practice_attempt()
-            .or(restored.and_then(|snapshot| snapshot.exam))
-            .unwrap_or_else(current);
+        let restored_attempt = restored.and_then(|snapshot| snapshot.exam);
+        let attempt = match session.lab().practice_attempt().or(restored_attempt) {
+            Some(attempt) => attempt,
+            None => ExamAttempt::current(latest, session.lab().minutes, calendar()),
+        };
         session.limit_time(attempt, calendar);
-        latest.filter(|latest| latest.attempt >= attempt.attempt).or(Some(attempt))
+        match latest {
+            Some(latest) if latest.attempt >= attempt.attempt => Some(latest),
+            _ => Some(attempt),
+        }
     }
 
     /// Runs the lab's setup, and replays the snapshot. Also returns the steps that had another result this time.
@@ -135,17 +139,15 @@ impl LiveOptions {
         Box::pin(async move {
             let session = Session::start(self.lab.clone(), cluster, self.variant_seed(snapshot)).await;
             session.set_pace(self.pace);
-            let trouble = match snapshot {
-                Some(snapshot) => session.restore(snapshot).await,
-                None => {
-                    session.keep_limited_tries(|| {
-                        let current = self.work.lock().current()?;
-                        Some(self.journal_of(current).ok()?.snapshot)
-                    });
-                    Vec::new()
-                }
-            };
-            (session, trouble)
+            if let Some(snapshot) = snapshot {
+                let differing_steps = session.restore(snapshot).await;
+                return (session, differing_steps);
+            }
+            session.keep_limited_tries(|| {
+                let current = self.work.lock().current()?;
+                Some(self.journal_of(current).ok()?.snapshot)
+            });
+            (session, Vec::new())
         })
     }
 }

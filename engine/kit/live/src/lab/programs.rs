@@ -65,12 +65,13 @@ async fn replace(live: &LiveLab, name: String, source: Result<String, Text>) -> 
 }
 
 pub(super) fn log(live: &LiveLab, request: &Logs) -> Result<ProgramLog, Failure> {
-    let (known, wanted) = (list(live), request.name.as_deref());
-    let name = known.select(wanted).map_err(|failure| match wanted {
-        None if !known.names.is_empty() => failure,
-        _ => {
-            failure.next(text!("for the log of a pod, run kubectl logs {pod}", pod = wanted.unwrap_or("POD")))
+    let known = list(live);
+    let wanted = request.name.as_deref();
+    let name = known.select(wanted).map_err(|failure| {
+        if wanted.is_none() && !known.names.is_empty() {
+            return failure;
         }
+        failure.next(text!("for the log of a pod, run kubectl logs {pod}", pod = wanted.unwrap_or("POD")))
     })?;
     let programs = live.session.cluster().programs();
     let mut lines = programs.log(&name);

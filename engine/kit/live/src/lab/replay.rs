@@ -4,7 +4,7 @@ use labkit_course::{MemoryFiles, Submission};
 use labkit_notation::FILE_BYTES_MAX;
 use labkit_notation::diagnostic::render_plain;
 use labkit_replay::GradeOptions;
-use labkit_reports::report::{CheckReport, Divergence, Report};
+use labkit_reports::report::{Divergence, Report};
 use labkit_screen::Failure;
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
@@ -31,7 +31,8 @@ pub(super) async fn replay(live: &LiveLab) -> Result<Replay, Failure> {
     let shown = live.session.check().await;
     let mut submission = live.session.export().await;
     if let Some(played) = &mut submission.played {
-        let (lab, seed) = (&live.options.lab, live.session.variant_seed());
+        let lab = &live.options.lab;
+        let seed = live.session.variant_seed();
         played.student = live.options.student();
         played.variant_seed = None;
         if !lab.lab.variants.is_empty() && played.seed(lab.name()) != seed {
@@ -54,14 +55,8 @@ pub(super) async fn grade_text(live: &LiveLab, text: &str, seed: u64) -> Result<
     let submission = load_submission(&files, "", &live.options.lab.lab).map_err(|problems| {
         Failure::bug(format!("the submission: {}", render_plain(&problems, Language::En)))
     })?;
-    live.host
-        .machine()
-        .grade(
-            live.options.lab.clone(),
-            submission,
-            GradeOptions { seed, live_seeds_only: true, ..GradeOptions::default() },
-        )
-        .await
+    let options = GradeOptions { seed, live_seeds_only: true, ..GradeOptions::default() };
+    live.host.machine().grade(live.options.lab.clone(), submission, options).await
 }
 
 /// Adds the checks that would lose points in grading. This takes a replay, so it is done only if the submission leaves
@@ -107,21 +102,25 @@ fn warning(Omission { action, is_too_large, .. }: &Omission) -> Text {
 /// Returns the checks that got more points in the running lab.
 fn lost_points(live: &Report, graded: &Report, left_out: Vec<String>) -> Vec<LostPoints> {
     let divergence = graded.divergence.as_ref();
-    let failed =
-        |Divergence { command, error, .. }: &Divergence| Some(format!("{command}: {}", error.as_ref()?.en));
-    let failed_steps = Vec::from_iter(divergence.and_then(failed));
-    let pairs = live.checks().zip(graded.checks());
-    let less = pairs.filter(|((_, live), (_, graded))| graded.points < live.points);
-    less.map(|((task, live), (_, graded)): ((&str, &CheckReport), (&str, &CheckReport))| LostPoints {
-        check: format!("{task}/{}", live.id),
-        title: live.title.clone(),
-        live: live.points,
-        graded: graded.points,
-        actual: graded.actual.clone(),
-        divergence: divergence.cloned(),
-        translations: graded.translations.clone(),
-        failed_steps: failed_steps.clone(),
-        left_out: left_out.clone(),
-    })
-    .collect()
+    let mut failed_steps = Vec::new();
+    if let Some(Divergence { command, error: Some(error), .. }) = divergence {
+        failed_steps.push(format!("{command}: {}", error.en));
+    }
+    let mut lost = Vec::new();
+    for ((task, live), (_, graded)) in live.checks().zip(graded.checks()) {
+        if graded.points < live.points {
+            lost.push(LostPoints {
+                check: format!("{task}/{}", live.id),
+                title: live.title.clone(),
+                live: live.points,
+                graded: graded.points,
+                actual: graded.actual.clone(),
+                divergence: divergence.cloned(),
+                translations: graded.translations.clone(),
+                failed_steps: failed_steps.clone(),
+                left_out: left_out.clone(),
+            });
+        }
+    }
+    lost
 }

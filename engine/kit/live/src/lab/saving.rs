@@ -135,7 +135,9 @@ impl LiveLab {
     fn home_files(&self) -> HomeFiles {
         let (files, warning) = home::copy(&self.files, &starter_files(&self.options.lab));
         let reported = std::mem::replace(&mut self.state().files_warning, warning.clone());
-        if let Some(warning) = warning.filter(|warning| Some(warning) != reported.as_ref()) {
+        if let Some(warning) = warning
+            && Some(&warning) != reported.as_ref()
+        {
             self.session.warn(warning);
         }
         files

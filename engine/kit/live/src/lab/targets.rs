@@ -27,14 +27,20 @@ impl Known {
             _ => kind.to_owned(),
         };
         // A name without a suffix matches every replica, but not a role.
-        let suffixes = [Some(instance), node, Some("").filter(|_| instance != "leader")];
-        let names = suffixes
-            .into_iter()
-            .flatten()
-            .flat_map(|end| [[kind, end].concat(), [program.as_str(), end].concat()]);
-        let is_named = matches!(kind, "etcd" | "node" | "program") || instance == "leader";
-        let keys =
-            is_named.then(|| instance.to_owned()).into_iter().chain(names).map(|name| key(&name)).collect();
+        let mut suffixes = vec![instance];
+        suffixes.extend(node);
+        if instance != "leader" {
+            suffixes.push("");
+        }
+        let mut keys = Vec::new();
+        // These instances have names of their own, such as `etcd1` and `worker1`.
+        if matches!(kind, "etcd" | "node" | "program") || instance == "leader" {
+            keys.push(key(instance));
+        }
+        for suffix in suffixes {
+            keys.push(key(&format!("{kind}{suffix}")));
+            keys.push(key(&format!("{program}{suffix}")));
+        }
         Known { target, keys }
     }
 }
@@ -47,9 +53,11 @@ fn key(name: &str) -> String {
 }
 
 fn known(cluster: &Cluster) -> Vec<Known> {
-    let roles = cluster.roles().into_iter().map(|role| Known::new(role, None));
-    let targets = cluster.targets().into_iter();
-    roles.chain(targets.map(|it| Known::new(it.to_string(), cluster.node_of(&it).as_deref()))).collect()
+    let mut known: Vec<Known> = cluster.roles().into_iter().map(|role| Known::new(role, None)).collect();
+    for target in cluster.targets() {
+        known.push(Known::new(target.to_string(), cluster.node_of(&target).as_deref()));
+    }
+    known
 }
 
 /// Returns the targets and roles that a name can mean. There is at least one.
@@ -89,26 +97,39 @@ pub(super) fn find(cluster: &Cluster, name: &str) -> Result<String, Failure> {
 }
 
 fn look_up(name: &str, known: &[Known]) -> Result<Vec<String>, Failure> {
-    let with_key = |key: &str| -> Vec<String> {
-        known.iter().filter(|it| it.keys.iter().any(|own| own == key)).map(|it| it.target.clone()).collect()
-    };
-    let (typed, keys) = (key(name), known.iter().flat_map(|it| &it.keys).map(String::as_str));
-    let found = with_key(&typed);
+    let typed = key(name);
+    let found = targets_with_key(known, &typed);
     if !found.is_empty() {
         return Ok(found);
     }
-    let next = match did_you_mean(&typed, keys).map(with_key) {
-        _ if name.rsplit_once("etcd").is_some_and(|(_, number)| number.parse::<u8>().is_ok()) => {
-            text!(
-                "labkit fault lists the members of etcd. A new or removed one needs etcdctl member add first"
-            )
+    let failure = Failure::usage(text!("there is no target {target} in this lab", target = name));
+    Err(failure.next(advice_for_unknown(name, known)))
+}
+
+fn targets_with_key(known: &[Known], wanted: &str) -> Vec<String> {
+    let matching = known.iter().filter(|known| known.keys.iter().any(|key| key == wanted));
+    matching.map(|known| known.target.clone()).collect()
+}
+
+fn advice_for_unknown(name: &str, known: &[Known]) -> Text {
+    let is_etcd_member = name.rsplit_once("etcd").is_some_and(|(_, number)| number.parse::<u8>().is_ok());
+    if is_etcd_member {
+        return text!(
+            "labkit fault lists the members of etcd. A new or removed one needs etcdctl member add first"
+        );
+    }
+    let keys = known.iter().flat_map(|known| &known.keys).map(String::as_str);
+    if let Some(nearest) = did_you_mean(&key(name), keys) {
+        let similar = targets_with_key(known, nearest);
+        if similar.len() <= LISTED_MAX {
+            return text!(
+                "did you mean {similar}? labkit fault lists all targets",
+                similar = alternatives(&similar)
+            );
         }
-        Some(similar) if similar.len() <= LISTED_MAX => {
-            text!("did you mean {similar}? labkit fault lists all targets", similar = alternatives(&similar))
-        }
-        _ => choose_from(&known.iter().map(|it| it.target.clone()).collect::<Vec<_>>()),
-    };
-    Err(Failure::usage(text!("there is no target {target} in this lab", target = name)).next(next))
+    }
+    let all: Vec<String> = known.iter().map(|known| known.target.clone()).collect();
+    choose_from(&all)
 }
 
 fn choose_from(targets: &[String]) -> Text {
@@ -142,11 +163,15 @@ fn find_in_link(cluster: &Cluster, link: &str) -> Result<String, Failure> {
         let next = text!("write both sides in quotes: labkit fault partition \"etcd1 | etcd2, etcd3\"");
         return Err(Failure::usage(message).next(next));
     }
-    let side = |side: &str| -> Result<String, Failure> {
-        let names = side.split(',').map(str::trim).filter(|name| !name.is_empty());
-        Ok(names.map(|name| find(cluster, name)).collect::<Result<Vec<_>, _>>()?.join(", "))
-    };
-    Ok(link.split('|').map(side).collect::<Result<Vec<_>, _>>()?.join(" | "))
+    let mut sides = Vec::new();
+    for side in link.split('|') {
+        let mut targets = Vec::new();
+        for name in side.split(',').map(str::trim).filter(|name| !name.is_empty()) {
+            targets.push(find(cluster, name)?);
+        }
+        sides.push(targets.join(", "));
+    }
+    Ok(sides.join(" | "))
 }
 
 #[cfg(test)]

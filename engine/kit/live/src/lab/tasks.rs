@@ -7,29 +7,45 @@ use labkit_screen::Failure;
 use labkit_text::{Language, Text, text};
 
 use super::announcements::Position;
+use super::checks::NewTask;
 use super::{LiveLab, checks};
 use crate::protocol::replies::{Lesson, QuizView, TaskText};
 use crate::protocol::requests;
 use crate::readme::{Part, Readme};
 
+/// Whether the text of a page includes its folded blocks, which have the commands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Folds {
+    Open,
+    Closed,
+}
+
 /// Returns the index of the task with this number or id. The default is the current task.
 pub(super) fn find(live: &LiveLab, wanted: Option<&str>) -> Result<usize, Failure> {
-    let (tasks, wanted) = (&live.session.lab().tasks, wanted.unwrap_or(&live.session.task().id));
-    let by_number = || wanted.parse::<usize>().ok()?.checked_sub(1).filter(|index| *index < tasks.len());
-    tasks.iter().position(|task| task.id == wanted).or_else(by_number).ok_or_else(|| {
-        let known = tasks.iter().zip(1..).map(|(task, number): (_, usize)| format!("{number} ({})", task.id));
-        let known = known.collect::<Vec<_>>().join(", ");
-        let message = text!("this lab has no task `{wanted}`");
-        Failure::usage(message).next(text!("available: {known}"))
-    })
+    let tasks = &live.session.lab().tasks;
+    let wanted = wanted.unwrap_or(&live.session.task().id);
+    if let Some(index) = tasks.iter().position(|task| task.id == wanted) {
+        return Ok(index);
+    }
+    if let Ok(number) = wanted.parse::<usize>()
+        && (1..=tasks.len()).contains(&number)
+    {
+        return Ok(number - 1);
+    }
+    let known: Vec<String> =
+        (1..).zip(tasks).map(|(number, task)| format!("{number} ({})", task.id)).collect();
+    let known = known.join(", ");
+    Err(Failure::usage(text!("this lab has no task `{wanted}`")).next(text!("available: {known}")))
 }
 
 pub(super) async fn text(live: &LiveLab, request: &requests::Task) -> Result<TaskText, Failure> {
-    let (wanted, unfolds) = (request.task.as_deref(), request.commands);
+    let folds = if request.commands { Folds::Open } else { Folds::Closed };
     // The student's last command may have completed the task.
     checks::points(live).await;
     live.session.wait_for_setup().await;
-    let (index, current, tasks) = (find(live, wanted)?, find(live, None)?, &live.session.lab().tasks);
+    let index = find(live, request.task.as_deref())?;
+    let current = find(live, None)?;
+    let tasks = &live.session.lab().tasks;
     let task = &tasks[index];
     if index == current && !request.title_only {
         live.state().shown_task = current;
@@ -47,13 +63,13 @@ pub(super) async fn text(live: &LiveLab, request: &requests::Task) -> Result<Tas
         count: tasks.len(),
         is_waiting: live.session.is_waiting(),
         missing_steps,
-        introduction: if index == 0 { from_page(live, unfolds, Part::Introduction) } else { Text::default() },
-        text: from_page(live, unfolds, Part::Task(&task.id)),
+        introduction: if index == 0 { from_page(live, folds, Part::Introduction) } else { Text::default() },
+        text: from_page(live, folds, Part::Task(&task.id)),
     })
 }
 
 pub(super) fn runbook(live: &LiveLab) -> Result<Text, Failure> {
-    let runbook = from_page(live, false, Part::Runbook);
+    let runbook = from_page(live, Folds::Closed, Part::Runbook);
     if runbook == Text::default() {
         return Err(
             Failure::usage(text!("this lab has no runbook")).next(text!("to read the task, run labkit task"))
@@ -64,20 +80,26 @@ pub(super) fn runbook(live: &LiveLab) -> Result<Text, Failure> {
 
 /// Leaves out the variants that the page does not show, and those whose placeholder is also a word of its text.
 pub(super) fn placeholders(live: &LiveLab) -> BTreeMap<String, String> {
-    let pages = || live.options.lab.readme.values();
-    let shown = live.options.lab.lab.variants.keys().filter_map(|name| {
-        let (reference, placeholder) = (format!("${{{name}}}"), name.to_uppercase());
-        // The page of a question has the references themselves.
-        let is_review = drills::parse_review_name(live.options.lab.name()).is_some();
-        if is_review || live.options.lab.dir.starts_with(drills::QUESTIONS) {
-            let is_shown = pages().any(|page| page.contains(&reference));
-            return is_shown.then(|| (reference.clone(), live.session.fill_in_variants(&reference)));
+    let lab = &live.options.lab;
+    let is_in_page = |word: &str| lab.readme.values().any(|page| page.contains(word));
+    // The page of a question has the references themselves.
+    let is_question =
+        drills::parse_review_name(lab.name()).is_some() || lab.dir.starts_with(drills::QUESTIONS);
+    let mut values = BTreeMap::new();
+    for name in lab.lab.variants.keys() {
+        let reference = format!("${{{name}}}");
+        if !is_in_page(&reference) {
+            continue;
         }
-        let is_clear =
-            pages().any(|page| page.contains(&reference)) && !pages().any(|page| page.contains(&placeholder));
-        is_clear.then(|| (placeholder, live.session.fill_in_variants(&reference)))
-    });
-    shown.collect()
+        let value = live.session.fill_in_variants(&reference);
+        let placeholder = name.to_uppercase();
+        if is_question {
+            values.insert(reference, value);
+        } else if !is_in_page(&placeholder) {
+            values.insert(placeholder, value);
+        }
+    }
+    values
 }
 
 pub(super) async fn quizzes(live: &LiveLab, request: &requests::Quizzes) -> Vec<QuizView> {
@@ -85,7 +107,9 @@ pub(super) async fn quizzes(live: &LiveLab, request: &requests::Quizzes) -> Vec<
     live.state().answered_quizzes.extend(request.answered);
     checks::points(live).await;
     let mut current = vec![Part::Task(&live.session.task().id)];
-    current.extend((live.task_number() == 1).then_some(Part::Introduction));
+    if live.task_number() == 1 {
+        current.push(Part::Introduction);
+    }
     let markdown = markdown(live, language);
     let readme = Readme::new(live.session.lab(), &markdown, language, false);
     if let Some(position) = request.answered.and_then(|number| readme.quiz_position(number))
@@ -107,21 +131,23 @@ fn record_prediction(live: &LiveLab, position: usize, is_right: bool) {
 }
 
 pub(super) async fn lesson(live: &LiveLab, now: bool) -> Result<Lesson, Failure> {
-    let text = from_page(live, true, Part::Lesson);
+    let text = from_page(live, Folds::Open, Part::Lesson);
     if now || text == Text::default() {
         return Ok(Lesson { text, is_new: false });
     }
-    if !live.with_host_timeout(checks::check(live, false)).await?.is_last_task_solved() {
+    if !live.with_host_timeout(checks::check(live, NewTask::NotShown)).await?.is_last_task_solved() {
         let message =
             text!("the closing section contains answers, so it appears when you have solved the last task");
         return Err(Failure::failed(message).next(text!("to read it anyway, run labkit lesson --now")));
     }
-    Ok(Lesson { text, is_new: !std::mem::replace(&mut live.state().has_shown_lesson, true) })
+    let was_shown = std::mem::replace(&mut live.state().has_shown_lesson, true);
+    Ok(Lesson { text, is_new: !was_shown })
 }
 
 /// Returns a part of the page in each language.
-pub(super) fn from_page(live: &LiveLab, unfolds: bool, part: Part<'_>) -> Text {
+pub(super) fn from_page(live: &LiveLab, folds: Folds, part: Part<'_>) -> Text {
     let lab = live.session.lab();
+    let unfolds = folds == Folds::Open;
     let in_language = |language| Readme::new(lab, &markdown(live, language), language, unfolds).text(part);
     let text =
         Text::from_fn(Language::built_in().chain(live.options.lab.readme.keys().copied()), in_language);

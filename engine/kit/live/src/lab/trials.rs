@@ -7,6 +7,7 @@ use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use serde_json::json;
 
+use super::checks::NewTask;
 use super::{LiveLab, checks};
 use crate::protocol::replies::{CheckView, TaskView, TrialView, Trials};
 use crate::protocol::requests;
@@ -27,7 +28,7 @@ pub(super) async fn open(live: &LiveLab, request: &requests::Trial) -> Result<Tr
             Failure::usage(text!("this lab has no trials")).next(text!("labkit check shows your progress"))
         );
     }
-    let checked = live.with_host_timeout(checks::check(live, false)).await?;
+    let checked = live.with_host_timeout(checks::check(live, NewTask::NotShown)).await?;
     let mut all: Vec<Found<'_>> = Vec::new();
     for (written, task) in lab.tasks.iter().zip(&checked.tasks).filter(|(_, task)| task.begun) {
         for (check, view) in written.checks.iter().zip(&task.checks) {
@@ -60,9 +61,11 @@ async fn repeat(live: &LiveLab, found: &Found<'_>, request: &requests::Trial) ->
         return Err(failure.next(format!("labkit trial {}", view.id)));
     }
     if view.verdict == Verdict::Skipped {
-        let awaited = task.checks.iter().filter(|it| check.after.contains(&it.id) && !it.verdict.is_good());
-        let titles = Vec::from_iter(awaited.map(|it| it.title.map(|title| format!("“{title}”"))));
-        let (id, titles) = (&view.id, Text::joined(&titles, ", "));
+        let awaited =
+            task.checks.iter().filter(|other| check.after.contains(&other.id) && !other.verdict.is_good());
+        let titles: Vec<Text> = awaited.map(|other| other.title.map(|title| format!("“{title}”"))).collect();
+        let titles = Text::joined(&titles, ", ");
+        let id = &view.id;
         let failure = Failure::failed(text!("the trial `{id}` has not run, because it waits for {titles}"));
         return Err(failure.next(text!("labkit check shows your progress")));
     }
@@ -72,7 +75,8 @@ async fn repeat(live: &LiveLab, found: &Found<'_>, request: &requests::Trial) ->
         .trial(check, trial, request.query.clone(), request.seed)
         .await
         .map_err(Failure::failed)?;
-    let has_open_question = task.checks.iter().any(|it| it.question.is_some() && !it.verdict.is_good());
+    let has_open_question =
+        task.checks.iter().any(|check| check.question.is_some() && !check.verdict.is_good());
     let picture = request.picture.then(|| json!(opened.picture));
     Ok(TrialView { picture, ..trial_view(check, trial, opened, has_open_question) })
 }

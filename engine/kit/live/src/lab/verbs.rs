@@ -22,7 +22,136 @@ use crate::protocol::{Property, Reply, Request, TypedRequest};
 /// Number of progress messages in a fast-forward.
 const PROGRESS_MESSAGES: u32 = 50;
 
+/// Has one arm for each request, so that the compiler checks that none is missing.
 pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_>) -> Result<Value, Failure> {
+    prepare(live, request, events).await?;
+    let session = &live.session;
+    Ok(match request {
+        Request::Status(request) => request.reply(status(live).await),
+        Request::Check(request) => {
+            request.reply(replay::with_lost_points(live, checks::check_for_student(live).await?).await?)
+        }
+        Request::Conclude(request) => {
+            let has_judged = in_place::conclude(&live.session, live.options.language, events).await?;
+            request.reply(if has_judged { Some(checks::check_for_student(live).await?) } else { None })
+        }
+        Request::CheckOnChange(request) => request.reply(checks::check_on_change(live, request.after).await?),
+        Request::Task(request) => request.reply(tasks::text(live, request).await?),
+        Request::Runbook(request) => request.reply(tasks::runbook(live)?),
+        Request::Quizzes(request) => request.reply(tasks::quizzes(live, request).await),
+        Request::Lesson(request) => request.reply(tasks::lesson(live, request.now).await?),
+        Request::Trial(request) => request.reply(trials::open(live, request).await?),
+        Request::Placeholders(request) => request.reply(tasks::placeholders(live)),
+        Request::Hint(request) => request.reply(checks::hint(live).await),
+        Request::GiveUp(request) => request.reply(checks::give_up(live).await?),
+        Request::Next(request) => {
+            request.reply(replay::with_lost_points(live, checks::next(live).await?).await?)
+        }
+        Request::OpenNext(request) => {
+            request.reply(replay::with_lost_points(live, checks::open_next(live).await?).await?)
+        }
+        Request::Announce(request) => request.reply(announcements::take(live).await),
+        Request::Answer(request) => {
+            request.reply(answers::answer(live, &request.id, request.value.clone()).await?)
+        }
+        Request::Questions(request) => request.reply(live.question_outlines()),
+        Request::Student(request) => {
+            request.reply(student::enter(live, request.id.as_deref(), events).await?)
+        }
+        Request::Deadline(request) => {
+            exam::set_deadline(live, request.seconds_left, request.minutes);
+            request.reply(())
+        }
+        Request::Submit(request) => request.reply(submit::submit(live).await?),
+        Request::SubmitCurrent(request) => request.reply(submit::submit_current(live).await?),
+        Request::Programs(request) => request.reply(programs::list(live)),
+        Request::Load(request) => request.reply(programs::load(live, request).await?),
+        Request::Logs(request) => request.reply(programs::log(live, request)?),
+        Request::Fault(request) => request.reply(faults::inject(live, request.fault.clone()).await?),
+        Request::Faults(request) => {
+            request.reply(Faults { faults: faults::faults(live), components: faults::components(live) })
+        }
+        Request::Heal(request) => request.reply(faults::heal(live, request.id.as_deref()).await?),
+        Request::StopComponent(request) => request.reply(faults::stop(live, &request.target).await?),
+        Request::StartComponent(request) => request.reply(faults::start(live, &request.target).await?),
+        Request::Clock(request) => request.reply(fast_forward(live, request.forward_ms, events).await?),
+        Request::Step(_) if !live.clock().is_frozen() => return Err(not_paused()),
+        Request::Step(request) => request.reply(fast_forward(live, request.by_ms, events).await?),
+        Request::Pause(request) => {
+            session.freeze().await;
+            request.reply(clock(live))
+        }
+        Request::Resume(request) => {
+            session.thaw().await;
+            request.reply(clock(live))
+        }
+        Request::Raft(request) => request.reply(raft(live, request.raft).await?),
+        Request::Why(request) => request.reply(inspection::why(live, request).await?),
+        Request::Stuck(request) => request.reply(inspection::stuck(live, request).await?),
+        Request::ExplainSchedule(request) => request.reply(inspection::schedule(session.cluster(), request)?),
+        Request::ExplainPacket(request) => {
+            request.reply(live.with_host_timeout(inspection::packet(session.cluster(), request)).await??)
+        }
+        Request::ExplainApiCall(request) => {
+            request.reply(inspection::request(session.cluster(), &request.audit_id)?)
+        }
+        Request::RecordedRequests(request) => {
+            let mut requests = inspection::requests(session.cluster())?;
+            if session.hide_setup_requests(&mut requests) {
+                events(Reply::Warning(hidden_setup::notice().in_language(live.options.language)));
+            }
+            request.reply(requests)
+        }
+        Request::ControlPlaneNodes(request) => request.reply(session.cluster().spec().control_plane_nodes()),
+        Request::CustomKinds(request) => request.reply(session.cluster().custom_kinds()),
+        Request::Timeline(request) => request.reply(session.timeline_report(&request.query)),
+        Request::Past(request) => {
+            request.reply(live.with_host_timeout(inspection::past(session, request)).await??)
+        }
+        Request::Frames(request) => {
+            request.reply(live.with_host_timeout(session.frames(request.since)).await?)
+        }
+        Request::Application(request) => {
+            request.reply(live.with_host_timeout(session.application(request.version)).await?)
+        }
+        Request::Objects(request) => {
+            request.reply(live.with_host_timeout(dashboard::read(session, request)).await??)
+        }
+        Request::ListFiles(request) => request.reply(files::list(live)),
+        Request::ReadFile(request) => request.reply(files::read(live, &request.path)?),
+        Request::WriteFile(request) => {
+            files::write(live, &request.path, &request.text)?;
+            request.reply(programs::load_saved(live, &request.path, request.text.as_bytes()).await)
+        }
+        Request::UploadFile(request) => {
+            let bytes = files::upload(live, &request.path, &request.base64)?;
+            request.reply(programs::load_saved(live, &request.path, &bytes).await)
+        }
+        Request::DownloadFile(request) => request.reply(files::download(live, &request.path)?),
+        Request::RenameFile(request) => {
+            files::rename(live, &request.path, &request.to).map(|()| Value::Null)?
+        }
+        Request::DeleteFile(request) => files::delete(live, &request.path).map(|()| Value::Null)?,
+        Request::Snapshot(request) => request.reply(live.snapshot(request.name.as_deref()).await?),
+        Request::Export(request) => request.reply(live.export(request)?),
+        Request::History(request) => request.reply(history::view(live).await),
+        Request::Merge(request) => live.merge_lines(&request.records).map(|()| Value::Null)?,
+        Request::Node(_)
+        | Request::Page(_)
+        | Request::Restore(_)
+        | Request::Import(_)
+        | Request::Undo(_)
+        | Request::Redo(_)
+        | Request::Return(_)
+        | Request::Reset(_)
+        | Request::ResetTask(_)
+        | Request::ReturnToTask(_)
+        | Request::Stop(_) => Value::Null,
+    })
+}
+
+/// Refuses a request that the lab does not allow, and brings the lab and its warnings up to date for any other.
+async fn prepare(live: &LiveLab, request: &Request, events: Events<'_>) -> Result<(), Failure> {
     let session = &live.session;
     live.permit(request)?;
     if session.is_simulated() && needs_the_clock(request) {
@@ -38,113 +167,7 @@ pub(super) async fn execute(live: &LiveLab, request: &Request, events: Events<'_
             events(Reply::Warning(warning.for_language(live.options.language).to_owned()));
         }
     }
-    exam::permit(live, request)?;
-    Ok(match request {
-        Request::Status(it) => it.reply(status(live).await),
-        Request::Check(it) => {
-            it.reply(replay::with_lost_points(live, checks::check_for_student(live).await?).await?)
-        }
-        Request::Conclude(it) => {
-            match in_place::conclude(&live.session, live.options.language, events).await? {
-                true => it.reply(Some(checks::check_for_student(live).await?)),
-                false => it.reply(None),
-            }
-        }
-        Request::CheckOnChange(it) => it.reply(checks::check_on_change(live, it.after).await?),
-        Request::Task(it) => it.reply(tasks::text(live, it).await?),
-        Request::Runbook(it) => it.reply(tasks::runbook(live)?),
-        Request::Quizzes(it) => it.reply(tasks::quizzes(live, it).await),
-        Request::Lesson(it) => it.reply(tasks::lesson(live, it.now).await?),
-        Request::Trial(it) => it.reply(trials::open(live, it).await?),
-        Request::Placeholders(it) => it.reply(tasks::placeholders(live)),
-        Request::Hint(it) => it.reply(checks::hint(live).await),
-        Request::GiveUp(it) => it.reply(checks::give_up(live).await?),
-        Request::Next(it) => it.reply(replay::with_lost_points(live, checks::next(live).await?).await?),
-        Request::OpenNext(it) => {
-            it.reply(replay::with_lost_points(live, checks::open_next(live).await?).await?)
-        }
-        Request::Announce(it) => it.reply(announcements::take(live).await),
-        Request::Answer(it) => it.reply(answers::answer(live, &it.id, it.value.clone()).await?),
-        Request::Questions(it) => it.reply(live.question_outlines()),
-        Request::Student(it) => it.reply(student::enter(live, it.id.as_deref(), events).await?),
-        Request::Deadline(it) => {
-            exam::set_deadline(live, it.seconds_left, it.minutes);
-            it.reply(())
-        }
-        Request::Submit(it) => it.reply(submit::submit(live).await?),
-        Request::SubmitCurrent(it) => it.reply(submit::submit_current(live).await?),
-        Request::Programs(it) => it.reply(programs::list(live)),
-        Request::Load(it) => it.reply(programs::load(live, it).await?),
-        Request::Logs(it) => it.reply(programs::log(live, it)?),
-        Request::Fault(it) => it.reply(faults::inject(live, it.fault.clone()).await?),
-        Request::Faults(it) => {
-            it.reply(Faults { faults: faults::faults(live), components: faults::components(live) })
-        }
-        Request::Heal(it) => it.reply(faults::heal(live, it.id.as_deref()).await?),
-        Request::StopComponent(it) => it.reply(faults::stop(live, &it.target).await?),
-        Request::StartComponent(it) => it.reply(faults::start(live, &it.target).await?),
-        Request::Clock(it) => it.reply(fast_forward(live, it.forward_ms, events).await?),
-        Request::Step(_) if !live.clock().is_frozen() => return Err(not_paused()),
-        Request::Step(it) => it.reply(fast_forward(live, it.by_ms, events).await?),
-        Request::Pause(it) => {
-            session.freeze().await;
-            it.reply(clock(live))
-        }
-        Request::Resume(it) => {
-            session.thaw().await;
-            it.reply(clock(live))
-        }
-        Request::Raft(it) => it.reply(raft(live, it.raft).await?),
-        Request::Why(it) => it.reply(inspection::why(live, it).await?),
-        Request::Stuck(it) => it.reply(inspection::stuck(live, it).await?),
-        Request::ExplainSchedule(it) => it.reply(inspection::schedule(session.cluster(), it)?),
-        Request::ExplainPacket(it) => {
-            it.reply(live.with_host_timeout(inspection::packet(session.cluster(), it)).await??)
-        }
-        Request::ExplainApiCall(it) => it.reply(inspection::request(session.cluster(), &it.audit_id)?),
-        Request::RecordedRequests(it) => {
-            let mut requests = inspection::requests(session.cluster())?;
-            if session.hide_setup_requests(&mut requests) {
-                events(Reply::Warning(hidden_setup::notice().in_language(live.options.language)));
-            }
-            it.reply(requests)
-        }
-        Request::ControlPlaneNodes(it) => it.reply(session.cluster().spec().control_plane_nodes()),
-        Request::CustomKinds(it) => it.reply(session.cluster().custom_kinds()),
-        Request::Timeline(it) => it.reply(session.timeline_report(&it.query)),
-        Request::Past(it) => it.reply(live.with_host_timeout(inspection::past(session, it)).await??),
-        Request::Frames(it) => it.reply(live.with_host_timeout(session.frames(it.since)).await?),
-        Request::Application(it) => it.reply(live.with_host_timeout(session.application(it.version)).await?),
-        Request::Objects(it) => it.reply(live.with_host_timeout(dashboard::read(session, it)).await??),
-        Request::ListFiles(it) => it.reply(files::list(live)),
-        Request::ReadFile(it) => it.reply(files::read(live, &it.path)?),
-        Request::WriteFile(it) => {
-            files::write(live, &it.path, &it.text)?;
-            it.reply(programs::load_saved(live, &it.path, it.text.as_bytes()).await)
-        }
-        Request::UploadFile(it) => {
-            let bytes = files::upload(live, &it.path, &it.base64)?;
-            it.reply(programs::load_saved(live, &it.path, &bytes).await)
-        }
-        Request::DownloadFile(it) => it.reply(files::download(live, &it.path)?),
-        Request::RenameFile(it) => files::rename(live, &it.path, &it.to).map(|()| Value::Null)?,
-        Request::DeleteFile(it) => files::delete(live, &it.path).map(|()| Value::Null)?,
-        Request::Snapshot(it) => it.reply(live.snapshot(it.name.as_deref()).await?),
-        Request::Export(it) => it.reply(live.export(it)?),
-        Request::History(it) => it.reply(history::view(live).await),
-        Request::Merge(it) => live.merge_lines(&it.records).map(|()| Value::Null)?,
-        Request::Node(_)
-        | Request::Page(_)
-        | Request::Restore(_)
-        | Request::Import(_)
-        | Request::Undo(_)
-        | Request::Redo(_)
-        | Request::Return(_)
-        | Request::Reset(_)
-        | Request::ResetTask(_)
-        | Request::ReturnToTask(_)
-        | Request::Stop(_) => Value::Null,
-    })
+    exam::permit(live, request)
 }
 
 async fn status(live: &LiveLab) -> Status {
@@ -161,7 +184,7 @@ async fn status(live: &LiveLab) -> Status {
         components: if is_simulated { faults::components(live) } else { Vec::new() },
         faults: if is_simulated { faults::faults(live) } else { Vec::new() },
         cluster: live.session.real_cluster(),
-        points: points.filter(|_| live.session.mode().shows_results()),
+        points: if live.session.mode().shows_results() { points } else { None },
         points_max: live.session.lab().points_max(),
         bugs: live.session.world().bugs(),
         exam: live.exam(),

@@ -28,7 +28,7 @@ pub fn example(program: &str) -> String {
 /// Returns the files that the workstation's home folder has from the start, by name.
 pub(crate) fn starter_files(lab: &LabFolder) -> BTreeMap<String, String> {
     let skeletons = lab.skeletons.iter().map(|(name, source)| (file_of(name), source.clone()));
-    let mut files = BTreeMap::from_iter(skeletons);
+    let mut files: BTreeMap<String, String> = skeletons.collect();
     if !lab.lab.mode().has_tasks() {
         files.insert(file_of(EXAMPLE), example(EXAMPLE));
     }
@@ -43,7 +43,7 @@ impl Programs {
     pub fn select(&self, name: Option<&str>) -> Result<String, Failure> {
         let names = self.names.join(", ");
         let message = match (name.map(bare_name), self.names.as_slice()) {
-            (Some(name), all) if all.iter().any(|own| own == name) => return Ok(name.to_owned()),
+            (Some(name), _) if self.has(name) => return Ok(name.to_owned()),
             (None, [only]) => return Ok(only.clone()),
             (None, []) if !self.has_tasks => return Ok(EXAMPLE.to_owned()),
             (_, []) if self.has_tasks => {
@@ -64,13 +64,17 @@ impl Programs {
         let stem = file.and_then(|file| Path::new(file).file_stem()?.to_str());
         let selected = match name.or(stem) {
             Some(name) if !self.has_tasks => new_name(name),
-            _ => self.select(name.or(stem.filter(|stem| self.names.iter().any(|own| own == stem)))),
+            _ => self.select(name.or(stem.filter(|stem| self.has(stem)))),
         };
         let has_choice = !self.has_tasks || !self.names.is_empty();
         selected.map_err(|failure| match name {
             None if has_choice => failure.next(text!("add --name PROGRAM")),
             _ => failure,
         })
+    }
+
+    fn has(&self, program: &str) -> bool {
+        self.names.iter().any(|name| name == program)
     }
 }
 

@@ -8,7 +8,8 @@ type Labels<'a> = BTreeMap<&'a str, &'a str>;
 /// Returns `None` if the diagram has a line that this module cannot read, so that no part of it is lost in silence.
 pub(super) fn arrows(code: &str) -> Option<String> {
     let mut lines = code.lines().map(str::trim).filter(|line| !line.is_empty());
-    let (kind, mut labels) = (lines.next()?.split(' ').next()?, Labels::new());
+    let kind = lines.next()?.split(' ').next()?;
+    let mut labels = Labels::new();
     let mut items: Vec<String> = Vec::new();
     for line in lines {
         items.extend(match kind {
@@ -32,7 +33,8 @@ fn edges<'a>(line: &'a str, labels: &mut Labels<'a>) -> Option<Vec<String>> {
         };
         let (to, after) = node(after.trim_start(), labels)?;
         items.push(item(from, to, text));
-        (from, rest) = (to, after);
+        from = to;
+        rest = after;
     }
     (!items.is_empty()).then_some(items)
 }
@@ -42,10 +44,9 @@ fn node<'a>(text: &'a str, labels: &mut Labels<'a>) -> Option<(&'a str, &'a str)
     let (id, mut rest) = text.split_at(text.find(|c: char| !c.is_alphanumeric()).unwrap_or(text.len()));
     if let Some(inside) = rest.strip_prefix('[') {
         let (label, after) = inside.split_once(']')?;
-        labels.insert(
-            id,
-            label.strip_prefix('(').and_then(|own| own.strip_suffix(')')).unwrap_or(label).trim_matches('"'),
-        );
+        // `id[(label)]` draws a database.
+        let database = label.strip_prefix('(').and_then(|label| label.strip_suffix(')'));
+        labels.insert(id, database.unwrap_or(label).trim_matches('"'));
         rest = after;
     }
     (!id.is_empty()).then(|| (labels.get(id).copied().unwrap_or(id), rest.trim_start()))
@@ -59,13 +60,11 @@ fn message<'a>(line: &'a str, labels: &mut Labels<'a>) -> Option<Vec<String>> {
     }
     let label = |id: &'a str| labels.get(id.trim()).copied().unwrap_or(id.trim());
     let (head, text) = line.split_once(':')?;
-    Some(vec![match head.strip_prefix("Note over ") {
-        Some(id) => format!("- {}: {}", label(id), text.trim()),
-        None => {
-            let (from, to) = head.split_once("->>")?;
-            item(label(from.trim_end_matches('-')), label(to), text)
-        }
-    }])
+    if let Some(id) = head.strip_prefix("Note over ") {
+        return Some(vec![format!("- {}: {}", label(id), text.trim())]);
+    }
+    let (from, to) = head.split_once("->>")?;
+    Some(vec![item(label(from.trim_end_matches('-')), label(to), text)])
 }
 
 fn item(from: &str, to: &str, text: &str) -> String {

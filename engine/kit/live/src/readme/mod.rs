@@ -45,7 +45,8 @@ pub struct Readme<'a> {
 impl<'a> Readme<'a> {
     /// Unless `unfolds` is set, a notice replaces each folded block.
     pub fn new(lab: &'a Lab, markdown: &'a str, language: Language, unfolds: bool) -> Readme<'a> {
-        let (page, is_exam) = (Page::parse(markdown), lab.mode() == Mode::Exam);
+        let page = Page::parse(markdown);
+        let is_exam = lab.mode() == Mode::Exam;
         let blocks =
             page.blocks_for(if is_exam { Reader::Exam } else { Reader::Terminal { commands: unfolds } });
         let blocks = without_paragraphs_for_the_page(blocks);
@@ -72,7 +73,7 @@ impl<'a> Readme<'a> {
     /// Returns the text of a part.
     pub fn text(&self, part: Part<'_>) -> String {
         let mut writer = Writer::new(self.language);
-        let blocks = self.blocks.iter().filter(|(own, _)| *own == part).map(|(_, block)| block);
+        let blocks = self.blocks.iter().filter(|(assigned, _)| *assigned == part).map(|(_, block)| block);
         let blocks: Vec<Block<'_>> = blocks.cloned().collect();
         let quiz =
             |block: &Block<'_>| self.quizzes.iter().position(|placed| placed.scope.contains(&block.start));
@@ -91,11 +92,15 @@ impl<'a> Readme<'a> {
 
     /// Returns all quizzes with their outcomes. `current` are the parts that the student is working on.
     pub(crate) fn quizzes(&self, current: &[Part<'_>]) -> Vec<QuizView> {
-        let view = |(PlacedQuiz { scope, quiz, .. }, number): (&PlacedQuiz<'_>, usize)| {
-            let mut parts = self.blocks.iter().filter(|(_, block)| scope.contains(&block.start));
-            plain::quiz_view(self.language, number, quiz, parts.any(|(part, _)| current.contains(part)))
-        };
-        self.quizzes.iter().zip(1..).map(view).collect()
+        let mut views = Vec::new();
+        for (number, PlacedQuiz { scope, quiz, .. }) in (1..).zip(&self.quizzes) {
+            let is_current = self
+                .blocks
+                .iter()
+                .any(|(part, block)| scope.contains(&block.start) && current.contains(part));
+            views.push(plain::quiz_view(self.language, number, quiz, is_current));
+        }
+        views
     }
 
     /// Returns the position in the page of the quiz that a terminal shows with this number.
@@ -143,7 +148,7 @@ fn with_parts<'a>(blocks: &[Block<'a>]) -> Vec<(Part<'a>, Block<'a>)> {
             }
             _ => {}
         }
-        if let Some(afterwards) = opener.filter(|it| it.directive() == Some(Directive::Afterwards)) {
+        if let Some(afterwards) = opener.filter(|block| block.directive() == Some(Directive::Afterwards)) {
             afterwards_end = afterwards_end.max(afterwards.scope.end);
         }
         if block.start < afterwards_end {

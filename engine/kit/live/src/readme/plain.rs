@@ -111,12 +111,12 @@ impl Writer {
 
     fn options(&mut self, quiz: &Quiz) -> Vec<QuizOptionView> {
         let letters = ('a'..='z').map(String::from).chain((27..).map(|number: usize| number.to_string()));
-        let options = quiz.options.iter().zip(letters).map(|(option, letter)| QuizOptionView {
-            text: format!("{letter}) {}", self.inline(&option.text)),
-            is_right: option.is_right,
-            letter,
-        });
-        options.collect()
+        let mut options = Vec::new();
+        for (option, letter) in quiz.options.iter().zip(letters) {
+            let text = format!("{letter}) {}", self.inline(&option.text));
+            options.push(QuizOptionView { letter, text, is_right: option.is_right });
+        }
+        options
     }
 
     /// Returns the paragraphs of Markdown that is inside another block.
@@ -187,10 +187,15 @@ impl Writer {
     }
 
     fn objectives(&mut self, objectives: &[Text]) -> String {
+        if objectives.is_empty() {
+            return String::new();
+        }
         let language = self.language;
-        let items: String =
-            objectives.iter().map(|it| ["\n- ", &self.inline(it.for_language(language))].concat()).collect();
-        if items.is_empty() { items } else { text!("Learning objectives").in_language(language) + &items }
+        let mut list = text!("Learning objectives").in_language(language);
+        for objective in objectives {
+            list += &format!("\n- {}", self.inline(objective.for_language(language)));
+        }
+        list
     }
 
     fn figure(&self) -> String {
@@ -200,16 +205,14 @@ impl Writer {
     /// Returns a notice, unless the previous paragraph is the same notice.
     fn notice(&self, notice: &Text) -> String {
         let notice = notice.in_language(self.language);
-        if self.paragraphs.iter().rfind(|it| !it.is_empty()) == Some(&notice) {
-            String::new()
-        } else {
-            notice
-        }
+        let previous = self.paragraphs.iter().rfind(|paragraph| !paragraph.is_empty());
+        if previous == Some(&notice) { String::new() } else { notice }
     }
 }
 
 pub(super) fn quiz_view(language: Language, number: usize, quiz: &Quiz, is_current: bool) -> QuizView {
-    let (mut asked, mut outcome) = (Writer::new(language), Writer::new(language));
+    let mut asked = Writer::new(language);
+    let mut outcome = Writer::new(language);
     asked.quiz(number, quiz);
     let options = outcome.options(quiz);
     outcome.blocks(&Page::parse(&quiz.outcome).blocks, &[], true);
@@ -232,11 +235,14 @@ fn indented<'a>(lines: impl Iterator<Item = &'a str>) -> String {
 
 /// Turns a table row into a list item, which names the columns if there are more than two.
 fn list_item(row: &[String], header: &[String]) -> String {
-    let named = header.iter().zip(row).skip(1).filter(|(_, cell)| !cell.is_empty());
-    match row {
-        [first, _, _, ..] => {
-            named.fold(format!("- {first}"), |item, (name, cell)| format!("{item}\n  - {name}: {cell}"))
-        }
-        _ => format!("- {}", row.join(": ")),
+    if row.len() <= 2 {
+        return format!("- {}", row.join(": "));
     }
+    let mut item = format!("- {}", row[0]);
+    for (name, cell) in header.iter().zip(row).skip(1) {
+        if !cell.is_empty() {
+            item += &format!("\n  - {name}: {cell}");
+        }
+    }
+    item
 }

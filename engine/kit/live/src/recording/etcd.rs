@@ -7,6 +7,32 @@ use labkit_sim::Record;
 use labkit_steps::{EtcdRequest, Etcdctl, Step};
 use serde_json::Value;
 
+/// The fields of a response in the trace that a step depends on.
+struct Response<'a> {
+    error: Option<&'a str>,
+    /// The seconds that a lease has left.
+    ttl: Option<i64>,
+    /// The id of a lease.
+    id: Option<&'a str>,
+    /// Whether the comparisons of a transaction held.
+    succeeded: Option<bool>,
+    /// The same for its nested transactions, such as `true,false`.
+    nested: Option<&'a str>,
+}
+
+impl Response<'_> {
+    /// Each kind of response has other fields, and some use the same name for another type.
+    fn of(fields: &Value) -> Response<'_> {
+        Response {
+            error: fields["error"].as_str(),
+            ttl: fields["ttl"].as_i64(),
+            id: fields["id"].as_str(),
+            succeeded: fields["succeeded"].as_bool(),
+            nested: fields["nested"].as_str(),
+        }
+    }
+}
+
 /// Converts a request to a step if it may have changed something, or if it `is_needed` for a check. `response` has the
 /// fields of the response.
 pub(super) fn step_of(
@@ -16,12 +42,14 @@ pub(super) fn step_of(
     change: Change,
     is_needed: bool,
 ) -> Option<Step> {
-    let (member, error) = (&*record.to, response["error"].as_str());
+    let member = &*record.to;
     let Some(request) = request_of(record) else {
         let watch = EtcdRequest::watch(&record.payload.fields(), member);
         return is_needed.then(|| Step { etcd_request: Some(watch), ..Step::default() });
     };
-    let has_expired = matches!(request, Request::LeaseKeepAlive { .. }) && response["ttl"] == 0;
+    let response = Response::of(response);
+    let error = response.error;
+    let has_expired = matches!(request, Request::LeaseKeepAlive { .. }) && response.ttl == Some(0);
     // A write that found nothing to change is still an entry of the Raft log.
     let is_accepted_write = is_change(request) && !has_expired && error.is_none();
     if change == Change::None && !is_accepted_write && !is_needed {
@@ -38,15 +66,17 @@ pub(super) fn step_of(
         members_for_change(run, member, is_needed)
     };
     let Some(mut words) = etcdctl_args(request, member) else {
-        let mut request = EtcdRequest::of(request, members, response["succeeded"].as_bool());
-        if let Some(results) = response["nested"].as_str() {
+        let mut request = EtcdRequest::of(request, members, response.succeeded);
+        if let Some(results) = response.nested {
             request.nested = results.split(',').map(|result| result == "true").collect();
         }
         return Some(Step { etcd_request: Some(request), outcome, ..Step::default() });
     };
-    let mut flags =
-        Vec::from_iter((!members.is_empty()).then(|| format!("--endpoints={}", members.join(","))));
-    if let (Request::LeaseGrant { .. }, Some(id)) = (request, response["id"].as_str()) {
+    let mut flags = Vec::new();
+    if !members.is_empty() {
+        flags.push(format!("--endpoints={}", members.join(",")));
+    }
+    if let (Request::LeaseGrant { .. }, Some(id)) = (request, response.id) {
         // Keep the lease id, because later commands refer to it.
         flags.push(format!("--id={id}"));
     }

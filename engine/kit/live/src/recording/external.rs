@@ -18,6 +18,7 @@ use labkit_run::state::Run;
 use labkit_sim::{Record, RecordId};
 use labkit_steps::Step;
 
+use super::requests::Unsupported;
 use super::{Command, Recorder, etcd, requests};
 
 /// How long to wait for a response. etcd members answer even if the client has disconnected.
@@ -64,20 +65,18 @@ impl Follower {
         let patterns = lab.checks().flat_map(|check| check.verb().1.patterns()).cloned().collect();
         let records_all = lab.exam.as_ref().is_some_and(|exam| exam.records_all_requests);
         let keeps_audit_ids = lab.checks().flat_map(|check| &check.answer).any(AnswerCheck::reads_requests);
-        let (pending, origins, default_paths) = Default::default();
-        let first_revision = run.cluster.revision();
         Follower {
-            first_revision,
+            first_revision: run.cluster.revision(),
             run,
             recorder,
             checks,
             patterns,
             records_all,
             keeps_audit_ids,
-            pending,
+            pending: BTreeMap::new(),
             writes: BTreeMap::new(),
-            origins,
-            default_paths,
+            origins: BTreeMap::new(),
+            default_paths: BTreeSet::new(),
         }
     }
 
@@ -99,11 +98,12 @@ impl Follower {
                 seen = record.id;
                 self.add(&record);
                 if self.pending.contains_key(&record.id)
-                    && let Some(sent) =
-                        record.payload_as::<HttpRequest>().filter(|sent| requests::has_no_response(sent))
+                    && let Some(sent) = record.payload_as::<HttpRequest>()
+                    && requests::has_no_response(sent)
                     && sent.acting_user().is_none()
                 {
-                    let (id, sent) = (record.id, sent.clone());
+                    let id = record.id;
+                    let sent = sent.clone();
                     authenticating.push(async move {
                         let _ = tokio::time::timeout(RESPONSE_TIMEOUT, sent.wait_for_acting_user()).await;
                         id
@@ -181,7 +181,7 @@ impl Follower {
         match step {
             Ok(Some(step)) => self.record(request, Command::of_request(request, latest, &step), step),
             Ok(None) => {}
-            Err(action) => self.recorder.record_unsupported(&action),
+            Err(Unsupported(action)) => self.recorder.record_unsupported(&action),
         }
         true
     }
@@ -203,7 +203,7 @@ impl Follower {
             match step {
                 Ok(Some(step)) => self.record(&request, Command::of_change(&request, &step), step),
                 Ok(None) => {}
-                Err(action) => self.recorder.record_unsupported(&action),
+                Err(Unsupported(action)) => self.recorder.record_unsupported(&action),
             }
         }
     }
@@ -236,8 +236,8 @@ impl Follower {
 
     fn forget_unanswered(&mut self) {
         let now = self.run.now();
-        while let Some(oldest) =
-            self.pending.first_entry().filter(|old| old.get().request.at + RESPONSE_TIMEOUT < now)
+        while let Some(oldest) = self.pending.first_entry()
+            && oldest.get().request.at + RESPONSE_TIMEOUT < now
         {
             oldest.remove();
         }

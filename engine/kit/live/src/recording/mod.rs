@@ -84,6 +84,12 @@ pub struct Omission {
     pub task: usize,
 }
 
+#[derive(PartialEq)]
+enum OmissionReason {
+    TooLarge,
+    Unsupported,
+}
+
 /// Maximum number of different omissions that are listed, and of the characters that describe each.
 const OMISSIONS_MAX: usize = 100;
 const ACTION_LENGTH_MAX: usize = 100;
@@ -199,7 +205,7 @@ impl Recorder {
                 Some(_) => "input to a container".to_owned(),
                 None => step.command().lines().next().unwrap_or_default().to_owned(),
             };
-            return self.omit(&action, true);
+            return self.omit(&action, OmissionReason::TooLarge);
         }
         {
             let mut recording = self.recording.lock();
@@ -241,14 +247,13 @@ impl Recorder {
 
     /// Counts an action that cannot be expressed as a step.
     fn record_unsupported(&self, action: &str) {
-        self.omit(action, false);
+        self.omit(action, OmissionReason::Unsupported);
     }
 
-    fn omit(&self, action: &str, is_too_large: bool) {
-        let (action, task) = (
-            action.chars().take(ACTION_LENGTH_MAX).collect(),
-            self.recording.lock().tasks.len().saturating_sub(1),
-        );
+    fn omit(&self, action: &str, reason: OmissionReason) {
+        let action = action.chars().take(ACTION_LENGTH_MAX).collect();
+        let task = self.recording.lock().tasks.len().saturating_sub(1);
+        let is_too_large = reason == OmissionReason::TooLarge;
         self.record_omission(Omission { action, is_too_large, count: 1, task });
     }
 
@@ -287,10 +292,11 @@ impl Recorder {
         let recording = self.recording.lock();
         let mut left_out: BTreeMap<String, usize> =
             recording.omissions.iter().map(|omission| (omission.action.clone(), omission.count)).collect();
-        for step in
-            recording.steps.iter().map(|recorded| &recorded.step).filter(|step| !step.is_allowed(allowed))
-        {
-            *left_out.entry(step.verb().0.to_owned()).or_default() += 1;
+        for RecordedStep { step, .. } in &recording.steps {
+            if !step.is_allowed(allowed) {
+                let (verb, _) = step.verb();
+                *left_out.entry(verb.to_owned()).or_default() += 1;
+            }
         }
         left_out
     }
@@ -345,6 +351,7 @@ impl Recording {
             at: Some(between(began_ms, recorded.at_ms)),
             ..recorded.answer.clone()
         };
+        let answers = self.webhooks.answers.iter().filter(|recorded| recorded.task == index);
         let played = PlayedTask {
             id: task.id.clone(),
             setup: task.setup_began.map(|setup_began| between(self.since_start(setup_began), began_ms)),
@@ -352,13 +359,7 @@ impl Recording {
             done: task.end.is_some_and(|end| end.done),
             pause: Some(between(end_ms, self.since_start(left))).filter(|pause| !pause.0.is_zero()),
             ahead: task.ahead.map(|ahead| between(began_ms, self.since_start(ahead))),
-            webhooks: self
-                .webhooks
-                .answers
-                .iter()
-                .filter(|recorded| recorded.task == index)
-                .map(answer)
-                .collect(),
+            webhooks: answers.map(answer).collect(),
         };
         let steps = self.steps.iter().filter(|recorded| self.task_of(recorded) == index).map(step).collect();
         TaskWork { steps, played: Some(played) }

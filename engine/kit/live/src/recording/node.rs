@@ -52,7 +52,8 @@ struct RecordedEditor {
 pub(crate) fn record_session(
     run: &Arc<Run>,
     recorder: &Recorder,
-    (name, command): (String, Vec<String>),
+    name: String,
+    command: Vec<String>,
     options: SessionOptions,
 ) -> Option<Session> {
     let machine = run.simulation().machine(&name)?;
@@ -61,12 +62,11 @@ pub(crate) fn record_session(
     let effects = Arc::new(Effects::default());
     let commands =
         terminal.map(|number| SessionCommands::new(recorder, SessionId::Terminal(number), effects.clone()));
-    let (recorder, moment) = (recorder.clone(), run.moment());
     let session = Arc::new(Mutex::new(NodeSession {
         run: run.clone(),
-        recorder,
+        recorder: recorder.clone(),
         command,
-        moment,
+        moment: run.moment(),
         input: Vec::new(),
         effects: effects.clone(),
         commands,
@@ -90,7 +90,10 @@ impl Editor for RecordedEditor {
             let edited = editing.await;
             let mut session = self.session.lock();
             // The node does not save a file that has changed in the meantime. In a replay, the edit takes no time.
-            let saved = edited.as_deref().ok().filter(|_| !session.has_changed(file, content));
+            let saved = match &edited {
+                Ok(edited) if !session.has_changed(file, content) => Some(edited.as_slice()),
+                _ => None,
+            };
             session.add_edit(FileEdit::between(file, content, saved));
             edited
         })

@@ -36,7 +36,8 @@ impl PodSessions {
 
     /// Records the step that opens a session, if the current request is that of an external client.
     fn begin(&self, request: &SessionRequest) -> Option<RecordedSession> {
-        let (run, id) = (self.run.upgrade()?, labkit_sim::current_cause()?);
+        let run = self.run.upgrade()?;
+        let id = labkit_sim::current_cause()?;
         if run.is_of_setup(id) || self.recorder.is_repeated(id) {
             return None;
         }
@@ -64,10 +65,10 @@ impl PodSessions {
             id - 1,
             Step { exec: Some(exec), identity, outcome: Some(StepOutcome::Accepted), ..Step::default() },
         );
-        let (recorder, moment) = (self.recorder.clone(), run.moment());
+        let moment = run.moment();
         Some(RecordedSession {
             run,
-            recorder,
+            recorder: self.recorder.clone(),
             number,
             tty: request.tty,
             moment,
@@ -135,7 +136,8 @@ impl RecordedSession {
         let stdin =
             (!input.is_empty()).then(|| Content(if self.tty { with_line_feeds(input) } else { input }));
         if stdin.is_some() || close.is_some() {
-            let (input, (at, after)) = (InputStep { session: self.number, stdin, close }, self.moment);
+            let input = InputStep { session: self.number, stdin, close };
+            let (at, after) = self.moment;
             self.recorder.record_step(at, after, Step { input: Some(input), ..Step::default() });
         }
     }

@@ -25,6 +25,10 @@ const REVIEWS: [&str; 5] = [
     "subjectaccessreviews",
 ];
 
+/// Describes an action that cannot be expressed as a step.
+#[derive(Debug, PartialEq)]
+pub(super) struct Unsupported(pub String);
+
 /// Whether the trace has no response to this request if it succeeds.
 pub(super) fn has_no_response(sent: &HttpRequest) -> bool {
     let subresource = RequestInfo::of(sent.method.as_str(), &sent.target).subresource;
@@ -40,30 +44,29 @@ pub(super) fn is_change(sent: &HttpRequest) -> bool {
         && !REVIEWS.contains(&info.plural)
 }
 
-/// Converts a request to a step if it changed an object, or if it `is_needed` for a check. `Err` describes an action
-/// that cannot be expressed as a step.
-pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<Option<Step>, String> {
+/// Converts a request to a step if it changed an object, or if it `is_needed` for a check.
+pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<Option<Step>, Unsupported> {
     let Some(whole) = &sent.full_request else { return Ok(None) };
     let info = RequestInfo::of(sent.method.as_str(), &sent.target);
     match (code, info.subresource) {
         // The session is recorded with its input.
         (SWITCHING_PROTOCOLS, Some("attach" | "exec")) => return Ok(None),
         (SWITCHING_PROTOCOLS, Some("portforward")) if !is_needed => {
-            return Err(format!("kubectl port-forward {}", info.name));
+            return Err(Unsupported(format!("kubectl port-forward {}", info.name)));
         }
         _ => {}
     }
     if !(is_needed || (is_change(sent) && (200..300).contains(&code))) {
         return Ok(None);
     }
-    let action = || format!("{} {}", sent.method, info.path);
-    let method = RequestMethod::of(&sent.method).ok_or_else(action)?;
+    let unsupported = || Unsupported(format!("{} {}", sent.method, info.path));
+    let method = RequestMethod::of(&sent.method).ok_or_else(unsupported)?;
     let patch_type = match method {
-        RequestMethod::Patch => Some(RequestPatch::of(&whole.content_type).ok_or_else(action)?),
+        RequestMethod::Patch => Some(RequestPatch::of(&whole.content_type).ok_or_else(unsupported)?),
         _ => None,
     };
     let mut body =
-        if whole.body.is_empty() { None } else { Some(parse_body(&whole.body).ok_or_else(action)?) };
+        if whole.body.is_empty() { None } else { Some(parse_body(&whole.body).ok_or_else(unsupported)?) };
     // The API server maintains this field itself.
     if let Some(Value::Object(metadata)) = body.as_mut().and_then(|body| body.get_mut("metadata")) {
         metadata.shift_remove("managedFields");
@@ -79,7 +82,7 @@ pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<
 }
 
 /// Converts a change whose outcome is not known yet.
-pub(super) fn step_without_response(sent: &HttpRequest) -> Result<Option<Step>, String> {
+pub(super) fn step_without_response(sent: &HttpRequest) -> Result<Option<Step>, Unsupported> {
     let step = step_of(sent, http::StatusCode::OK.as_u16(), false)?;
     Ok(step.map(|step| Step { outcome: None, ..step }))
 }
@@ -104,7 +107,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    fn recorded(method: &str, target: &str, body: &'static str) -> Result<Option<Request>, String> {
+    fn recorded(method: &str, target: &str, body: &'static str) -> Result<Option<Request>, Unsupported> {
         let request = http::Request::builder().method(method).uri(target).body(body.into()).unwrap();
         let sent = HttpRequest::of(&request, ADMIN).with_full_request(&request);
         step_of(&sent, 200, false).map(|step| step?.request)
@@ -117,7 +120,7 @@ mod tests {
         assert_eq!(body(json), Ok(Some(json!({"metadata": {"name": "a", "resourceVersion": "current"}}))));
         assert_eq!(body("metadata:\n  name: a\n"), Ok(Some(json!({"metadata": {"name": "a"}}))));
         assert_eq!(body(""), Ok(None));
-        assert_eq!(body("hello"), Err("PUT /api/v1/nodes/a".to_owned()));
+        assert_eq!(body("hello"), Err(Unsupported("PUT /api/v1/nodes/a".to_owned())));
     }
 
     #[test]

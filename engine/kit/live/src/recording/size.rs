@@ -70,8 +70,8 @@ impl Size {
 /// Counts the keys, scalars and collections in a value, and the levels of its collections.
 fn values_and_depth(value: &Value) -> (usize, usize) {
     let add = |(values, depth): (usize, usize), item: &Value| {
-        let (own_values, own_depth) = values_and_depth(item);
-        (values + own_values, depth.max(own_depth + 1))
+        let (item_values, item_depth) = values_and_depth(item);
+        (values + item_values, depth.max(item_depth + 1))
     };
     match value {
         Value::Array(items) => items.iter().fold((1, 1), add),

@@ -58,7 +58,8 @@ async fn forward(
     client: ServerSession,
     process: Session,
 ) {
-    let (mut typed, mut printed) = (client.input, process.output);
+    let mut typed = client.input;
+    let mut printed = process.output;
     let receiving = async {
         while let Some(input) = typed.recv().await {
             if !is_terminal {

@@ -5,7 +5,7 @@ use labkit_sim::outside::{Answer, Outside};
 use labkit_sim::{Clock, RecordId, Trace};
 use serde_json::Value;
 
-use super::Recorder;
+use super::{OmissionReason, Recorder};
 
 /// It has no handle to the world, which owns it.
 #[derive(Debug)]
@@ -35,7 +35,7 @@ impl Outside for LiveWebhooks {
         let Some(recorded) = recording.webhooks.count(at_ms, url, request, answer) else { return };
         if recording.webhooks.answers.len() >= ANSWERS_MAX || !recording.size.add_answer(&recorded.answer) {
             drop(recording);
-            return self.recorder.omit(&format!("answer of {url}"), true);
+            return self.recorder.omit(&format!("answer of {url}"), OmissionReason::TooLarge);
         }
         recording.webhooks.answers.push(recorded);
         drop(recording);

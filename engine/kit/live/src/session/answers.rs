@@ -26,10 +26,8 @@ impl Session {
             self.open_for_answer(asking).await;
             // An evaluation must not note its verdict for an answer that was given in the meantime.
             let guard = self.lock_judging().await;
-            let (present, is_over) = {
-                let state = self.inner.state.lock();
-                (state.task, state.done.contains_key(&asking))
-            };
+            let present = self.task_index();
+            let is_over = self.inner.state.lock().done.contains_key(&asking);
             if is_over && self.lab().written_question(id).is_none() {
                 return Err(text!(
                     "the task with the question `{id}` has ended, so your answer can no longer be changed"

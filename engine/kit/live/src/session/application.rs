@@ -142,7 +142,7 @@ impl Session {
         let foreign_namespaces =
             self.inner.in_place.as_ref().map_or(&none, |in_place| &in_place.foreign_namespaces);
         let has_changed = live.read_objects(&*self.inner.run.cluster, foreign_namespaces);
-        let objects = Vec::from_iter(live.objects.values().map(|(_, object)| object));
+        let objects: Vec<&Value> = live.objects.values().map(|(_, object)| object).collect();
         let is_exam = self.mode() == Mode::Exam;
         let calls = if is_exam || !self.is_simulated() { Vec::new() } else { self.recent_calls(&objects) };
         if !has_changed && calls == live.calls {

@@ -74,9 +74,9 @@ impl Session {
     }
 
     pub fn can_catch_up(&self, snapshot: &Snapshot) -> bool {
-        let own = self.snapshot(0);
+        let current = self.snapshot(0);
         let agrees = |(race, winner): (&String, &String)| snapshot.winners.get(race) == Some(winner);
-        snapshot.follows(&own.position()) && own.winners.iter().all(agrees)
+        snapshot.follows(&current.position()) && current.winners.iter().all(agrees)
     }
 
     /// Repeats the steps that the session lacks, and takes over the snapshot's tries and hints. Returns `false` if that has

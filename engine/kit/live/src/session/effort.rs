@@ -95,14 +95,14 @@ fn append_missing<T: Clone + PartialEq>(items: &mut Vec<T>, others: &[T]) {
 impl Effort {
     fn merge(&mut self, other: &Effort) {
         for (task, count) in &other.hints {
-            let own_count = self.hints.entry(task.clone()).or_default();
-            *own_count = (*own_count).max(*count);
+            let merged = self.hints.entry(task.clone()).or_default();
+            *merged = (*merged).max(*count);
         }
         for (question, tries) in &other.tries {
-            let own_tries = self.tries.entry(question.clone()).or_default();
-            own_tries.count = own_tries.count.max(tries.count);
-            append_missing(&mut own_tries.wrong, &tries.wrong);
-            own_tries.wrong.truncate(Tries::WRONG_MAX);
+            let merged = self.tries.entry(question.clone()).or_default();
+            merged.count = merged.count.max(tries.count);
+            append_missing(&mut merged.wrong, &tries.wrong);
+            merged.wrong.truncate(Tries::WRONG_MAX);
         }
         self.gave_up |= other.gave_up;
         self.attempted.extend(other.attempted.iter().cloned());

@@ -166,19 +166,21 @@ impl Session {
         self.inner.in_place.as_ref().expect("the lab runs on a real cluster")
     }
 
+    /// Whether the judge has already rejected this state of the cluster.
+    fn is_rejected(&self, fingerprint: u64) -> bool {
+        let state = self.in_place().state.lock();
+        state
+            .last
+            .as_ref()
+            .is_some_and(|last| last.task == self.task_index() && last.fingerprint == fingerprint)
+    }
+
     /// Calls the judge after each change, until the last task is done.
     async fn follow_cluster(self) {
         let cluster = &self.inner.run.cluster;
         while !self.is_complete() {
             let fingerprint = cluster.fingerprint();
-            let is_rejected = self
-                .in_place()
-                .state
-                .lock()
-                .last
-                .as_ref()
-                .is_some_and(|last| last.task == self.task_index() && last.fingerprint == fingerprint);
-            if !is_rejected {
+            if !self.is_rejected(fingerprint) {
                 // The student's next request reports the failure, and the judge starts over when the cluster is back.
                 let _ = self.conclude(Trials::Skip).await;
             }

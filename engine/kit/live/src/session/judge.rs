@@ -34,7 +34,8 @@ impl Session {
         let run = &self.inner.run;
         let clock = run.cluster.world().clock().clone();
         while !self.is_complete() {
-            let (seen, began) = (run.change_count(), run.now());
+            let seen = run.change_count();
+            let began = run.now();
             // Checks send requests to etcd. While Raft messages are held, only the student's requests may be in flight.
             if run.holds_messages() {
                 run.wait_for_change(seen).await;
@@ -100,10 +101,9 @@ impl Session {
     /// lock: otherwise two callers could end the same task twice.
     async fn advance(&self) -> bool {
         let run = &self.inner.run;
-        let (index, is_over, is_restoring) = {
-            let state = self.inner.state.lock();
-            (state.task, state.done.contains_key(&state.task), state.is_restoring)
-        };
+        let index = self.task_index();
+        let is_over = self.has_task_ended();
+        let is_restoring = self.inner.state.lock().is_restoring;
         // Saved work can be between two tasks, also if it had another pace or the lab had no next task.
         if is_over && !is_restoring {
             return self.move_on_from(index).await;
@@ -151,14 +151,15 @@ impl Session {
 
     /// Stores the results of a task. `done` says that its checks had passed by its end.
     pub(super) async fn end_task(&self, index: usize, outlook: Outlook, done: bool) {
-        let checks = verdicts(&self.lab().tasks[index], outlook.judged);
-        self.count_tries(&self.lab().tasks[index], &checks);
-        self.inner.run.note_verdicts(index, &self.lab().tasks[index].id, &checks);
-        let answered = self.answered(&self.lab().tasks[index]).await;
+        let task = &self.lab().tasks[index];
+        let checks = verdicts(task, outlook.judged);
+        self.count_tries(task, &checks);
+        self.inner.run.note_verdicts(index, &task.id, &checks);
+        let answered = self.answered(task).await;
         {
             let mut state = self.inner.state.lock();
             state.answered.extend(answered);
-            state.effort.note_wrong_answers(&self.lab().tasks[index], &checks, &self.inner.run.answers());
+            state.effort.note_wrong_answers(task, &checks, &self.inner.run.answers());
             state.done.insert(index, checks);
             state.watches.clear();
         }
@@ -225,10 +226,8 @@ impl Session {
             let run = &self.inner.run;
             let _guard = self.lock_judging().await;
             while self.advance().await {}
-            let (index, done) = {
-                let state = self.inner.state.lock();
-                (state.task, state.done.get(&state.task).cloned())
-            };
+            let index = self.task_index();
+            let done = self.inner.state.lock().done.get(&index).cloned();
             if let Some(checks) = done {
                 return self.report(index, checks);
             }
@@ -244,13 +243,13 @@ impl Session {
             for (check, report) in task.checks.iter().zip(&mut checks) {
                 report.verdict = self.live_verdict(task, check, report);
             }
-            let with = |is_wanted: fn(Verdict) -> bool| {
+            let ids_with = |is_wanted: fn(Verdict) -> bool| {
                 checks.iter().filter(|check| is_wanted(check.verdict)).map(|check| check.id.clone()).collect()
             };
             {
                 let mut state = self.inner.state.lock();
-                state.failed = with(|verdict| verdict == Verdict::Failed);
-                state.passed = with(Verdict::is_good);
+                state.failed = ids_with(|verdict| verdict == Verdict::Failed);
+                state.passed = ids_with(Verdict::is_good);
                 state.effort.note_wrong_answers(task, &checks, &run.answers());
             }
             self.report(index, checks)
@@ -287,25 +286,22 @@ impl Session {
         {
             let state = self.inner.state.lock();
             for (number, task) in report.tasks.iter_mut().enumerate() {
-                match state.done.get(&number) {
-                    _ if number == index => task.checks = present.clone(),
-                    Some(checks) => task.checks = checks.clone(),
-                    None => {
-                        let not_begun = text!("this task has not started");
-                        let waiting = |check: CheckReport| {
-                            CheckReport { verdict: Verdict::NotYet, ..check }.with_values(
-                                &Text::default(),
-                                &not_begun,
-                                None,
-                            )
-                        };
-                        task.checks = task.checks.drain(..).map(waiting).collect();
-                    }
-                }
+                task.checks = if number == index {
+                    present.clone()
+                } else if let Some(checks) = state.done.get(&number) {
+                    checks.clone()
+                } else {
+                    task.checks.drain(..).map(not_started).collect()
+                };
             }
             report.bugs.extend(state.setup_errors.iter().cloned());
         }
         complete_report(&self.inner.run, &mut report, json!(self.inner.variants));
         report
     }
+}
+
+fn not_started(check: CheckReport) -> CheckReport {
+    let check = CheckReport { verdict: Verdict::NotYet, ..check };
+    check.with_values(&Text::default(), &text!("this task has not started"), None)
 }

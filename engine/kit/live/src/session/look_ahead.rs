@@ -57,10 +57,12 @@ impl Session {
     /// again until they have failed.
     async fn judge_new_states(&self, present: &[Judgement]) {
         let run = &self.inner.run;
-        let checks = self.task().checks.iter().zip(present).enumerate();
-        let earning =
-            checks.filter(|(_, (check, judged))| judged.passed && check.points > 0 && check.must_last());
-        let earning: BTreeSet<usize> = earning.map(|(position, _)| position).collect();
+        let mut earning = BTreeSet::new();
+        for (position, (check, judged)) in self.task().checks.iter().zip(present).enumerate() {
+            if judged.passed && check.points > 0 && check.must_last() {
+                earning.insert(position);
+            }
+        }
         let lapses = self.known_lapses();
         let has_new_state = {
             let mut state = self.inner.state.lock();

@@ -43,7 +43,7 @@ use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
 use labkit_cluster::{Cluster, RaftView};
 use labkit_course::variants::fill_in;
-use labkit_course::{EarlierRun, KeySeed, Lab, LabFolder, Mode, Played, Submission};
+use labkit_course::{EarlierRun, KeySeed, Lab, LabFolder, Mode, Played, PlayedTask, Submission};
 use labkit_notation::duration::{LabDuration, SkippedTime};
 use labkit_replay::hidden_setup::SetupPolicy;
 use labkit_replay::run_setup;
@@ -134,7 +134,7 @@ struct State {
     /// Indexes of the hints of the current task that the student has seen below a failed check.
     hints_in_checks: BTreeSet<usize>,
     /// The links of `labkit why` that have counted as hints, with the indexes of their tasks.
-    told_links: BTreeSet<(usize, String)>,
+    given_links: BTreeSet<(usize, String)>,
     setup_errors: Vec<String>,
     faults: u32,
     /// Accepted answers of finished tasks, by question.
@@ -384,7 +384,7 @@ impl Session {
         if !self.mode().records_work() {
             return self.cluster().machine(&name)?.open_host_session(options);
         }
-        recording::record_session(&self.inner.run, &self.inner.recorder, (name, command), options)
+        recording::record_session(&self.inner.run, &self.inner.recorder, name, command, options)
     }
 
     /// Runs a step, records it for the export, and returns its output.
@@ -430,11 +430,9 @@ impl Session {
         if view.is_ok() {
             self.record_command(at, after, Step { raft: Some(raft), ..Step::default() });
         }
-        let stopped_for_them = !self.cluster().holds_messages() && {
-            let mut state = self.inner.state.lock();
-            std::mem::take(&mut state.frozen_for_messages)
-        };
-        if stopped_for_them {
+        let must_thaw = !self.cluster().holds_messages()
+            && std::mem::take(&mut self.inner.state.lock().frozen_for_messages);
+        if must_thaw {
             self.thaw().await;
         }
         self.inner.run.notify();
@@ -455,60 +453,70 @@ impl Session {
     /// Exports all steps and answers so far as a submission that gets the same marks when it is graded.
     pub fn export(&self) -> BoxFuture<'_, Submission> {
         Box::pin(async move {
-            let (run, lab) = (&self.inner.run, self.lab());
+            let lab = self.lab();
             if self.exam().is_some() {
                 return self.snapshot(0).into_submission(lab, None);
             }
             let mut submission = Submission::new(&lab.metadata.name);
-            let (present, answered) = {
-                let state = self.inner.state.lock();
-                (state.task, state.answered.clone())
-            };
             let recording = self.inner.recorder.recording();
-            let (steps, tasks) = recording.steps_and_tasks(&lab.submission.allow, run.now());
+            let (steps, tasks) = recording.steps_and_tasks(&lab.submission.allow, self.inner.run.now());
             submission.steps = steps;
-            let Effort { hints, mut tries, .. } = self.inner.state.lock().effort.clone();
-            for (question, tries) in &mut tries {
-                tries.counted = self.counted_tries(question);
-            }
-            submission.played = Some(Played {
-                student: None,
-                variant_seed: None,
-                lab_version: self.inner.version.clone(),
-                chance: self.cluster().world().seed().0,
-                key_seed: Some(KeySeed(self.cluster().world().secret())),
-                date: Some(self.cluster().world().clock().start_date()),
-                boot: recording.boot.map(LabDuration),
-                edition: self.cluster().world().edition(),
-                winners: self.cluster().world().winners(),
-                tasks,
-                hints,
-                tries,
-                exam: None,
-                earlier_runs: Vec::new(),
-            });
-            submission.answers = run.answers();
-            for (index, task) in lab.tasks.iter().enumerate() {
-                for check in &task.checks {
-                    let Some(answer) = check.answer.as_ref().filter(|answer| !answer.is_written()) else {
-                        continue;
-                    };
-                    let Some(given) = submission.answers.get_mut(&answer.id) else { continue };
-                    let then = answered.get(&answer.id);
-                    if let Some(then) = then {
-                        given.clone_from(&then.given);
-                    }
-                    // Export only correct answers: the file must not reveal the correct answer to a wrong one.
-                    let right = match then {
-                        Some(then) => then.right.clone(),
-                        None if check.live && index == present => self.observed(answer, given).await,
-                        None => None,
-                    };
-                    submission.observed.extend(right.map(|right| (answer.id.clone(), right)));
-                }
-            }
+            submission.played = Some(self.played(tasks, recording.boot));
+            self.export_answers(&mut submission).await;
             submission
         })
+    }
+
+    /// Describes the run, so that grading can reproduce it.
+    fn played(&self, tasks: Vec<PlayedTask>, boot: Option<Duration>) -> Played {
+        let Effort { hints, mut tries, .. } = self.inner.state.lock().effort.clone();
+        for (question, tries) in &mut tries {
+            tries.counted = self.counted_tries(question);
+        }
+        let world = self.cluster().world();
+        Played {
+            student: None,
+            variant_seed: None,
+            lab_version: self.inner.version.clone(),
+            chance: world.seed().0,
+            key_seed: Some(KeySeed(world.secret())),
+            date: Some(world.clock().start_date()),
+            boot: boot.map(LabDuration),
+            edition: world.edition(),
+            winners: world.winners(),
+            tasks,
+            hints,
+            tries,
+            exam: None,
+            earlier_runs: Vec::new(),
+        }
+    }
+
+    /// Adds the answers. A correct value is added only if the answer matches it, because the file must not reveal the
+    /// correct answer to a wrong one.
+    async fn export_answers(&self, submission: &mut Submission) {
+        let current_task = self.task_index();
+        let accepted_answers = self.inner.state.lock().answered.clone();
+        submission.answers = self.inner.run.answers();
+        for (index, task) in self.lab().tasks.iter().enumerate() {
+            for check in &task.checks {
+                let Some(answer) = check.answer.as_ref().filter(|answer| !answer.is_written()) else {
+                    continue;
+                };
+                let Some(given) = submission.answers.get_mut(&answer.id) else { continue };
+                let right = match accepted_answers.get(&answer.id) {
+                    Some(accepted) => {
+                        given.clone_from(&accepted.given);
+                        accepted.right.clone()
+                    }
+                    None if check.live && index == current_task => self.observed(answer, given).await,
+                    None => None,
+                };
+                if let Some(right) = right {
+                    submission.observed.insert(answer.id.clone(), right);
+                }
+            }
+        }
     }
 
     /// Actions that could not be recorded.

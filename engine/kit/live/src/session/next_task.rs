@@ -141,7 +141,8 @@ impl Session {
                 self.set_up_and_begin(index).await;
                 return self.repeat_later_work().await;
             }
-            let (session, guard) = (self.clone(), self.inner.setting_up.clone().lock_owned().await);
+            let session = self.clone();
+            let guard = self.inner.setting_up.clone().lock_owned().await;
             // A task of its own completes the setup even if the request that has ended the previous task is cancelled.
             let moved = self.inner.run.component().spawn(async move {
                 if !session.is_simulated() {

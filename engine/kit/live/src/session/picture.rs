@@ -9,7 +9,7 @@ use labkit_api::UserInfo;
 use labkit_cluster::client::Body;
 use labkit_cluster::etcd::records::watch_events;
 use labkit_replay::hidden_setup::SetupFilter;
-use labkit_reports::picture::{Extractor, Frame, Part, Selection, Sources, apply, is_pictured_key};
+use labkit_reports::picture::{Extractor, Frame, Part, Picture, Selection, Sources, apply, is_pictured_key};
 use labkit_reports::store_history;
 use labkit_sim::{Record, RecordId};
 use labkit_text::Text;
@@ -35,13 +35,20 @@ const DASHBOARD_NAMESPACE: &str = "kubernetes-dashboard";
 pub(super) struct LivePicture {
     extractor: Extractor,
     setups: SetupFilter,
-    /// The last record, the number of state changes, and the last revision that the extractor has read.
-    read: (RecordId, usize, i64),
+    read: ReadPosition,
     /// The cluster before the oldest frame.
     scene: BTreeMap<String, Part>,
     frames: VecDeque<Frame>,
     /// Number of frames so far, including those that were dropped.
     count: usize,
+}
+
+/// How far the extractor has read.
+#[derive(Debug, Clone, Copy, Default)]
+struct ReadPosition {
+    last_record: RecordId,
+    state_changes: usize,
+    revision: i64,
 }
 
 /// The frames of a live lab since a position.
@@ -59,8 +66,25 @@ pub struct NewFrames {
 
 impl LivePicture {
     pub fn new(hides_states: bool) -> LivePicture {
-        let (setups, read, scene, frames) = Default::default();
-        LivePicture { extractor: Extractor::live(hides_states), setups, read, scene, frames, count: 0 }
+        LivePicture {
+            extractor: Extractor::live(hides_states),
+            setups: SetupFilter::default(),
+            read: ReadPosition::default(),
+            scene: BTreeMap::new(),
+            frames: VecDeque::new(),
+            count: 0,
+        }
+    }
+
+    /// Adds new frames. The oldest ones are merged into the scene if there are too many.
+    fn append(&mut self, picture: Picture) {
+        self.scene.extend(picture.scene);
+        self.count += picture.frames.len();
+        self.frames.extend(picture.frames);
+        let excess = self.frames.len().saturating_sub(FRAMES_MAX);
+        for frame in self.frames.drain(..excess) {
+            apply(&mut self.scene, frame.set);
+        }
     }
 
     fn since(&self, position: Option<usize>, loads: BTreeSet<String>) -> NewFrames {
@@ -79,42 +103,37 @@ impl Session {
     /// Returns the frames after a position, or all that are kept.
     pub fn frames(&self, since: Option<usize>) -> BoxFuture<'_, NewFrames> {
         Box::pin(async move {
-            let (run, mut live) = (&self.inner.run, self.inner.picture.lock().await);
-            let (last_record, state_count, revision) = live.read;
+            let run = &self.inner.run;
+            let mut live = self.inner.picture.lock().await;
+            let ReadPosition { last_record, state_changes, revision } = live.read;
             let trace = self.cluster().world().trace().since(last_record);
-            let (states, faults, loads) =
-                (self.cluster().state_changes(state_count), self.faults(), run.load_ids());
-            let store =
-                if (last_record == 0 || trace.iter().any(writes_pictured_key)) && self.can_read_store() {
-                    store_history::history_since(run.simulation(), revision, is_pictured_key, HISTORY_TIMEOUT)
-                        .await
-                } else {
-                    None
-                };
-            live.read = (
-                trace.last().map_or(last_record, |record| record.id),
-                state_count + states.len(),
-                store.as_ref().map_or(revision, |history| history.present),
-            );
-            let (store, start) = (store.as_ref(), run.picture_start());
-            let hidden = &self.hidden_records(&mut live.setups, &trace);
+            let states = self.cluster().state_changes(state_changes);
+            let faults = self.faults();
+            let loads = run.load_ids();
+            let has_new_writes = last_record == 0 || trace.iter().any(writes_pictured_key);
+            let store = if has_new_writes && self.can_read_store() {
+                store_history::history_since(run.simulation(), revision, is_pictured_key, HISTORY_TIMEOUT)
+                    .await
+            } else {
+                None
+            };
+            live.read = ReadPosition {
+                last_record: trace.last().map_or(last_record, |record| record.id),
+                state_changes: state_changes + states.len(),
+                revision: store.as_ref().map_or(revision, |history| history.present),
+            };
             let sources = Sources {
                 trace: &trace,
                 states: &states,
-                store,
+                store: store.as_ref(),
                 faults: &faults,
                 loads: &loads,
-                start,
-                hidden,
+                start: run.picture_start(),
+                hidden: &self.hidden_records(&mut live.setups, &trace),
             };
             let excerpt = live.extractor.read(sources, &BTreeSet::new());
-            let picture = excerpt.picture(&Selection::default(), NEW_MESSAGES_MAX).unwrap_or_default();
-            live.scene.extend(picture.scene);
-            live.count += picture.frames.len();
-            live.frames.extend(picture.frames);
-            let excess = live.frames.len().saturating_sub(FRAMES_MAX);
-            let LivePicture { scene, frames, .. } = &mut *live;
-            frames.drain(..excess).for_each(|frame| apply(scene, frame.set));
+            // Only a selection can be invalid, and the default is not.
+            live.append(excerpt.picture(&Selection::default(), NEW_MESSAGES_MAX).unwrap_or_default());
             live.since(since, loads)
         })
     }

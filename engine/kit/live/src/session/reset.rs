@@ -127,17 +127,20 @@ impl Snapshot {
             }
             self.tasks.truncate(index.max(1));
         }
-        (self.hints, self.failed) = Default::default();
-        self.later.keys().all(|index| {
-            lab.tasks.get(*index).is_some_and(|task| match self.task_ids.get(*index) {
-                Some(id) => *id == task.id,
-                // Without ids, a task is recognized by any of its checks.
-                None => done.get(index).is_none_or(|checks| {
-                    checks.is_empty()
-                        || checks.iter().any(|old| task.checks.iter().any(|new| new.id == old.id))
-                }),
-            })
-        })
+        self.hints.clear();
+        self.failed.clear();
+        self.later.keys().all(|index| self.is_task_in_place(*index, lab, done.get(index)))
+    }
+
+    /// Whether the lab still has the task that had this index. `results` are those with which it ended.
+    fn is_task_in_place(&self, index: usize, lab: &Lab, results: Option<&Vec<CheckReport>>) -> bool {
+        let Some(task) = lab.tasks.get(index) else { return false };
+        if let Some(id) = self.task_ids.get(index) {
+            return *id == task.id;
+        }
+        // Without ids, a task is recognized by any of its checks.
+        let Some(results) = results else { return true };
+        results.is_empty() || results.iter().any(|old| task.checks.iter().any(|new| new.id == old.id))
     }
 
     /// The points of the tasks that have ended.
@@ -204,13 +207,12 @@ impl Snapshot {
                 self.tasks.push(self.at_ms);
                 self.ends.push(None);
             }
-            let (began, last_step) = (self.at_ms, steps.last().map_or(0, |step| step.at_ms));
+            let began = self.at_ms;
+            let last_step = steps.last().map_or(0, |step| step.at_ms);
             self.at_ms = began.saturating_add(end.map_or(last_step, |end| end.lasted_ms));
-            self.steps.extend(
-                steps
-                    .into_iter()
-                    .map(|step| RecordedStep { at_ms: began.saturating_add(step.at_ms), ..step }),
-            );
+            for step in steps {
+                self.steps.push(RecordedStep { at_ms: began.saturating_add(step.at_ms), ..step });
+            }
             for recorded in webhooks {
                 self.webhooks
                     .push(RecordedAnswer { at_ms: began.saturating_add(recorded.at_ms), ..recorded });
@@ -223,17 +225,22 @@ impl Snapshot {
     /// Removes the work in the last task that has begun, and returns it.
     fn take_work(&mut self, lab: &Lab) -> LaterWork {
         let index = self.tasks.len() - 1;
-        let (began, end) = (self.tasks[index], self.ends.get(index).copied().flatten());
+        let began = self.tasks[index];
+        let end = self.ends.get(index).copied().flatten();
         self.ends.truncate(index);
         let left_ms = self.setups.get(&(index + 1)).copied().unwrap_or(self.at_ms);
         self.at_ms = began;
         let mut steps = self.steps.split_off(self.steps.partition_point(|step| step.task < Some(index)));
         self.omissions.retain(|omission| omission.task < index);
         steps.retain(|step| step.after_task || end.is_none_or(|end| step.at_ms <= end.at_ms));
-        steps.iter_mut().for_each(|step| step.at_ms = step.at_ms.saturating_sub(began));
-        let mut webhooks =
-            self.webhooks.split_off(self.webhooks.partition_point(|recorded| recorded.task < index));
-        webhooks.iter_mut().for_each(|recorded| recorded.at_ms = recorded.at_ms.saturating_sub(began));
+        for step in &mut steps {
+            step.at_ms = step.at_ms.saturating_sub(began);
+        }
+        let first_webhook = self.webhooks.partition_point(|recorded| recorded.task < index);
+        let mut webhooks = self.webhooks.split_off(first_webhook);
+        for recorded in &mut webhooks {
+            recorded.at_ms = recorded.at_ms.saturating_sub(began);
+        }
         let is_earlier = |id: &String| lab.tasks[..index].iter().any(|task| lab.asks(task, id));
         let (earlier, answers) =
             std::mem::take(&mut self.answers).into_iter().partition(|(id, _)| is_earlier(id));
@@ -315,10 +322,8 @@ impl Session {
         let _guard = self.lock_judging().await;
         let ended = self.inner.state.lock().later.values().filter(|work| work.end.is_some()).count();
         self.repeat_later_work().await;
-        let (kept, number) = {
-            let state = self.inner.state.lock();
-            (state.done.len(), state.task + 1)
-        };
+        let kept = self.inner.state.lock().done.len();
+        let number = self.task_index() + 1;
         self.warn(if kept >= ended {
             text!("the lab has changed, so your work was repeated and checked again. All of it is kept")
         } else {
@@ -329,13 +334,9 @@ impl Session {
     /// Repeats the work that was set aside for the current task, if there is any.
     pub(super) fn repeat_later_work(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            let (index, work) = {
-                let mut state = self.inner.state.lock();
-                let index = state.task;
-                let Some(work) = state.later.get(&index).cloned() else { return };
-                state.is_restoring = true;
-                (index, work)
-            };
+            let index = self.task_index();
+            let Some(work) = self.inner.state.lock().later.get(&index).cloned() else { return };
+            self.inner.state.lock().is_restoring = true;
             let session = self.clone();
             // A task of its own completes the work even if the request that has ended the previous task is cancelled.
             let repeated = self.inner.run.component().spawn(async move {
@@ -351,19 +352,24 @@ impl Session {
 
     /// Ends the task again if it is as complete as before. Otherwise the student continues with it.
     async fn repeat_task(&self, index: usize, work: LaterWork) {
-        let (run, number) = (&self.inner.run, index + 1);
+        let run = &self.inner.run;
+        let number = index + 1;
         let timed = [work.to_task_work()];
         let mut player = Player::new(run, &timed, run.now());
         self.repeat_steps(&mut player, &work.webhooks).await;
-        work.answers.iter().for_each(|(id, answer)| run.answer(id, answer.clone()));
+        for (id, answer) in &work.answers {
+            run.answer(id, answer.clone());
+        }
         // After the end of an exam, the repeated steps were not recorded.
         if self.exam().is_some_and(|(_, left)| left.is_zero()) {
             return;
         }
         self.inner.state.lock().later.remove(&index);
         self.inner.recorder.changed();
-        let end = work.end.filter(|_| !self.lab().has_free_order());
-        let Some(LaterEnd { points: before, done: was_done, pause_ms, .. }) = end else { return };
+        if self.lab().has_free_order() {
+            return;
+        }
+        let Some(LaterEnd { points: before, done: was_done, pause_ms, .. }) = work.end else { return };
         let outlook = self.outlook().await;
         let checks = verdicts(self.task(), outlook.judged.clone());
         let now = points(&checks);

@@ -68,7 +68,9 @@ impl Session {
         recorder.adopt(saved);
         let divergence = run.divergence();
         self.close_pod_sessions();
-        snapshot.omissions.iter().for_each(|omission| recorder.record_omission(omission.clone()));
+        for omission in &snapshot.omissions {
+            recorder.record_omission(omission.clone());
+        }
         if self.cluster().holds_messages() {
             self.freeze_for_messages().await;
         }
@@ -80,10 +82,11 @@ impl Session {
         }
         run.notify();
         self.note_activity();
-        Vec::from_iter(divergence.map(|Divergence { command, error, .. }| match error {
-            Some(error) => format!("{command}: {}", error.en),
-            None => command,
-        }))
+        match divergence {
+            Some(Divergence { command, error: Some(error), .. }) => vec![format!("{command}: {}", error.en)],
+            Some(Divergence { command, .. }) => vec![command],
+            None => Vec::new(),
+        }
     }
 
     /// Real clients check the cluster's certificate authority with this computer's clock.

@@ -151,6 +151,15 @@ impl Session {
         let Recording { boot, tasks, steps, webhooks, omissions, .. } = self.inner.recorder.recording();
         let began = tasks.first().map_or(Duration::ZERO, |task| task.began);
         let since = |at: Duration| millis(at.saturating_sub(began));
+        let mut setups = BTreeMap::new();
+        let mut ahead = BTreeMap::new();
+        let mut ends = Vec::new();
+        for (index, task) in tasks.iter().enumerate() {
+            setups.extend(task.setup_began.map(|at| (index, since(at))));
+            ahead.extend(task.ahead.map(|at| (index, since(at))));
+            ends.push(task.end.map(|end| RecordedEnd { at_ms: since(end.at), done: end.done }));
+        }
+        let world = self.cluster().world();
         let state = self.inner.state.lock();
         Snapshot {
             made_with: Some(Release::current()),
@@ -158,24 +167,18 @@ impl Session {
             digest,
             lab_version: self.inner.version.clone(),
             seed: self.inner.seed,
-            chance: Some(self.cluster().world().seed().0),
-            key_seed: Some(KeySeed(self.cluster().world().secret())),
-            date: Some(self.cluster().world().clock().start_date()),
+            chance: Some(world.seed().0),
+            key_seed: Some(KeySeed(world.secret())),
+            date: Some(world.clock().start_date()),
             boot_ms: boot.map(millis),
-            edition: self.cluster().world().edition(),
-            winners: self.cluster().world().winners(),
+            edition: world.edition(),
+            winners: world.winners(),
             at_ms: since(self.inner.run.now()),
             tasks: tasks.iter().map(|task| since(task.began)).collect(),
             task_ids: self.lab().tasks.iter().map(|task| task.id.clone()).collect(),
-            setups: (0..)
-                .zip(&tasks)
-                .filter_map(|(index, task)| Some((index, since(task.setup_began?))))
-                .collect(),
-            ahead: (0..).zip(&tasks).filter_map(|(index, task)| Some((index, since(task.ahead?)))).collect(),
-            ends: tasks
-                .iter()
-                .map(|task| task.end.map(|end| RecordedEnd { at_ms: since(end.at), done: end.done }))
-                .collect(),
+            setups,
+            ahead,
+            ends,
             steps,
             webhooks: webhooks.answers,
             answers: self.inner.run.answers(),

@@ -47,9 +47,11 @@ impl Snapshot {
         }
         let mut submission =
             Submission { steps, answers: self.answers.clone(), ..Submission::new(&self.lab) };
-        for (id, then) in self.answered.iter().filter(|(id, _)| lab.written_question(id).is_none()) {
-            submission.answers.insert(id.clone(), then.given.clone());
-            submission.observed.extend(then.right.clone().map(|right| (id.clone(), right)));
+        for (id, accepted) in self.answered.iter().filter(|(id, _)| lab.written_question(id).is_none()) {
+            submission.answers.insert(id.clone(), accepted.given.clone());
+            if let Some(right) = &accepted.right {
+                submission.observed.insert(id.clone(), right.clone());
+            }
         }
         Submission { played: Some(played), ..submission }
     }

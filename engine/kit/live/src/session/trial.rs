@@ -57,7 +57,8 @@ impl Session {
         seed: Option<u64>,
     ) -> BoxFuture<'a, Result<OpenedTrial, Text>> {
         Box::pin(async move {
-            let (run, hides_states) = (&self.inner.run, self.lab().hides_faults);
+            let run = &self.inner.run;
+            let hides_states = self.lab().hides_faults;
             let finish = move |trial: TrialCheck, outcome: Outcome| {
                 open(outcome, query.map_or_else(|| View::of(&trial), View::Matching), hides_states).boxed()
             };
@@ -111,15 +112,23 @@ async fn open(outcome: Outcome, view: View, hides_states: bool) -> OpenedTrial {
     }
     // The condition of a wait is CEL, which is not for students.
     opened.report.steps.retain(|step| step.kind != StepKind::WaitUntil);
-    opened.report.steps.iter_mut().for_each(|step| step.command = step.with_objects());
+    for step in &mut opened.report.steps {
+        step.command = step.with_objects();
+    }
     opened
 }
 
 /// Completes the report with what has happened since the boot, and returns the picture of it.
 async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool) -> Picture {
-    let (world, start, loads, hidden) = (run.cluster.world(), run.booted(), run.load_ids(), BTreeSet::new());
-    (report.steps, report.faults, report.bugs) = (run.steps(), run.fault_reports(), world.bugs());
-    let (trace, states) = (world.trace().records(), run.simulation().state_changes(0));
+    let world = run.cluster.world();
+    let start = run.booted();
+    let loads = run.load_ids();
+    let hidden = BTreeSet::new();
+    report.steps = run.steps();
+    report.faults = run.fault_reports();
+    report.bugs = world.bugs();
+    let trace = world.trace().records();
+    let states = run.simulation().state_changes(0);
     let store = store_history::history_since(run.simulation(), 0, is_pictured_key, READ_TIMEOUT).await;
     let sources = Sources {
         trace: &trace,
@@ -140,7 +149,8 @@ async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool
         View::Matching(query) if query == Query::default() => timeline_excerpt(records, &loads, report),
         View::Matching(query) => query.select(records, &loads, &report.faults, &hidden),
     };
-    (report.timeline, report.left_out) = (timeline, gaps);
+    report.timeline = timeline;
+    report.left_out = gaps;
     excerpt.picture(&Selection::default(), FRAMES_MAX).unwrap_or_default()
 }
 

@@ -34,10 +34,13 @@ impl Session {
         let run = &self.inner.run;
         for id in task.limited_questions() {
             let Some(answer) = run.answered(id) else { continue };
-            let (mut passed, mut has_failed) = (BTreeSet::new(), false);
+            let mut passed = BTreeSet::new();
+            let mut has_failed = false;
             for (check, report) in task.checks.iter().zip(checks) {
                 if check.answer.as_ref().is_some_and(|answer| answer.id == id) {
-                    passed.extend(report.verdict.is_good().then(|| check.id.clone()));
+                    if report.verdict.is_good() {
+                        passed.insert(check.id.clone());
+                    }
                     has_failed |= report.verdict == Verdict::Failed && report.error.is_none();
                 }
             }

@@ -15,14 +15,16 @@ use super::Session;
 impl Session {
     /// All faults injected so far, by the lab or by the student. A lab may hide its own until it is complete.
     pub fn faults(&self) -> Vec<FaultReport> {
-        let (mut faults, is_complete) = (self.inner.run.fault_reports(), self.is_complete());
+        let mut faults = self.inner.run.fault_reports();
+        let is_complete = self.is_complete();
         faults.retain(|fault| is_complete || !self.lab().hides_fault(&fault.id));
         faults
     }
 
     /// A report of the run so far: steps, faults and the messages that match `query`. It evaluates no checks.
     pub fn timeline_report(&self, query: &Query) -> Report {
-        let (run, mut report) = (&self.inner.run, empty(self.lab(), self.inner.seed, "live"));
+        let run = &self.inner.run;
+        let mut report = empty(self.lab(), self.inner.seed, "live");
         complete_report(run, &mut report, json!(self.inner.variants));
         let is_over = self.is_complete() || !self.mode().has_tasks();
         hide_in_report(&mut report, self.lab(), &self.hidden_setups(), is_over);
@@ -34,7 +36,8 @@ impl Session {
 
     /// Removes the requests of hidden setups from a list, and returns whether it had any.
     pub fn hide_setup_requests(&self, requests: &mut Vec<RequestReport>) -> bool {
-        let (hidden, count) = (self.hidden_setups(), requests.len());
+        let hidden = self.hidden_setups();
+        let count = requests.len();
         requests.retain(|request| {
             !hidden.iter().any(|task| self.inner.run.was_setting_up(*task, request.received))
         });

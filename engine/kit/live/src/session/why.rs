@@ -23,7 +23,7 @@ impl Session {
             labkit_why::why(self.cluster(), self.change_log()?, &self.circumstances(), question).await;
         let mut explanation = answer.map_err(|error| not_found(question.object, error))?;
         if !question.history && !has_given_up && self.is_puzzle() {
-            self.ration(&mut explanation);
+            self.reveal_one_more_link(&mut explanation);
         }
         Ok(explanation)
     }
@@ -53,22 +53,24 @@ impl Session {
         self.mode().has_tasks() && !self.is_complete() && self.lab().is_puzzle(self.task())
     }
 
-    fn ration(&self, explanation: &mut Explanation) {
-        let (task, links) = (&self.task().id, &explanation.links);
+    /// Withholds the links after the first one that the student has not seen, and counts that one as a hint.
+    fn reveal_one_more_link(&self, explanation: &mut Explanation) {
+        let task = &self.task().id;
+        let links = &explanation.links;
         let mut state = self.inner.state.lock();
         let index = state.task;
         // A text can contain a time, which is different in the next call.
         let name = |link: &Link| {
             format!("{} {}", link.subject, link.text.en.replace(|c: char| c.is_ascii_digit(), ""))
         };
-        let Some(new) = links.iter().position(|link| state.told_links.insert((index, name(link)))) else {
+        let Some(new) = links.iter().position(|link| state.given_links.insert((index, name(link)))) else {
             return;
         };
         state.effort.count_hint(task);
         self.inner.recorder.changed();
         // The past of an object that works leads to no cause.
         if explanation.state == State::Healthy && links.iter().skip(1).all(|link| link.at_ms.is_some()) {
-            state.told_links.extend(links.iter().map(|link| (index, name(link))));
+            state.given_links.extend(links.iter().map(|link| (index, name(link))));
         } else {
             explanation.withhold_after(new + 1);
         }
@@ -76,17 +78,19 @@ impl Session {
 
     fn circumstances(&self) -> Circumstances {
         let run = &self.inner.run;
-        let setups = run.task_setups().into_iter().enumerate();
-        let preparations = Vec::from_iter(
-            setups.map(|(task, (before, last))| if task == 0 { 0..=last } else { before + 1..=last }),
-        );
-        let hidden = Vec::from_iter(self.hidden_setups().into_iter().map(|task| preparations[task].clone()));
+        let mut preparations = Vec::new();
+        for (task, (before, last)) in run.task_setups().into_iter().enumerate() {
+            // The first task is also prepared by the boot and by the lab's setup.
+            preparations.push(if task == 0 { 0..=last } else { before + 1..=last });
+        }
+        let hidden: Vec<_> =
+            self.hidden_setups().into_iter().map(|task| preparations[task].clone()).collect();
         let mut faults = self.faults();
         faults.retain(|fault| {
             fault.error.is_none() && !hidden.iter().any(|records| records.contains(&(fault.after + 1)))
         });
         let faults = faults.into_iter().map(|fault| Fault {
-            is_students: !self.lab().faults().any(|own| own.id == fault.id),
+            is_students: !self.lab().faults().any(|declared| declared.id == fault.id),
             at: Duration::from_millis(fault.at_ms),
             healed: fault.healed_ms.map(Duration::from_millis),
             verb: fault.verb,
@@ -120,9 +124,8 @@ fn not_found(typed: &str, error: NotFound) -> Text {
         NotFound::Name { name, known, .. } => {
             let names = known.iter().map(String::as_str);
             // The names of pods begin with that of their workload.
-            let help = match did_you_mean(&name, names.clone())
-                .or_else(|| names.clone().find(|own| own.starts_with(&name)))
-            {
+            let longer = || names.clone().find(|known| known.starts_with(&name));
+            let help = match did_you_mean(&name, names.clone()).or_else(longer) {
                 Some(near) => text!("did you mean `{near}`?"),
                 None => suggestion(&name, names),
             };

@@ -130,7 +130,9 @@ impl Moved {
             MoveKind::ResetTask => text!("The cluster is back at the start of the task."),
             MoveKind::Goto => return Vec::new(),
         };
-        [vec![headline], self.consequences()].concat()
+        let mut notes = vec![headline];
+        notes.extend(self.consequences());
+        notes
     }
 
     /// The notes after the first one.

@@ -105,11 +105,10 @@ impl CheckResults {
 
     /// Whether a check waits for a question that has no tries left.
     pub fn is_out_of_tries(&self, check: &CheckView) -> bool {
-        let is_own = |question: &&Question| check.question.as_ref() == Some(&question.id);
+        let Some(id) = &check.question else { return false };
         self.questions
             .iter()
-            .filter(is_own)
-            .any(|question| !question.is_right && question.tries_left == Some(0))
+            .any(|question| question.id == *id && !question.is_right && question.tries_left == Some(0))
     }
 
     /// Returns the exit code of `labkit check`.
