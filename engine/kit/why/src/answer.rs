@@ -100,7 +100,7 @@ pub(crate) struct Version {
     pub at: Duration,
 }
 
-/// A deed that can be taken back.
+/// An action that can be taken back.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Suspect {
     /// `before` is missing for a creation.
@@ -109,7 +109,7 @@ pub(crate) enum Suspect {
     Outage { target: String },
 }
 
-/// Where to look for the deed that led to a link.
+/// Where to look for the action that led to a link.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Origin {
     /// The last write to a key that changed a field with this name in its path.
@@ -246,8 +246,10 @@ impl Link {
 
 /// The events behind a past write may have expired, so a command about the present comes first.
 fn command_of(links: &[Link]) -> Option<String> {
-    let commands = || links.iter().filter(|link| !link.command.is_empty());
-    Some(commands().rfind(|link| link.at_ms.is_none()).or_else(|| commands().next())?.command.clone())
+    let with_command = || links.iter().filter(|link| !link.command.is_empty());
+    let latest_present = with_command().rfind(|link| link.at_ms.is_none());
+    let link = latest_present.or_else(|| with_command().next())?;
+    Some(link.command.clone())
 }
 
 pub(crate) fn chain(first: Link, rest: impl IntoIterator<Item = Link>) -> Chain {
@@ -270,9 +272,9 @@ pub(crate) fn is_failure(links: &[Link]) -> bool {
 }
 
 /// Ends a chain at two things that do not fit together. Either may be wrong, so the one that changed last is blamed.
-pub(crate) fn misfit(asks: Link, lacks: Link) -> Chain {
-    let lacks = lacks.origins(asks.origins.clone()).open();
-    vec![asks, lacks]
+pub(crate) fn either_at_fault(demand: Link, lack: Link) -> Chain {
+    let lack = lack.origins(demand.origins.clone()).open();
+    vec![demand, lack]
 }
 
 pub(crate) fn millis(time: Duration) -> u64 {

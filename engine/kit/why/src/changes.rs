@@ -124,14 +124,16 @@ impl ChangeLog {
             let request = cause.and_then(|cause| request_of_write(&trace, cause));
             let target =
                 request.as_ref().and_then(|record| Some(&record.payload_as::<HttpRequest>()?.target));
+            let author = match &request {
+                Some(record) => Author::of(record),
+                None => Author::Component("apiServer".to_owned()),
+            };
             state.add(Write {
                 at: clock.elapsed(),
                 record: trace.last_id(),
                 revision: after.as_ref().map(|kv| kv.mod_revision),
                 key: String::from_utf8_lossy(&key).into_owned(),
-                author: request
-                    .as_ref()
-                    .map_or_else(|| Author::Component("apiServer".to_owned()), Author::of),
+                author,
                 before: before.map(|kv| kv.value),
                 after: after.map(|kv| kv.value),
                 is_eviction: target.is_some_and(|target| target.contains("/eviction")),
@@ -155,12 +157,15 @@ impl ChangeLog {
                 missing.extend(last_of_user.remove_entry(&change.key));
             }
         }
-        let deletions = missing.into_values().filter_map(|change| {
-            let is_deletion = change.after.is_none() || change.object().is_terminating();
-            let object = change.earlier_object().map_or(Value::Null, Object::json);
-            is_deletion.then_some(Deletion { record: change.record, at: change.at, object })
-        });
-        deletions.collect()
+        let mut deletions = Vec::new();
+        for change in missing.into_values() {
+            // The user's last write may have been an update, after which a controller deleted the object.
+            if change.after.is_none() || change.object().is_terminating() {
+                let object = change.earlier_object().map_or(Value::Null, Object::json);
+                deletions.push(Deletion { record: change.record, at: change.at, object });
+            }
+        }
+        deletions
     }
 
     pub(crate) fn read(&self) -> Changes {

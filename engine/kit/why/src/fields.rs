@@ -27,9 +27,12 @@ pub(crate) fn changed_fields(before: &Value, after: &Value, is_secret: bool) -> 
     changes.retain(|FieldChange { path, .. }| {
         !(path.starts_with("status.conditions") && (path.ends_with(".type") || path.ends_with(".message")))
     });
-    for change in changes.iter_mut().filter(|change| is_secret && !change.path.starts_with("metadata.labels"))
-    {
-        [&mut change.before, &mut change.after].into_iter().flatten().for_each(|value| *value = "...".into());
+    if is_secret {
+        for change in changes.iter_mut().filter(|change| !change.path.starts_with("metadata.labels")) {
+            for value in change.before.iter_mut().chain(&mut change.after) {
+                *value = "...".into();
+            }
+        }
     }
     changes
 }
@@ -45,9 +48,11 @@ pub(crate) fn has_part(path: &str, part: &str) -> bool {
 }
 
 fn compare(path: String, before: &Value, after: &Value, changes: &mut Vec<FieldChange>) {
-    let is_mapping = |value: &Value| value.is_object() || value.is_null();
     if before == after {
-    } else if is_mapping(before) && is_mapping(after) {
+        return;
+    }
+    let is_mapping = |value: &Value| value.is_object() || value.is_null();
+    if is_mapping(before) && is_mapping(after) {
         let keys = [before, after].into_iter().filter_map(Value::as_object).flat_map(|fields| fields.keys());
         let keys: BTreeSet<&String> = keys.collect();
         for key in keys.into_iter().filter(|key| !BOOKKEEPING.contains(&key.as_str())) {
@@ -75,14 +80,18 @@ fn compare(path: String, before: &Value, after: &Value, changes: &mut Vec<FieldC
 /// Names the objects in a list by the field that identifies them, or else by their positions.
 fn named_items(list: &Value) -> Option<Vec<(String, &Value)>> {
     let items = if list.is_null() { &[] } else { list.as_array()?.as_slice() };
-    let named = items.iter().enumerate().map(|(index, item)| {
-        let name = ["name", "type", "key"].iter().find_map(|key| item.as_object()?.get(*key)?.as_str());
-        item.is_object().then(|| (name.map_or_else(|| index.to_string(), quote), item))
-    });
-    let mut named: Vec<_> = named.collect::<Option<_>>()?;
+    let mut named = Vec::new();
+    for (index, item) in items.iter().enumerate() {
+        let fields = item.as_object()?;
+        let name = ["name", "type", "key"].iter().find_map(|key| fields.get(*key)?.as_str());
+        named.push((name.map_or_else(|| index.to_string(), quote), item));
+    }
     let names: BTreeSet<&String> = named.iter().map(|(name, _)| name).collect();
-    if names.len() < named.len() {
-        named.iter_mut().enumerate().for_each(|(index, (name, _))| *name = index.to_string());
+    let has_duplicates = names.len() < named.len();
+    if has_duplicates {
+        for (index, (name, _)) in named.iter_mut().enumerate() {
+            *name = index.to_string();
+        }
     }
     Some(named)
 }

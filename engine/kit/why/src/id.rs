@@ -55,7 +55,7 @@ impl Id {
     }
 
     pub fn namespace_flag(&self) -> String {
-        if ["", "default"].contains(&&*self.namespace) {
+        if matches!(self.namespace.as_str(), "" | "default") {
             String::new()
         } else {
             format!(" -n {}", self.namespace)

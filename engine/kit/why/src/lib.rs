@@ -4,11 +4,11 @@
 //! - `objects`: the objects as etcd stores them. `id`, `object`: one of any kind. `kinds`, `workload`, `gateway_api`: the
 //!   types of the known kinds. `optional`: their optional fields. `lookup`: finds the object that a user names.
 //! - `changes`: [`ChangeLog`], the writes to etcd with their authors. `fields`: what a write changed.
-//! - `health`: observes whether pods work over a period. `notes`: what speaks against an object that does not fail.
+//! - `health`: observes whether pods work over a period. `notes`: doubts about an object that does not fail.
 //! - `stuck`: walks down from an object that fails to what it waits for, one file for each area.
 //! - `past`: walks back from a write to a person, a fault or a timer. `triggers`: what made a component write.
 //!   `owners`: the same for the controllers of workloads. `outside`: faults, and commands on nodes.
-//! - `proof`: takes a deed back in a copy of the cluster. `time`: ages and timers.
+//! - `proof`: takes an action back in a copy of the cluster. `time`: ages and timers.
 //!
 //! Invariants: this crate knows Kubernetes, and nothing about labs or drills. It sends the cluster no request, so it works
 //! without an API server and changes no run. It states only what an object, a component or the machine confirms.
@@ -163,39 +163,42 @@ impl<'a> Inquiry<'a> {
     async fn survey(&self, namespace: Option<&str>) -> Vec<Link> {
         // Without a control plane, no object is up to date.
         if let Some(mut outage) = self.control_plane() {
-            // The list has no line for a deed, so the cause names it.
+            // The list has no line for an action, so the cause names it.
             if let Some(cause) = outage.pop() {
-                let deed = self.behind(&cause).into_iter().next();
-                outage.push(cause.and_maybe(deed.map(|deed| deed.text)));
+                let action = self.causes_of(&cause).into_iter().next();
+                outage.push(cause.and_maybe(action.map(|action| action.text)));
             }
             return outage;
         }
-        let mut found = self.troubles();
+        let mut found = self.control_plane_problems();
         // A budget matters only when it refuses an eviction, and then its pod is listed.
         let mut seen = BTreeSet::from(["Event", "PodDisruptionBudget"]);
         // A kind that is served in two versions has two entries.
         let kinds = self.objects.kinds.iter().filter(|kind| seen.insert(&*kind.name));
         for kind in kinds.collect::<Vec<_>>() {
             for object in self.objects.list_of_kind(&kind.name, namespace.unwrap_or_default()) {
-                let id = &object.id;
-                if self.objects.workload_of(object).id != *id {
-                    continue;
+                let is_managed = self.objects.workload_of(object).id != object.id;
+                if !is_managed {
+                    found.extend(self.survey_entry(object).await);
                 }
-                self.visited.lock().clear();
-                let links = self.examine(object).await.unwrap_or_default();
-                if !is_failure(&links) {
-                    continue;
-                }
-                let Some(symptom) = links.iter().find(|link| !link.is_neutral).or(links.first()) else {
-                    continue;
-                };
-                let command = format!("labkit why {}{}", id.reference(), id.namespace_flag());
-                // The reader may have wanted this symptom, as after scaling to zero.
-                let intent = links.last().filter(|last| last.is_intended).map(|last| last.text.clone());
-                found.push(Link::new(id.reference(), symptom.text.clone(), command).and_maybe(intent));
             }
         }
         found
+    }
+
+    /// Returns the line of a stuck object in a survey.
+    async fn survey_entry(&self, object: &Object) -> Option<Link> {
+        let id = &object.id;
+        self.visited.lock().clear();
+        let links = self.examine(object).await?;
+        if !is_failure(&links) {
+            return None;
+        }
+        let symptom = links.iter().find(|link| !link.is_neutral).or(links.first())?;
+        let command = format!("labkit why {}{}", id.reference(), id.namespace_flag());
+        // The reader may have wanted this symptom, as after scaling to zero.
+        let intent = links.last().filter(|last| last.is_intended).map(|last| last.text.clone());
+        Some(Link::new(id.reference(), symptom.text.clone(), command).and_maybe(intent))
     }
 
     async fn answer(&self, question: Question<'_>) -> Result<Explanation, NotFound> {
@@ -204,8 +207,9 @@ impl<'a> Inquiry<'a> {
             // Without etcd's data, nobody can tell which names exist.
             Err(NotFound::Name { .. }) if self.store_is_down() || self.store_is_empty() => {
                 let mut links = self.control_plane().unwrap_or_default();
-                let deeds = links.last().map(|last| self.behind(last));
-                links.extend(deeds.unwrap_or_default());
+                if let Some(last) = links.last() {
+                    links.extend(self.causes_of(last));
+                }
                 return Ok(Explanation::new(question.object.to_owned(), State::Stuck, links));
             }
             Err(error) => return Err(error),
@@ -233,14 +237,16 @@ impl<'a> Inquiry<'a> {
         let Some(outage) = self.control_plane() else { return links.unwrap_or_default() };
         let outdated = text!("The {id} was fine when etcd last stored it, but that may be out of date.");
         let mut links = links.unwrap_or_else(|| vec![id.link(outdated)]);
-        // It may be what labkit did not know.
-        while links.len() > 1 && links.pop_if(|link| link.is_open).is_some() {}
+        // The outage replaces the links that left the cause open.
+        while links.len() > 1 && links.last().is_some_and(|link| link.is_open) {
+            links.pop();
+        }
         links.extend(outage);
         links
     }
 
     async fn explain_stuck(&self, object: &Object, mut links: Chain, last: &Link) -> Explanation {
-        links.extend(self.behind(last));
+        links.extend(self.causes_of(last));
         let proof = self.prove(object, &links, last).await;
         let mut explanation = Explanation::new(object.id.reference(), State::Stuck, links);
         if !last.is_open {
@@ -258,8 +264,8 @@ impl<'a> Inquiry<'a> {
 
     fn explain_intended(&self, object: &Object, mut links: Chain, last: &Link) -> Explanation {
         let id = &object.id;
-        links.extend(self.behind(last));
-        links.extend(self.troubles());
+        links.extend(self.causes_of(last));
+        links.extend(self.control_plane_problems());
         let first =
             id.link(text!("The {id} does what its settings ask for, but that may not be what you meant."));
         Explanation::new(id.reference(), State::Healthy, chain(first, links))
@@ -269,19 +275,19 @@ impl<'a> Inquiry<'a> {
         let id = &object.id;
         let mut remarks = self.notes.lock().remarks.clone();
         remarks.dedup_by(|one, other| one.subject == other.subject);
-        let troubles = self.troubles();
+        let problems = self.control_plane_problems();
         self.try_ports(object).await;
-        let reservation = self.reservation(object, !self.gaps().is_empty());
-        let links = if !troubles.is_empty() {
+        let doubts = self.doubtful_verdict(object, !self.gaps().is_empty());
+        let links = if !problems.is_empty() {
             let text = text!(
                 "labkit finds nothing wrong with the {id} itself, but the control plane has a problem."
             );
-            chain(reservation.unwrap_or_else(|| id.link(text)), troubles)
+            chain(doubts.unwrap_or_else(|| id.link(text)), problems)
         } else if remarks.is_empty() {
-            chain(reservation.unwrap_or_else(|| self.checked(object)), self.latest_event(object).await)
+            chain(doubts.unwrap_or_else(|| self.checked(object)), self.latest_event(object).await)
         } else {
             let text = text!("The {id} works as it is set up, but that may not be what you meant.");
-            chain(reservation.unwrap_or_else(|| id.link(text)), remarks)
+            chain(doubts.unwrap_or_else(|| id.link(text)), remarks)
         };
         Explanation::new(id.reference(), State::Healthy, links)
     }
@@ -294,7 +300,7 @@ impl<'a> Inquiry<'a> {
             return Explanation::new(id.reference(), State::Deleted, links);
         };
         let last = links.last().cloned();
-        links.extend(last.iter().flat_map(|last| self.behind(last)));
+        links.extend(last.iter().flat_map(|last| self.causes_of(last)));
         Explanation {
             cause: last.map(|last| last.subject),
             ..Explanation::new(id.reference(), State::Stuck, links)
@@ -305,13 +311,13 @@ impl<'a> Inquiry<'a> {
     fn gaps(&self) -> Chain {
         let visited = self.visited.lock();
         let mut links = Vec::new();
-        let mut told = Vec::new();
+        let mut listed = Vec::new();
         for found in self.cluster.gaps() {
             let id = self.objects.id(found.kind, &found.object.namespace, &found.object.name);
-            if visited.contains(&id.key) && !told.contains(&found.gap) && told.len() < GAPS_MAX {
+            if visited.contains(&id.key) && !listed.contains(&found.gap) && listed.len() < GAPS_MAX {
                 let text = text!("A limit of the simulation in the {id}: {gap}.", gap = found.gap.text());
                 links.push(Link::new(id.reference(), text, ""));
-                told.push(found.gap);
+                listed.push(found.gap);
             }
         }
         links

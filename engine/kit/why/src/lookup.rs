@@ -28,8 +28,8 @@ pub enum NotFound {
 
 impl Inquiry<'_> {
     pub(crate) fn look_up(&self, question: Question<'_>) -> Result<Id, NotFound> {
-        let Some((kind, name)) = question.object.trim().split_once('/').filter(|(_, name)| !name.is_empty())
-        else {
+        let reference = question.object.trim().split_once('/');
+        let Some((kind, name)) = reference.filter(|(_, name)| !name.is_empty()) else {
             let all = self.objects.kinds.iter().flat_map(|kind| self.ids_of(kind));
             let known = all.filter(|id| id.name == question.object && id.kind != "Endpoints");
             return Err(NotFound::Reference { known: known.map(|id| id.reference()).collect() });
@@ -39,15 +39,19 @@ impl Inquiry<'_> {
         let named: Vec<&Id> = ids.iter().filter(|id| id.name.eq_ignore_ascii_case(name)).collect();
         let namespace = question.namespace.unwrap_or("default");
         let is_here = |id: &Id| !kind.is_namespaced || id.namespace.eq_ignore_ascii_case(namespace);
-        let found = named.iter().find(|id| is_here(id));
-        let only = if named.len() == 1 && question.namespace.is_none() { named.first() } else { None };
-        found.or(only).map(|id| (*id).clone()).ok_or_else(|| {
-            let known = ids.iter().filter(|id| question.namespace.is_none() || is_here(id));
-            NotFound::Name {
-                name: name.to_owned(),
-                known: known.map(|id| id.name.clone()).collect(),
-                namespaces: named.iter().map(|id| id.namespace.clone()).collect(),
-            }
+        if let Some(&id) = named.iter().find(|id| is_here(id)) {
+            return Ok(id.clone());
+        }
+        if let [only] = named[..]
+            && question.namespace.is_none()
+        {
+            return Ok(only.clone());
+        }
+        let known = ids.iter().filter(|id| question.namespace.is_none() || is_here(id));
+        Err(NotFound::Name {
+            name: name.to_owned(),
+            known: known.map(|id| id.name.clone()).collect(),
+            namespaces: named.iter().map(|id| id.namespace.clone()).collect(),
         })
     }
 

@@ -1,4 +1,4 @@
-//! What a walk has seen of objects that do not fail. It decides whether an answer may say that nothing is wrong.
+//! Observations about objects that do not fail. They decide whether an answer may say that nothing is wrong.
 
 use labkit_text::Text;
 

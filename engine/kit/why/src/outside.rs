@@ -1,4 +1,4 @@
-//! Deeds that etcd does not record: faults, commands on a node or in a container, and changes to a node's files.
+//! Actions that etcd does not record: faults, commands on a node or in a container, and changes to a node's files.
 
 use std::time::Duration;
 
@@ -16,30 +16,29 @@ const EXEC_SECONDS_MAX: i64 = 5;
 impl Inquiry<'_> {
     /// Returns the last fault or `systemctl stop` on one of the components that was in effect at a time.
     pub(crate) fn fault_on(&self, components: &[String], at: Duration) -> Option<Link> {
-        let stops = components.iter().filter_map(|component| {
-            let node = component.strip_prefix("kubelet/")?;
-            let mut all = self.cluster.machine(node)?.interventions().into_iter();
-            let last =
-                all.rfind(|deed| matches!(deed.target, InterventionTarget::Kubelet { .. }) && deed.at <= at)?;
-            if last.target != (InterventionTarget::Kubelet { is_stopped: true }) {
-                return None;
-            }
-            let link = self.intervention(component, node, &last)?;
-            Some(Link { suspect: Some(Suspect::Outage { target: component.clone() }), ..link })
-        });
+        let stops = components.iter().filter_map(|component| self.kubelet_stop(component, at));
         stops.chain(self.injected_fault(components, at)).max_by_key(|link| link.at_ms)
     }
 
+    /// Returns the command that stopped a kubelet, unless another one had started it again by this time.
+    fn kubelet_stop(&self, component: &str, at: Duration) -> Option<Link> {
+        let node = component.strip_prefix("kubelet/")?;
+        let mut all = self.cluster.machine(node)?.interventions().into_iter();
+        let last = all
+            .rfind(|action| matches!(action.target, InterventionTarget::Kubelet { .. }) && action.at <= at)?;
+        if last.target != (InterventionTarget::Kubelet { is_stopped: true }) {
+            return None;
+        }
+        let link = self.intervention(component, node, &last)?;
+        Some(Link { suspect: Some(Suspect::Outage { target: component.to_owned() }), ..link })
+    }
+
     fn injected_fault(&self, components: &[String], at: Duration) -> Option<Link> {
-        let hits = |fault: &&Fault| {
-            let mut words = fault.target.split(|c: char| !c.is_ascii_alphanumeric() && !"/-.".contains(c));
-            fault.at <= at
-                && fault.healed.is_none_or(|healed| healed >= at)
-                && words.any(|word| {
-                    components.iter().any(|name| name == word || name.rsplit('/').next() == Some(word))
-                })
+        let is_cause = |fault: &&Fault| {
+            let is_in_effect = fault.at <= at && fault.healed.is_none_or(|healed| healed >= at);
+            is_in_effect && components.iter().any(|component| names_component(&fault.target, component))
         };
-        let Fault { verb, target, at, is_students, .. } = self.circumstances.faults.iter().rfind(hits)?;
+        let Fault { verb, target, at, is_students, .. } = self.circumstances.faults.iter().rfind(is_cause)?;
         let who = if *is_students { text!("You") } else { text!("The lab") };
         let text = match verb.as_str() {
             "powerOff" => text!("{who} powered off {node}.", node = target.trim_start_matches("node/")),
@@ -62,30 +61,30 @@ impl Inquiry<'_> {
         end: &ContainerStateTerminated,
     ) -> Option<Intervention> {
         let finished = date(end.finished_at.as_ref());
-        let is_cause = |deed: &Intervention| match &deed.target {
+        let is_cause = |action: &Intervention| match &action.target {
             InterventionTarget::Kubelet { .. } => false,
             InterventionTarget::Container(id) => id == container_id(end),
             InterventionTarget::Inside(id) => {
-                let ran = self.cluster.world().clock().date_at(deed.at).as_second();
+                let ran = self.cluster.world().clock().date_at(action.at).as_second();
                 id == container_id(end)
-                    && ["kill", "stop", "quit", "shutdown"].iter().any(|word| deed.command.contains(word))
+                    && ["kill", "stop", "quit", "shutdown"].iter().any(|word| action.command.contains(word))
                     && finished.is_some_and(|finished| finished.as_second() - ran <= EXEC_SECONDS_MAX)
             }
         };
         self.cluster.machine(node)?.interventions().into_iter().rfind(is_cause)
     }
 
-    fn intervention(&self, subject: &str, node: &str, deed: &Intervention) -> Option<Link> {
+    fn intervention(&self, subject: &str, node: &str, action: &Intervention) -> Option<Link> {
         let is_in = |ranges: &[std::ops::RangeInclusive<_>]| {
-            ranges.iter().any(|records| records.contains(&(deed.after + 1)))
+            ranges.iter().any(|records| records.contains(&(action.after + 1)))
         };
         let who = if is_in(&self.circumstances.preparations) { text!("The lab") } else { text!("You") };
-        let command = quote(&deed.command);
-        let text = match deed.target {
+        let command = quote(&action.command);
+        let text = match action.target {
             InterventionTarget::Inside(_) => text!("{who} ran `{command}` in the container."),
             _ => text!("{who} ran `{command}` on {node}."),
         };
-        (!is_in(&self.circumstances.hidden)).then(|| Link::new(subject, text, "").at(deed.at))
+        (!is_in(&self.circumstances.hidden)).then(|| Link::new(subject, text, "").at(action.at))
     }
 
     /// Returns the last change to a file since the cluster started. A file does not tell who changed it, so a hidden
@@ -97,6 +96,12 @@ impl Inquiry<'_> {
         let link = Link::new(format!("node/{node}"), text!("The file {path} on {node} was changed."), "");
         (at > self.changes.started && self.circumstances.hidden.is_empty()).then(|| link.at(at))
     }
+}
+
+/// Whether the target of a fault, such as `etcd1 | etcd2, etcd3`, names a component with or without its kind.
+fn names_component(target: &str, component: &str) -> bool {
+    let mut words = target.split(|c: char| !c.is_ascii_alphanumeric() && !"/-.".contains(c));
+    words.any(|word| component == word || component.rsplit('/').next() == Some(word))
 }
 
 /// Returns the runtime's id of a container that has ended.

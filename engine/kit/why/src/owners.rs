@@ -21,7 +21,7 @@ use crate::triggers::{PROMPT, Trigger};
 const SILENCE_MAX: Duration = Duration::from_secs(20);
 
 /// A write by a controller to an object that has an owner.
-struct Act<'a> {
+struct OwnedWrite<'a> {
     change: &'a Change,
     id: &'a Id,
     owner: Id,
@@ -35,16 +35,16 @@ impl Inquiry<'_> {
         let reference = change.object().metadata.controller()?;
         let owner = self.owner_id(id, reference);
         let daemon_set = self.objects.get_typed(&owner);
-        let act = Act { change, id, owner, owner_uid: &reference.uid, daemon_set };
-        if let Some(reason) = self.owners_own_reason(&act) {
+        let write = OwnedWrite { change, id, owner, owner_uid: &reference.uid, daemon_set };
+        if let Some(reason) = self.owners_own_reason(&write) {
             return Some(Trigger::Other(reason, Vec::new()));
         }
-        let found = self.changes.before(change).find_map(|earlier| Some((act.reason(earlier)?, earlier)));
+        let found = self.changes.before(change).find_map(|earlier| Some((write.reason(earlier)?, earlier)));
         let Some((reason, cause)) = found else {
-            let is_due = act.owner.kind == "CronJob" && change.is_creation();
+            let is_due = write.owner.kind == "CronJob" && change.is_creation();
             return is_due.then(|| Trigger::Other(text!("The CronJob's schedule was due."), Vec::new()));
         };
-        let is_related = |earlier: &&Change| earlier.key == act.owner.key || act.is_sibling(earlier);
+        let is_related = |earlier: &&Change| earlier.key == write.owner.key || write.is_sibling(earlier);
         let last = self.changes.before(change).take_while(|earlier| earlier.at > cause.at).find(is_related);
         // A Job waits longer after each failure.
         if change.at.saturating_sub(last.unwrap_or(cause).at) <= SILENCE_MAX || cause.ends_in("Failed") {
@@ -52,16 +52,16 @@ impl Inquiry<'_> {
         }
         let seconds = change.at.saturating_sub(cause.at).as_secs();
         let late = text!("labkit does not know why that took {seconds} s.");
-        Some(Trigger::Write(
-            if reason.en.is_empty() { late } else { Text::joined([&reason, &late], " ") },
-            cause,
-        ))
+        let reason = if reason.en.is_empty() { late } else { Text::joined([&reason, &late], " ") };
+        Some(Trigger::Write(reason, cause))
     }
 
     /// Returns a reason for a deletion that is in the owner's rules, and not in a write.
-    fn owners_own_reason(&self, Act { change, id, owner, .. }: &Act<'_>) -> Option<Text> {
+    fn owners_own_reason(&self, OwnedWrite { change, id, owner, .. }: &OwnedWrite<'_>) -> Option<Text> {
+        if !change.is_deletion() {
+            return None;
+        }
         match (owner.kind.as_str(), id.kind.as_str()) {
-            _ if !change.is_deletion() => None,
             ("CronJob", _) if change.object().typed().is_some_and(Job::has_ended) => {
                 Some(text!("The CronJob keeps only its latest Jobs."))
             }
@@ -82,7 +82,7 @@ impl Inquiry<'_> {
     }
 }
 
-impl Act<'_> {
+impl OwnedWrite<'_> {
     /// Says how an earlier write leads to this one, if it does. The text is empty if that is obvious.
     fn reason(&self, earlier: &Change) -> Option<Text> {
         if earlier.key == self.owner.key {
@@ -95,8 +95,10 @@ impl Act<'_> {
                     || earlier.sets("metadata.labels")
                     || earlier.sets("metadata.ownerReferences"));
             is_cause.then(Text::default)
+        } else if self.is_sibling(earlier) {
+            self.after_sibling(earlier)
         } else {
-            self.is_sibling(earlier).then(|| self.after_sibling(earlier))?
+            None
         }
     }
 

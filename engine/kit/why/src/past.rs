@@ -48,35 +48,46 @@ impl Inquiry<'_> {
         chain(gone, deletion.map_or_else(|| vec![forgotten(id)], |change| self.back_from(change, "")))
     }
 
-    /// Returns the deeds that led to the state that a link describes.
-    pub(crate) fn behind(&self, link: &Link) -> Chain {
-        let written = |change: Option<&Change>, field: &str| {
-            let change = change?;
-            // An object that has worked since its creation did not break at that time.
-            let has_worked = || self.objects.id_of(&change.key).is_some_and(|id| self.was_ready(&id));
-            let is_untold = self.is_hidden(change) || (change.is_creation() && has_worked());
-            let links = if is_untold { Vec::new() } else { self.back_from(change, field) };
-            Some((millis(change.at), links))
-        };
-        let last = |key: &str, field: &str| {
-            let template = link.template.as_ref().filter(|template| template.key == key);
-            let mut changes = self
-                .changes
-                .of(key)
-                .filter(|change| template.is_none_or(|template| change.at <= template.at));
-            changes.find(|change| change.is_creation() || change.sets(field))
-        };
-        let single = |link: Link| Some((link.at_ms?, vec![link]));
-        let deeds = link.origins.iter().filter_map(|origin| match origin {
-            Origin::Fault { components } => single(self.fault_on(components, self.now())?),
-            Origin::File { node, path } => single(self.file_change(node, path)?),
-            Origin::Deletion { key } => written(self.changes.of(key).find(|change| change.is_deletion()), ""),
-            Origin::Write { key, field } => written(last(key, field), field),
-            Origin::Update { key, field } => {
-                written(last(key, field).filter(|change| change.is_update()), field)
+    /// Returns the actions that led to the state that a link describes.
+    pub(crate) fn causes_of(&self, link: &Link) -> Chain {
+        // The latest origin has made the difference, even if its links must stay hidden.
+        let actions = link.origins.iter().filter_map(|origin| self.follow_origin(link, origin));
+        actions.max_by_key(|(at_ms, _)| *at_ms).map_or_else(Vec::new, |(_, links)| links)
+    }
+
+    /// Returns the time of the action at an origin, and the links that explain it.
+    fn follow_origin(&self, link: &Link, origin: &Origin) -> Option<(u64, Chain)> {
+        let (change, field) = match origin {
+            Origin::Fault { components } => {
+                let fault = self.fault_on(components, self.now())?;
+                return Some((fault.at_ms?, vec![fault]));
             }
-        });
-        deeds.max_by_key(|(at_ms, _)| *at_ms).unwrap_or_default().1
+            Origin::File { node, path } => {
+                let edit = self.file_change(node, path)?;
+                return Some((edit.at_ms?, vec![edit]));
+            }
+            Origin::Deletion { key } => (self.changes.of(key).find(|change| change.is_deletion())?, ""),
+            Origin::Write { key, field } => (self.last_write_to(link, key, field)?, *field),
+            Origin::Update { key, field } => {
+                let update = self.last_write_to(link, key, field).filter(|change| change.is_update())?;
+                (update, field.as_str())
+            }
+        };
+        // An object that has worked since its creation did not break at that time.
+        let has_worked = || self.objects.id_of(&change.key).is_some_and(|id| self.was_ready(&id));
+        let is_left_out = self.is_hidden(change) || (change.is_creation() && has_worked());
+        let links = if is_left_out { Vec::new() } else { self.back_from(change, field) };
+        Some((millis(change.at), links))
+    }
+
+    /// Returns the last write that set a field of an object. Writes to a template after the link's pod was created do not
+    /// count.
+    fn last_write_to(&self, link: &Link, key: &str, field: &str) -> Option<&Change> {
+        let template = link.template.as_ref().filter(|template| template.key == key);
+        self.changes.of(key).find(|change| {
+            let is_early_enough = template.is_none_or(|template| change.at <= template.at);
+            is_early_enough && (change.is_creation() || change.sets(field))
+        })
     }
 
     /// Returns the latest deletion of an object of a kind that `is_wanted` accepts. The empty namespace stands for all.
@@ -112,23 +123,7 @@ impl Inquiry<'_> {
         };
         let runs = shown
             .chunk_by(|newer, older| is_report(newer) && is_report(older) && newer.author == older.author);
-        let writes = runs.filter_map(|run| {
-            let change = run[0];
-            let fields = change.fields_since(run[run.len() - 1]);
-            let who = self.who(change);
-            let text = if change.is_creation() {
-                text!("{who} created it.")
-            } else if change.is_deletion() {
-                text!("{who} deleted it.")
-            } else if change.after.is_none() {
-                text!("{who} finished its deletion.")
-            } else if !fields.is_empty() || change.object().uid().is_empty() {
-                text!("{who} changed it.")
-            } else {
-                return None;
-            };
-            Some(PastWrite { at_ms: millis(change.at), revision: change.revision, text, fields })
-        });
+        let writes = runs.filter_map(|run| self.past_write(run[0], run[run.len() - 1]));
         let mut writes: Vec<PastWrite> = writes.take(HISTORY_MAX + 1).collect();
         let note = if writes.len() > HISTORY_MAX {
             Some(id.link(text!("These are the last {HISTORY_MAX} writes.")))
@@ -146,6 +141,24 @@ impl Inquiry<'_> {
         (writes, note.into_iter().collect())
     }
 
+    /// Describes consecutive writes as one. Returns `None` if they have changed nothing that a user would see.
+    fn past_write(&self, newest: &Change, oldest: &Change) -> Option<PastWrite> {
+        let fields = newest.fields_since(oldest);
+        let who = self.who(newest);
+        let text = if newest.is_creation() {
+            text!("{who} created it.")
+        } else if newest.is_deletion() {
+            text!("{who} deleted it.")
+        } else if newest.after.is_none() {
+            text!("{who} finished its deletion.")
+        } else if !fields.is_empty() || newest.object().uid().is_empty() {
+            text!("{who} changed it.")
+        } else {
+            return None;
+        };
+        Some(PastWrite { at_ms: millis(newest.at), revision: newest.revision, text, fields })
+    }
+
     /// `field` is a part of the path of the field that matters most.
     pub(crate) fn back_from(&self, change: &Change, mut field: &str) -> Chain {
         let mut links = Vec::new();
@@ -158,8 +171,8 @@ impl Inquiry<'_> {
                 links.push(preparation_is_hidden(&id));
                 break;
             }
-            let deed = self.deed(change, &id, std::mem::take(&mut field));
-            let link = id.link(deed).command(events_of(&id)).at(change.at);
+            let action = self.describe_write(change, &id, std::mem::take(&mut field));
+            let link = id.link(action).command(events_of(&id)).at(change.at);
             let Author::Component(name) = &change.author else {
                 links.push(Link { suspect: Suspect::of(change, &id), ..link });
                 break;
@@ -204,8 +217,25 @@ impl Inquiry<'_> {
         }
     }
 
-    fn deed(&self, change: &Change, id: &Id, field: &str) -> Text {
+    fn describe_write(&self, change: &Change, id: &Id, field: &str) -> Text {
         let who = self.who(change);
+        if change.is_creation() {
+            return text!("{who} created the {id}.");
+        }
+        if change.is_deletion() && change.is_eviction {
+            return text!("{who} evicted the {id}.");
+        }
+        if change.is_deletion() || change.after.is_none() {
+            return text!("{who} deleted the {id}.");
+        }
+        if change.ends_in("Succeeded") {
+            return text!("The {id} succeeded.");
+        }
+        if change.ends_in("Failed")
+            && let Some(pod) = change.pod()
+        {
+            return failure(pod);
+        }
         let mut fields = change.settings();
         if fields.is_empty() {
             fields = change.fields().to_vec();
@@ -213,15 +243,6 @@ impl Inquiry<'_> {
         // The name of an item in a list is already in the paths of its other fields.
         fields.sort_by_key(|changed| (!has_part(&changed.path, field), changed.path.ends_with("].name")));
         match fields.first().map(|first| (&first.path, &first.after)) {
-            _ if change.is_creation() => text!("{who} created the {id}."),
-            _ if change.is_deletion() && change.is_eviction => text!("{who} evicted the {id}."),
-            _ if change.is_deletion() || change.after.is_none() => text!("{who} deleted the {id}."),
-            _ if change.ends_in("Succeeded") => text!("The {id} succeeded."),
-            _ if change.ends_in("Failed")
-                && let Some(pod) = change.pod() =>
-            {
-                failure(pod)
-            }
             Some((path, Some(_))) if path.starts_with("metadata.ownerReferences") => {
                 text!("{who} gave the {id} an owner.")
             }

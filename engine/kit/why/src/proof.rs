@@ -70,7 +70,7 @@ impl Suspect {
         })
     }
 
-    /// Describes the cluster without the deed.
+    /// Describes the cluster without the action.
     fn undone(&self) -> Text {
         match self {
             Suspect::Write { id, before: None, .. } => text!("without the {id}"),
@@ -84,7 +84,7 @@ impl Suspect {
 }
 
 impl Inquiry<'_> {
-    /// Tests the deed that a chain ends at. If labkit knows no cause, it tries the latest change nearby.
+    /// Tests the action that a chain ends at. If labkit knows no cause, it tries the latest change nearby.
     pub(crate) async fn prove(
         &self,
         object: &Object,
@@ -138,7 +138,7 @@ impl Inquiry<'_> {
         })
     }
 
-    /// Returns `None` if the copy does not show the symptom, or if the deed cannot be taken back.
+    /// Returns `None` if the copy does not show the symptom, or if the action cannot be taken back.
     async fn try_without(&self, suspect: &Suspect, id: &Id, cause: &str) -> Option<Proof> {
         let image = self.cluster.image()?;
         let suspect = suspect.clone();

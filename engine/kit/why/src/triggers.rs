@@ -64,12 +64,12 @@ impl Inquiry<'_> {
             "kubelet" if change.ends_in("Failed") || change.ends_in("Succeeded") => {
                 let pod = change.pod()?;
                 let node = pod.node();
-                let deed = if pod.has_reason("DisruptionTarget", "TerminationByKubelet") {
+                let action = if pod.has_reason("DisruptionTarget", "TerminationByKubelet") {
                     self.fault_on(&parts_of(node), change.at)
                 } else {
                     pod.failed_container().and_then(|(_, end)| self.ending_command(node, end))
                 };
-                Some(Trigger::Other(Text::default(), deed.into_iter().collect()))
+                Some(Trigger::Other(Text::default(), action.into_iter().collect()))
             }
             "kubelet" if object.annotation("kubernetes.io/config.mirror").is_some() => {
                 alone(text!("It mirrors a static pod, whose manifest is a file on the node."))
@@ -138,13 +138,13 @@ impl Inquiry<'_> {
         let toleration_of =
             |taint: &Taint| tolerations.iter().find(|toleration| tolerates(toleration, taint));
         let used: Option<Vec<&Toleration>> = taints.iter().map(toleration_of).collect();
-        let reason =
-            match used.into_iter().flatten().filter_map(|toleration| toleration.toleration_seconds).min() {
-                None => text!("It does not tolerate a taint of its node."),
-                Some(seconds) => {
-                    text!("It had tolerated a taint of its node for {seconds} s, and that time was up.")
-                }
-            };
+        let seconds = used.into_iter().flatten().filter_map(|toleration| toleration.toleration_seconds).min();
+        let reason = match seconds {
+            None => text!("It does not tolerate a taint of its node."),
+            Some(seconds) => {
+                text!("It had tolerated a taint of its node for {seconds} s, and that time was up.")
+            }
+        };
         Some(Trigger::Write(reason, tainted))
     }
 

@@ -30,7 +30,7 @@ impl Inquiry<'_> {
         match self.missing_request(autoscaler, workload) {
             Some(link) => links.push(link),
             None => {
-                let parts: Vec<&Object> = [workload].into_iter().chain(metrics).collect();
+                let parts: Vec<&Object> = std::iter::once(workload).chain(metrics).collect();
                 links.extend(self.first_of_any(&parts).await.unwrap_or_default());
             }
         }

@@ -12,7 +12,7 @@ use labkit_text::text;
 use super::container::{containers_of, instead_of};
 use super::policies::denial;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, misfit, quote, some_of};
+use crate::answer::{Chain, Link, chain, either_at_fault, quote, some_of};
 use crate::health::working_since;
 use crate::kinds::{Pod, Service};
 use crate::object::Object;
@@ -227,7 +227,7 @@ impl Inquiry<'_> {
         if service.ports().iter().all(|offered| offered.port != i32::from(port)) {
             let lack = no_such_port(service, &port.to_string());
             return Some(match self.source_of_address(pod, &format!("{}:{port}", target.name)) {
-                Some(source) => misfit(lack, source),
+                Some(source) => either_at_fault(lack, source),
                 None => vec![lack],
             });
         }

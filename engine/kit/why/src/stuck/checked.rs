@@ -1,4 +1,4 @@
-//! The first sentence about an object that does not fail: what labkit has looked at, or why it does not reassure.
+//! The first sentence about an object that does not fail: what labkit has checked, or why it cannot confirm that it works.
 
 use labkit_cluster::health::STEADY_PERIOD;
 use labkit_text::{Text, text};
@@ -23,7 +23,8 @@ impl Inquiry<'_> {
         let Some(scope) = scope_of(object) else {
             return id.link(text!("The {id} reports no problem. labkit has no further checks for its kind."));
         };
-        let link = id.link(text!("labkit finds nothing wrong with the {id}.")).and_maybe(self.youth(object));
+        let link =
+            id.link(text!("labkit finds nothing wrong with the {id}.")).and_maybe(self.short_uptime(object));
         self.with_evidence_of(object, link.and(scope))
     }
 
@@ -54,8 +55,8 @@ impl Inquiry<'_> {
         }
     }
 
-    /// Returns the first link about an object that does not fail, if something speaks against calling it healthy.
-    pub(crate) fn reservation(&self, object: &Object, has_gaps: bool) -> Option<Link> {
+    /// Returns the first link about an object that does not fail, if there is a reason to doubt that it is healthy.
+    pub(crate) fn doubtful_verdict(&self, object: &Object, has_gaps: bool) -> Option<Link> {
         let id = &object.id;
         // The next pod of its owner may be the one that is lost.
         if let Some(owner) = object.typed::<Pod>().and_then(|pod| self.objects.owner_of(pod))
@@ -81,7 +82,7 @@ impl Inquiry<'_> {
     }
 
     /// Says so if a pod, or all pods of a workload, have worked for less than the period.
-    fn youth(&self, object: &Object) -> Option<Text> {
+    fn short_uptime(&self, object: &Object) -> Option<Text> {
         let pods = object.typed::<Pod>().map_or_else(|| self.objects.pods_of(object), |pod| vec![pod]);
         let since = pods.into_iter().filter(|pod| pod.is("Ready")).filter_map(working_since).min();
         let age = self.since(since);

@@ -116,7 +116,6 @@ impl Inquiry<'_> {
         };
         let path = pod.manifest();
         let manifest = pod.machine.read_file(&path).unwrap_or_default();
-
         let flag = manifest.split_whitespace().find(|word| word.starts_with("--data-dir="));
         let setting = flag.map(|flag| {
             text!(
@@ -156,23 +155,15 @@ impl Inquiry<'_> {
         Some(vec![self.with_evidence(&running.target, text)])
     }
 
-    /// Returns the troubles of a control plane that still answers. An object can look fine in spite of them.
-    pub(crate) fn troubles(&self) -> Chain {
+    /// Returns the problems of a control plane that still answers. An object can look fine in spite of them.
+    pub(crate) fn control_plane_problems(&self) -> Chain {
         let mut links = Vec::new();
-        for node in
-            self.cluster.node_names().into_iter().filter(|_| self.cluster.spec().control_plane.is_some())
-        {
-            let names = some_of(self.cluster.expired_certificates(node));
-            if !names.is_empty() {
-                let text = text!("These certificates on {node} have expired: {names}.");
-                links.push(Link::new(
-                    format!("node/{node}"),
-                    text,
-                    format!("ssh {node} sudo kubeadm certs check-expiration"),
-                ));
-            }
-        }
         let spec = self.cluster.spec();
+        if spec.control_plane.is_some() {
+            links.extend(
+                self.cluster.node_names().into_iter().filter_map(|node| self.expired_certificates(node)),
+            );
+        }
         if spec.scheduler.is_some() {
             links.extend(self.scheduler().unwrap_or_default());
         }
@@ -181,6 +172,19 @@ impl Inquiry<'_> {
         }
         links.extend(self.cloud_controller().unwrap_or_default());
         links
+    }
+
+    fn expired_certificates(&self, node: &str) -> Option<Link> {
+        let names = some_of(self.cluster.expired_certificates(node));
+        if names.is_empty() {
+            return None;
+        }
+        let text = text!("These certificates on {node} have expired: {names}.");
+        Some(Link::new(
+            format!("node/{node}"),
+            text,
+            format!("ssh {node} sudo kubeadm certs check-expiration"),
+        ))
     }
 
     /// Finds a cloud controller manager that has stopped.
@@ -223,14 +227,15 @@ impl Inquiry<'_> {
         let Some(running) = replicas.iter().find(|replica| replica.state == ComponentState::Running) else {
             return self.stopped(first);
         };
-        let age =
-            match self.cluster.world().sleep().renewals().last_skipped(&format!("kube-system/{program}")) {
-                Some(date) => self.date().duration_since(date).unsigned_abs(),
-                None => {
-                    let lease = self.objects.find::<Lease>("kube-system", program)?;
-                    self.age(lease.spec().renew_time.as_ref().map(|time| time.0))?
-                }
-            };
+        // A sleeping cluster skips the renewals that would succeed.
+        let skipped = self.cluster.world().sleep().renewals().last_skipped(&format!("kube-system/{program}"));
+        let age = match skipped {
+            Some(date) => self.date().duration_since(date).unsigned_abs(),
+            None => {
+                let lease = self.objects.find::<Lease>("kube-system", program)?;
+                self.age(lease.spec().renew_time.as_ref().map(|time| time.0))?
+            }
+        };
         if age <= RENEWAL_LATE {
             return None;
         }
@@ -265,8 +270,8 @@ impl Inquiry<'_> {
             ComponentState::Paused => return Some(vec![about(target, text!("{name} is paused."))]),
             ComponentState::Killed => {}
         }
-        if let Some(pod) =
-            self.static_pod(target).filter(|pod| pod.machine.read_file(&pod.manifest()).is_err())
+        if let Some(pod) = self.static_pod(target)
+            && pod.machine.read_file(&pod.manifest()).is_err()
         {
             let path = pod.manifest();
             let node = &pod.node;
@@ -304,7 +309,7 @@ impl Inquiry<'_> {
         }
         let read = runs.iter().flat_map(|run| &run.file_accesses).filter(|access| !access.is_write);
         let link = link.origins(read.map(|access| pod.file(access.path.clone())));
-        // The last words of a process that has ended still hold. One that runs may have got over an error.
+        // The last error of a process that has ended still applies. One that runs may have recovered from it.
         let since = if self.state_of(target) == ComponentState::Running {
             Some(self.date() - REPEATED)
         } else {

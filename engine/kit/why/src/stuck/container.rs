@@ -104,14 +104,14 @@ impl Inquiry<'_> {
     }
 
     /// Returns the run that shows the present state of a container: the one that failed last, unless it has recovered.
-    pub(super) fn telling_run(&self, container: Container<'_>) -> Option<ContainerRun> {
+    pub(super) fn relevant_run(&self, container: Container<'_>) -> Option<ContainerRun> {
         let failed = self.failing_end(container).and_then(|end| self.run_of(container, end));
         failed.or_else(|| self.latest_run(container))
     }
 
     /// Quotes the last line of a container's log.
     pub(super) fn log_ends_with(&self, container: Container<'_>) -> Option<Text> {
-        let run = self.telling_run(container)?;
+        let run = self.relevant_run(container)?;
         let line = run.log.lines().rfind(|line| !line.trim().is_empty())?;
         Some(text!("Its log ends with: \"{line}\"", line = quote(line)))
     }

@@ -21,11 +21,11 @@ impl Inquiry<'_> {
     /// Explains a file that the machine has seen a program use. Programs try many files and ignore the errors, so it
     /// counts only if the program also mentions it at the end of its log.
     pub(super) fn used_file(&self, container: Container<'_>, run: &ContainerRun) -> Option<Link> {
-        let mut accesses = run.file_accesses.iter();
-        if accesses
-            .any(|access| is_within(&access.path, TOKEN_FOLDER) && access.error == Some(FileError::NotFound))
-            && let Some(link) = self.missing_token(container)
-        {
+        let misses_token = run
+            .file_accesses
+            .iter()
+            .any(|access| is_within(&access.path, TOKEN_FOLDER) && access.error == Some(FileError::NotFound));
+        if misses_token && let Some(link) = self.missing_token(container) {
             return Some(link);
         }
         let is_mentioned = |access: &&FileAccess| {

@@ -1,13 +1,13 @@
-//! The Gateway API: the way from an HTTPRoute to its Gateway, the Gateway's class and proxy, and the route's backends.
+//! The Gateway API: an HTTPRoute, its Gateway with the class and the proxy, and the route's backends.
 
 use labkit_cluster::network::gateway::{CONTROLLER, NAME, parent_key, proxy_name};
 use labkit_text::text;
 use serde_json::json;
 
 use super::calls::no_such_port;
-use super::says;
+use super::condition_link;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, misfit, quote};
+use crate::answer::{Chain, Link, chain, either_at_fault, quote};
 use crate::gateway_api::{
     BackendReference, Gateway, GatewayClass, HttpRoute, ListenerStatus, ParentReference,
 };
@@ -49,7 +49,7 @@ impl Inquiry<'_> {
         let link = id.setting("gatewayClassName", text!("The {id} belongs to the {class}.")).neutral();
         match self.objects.get(&class) {
             Some(class) => Some(chain(link, self.object(class).await?)),
-            None => Some(misfit(link, self.missing(&class))),
+            None => Some(either_at_fault(link, self.missing(&class))),
         }
     }
 
@@ -58,7 +58,7 @@ impl Inquiry<'_> {
         if gateway.is("Programmed") {
             return None;
         }
-        let link = says(id, gateway.condition("Programmed")?);
+        let link = condition_link(id, gateway.condition("Programmed")?);
         match self.first_of(&self.objects.owned::<Deployment>(gateway)).await {
             Some(rest) => Some(chain(link, rest)),
             None => Some(vec![link.open()]),
@@ -78,7 +78,7 @@ impl Inquiry<'_> {
             let target = self.objects.id("Gateway", &key.namespace, &key.name);
             let link = id.setting("parentRefs", text!("The {id} asks the {target} to serve it.")).neutral();
             let Some(gateway) = self.objects.get_typed::<Gateway>(&target) else {
-                return Some(misfit(link, self.missing(&target)));
+                return Some(either_at_fault(link, self.missing(&target)));
             };
             if let Some(rest) = self.parent(route, parent, gateway).await {
                 return Some(chain(link, rest));
@@ -95,7 +95,7 @@ impl Inquiry<'_> {
         let problem = entries.find_map(|entry| {
             failed(&entry.conditions, "ResolvedRefs").or(holding(&entry.conditions, "PartiallyInvalid"))
         })?;
-        Some(vec![says(id, problem).open()])
+        Some(vec![condition_link(id, problem).open()])
     }
 
     /// Explains why a Gateway does not serve a route. Listeners that the route does not name do not matter.
@@ -106,7 +106,7 @@ impl Inquiry<'_> {
         }
         let entry = route.resource.status.parents.iter().find(|entry| entry.parent_ref == *parent);
         if let Some(refusal) = entry.and_then(|entry| failed(&entry.conditions, "Accepted")) {
-            return Some(vec![says(&route.id, refusal).open()]);
+            return Some(vec![condition_link(&route.id, refusal).open()]);
         }
         let mut listeners = gateway.resource.status.listeners.iter().filter(|listener| {
             listener.attached_routes != 0
@@ -132,10 +132,10 @@ impl Inquiry<'_> {
         let target = self.objects.id("Service", namespace, &backend.name);
         let link = id.setting("backendRefs", text!("The {id} sends requests to the {target}.")).neutral();
         let Some(service) = self.objects.get_typed::<Service>(&target) else {
-            return Some(misfit(link, self.missing(&target)));
+            return Some(either_at_fault(link, self.missing(&target)));
         };
         let Some(port) = service.ports().iter().find(|port| Some(port.port) == backend.port) else {
-            return Some(misfit(link, no_such_port(service, &backend.port?.to_string())));
+            return Some(either_at_fault(link, no_such_port(service, &backend.port?.to_string())));
         };
         if let Some(rest) = self.policy_against(proxy, service, port).await {
             return Some(chain(link, rest));

@@ -9,7 +9,7 @@ use super::calls::{Answer, no_such_port};
 use super::policies::denial;
 use super::services::target_port;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, misfit};
+use crate::answer::{Chain, Link, chain, either_at_fault};
 use crate::kinds::{Ingress, Service};
 use crate::optional::OrEmpty;
 
@@ -19,7 +19,7 @@ impl Inquiry<'_> {
         let class = ingress.spec().ingress_class_name.or_empty();
         if !class.is_empty() && self.objects.find_of_kind("IngressClass", "", class).is_none() {
             let text = text!("No controller serves the {id}, because it asks for the class {class}.");
-            return Some(misfit(
+            return Some(either_at_fault(
                 id.setting("ingressClassName", text),
                 self.missing(&self.objects.id("IngressClass", "", class)),
             ));
@@ -44,7 +44,7 @@ impl Inquiry<'_> {
             let secret = self.objects.id("Secret", &id.namespace, name);
             if self.objects.get(&secret).is_none() {
                 let link = id.setting("tls", text!("The {id} takes its certificate from the {secret}."));
-                return Some(misfit(link.neutral(), self.missing(&secret)));
+                return Some(either_at_fault(link.neutral(), self.missing(&secret)));
             }
         }
         let mut backends: Vec<(&str, &IngressBackend)> =
@@ -61,30 +61,21 @@ impl Inquiry<'_> {
     /// Explains an Ingress that no controller has given an address.
     fn unserved(&self, ingress: &Ingress, controller: Option<&Service>) -> Option<Link> {
         let id = &ingress.id;
-        if ingress
-            .status()
-            .load_balancer
-            .as_ref()
-            .is_some_and(|balancer| !balancer.ingress.or_empty().is_empty())
-        {
+        let balancer = ingress.status().load_balancer.as_ref();
+        if balancer.is_some_and(|balancer| !balancer.ingress.or_empty().is_empty()) {
             return None;
         }
         if controller.is_none() {
             let text = text!("The {id} has no address, because this cluster has no ingress controller.");
             return Some(Link::new("ingress-controller", text, "kubectl get ingressclasses"));
         }
-        Some(match ingress.spec().ingress_class_name.or_empty() {
-            "" => id.setting(
-                "ingressClassName",
-                text!("No controller serves the {id}, which has no ingressClassName."),
-            ),
-            class => id
-                .setting(
-                    "ingressClassName",
-                    text!("No controller of the class {class} has given the {id} an address."),
-                )
-                .open(),
-        })
+        let class = ingress.spec().ingress_class_name.or_empty();
+        if class.is_empty() {
+            let text = text!("No controller serves the {id}, which has no ingressClassName.");
+            return Some(id.setting("ingressClassName", text));
+        }
+        let text = text!("No controller of the class {class} has given the {id} an address.");
+        Some(id.setting("ingressClassName", text).open())
     }
 
     async fn backend(
@@ -101,7 +92,7 @@ impl Inquiry<'_> {
         let link = id.setting("backend", text!("The {id} sends requests for {path} to the {target}."));
         let link = link.neutral().command(id.kubectl("describe"));
         let Some(service) = self.objects.get_typed::<Service>(&target) else {
-            return Some(misfit(link, self.missing(&target)));
+            return Some(either_at_fault(link, self.missing(&target)));
         };
         if service.has_type("ExternalName") {
             return None;
@@ -111,7 +102,7 @@ impl Inquiry<'_> {
         };
         let Some(port) = service.ports().iter().find(is_wanted) else {
             let port = wanted.name.clone().or(wanted.number.map(|number| number.to_string()))?;
-            return Some(misfit(link, no_such_port(service, &port)));
+            return Some(either_at_fault(link, no_such_port(service, &port)));
         };
         if let Some(rest) = self.policy_against(controller, service, port).await {
             return Some(chain(link, rest));

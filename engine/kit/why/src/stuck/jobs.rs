@@ -5,7 +5,7 @@ use labkit_cluster::controllers::next_run;
 use labkit_text::{Text, text};
 
 use super::container::containers_of;
-use super::starts::reports;
+use super::starts::quote_event;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, chain, is_failure, quote};
 use crate::changes::Author;
@@ -34,8 +34,8 @@ impl Inquiry<'_> {
         let last_success = date(cron_job.status().last_successful_time.as_ref());
         let last_ended = ended.last().filter(|job| job.creation_date() >= last_success);
         // A Job that has only just started says less than the one before it.
-        let telling: Vec<&Job> = active.iter().rev().chain(last_ended).copied().collect();
-        for job in telling {
+        let relevant: Vec<&Job> = active.iter().rev().chain(last_ended).copied().collect();
+        for job in relevant {
             let Some(rest) = self.object(job).await.filter(|rest| is_failure(rest)) else { continue };
             let text = if is_exclusive && !job.has_ended() {
                 blocked_by(cron_job, job)
@@ -119,7 +119,7 @@ impl Inquiry<'_> {
         }
         let Some(next) = self.next_run(cron_job) else {
             let link = id.setting("spec", text!("The schedule `{schedule}` of the {id} is never due."));
-            return Some(link.and_maybe(warning.map(reports)));
+            return Some(link.and_maybe(warning.map(quote_event)));
         };
         if cron_job.status().last_schedule_time.is_some() {
             return None;
@@ -172,9 +172,9 @@ impl Inquiry<'_> {
     /// `pods` are the newest first.
     async fn active_job(&self, job: &Job, pods: &[&Pod]) -> Option<Chain> {
         let id = &job.id;
-        let mut telling = pods.to_vec();
-        telling.retain(|pod| pod.phase() != "Failed" || !self.is_overcome(pod, pods));
-        let found = self.first_of(&telling).await;
+        let mut relevant = pods.to_vec();
+        relevant.retain(|pod| pod.phase() != "Failed" || !self.is_overcome(pod, pods));
+        let found = self.first_of(&relevant).await;
         if let Some(rest) = found.clone().filter(|links| is_failure(links)) {
             let count = job.status().failed.unwrap_or(0).unsigned_abs();
             if count == 0 {

@@ -3,7 +3,7 @@
 use labkit_text::{Text, text};
 
 use super::container::containers_of;
-use super::starts::reports;
+use super::starts::quote_event;
 use crate::Inquiry;
 use crate::answer::{Chain, chain, quote};
 use crate::health::{Health, Lapse, restart_since, working_since};
@@ -34,7 +34,7 @@ impl Inquiry<'_> {
         let name = container.name;
         let event = self.objects.event(pod, |event| event.reason() == "Unhealthy");
         let probe = id.link(text!("The readinessProbe of its container {name} fails from time to time."));
-        let symptom = probe.and_maybe(event.map(reports)).text;
+        let symptom = probe.and_maybe(event.map(quote_event)).text;
         chain(link, self.program(container, symptom, &[]).await)
     }
 

@@ -84,7 +84,7 @@ impl Inquiry<'_> {
             if object.is_terminating() {
                 return Some(self.terminating(object).await);
             }
-            self.note_surprises(object);
+            self.note_remarks(object);
             if let Some(warning) = self.warning(object) {
                 self.notes.lock().add_doubt(warning);
             }
@@ -99,7 +99,7 @@ impl Inquiry<'_> {
                 "DaemonSet" if let Some(set) = object.typed() => self.daemon_set(set).await,
                 "CronJob" if let Some(cron_job) = object.typed() => self.cron_job(cron_job).await,
                 "Job" if let Some(job) = object.typed() => self.job(job).await,
-                "Pod" if let Some(pod) = object.typed() => self.member(pod).await,
+                "Pod" if let Some(pod) = object.typed() => self.pod_in_workload(pod).await,
                 "PersistentVolumeClaim" if let Some(claim) = object.typed() => self.claim(claim),
                 "PersistentVolume" if let Some(volume) = object.typed() => storage::volume(volume),
                 "Node" if let Some(node) = object.typed() => self.node_itself(node).await,
@@ -206,11 +206,11 @@ fn bad_condition(object: &Object) -> Option<Chain> {
     let condition = BAD_CONDITIONS
         .iter()
         .find_map(|(name, status)| object.condition(name).filter(|condition| condition.status == *status))?;
-    Some(vec![says(&object.id, condition).open()])
+    Some(vec![condition_link(&object.id, condition).open()])
 }
 
 /// Quotes a condition.
-fn says(id: &Id, condition: &Condition) -> Link {
+fn condition_link(id: &Id, condition: &Condition) -> Link {
     let name = quote(&condition.name);
     let status = quote(&condition.status);
     let message = quote(if condition.message.is_empty() { &condition.reason } else { &condition.message });

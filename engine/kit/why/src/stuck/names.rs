@@ -7,7 +7,7 @@ use labkit_text::text;
 
 use super::calls::has_failed;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, misfit, quote};
+use crate::answer::{Chain, Link, chain, either_at_fault, quote};
 use crate::id::Id;
 use crate::kinds::{Pod, Service, StatefulSet};
 use crate::optional::OrEmpty;
@@ -22,19 +22,16 @@ impl Inquiry<'_> {
             calls.iter().filter_map(|call| Some((call.question()?.trim_end_matches('.'), call))).collect();
         let suffix = format!(".{}.svc.cluster.local", pod.id.namespace);
         let has_search = queries.iter().any(|(name, _)| name.ends_with(&suffix));
-        let hosts = queries.iter().filter_map(|(name, call)| {
-            let host = if has_search { name.strip_suffix(&suffix)? } else { name };
-            Some((host, *call))
-        });
-        let is_found = |host: &str| {
-            let is_try = |name: &str| {
-                name.strip_prefix(host).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
-            };
-            queries.iter().any(|(name, call)| is_try(name) && call.end == CallEnd::Dns(ResponseCode::NoError))
-        };
-        let is_waiting = |call: &Call| call.end == CallEnd::Open && !has_failed(call);
-        let failed = hosts.filter(|(host, call)| !is_found(host) && !is_waiting(call));
-        let (host, call) = failed.max_by_key(|(host, _)| host.len())?;
+        let mut failed = Vec::new();
+        for &(name, call) in &queries {
+            let host = if has_search { name.strip_suffix(&suffix) } else { Some(name) };
+            let Some(host) = host else { continue };
+            let is_waiting = call.end == CallEnd::Open && !has_failed(call);
+            if !is_waiting && !is_resolved(host, &queries) {
+                failed.push((host, call));
+            }
+        }
+        let (host, call) = failed.into_iter().max_by_key(|(host, _)| host.len())?;
         Some((host.to_owned(), call))
     }
 
@@ -112,7 +109,7 @@ impl Inquiry<'_> {
             return None;
         }
         let link = id.setting("externalName", text!("The {id} is another name for {host}."));
-        Some(misfit(link.neutral(), self.missing(&target)))
+        Some(either_at_fault(link.neutral(), self.missing(&target)))
     }
 
     fn unknown_service(&self, pod: &Pod, host: &str, labels: &[&str]) -> Chain {
@@ -124,7 +121,7 @@ impl Inquiry<'_> {
             _ => return Vec::new(),
         };
         let mut missing = self.missing(&self.objects.id("Service", namespace, name));
-        if !self.behind(&missing).is_empty() {
+        if !self.causes_of(&missing).is_empty() {
             return vec![missing];
         }
         let mut services = self.objects.list::<Service>("").into_iter();
@@ -228,6 +225,15 @@ impl Inquiry<'_> {
         );
         Some(id.setting("podManagementPolicy", text))
     }
+}
+
+/// Whether a query for the host has succeeded, with or without a search domain.
+fn is_resolved(host: &str, queries: &[(&str, &Call)]) -> bool {
+    queries.iter().any(|(name, call)| {
+        let is_for_host =
+            name.strip_prefix(host).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'));
+        is_for_host && call.end == CallEnd::Dns(ResponseCode::NoError)
+    })
 }
 
 fn publishes_all(service: &Service) -> bool {

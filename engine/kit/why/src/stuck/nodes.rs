@@ -5,7 +5,7 @@ use labkit_sim::ComponentState;
 use labkit_text::text;
 
 use super::components::{REPEATED, last_error};
-use super::says;
+use super::condition_link;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, chain, quote};
 use crate::kinds::{Node, Pod};
@@ -36,7 +36,7 @@ impl Inquiry<'_> {
         }
     }
 
-    /// Explains a node from which nothing is heard.
+    /// Explains a node that is missing, or whose kubelet is silent.
     pub(super) fn absent_node(&self, name: &str) -> Option<Chain> {
         let id = self.objects.id("Node", "", name);
         match self.objects.get(&id) {
@@ -53,7 +53,10 @@ impl Inquiry<'_> {
         }
         let mut conditions = node.conditions.iter();
         let bad = conditions.find(|condition| (condition.name == "Ready") != condition.is_true())?;
-        Some(chain(says(&node.id, bad).origin(faults_of(name)), self.plugins(name).unwrap_or_default()))
+        Some(chain(
+            condition_link(&node.id, bad).origin(faults_of(name)),
+            self.plugins(name).unwrap_or_default(),
+        ))
     }
 
     /// Explains why the kubelet of a node does nothing.

@@ -100,7 +100,7 @@ impl Inquiry<'_> {
     fn has_logged(&self, pod: &Pod, user: &str) -> bool {
         let unfinished =
             containers_of(pod).filter(|container| container.end().is_none_or(|end| end.exit_code != 0));
-        unfinished.filter_map(|container| self.telling_run(container)).any(|run| run.log.contains(user))
+        unfinished.filter_map(|container| self.relevant_run(container)).any(|run| run.log.contains(user))
     }
 
     fn note_harmless(&self, denial: &[Link]) {

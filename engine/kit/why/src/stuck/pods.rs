@@ -5,9 +5,9 @@ use std::time::Duration;
 use labkit_api::Quantity;
 use labkit_text::{Text, text};
 
+use super::condition_link;
 use super::container::{Container, Role, containers_of, limit_of};
 use super::probes::time_to_start;
-use super::says;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, chain, is_passing, quote};
 use crate::health::{Health, MARGIN, has_exceeded_its_limit};
@@ -144,7 +144,7 @@ impl Inquiry<'_> {
         let id = &pod.id;
         let ready = pod.condition("Ready");
         if let Some(gated) = ready.filter(|ready| ready.reason == "ReadinessGatesNotReady") {
-            return self.in_template(says(id, gated), pod, &["readinessGates"]);
+            return self.in_template(condition_link(id, gated), pod, &["readinessGates"]);
         }
         if let Some(link) = self.lingering_container(pod) {
             return link;

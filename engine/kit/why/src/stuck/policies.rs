@@ -8,7 +8,7 @@ use labkit_cluster::network::policy::{Direction, PolicyStep};
 use labkit_text::text;
 
 use crate::Inquiry;
-use crate::answer::{Chain, Link, misfit, some_of};
+use crate::answer::{Chain, Link, either_at_fault, some_of};
 use crate::kinds::{NetworkPolicy, Pod, Service};
 use crate::optional::OrEmpty;
 
@@ -56,7 +56,7 @@ impl Inquiry<'_> {
         let mismatches: Option<Vec<Link>> =
             peers.iter().map(|peer| self.mismatch_of_peer(caller, peer, namespace)).collect();
         if let Some(labels) = mismatches.into_iter().flatten().next() {
-            return misfit(denied, labels);
+            return either_at_fault(denied, labels);
         }
         let ports = rules.iter().flat_map(|rule| rule.ports.or_empty());
         let ports = some_of(ports.map(describe_port));
@@ -66,7 +66,7 @@ impl Inquiry<'_> {
         vec![denied.and_maybe((!ports.is_empty() && call.sent.port != port).then_some(remark))]
     }
 
-    /// labkit has no client outside the cluster. So it does not reassure if the pods behind a node port admit only some clients.
+    /// labkit has no client outside the cluster, so it notes a doubt if the pods behind a node port admit only some clients.
     pub(super) fn note_policy_against_outside(&self, service: &Service, backends: &[&Pod]) {
         let is_enforced = self.cluster.spec().network.as_ref().is_some_and(|network| network.policies);
         if !is_enforced || service.ports().iter().all(|port| port.node_port.is_none()) {

@@ -87,7 +87,8 @@ impl Inquiry<'_> {
             return self.failing_probe(container, symptom, kind, &error, run).await;
         };
         let lifetime = lifetime(end).unwrap_or_default();
-        let remark = match run.opens_in.filter(|_| run.later_ports.contains(port)) {
+        let time_to_open = if run.later_ports.contains(port) { run.opens_in } else { None };
+        let remark = match time_to_open {
             Some(wait) => text!(
                 "The program needs {needed} to open port {port}, and the probe gives up before that.",
                 needed = human_duration(lifetime + wait)
@@ -147,12 +148,11 @@ impl Inquiry<'_> {
 
     async fn unserved_path(&self, container: Container<'_>, path: &str, run: &ContainerRun) -> Text {
         let path = quote(path);
-        for port in run.open_ports.iter().take(1) {
-            if let Some(Answer::Response { code: code @ 200..400, .. }) =
-                self.get(container.pod, *port, "/").await
-            {
-                return text!("The probe asks for {path}. For /, the program answers with {code}.");
-            }
+        if let Some(&port) = run.open_ports.first()
+            && let Some(Answer::Response { code: code @ 200..400, .. }) =
+                self.get(container.pod, port, "/").await
+        {
+            return text!("The probe asks for {path}. For /, the program answers with {code}.");
         }
         text!("The probe asks for {path}.")
     }

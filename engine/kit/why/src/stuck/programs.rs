@@ -17,13 +17,13 @@ impl Inquiry<'_> {
         let pod = container.pod;
         let link = pod.id.link(symptom).command(container.logs_command());
         self.visit(failing_program(pod));
-        let run = self.telling_run(container);
-        if let Some((error, user)) =
-            run.as_ref().and_then(|run| Some((run.reasons.start_error.as_ref()?, run.user)))
+        let run = self.relevant_run(container);
+        if let Some(run) = &run
+            && let Some(error) = &run.reasons.start_error
         {
             return vec![
                 link.and_maybe(self.log_ends_with(container)),
-                self.start_error(container, error, user),
+                self.start_error(container, error, run.user),
             ];
         }
         if let Some(rest) = self.dependencies(pod, calls).await {

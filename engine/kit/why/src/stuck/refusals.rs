@@ -37,13 +37,13 @@ impl Inquiry<'_> {
         let reason = quote(&refusal.as_ref().map_or_else(|| status.message.clone(), Refusal::to_string));
         let link = owner.id.link(text!("The API server refuses the creation: \"{reason}\""));
         Some(match (refusal, self.default_below_request(owner)) {
-            (Some(refusal), _) => chain(link, self.refuser(&refusal, owner).await),
+            (Some(refusal), _) => chain(link, self.cause_of_refusal(&refusal, owner).await),
             (None, Some(range)) => vec![link, range],
             (None, None) => vec![self.in_template(link, owner, &["template"])],
         })
     }
 
-    async fn refuser(&self, refusal: &Refusal, owner: &Object) -> Chain {
+    async fn cause_of_refusal(&self, refusal: &Refusal, owner: &Object) -> Chain {
         let namespace = &owner.id.namespace;
         let find = |kind, name: &str| self.objects.id(kind, namespace, name);
         if let Some(id) = self.restriction_behind(refusal, namespace)
@@ -128,13 +128,16 @@ impl Inquiry<'_> {
         );
         let Some(reference) = &webhook.service else { return Some(vec![link]) };
         let service = self.objects.id("Service", &reference.namespace, &reference.name);
-        Some(match self.objects.get_typed::<Service>(&service) {
-            Some(service) if selects_pods_of(service, owner) && self.backends_of(service).is_empty() => vec![link.and(text!(
+        let Some(backend) = self.objects.get_typed::<Service>(&service) else {
+            return Some(vec![self.missing(&service), link]);
+        };
+        if selects_pods_of(backend, owner) && self.backends_of(backend).is_empty() {
+            let deadlock = text!(
                 "These pods are the webhook's own server, so each waits for the other. Exempt them, as with a namespaceSelector."
-            ))],
-            Some(service) => chain(link, self.object(service).await.unwrap_or_default()),
-            None => vec![self.missing(&service), link],
-        })
+            );
+            return Some(vec![link.and(deadlock)]);
+        }
+        Some(chain(link, self.object(backend).await.unwrap_or_default()))
     }
 
     fn webhook(&self, configuration: &str, name: &str) -> Option<(&Object, &WebhookClientConfig)> {

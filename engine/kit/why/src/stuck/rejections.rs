@@ -153,12 +153,8 @@ impl Inquiry<'_> {
             other = largest.id,
             namespace = largest.id.namespace
         );
-        self.objects
-            .workload_of(largest)
-            .id
-            .setting("resources", text)
-            .and(share)
-            .command(node.id.kubectl("describe"))
+        let workload = &self.objects.workload_of(largest).id;
+        workload.setting("resources", text).and(share).command(node.id.kubectl("describe"))
     }
 
     /// Finds a term of a pod's affinity that selects no pod in its namespace. Either side may be wrong.

@@ -22,7 +22,7 @@ use crate::objects::as_selector;
 use crate::optional::OrEmpty;
 
 impl Inquiry<'_> {
-    pub(super) fn note_surprises(&self, object: &Object) {
+    pub(super) fn note_remarks(&self, object: &Object) {
         let found = match object.id.kind.as_str() {
             "Ingress" if let Some(ingress) = object.typed() => {
                 vec![exact_path(ingress), self.shared_host(ingress)]
@@ -161,37 +161,49 @@ impl Inquiry<'_> {
     /// Finds data in a volume that a pod does not see.
     fn claims(&self, pod: &Pod) -> Option<Link> {
         let volumes = self.objects.list::<PersistentVolume>("");
-        pod.spec().volumes.or_empty().iter().find_map(|volume| {
-            let claim = &volume.persistent_volume_claim.as_ref()?.claim_name;
+        for volume in pod.spec().volumes.or_empty() {
+            let Some(source) = &volume.persistent_volume_claim else { continue };
+            let claim = &source.claim_name;
             let key = ObjectKey::new(&pod.id.namespace, claim);
-            let was_bound = |earlier: &&&PersistentVolume| {
-                earlier.status().phase.or_empty() == "Released" && claim_key(&earlier.resource).as_ref() == Some(&key)
-            };
-            if let Some(id) = volumes.iter().find(was_bound).map(|earlier| &earlier.id) {
-                return Some(id.link(text!("An earlier claim {claim} had the {id}. Today's claim has another volume, without that data.")));
+            let released = volumes.iter().find(|earlier| {
+                earlier.status().phase.or_empty() == "Released"
+                    && claim_key(&earlier.resource).as_ref() == Some(&key)
+            });
+            if let Some(released) = released {
+                let id = &released.id;
+                let text = text!(
+                    "An earlier claim {claim} had the {id}. Today's claim has another volume, without that data."
+                );
+                return Some(id.link(text));
             }
             let name = &volume.name;
             let mounts = containers_of(pod).flat_map(|container| container.mounts());
-            let folder = mounts.filter(|mount| mount.name == *name).find_map(|mount| mount.sub_path.as_ref())?;
-            let id = &self.objects.workload_of(pod).id;
-            Some(id.setting("subPath", text!("The {id} mounts only the subPath {folder} of its volume {name}.")))
-        })
+            let sub_path =
+                mounts.filter(|mount| mount.name == *name).find_map(|mount| mount.sub_path.as_ref());
+            if let Some(folder) = sub_path {
+                let id = &self.objects.workload_of(pod).id;
+                let text = text!("The {id} mounts only the subPath {folder} of its volume {name}.");
+                return Some(id.setting("subPath", text));
+            }
+        }
+        None
     }
 
     /// Finds a ConfigMap or a Secret that has changed, but is mounted with a subPath.
     fn outdated_file(&self, pod: &Pod) -> Option<Link> {
-        containers_of(pod).find_map(|container| {
-            let mut mounts = container.mounts().iter().filter(|mount| mount.sub_path.is_some());
-            mounts.find_map(|mount| {
-                let id = &self.source_of_mount(container, mount)?.id;
-                let path = &mount.mount_path;
-                let text = text!(
-                    "The {id} has changed, but {path} has not: a mount with a subPath gets no updates."
-                );
-                (id.kind != "PersistentVolumeClaim" && self.has_changed_since_start(id, container))
-                    .then(|| pod.id.link(text))
-            })
-        })
+        for container in containers_of(pod) {
+            for mount in container.mounts().iter().filter(|mount| mount.sub_path.is_some()) {
+                let Some(source) = self.source_of_mount(container, mount) else { continue };
+                let id = &source.id;
+                if id.kind != "PersistentVolumeClaim" && self.has_changed_since_start(id, container) {
+                    let path = &mount.mount_path;
+                    return Some(pod.id.link(text!(
+                        "The {id} has changed, but {path} has not: a mount with a subPath gets no updates."
+                    )));
+                }
+            }
+        }
+        None
     }
 
     fn idle_policy(&self, policy: &NetworkPolicy) -> Option<Link> {
@@ -200,11 +212,8 @@ impl Inquiry<'_> {
             return Some(id.link(text!("The network plugin of this cluster does not enforce the {id}.")));
         }
         let selector = policy.spec().pod_selector.clone().unwrap_or_default();
-        let is_idle = !self
-            .objects
-            .list_of_kind("Pod", &id.namespace)
-            .iter()
-            .any(|pod| pod.is_selected_by(Some(&selector)));
+        let pods = self.objects.list_of_kind("Pod", &id.namespace);
+        let is_idle = !pods.iter().any(|pod| pod.is_selected_by(Some(&selector)));
         is_idle.then(|| id.setting("podSelector", text!("The {id} selects no pod.")))
     }
 
@@ -246,7 +255,7 @@ fn source_ranges(service: &Service) -> Option<Link> {
 
 fn limited(autoscaler: &Object) -> Option<Link> {
     let condition = autoscaler.condition("ScalingLimited").filter(|condition| condition.is_true())?;
-    Some(super::says(&autoscaler.id, condition))
+    Some(super::condition_link(&autoscaler.id, condition))
 }
 
 fn full_quota(quota: &ResourceQuota) -> Option<Link> {

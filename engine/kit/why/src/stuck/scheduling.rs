@@ -32,7 +32,8 @@ pub(super) struct Rejected<'a> {
 impl Inquiry<'_> {
     pub(super) fn unscheduled(&self, pod: &Pod) -> Chain {
         let id = &pod.id;
-        if let gates @ [_, ..] = pod.spec().scheduling_gates.or_empty() {
+        let gates = pod.spec().scheduling_gates.or_empty();
+        if !gates.is_empty() {
             let gates = some_of(gates.iter().map(|gate| &gate.name));
             let link =
                 id.link(text!("The {id} is Pending until these scheduling gates are removed: {gates}."));
@@ -127,28 +128,28 @@ impl Inquiry<'_> {
                 return Some(vec![self.out_of_reach(volume, pod)]);
             }
         }
-        let filters: BTreeMap<&str, &[Reason]> = decision
-            .nodes
-            .iter()
-            .filter_map(|result| {
-                Some((result.node.as_str(), result.filtered_by.as_ref()?.reasons.as_slice()))
-            })
-            .collect();
-        let rejection = |node| {
-            let node: &Node = node;
-            Some(Rejected { node, reasons: filters.get(node.id.name.as_str())? })
-        };
-        let mut rejected: Vec<Rejected<'_>> = wanted.into_iter().filter_map(rejection).collect();
+        let mut reasons_by_node: BTreeMap<&str, &[Reason]> = BTreeMap::new();
+        for result in &decision.nodes {
+            if let Some(filter) = &result.filtered_by {
+                reasons_by_node.insert(&result.node, &filter.reasons);
+            }
+        }
+        let mut rejected = Vec::new();
+        for node in wanted {
+            if let Some(&reasons) = reasons_by_node.get(node.id.name.as_str()) {
+                rejected.push(Rejected { node, reasons });
+            }
+        }
         if let Some(chain) = self.oversized(pod, &rejected) {
             return Some(chain);
         }
-        rejected.sort_by_cached_key(|rejected| self.deliberateness(rejected));
+        rejected.sort_by_cached_key(|rejected| self.rank_of_rejection(rejected));
         let first = rejected.first()?;
         self.node(first.node).or_else(|| cordon(first.node)).or_else(|| self.rejection(pod, first))
     }
 
     /// The lower, the more likely it is that the pod is meant for the node, and that the obstacle is an accident.
-    fn deliberateness(&self, rejected: &Rejected<'_>) -> u8 {
+    fn rank_of_rejection(&self, rejected: &Rejected<'_>) -> u8 {
         let taints = rejected.node.taints();
         match rejected.reasons {
             [Reason::Taint { .. }] if taints.iter().any(|taint| taint.key == CONTROL_PLANE) => 4,

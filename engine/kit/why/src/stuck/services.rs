@@ -1,4 +1,5 @@
-//! Services: their pods, their ports, and the way to them. labkit tries the Service in a preview, which leaves no trace.
+//! Services: their pods, their ports, and the network path to them. labkit tries the Service in a preview, which leaves
+//! no trace.
 
 use std::collections::BTreeSet;
 
@@ -90,7 +91,7 @@ impl Inquiry<'_> {
                 return Some(chain);
             }
         }
-        self.way_to(service, port, ready).await
+        self.unreachable_from_clients(service, port, ready).await
     }
 
     /// Examines a Service whose endpoints somebody else writes.
@@ -226,7 +227,7 @@ impl Inquiry<'_> {
             );
             let renamed = self.objects.workload_of(pod).id.update("ports");
             // Either side may be wrong, unless only the Service has changed.
-            let is_open = !self.behind(&other.link(link.text.clone()).origin(renamed.clone())).is_empty();
+            let is_open = !self.causes_of(&other.link(link.text.clone()).origin(renamed.clone())).is_empty();
             return Some(vec![Link { is_open, ..link.origin(renamed) }]);
         };
         match self.get(pod, number, path).await? {
@@ -299,7 +300,12 @@ impl Inquiry<'_> {
     }
 
     /// Connects to a Service from other pods. A network policy that admits some of them works as intended.
-    async fn way_to(&self, service: &Service, port: &ServicePort, backends: &[&Pod]) -> Option<Chain> {
+    async fn unreachable_from_clients(
+        &self,
+        service: &Service,
+        port: &ServicePort,
+        backends: &[&Pod],
+    ) -> Option<Chain> {
         let id = &service.id;
         // The clients of a headless Service connect to its pods.
         let number = if service.is_headless() {
@@ -435,11 +441,8 @@ fn unlisted_port(service: &Service, slices: &[&EndpointSlice]) -> Option<Link> {
 
 fn load_balancer(service: &Service) -> Option<Chain> {
     let id = &service.id;
-    let has_address = service
-        .status()
-        .load_balancer
-        .as_ref()
-        .is_some_and(|balancer| !balancer.ingress.or_empty().is_empty());
+    let balancer = service.status().load_balancer.as_ref();
+    let has_address = balancer.is_some_and(|balancer| !balancer.ingress.or_empty().is_empty());
     if !service.has_type("LoadBalancer") || has_address {
         return None;
     }

@@ -62,7 +62,7 @@ impl Inquiry<'_> {
         let node = pod.node();
         let link = id.link(text!("The {id} waits until its volume {volume} is attached to {node}."));
         let failure = self.objects.event(pod, |event| event.reason() == "FailedAttachVolume");
-        let link = link.and_maybe(failure.map(reports));
+        let link = link.and_maybe(failure.map(quote_event));
         let holder = self.holder_elsewhere(pod).map(|(claim, holder)| {
             let text = text!(
                 "The {claim} can be attached to one node at a time, and the {holder} uses it on {node}.",
@@ -189,6 +189,6 @@ impl Inquiry<'_> {
 }
 
 /// Quotes an event.
-pub(super) fn reports(event: &Event) -> Text {
+pub(super) fn quote_event(event: &Event) -> Text {
     text!("An event says: \"{message}\"", message = quote(event.message()))
 }

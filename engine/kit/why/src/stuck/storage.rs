@@ -6,9 +6,9 @@ use labkit_cluster::client::volume_matching::{self as matching, Mismatch};
 use labkit_cluster::node::reasons::SetupObstacle;
 use labkit_text::text;
 
-use super::starts::reports;
+use super::starts::quote_event;
 use crate::Inquiry;
-use crate::answer::{Chain, Link, chain, misfit, quote, some_of};
+use crate::answer::{Chain, Link, chain, either_at_fault, quote, some_of};
 use crate::id::Id;
 use crate::kinds::{Claim, Node, PersistentVolume, Pod, StatefulSet, StorageClass};
 use crate::object::Object;
@@ -44,7 +44,7 @@ impl Inquiry<'_> {
 
     fn missing_claim(&self, pod: &Pod, id: &Id) -> Chain {
         let missing = self.missing(id);
-        if !self.behind(&missing).is_empty() {
+        if !self.causes_of(&missing).is_empty() {
             return vec![missing];
         }
         // If nobody has deleted the claim, the name is the likelier mistake.
@@ -183,7 +183,7 @@ impl Inquiry<'_> {
                 matches!(event.reason(), "ProvisioningFailed" | "ExternalProvisioning")
             });
             let text = text!("The provisioner {provisioner} of its StorageClass has created no volume.");
-            return Some(vec![class.id.setting("provisioner", text).and_maybe(event.map(reports))]);
+            return Some(vec![class.id.setting("provisioner", text).and_maybe(event.map(quote_event))]);
         }
         let mut free = self.objects.list::<PersistentVolume>("");
         free.retain(|volume| volume.status().phase.or_empty() != "Bound");
@@ -202,7 +202,7 @@ impl Inquiry<'_> {
             None => {
                 let asks =
                     id.setting("storageClassName", text!("It asks for the StorageClass {class_name}."));
-                misfit(asks, self.missing(&self.objects.id("StorageClass", "", class_name)))
+                either_at_fault(asks, self.missing(&self.objects.id("StorageClass", "", class_name)))
             }
             Some(_) => {
                 let text = text!(
@@ -246,7 +246,7 @@ impl Inquiry<'_> {
         Some(link.origins(classes.iter().map(|class| class.id.update(DEFAULT_CLASS))))
     }
 
-    /// Explains a volume that none of the nodes has which a pod may use.
+    /// Explains a volume that is on none of the nodes that a pod may use.
     pub(super) fn out_of_reach(&self, volume: &PersistentVolume, pod: &Pod) -> Link {
         let workload = &self.objects.workload_of(pod).id;
         let id = &volume.id;
@@ -297,13 +297,15 @@ impl Inquiry<'_> {
         if candidate.status().phase.or_empty() == "Released" {
             return Some(Link { is_intended: false, ..volume(candidate)?.pop()? });
         }
-        let reserved =
-            matching::claim_key(&candidate.resource).filter(|holder| *holder != claim.id.object_key());
+        if let Some(holder) = matching::claim_key(&candidate.resource)
+            && holder != claim.id.object_key()
+        {
+            return Some(
+                id.setting("claimRef", text!("The {id} is reserved for the claim {holder}.")).open(),
+            );
+        }
         let selector = claim.spec().selector.as_ref();
         let (field, text) = match matching::check(&candidate.resource, &claim.resource) {
-            _ if let Some(holder) = reserved => {
-                ("claimRef", text!("The {id} is reserved for the claim {holder}."))
-            }
             Err(Mismatch::Capacity { requested, capacity }) => {
                 ("storage", text!("It asks for {requested}, but the {id} has only {capacity}."))
             }

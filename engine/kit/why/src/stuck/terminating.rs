@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use labkit_text::{Text, text};
 
-use super::says;
+use super::condition_link;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, chain, some_of};
 use crate::health::MARGIN;
@@ -49,7 +49,7 @@ impl Inquiry<'_> {
         // The history of an eviction leads to the node by itself.
         let is_evicted = pod.has_reason("DisruptionTarget", "DeletionByTaintManager");
         let cause = silence.last()?.subject.clone();
-        if is_evicted && self.behind(&link).last().is_some_and(|last| last.subject == cause) {
+        if is_evicted && self.causes_of(&link).last().is_some_and(|last| last.subject == cause) {
             return Some(vec![
                 Link { subject: cause, ..link }.command(format!("kubectl describe node {node}")),
             ]);
@@ -83,7 +83,7 @@ impl Inquiry<'_> {
             let is_new = self.is_within(MARGIN, deletion_date(object));
             return vec![if is_new { link.passing() } else { link.open() }];
         };
-        let mut links = vec![link, says(id, failure).open()];
+        let mut links = vec![link, condition_link(id, failure).open()];
         if failure.name == "NamespaceDeletionDiscoveryFailure" {
             let mut apis = self.objects.list_of_kind("APIService", "");
             apis.retain(|api| !api.is("Available"));

@@ -1,6 +1,6 @@
 //! The variables of a container, and the objects that they come from.
 
-use k8s_openapi::api::core::v1::EnvVarSource;
+use k8s_openapi::api::core::v1::{EnvVar, EnvVarSource};
 use labkit_text::text;
 
 use super::container::{Container, containers_of};
@@ -73,13 +73,7 @@ impl Inquiry<'_> {
 
     /// Finds the variable or the command from which a pod has a host's name, or a name with a port.
     pub(super) fn source_of_address(&self, pod: &Pod, address: &str) -> Option<Link> {
-        let is_part = |letter: char| letter.is_ascii_alphanumeric() || "-.".contains(letter);
-        let mentions = |text: &str| {
-            let mut places = text.match_indices(address);
-            places.any(|(at, _)| {
-                !text[..at].ends_with(is_part) && !text[at + address.len()..].starts_with(is_part)
-            })
-        };
+        let mentions = |text: &str| has_address(text, address);
         containers_of(pod).find_map(|container| {
             let variables = self.variables(container);
             if let Some(variable) =
@@ -100,16 +94,8 @@ impl Inquiry<'_> {
 
     /// Finds a reference to a variable that comes later in the list, which the kubelet leaves as it is.
     pub(super) fn unexpanded_variable(&self, pod: &Pod) -> Option<Link> {
-        let (name, other) = containers_of(pod).find_map(|container| {
-            let list = container.spec.env.or_empty();
-            list.iter().enumerate().find_map(|(index, variable)| {
-                let is_unexpanded = |name: &&String| {
-                    list[..index].iter().all(|earlier| earlier.name != **name)
-                        && variable.value.or_empty().contains(&format!("$({name})"))
-                };
-                Some((&variable.name, list[index + 1..].iter().map(|later| &later.name).find(is_unexpanded)?))
-            })
-        })?;
+        let (name, other) =
+            containers_of(pod).find_map(|container| forward_reference(container.spec.env.or_empty()))?;
         let text = text!(
             "The variable {name} refers to {other}, which comes later in the list, so the reference is not expanded."
         );
@@ -156,19 +142,14 @@ impl Inquiry<'_> {
         let mut variables = Vec::new();
         for variable in container.spec.env.or_empty() {
             let name = variable.name.clone();
-            variables.push(
-                match variable.value_from.as_ref().and_then(|from| self.key_of(from, namespace)) {
-                    Some((source, key)) => {
-                        let value = source.data().get(key).copied().unwrap_or_default();
-                        Variable {
-                            name,
-                            value: String::from_utf8_lossy(value).into_owned(),
-                            source: Some(source),
-                        }
-                    }
-                    None => Variable { name, value: variable.value.or_empty().to_owned(), source: None },
-                },
-            );
+            let reference = variable.value_from.as_ref().and_then(|from| self.key_of(from, namespace));
+            if let Some((source, key)) = reference {
+                let bytes = source.data().get(key).copied().unwrap_or_default();
+                let value = String::from_utf8_lossy(bytes).into_owned();
+                variables.push(Variable { name, value, source: Some(source) });
+            } else {
+                variables.push(Variable { name, value: variable.value.or_empty().to_owned(), source: None });
+            }
         }
         for from in container.spec.env_from.or_empty() {
             let source = match (&from.config_map_ref, &from.secret_ref) {
@@ -192,4 +173,25 @@ impl Inquiry<'_> {
         let secret = from.secret_key_ref.as_ref()?;
         Some((self.objects.find_of_kind("Secret", namespace, &secret.name)?, &secret.key))
     }
+}
+
+/// Whether a text contains an address, and not only a longer one that includes it.
+fn has_address(text: &str, address: &str) -> bool {
+    let is_part = |letter: char| letter.is_ascii_alphanumeric() || "-.".contains(letter);
+    text.match_indices(address)
+        .any(|(at, _)| !text[..at].ends_with(is_part) && !text[at + address.len()..].starts_with(is_part))
+}
+
+/// Returns the name of the first variable that refers to a later one, and the name of that one.
+fn forward_reference(variables: &[EnvVar]) -> Option<(&str, &str)> {
+    for (index, variable) in variables.iter().enumerate() {
+        for later in &variables[index + 1..] {
+            let is_referenced = variable.value.or_empty().contains(&format!("$({})", later.name));
+            let is_defined_earlier = variables[..index].iter().any(|earlier| earlier.name == later.name);
+            if is_referenced && !is_defined_earlier {
+                return Some((&variable.name, &later.name));
+            }
+        }
+    }
+    None
 }

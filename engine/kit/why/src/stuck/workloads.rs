@@ -159,7 +159,7 @@ impl Inquiry<'_> {
     }
 
     /// Explains a pod as a part of its workload, whose template may have changed since the pod was created.
-    pub(super) async fn member(&self, pod: &Pod) -> Option<Chain> {
+    pub(super) async fn pod_in_workload(&self, pod: &Pod) -> Option<Chain> {
         let mut links = self.pod(pod).await?;
         let workload = self.objects.workload_of(pod);
         let id = &workload.id;
