@@ -116,3 +116,17 @@ fn a_damaged_record_is_repaired_and_a_removed_lab_is_ignored() {
     home.run(&[]).exits_with(0).out_has(&["1 item tomorrow"]).err_has(&["record.jsonl.damaged"]);
     assert_eq!(home.run(&[]).exits_with(0).err, "");
 }
+
+#[test]
+fn a_lab_or_a_number_is_not_taken_for_an_answer() {
+    let home = course();
+    home.run(&["review", "1.1"]).exits_with(2).err_has(&["the letter of an option"]);
+    home.run(&["shell", "1.1", "-c", "labkit quiz 1 a; labkit stop"]).exits_with(0);
+    pass_days(&home, 1);
+    let record = home.read(&record_file());
+    for word in ["1.1", "door", "1"] {
+        home.run(&["review", word]).exits_with(2).err_has(&["the letter of an option"]);
+    }
+    home.run(&["review", "door"]).err_has(&["labkit review --read door"]);
+    assert_eq!(home.read(&record_file()), record);
+}

@@ -107,6 +107,9 @@ pub fn show(screen: &Screen, study: &Study) -> Result<(), Failure> {
 
 /// Takes the answer to the first item of the review, and goes on to the next one that is due.
 pub fn answer(screen: &Screen, study: &mut Study, answer: &str) -> Result<(), Failure> {
+    if !is_answer(answer) {
+        return Err(not_an_answer(study, answer));
+    }
     let review = study.today().review;
     let Some(item) = review.items.first() else {
         return Err(Failure::usage(text!("there is nothing to review now")).next(describe_rest(&review)));
@@ -123,6 +126,23 @@ pub fn answer(screen: &Screen, study: &mut Study, answer: &str) -> Result<(), Fa
     }
     screen.print_prose(describe_rest(&review));
     Ok(())
+}
+
+/// On the command line, a number is not the position of an option: the student may mean a lab or a session.
+fn is_answer(word: &str) -> bool {
+    let letter = word.trim_matches([' ', '(', ')', '.']);
+    let is_letter = letter.chars().count() == 1 && letter.chars().all(char::is_alphabetic);
+    is_letter || word.eq_ignore_ascii_case(DONE)
+}
+
+fn not_an_answer(study: &Study, word: &str) -> Failure {
+    let failure = Failure::usage(text!(
+        "labkit review takes the letter of an option, or `done` after a reading, but not `{word}`"
+    ));
+    if reading::find(study, word).is_ok() {
+        return failure.next(text!("to read that text again, run labkit review --read {word}"));
+    }
+    failure.next(text!("to see what is due, run labkit review"))
 }
 
 fn prompt(
