@@ -22,13 +22,13 @@ fn commands_of_an_installed_kubectl_are_undone_and_redone_across_a_crash() {
     kubectl("delete secrets one two");
     assert_eq!(secrets(), "");
 
-    home.run(&["undo"]).exits_with(0).out_has(&["kubectl delete", "labkit redo"]);
+    home.run(&["undo"]).exits_with(0).out_has(&["kubectl delete (secrets/one, secrets/two)", "labkit redo"]);
     assert_eq!(secrets(), "one two", "both requests belong to one command");
     home.run(&["undo"]).exits_with(0);
     end_process(&ready["pid"], Signal::SIGKILL);
     home.run(&["start", "run-a-pod"]).exits_with(0);
     assert_eq!(secrets(), "one");
-    home.run(&["redo"]).exits_with(0);
+    home.run(&["redo"]).exits_with(0).out_has(&["(secrets/two)"]);
     assert_eq!(secrets(), "one two");
 
     let history = home.json(&["history"]);

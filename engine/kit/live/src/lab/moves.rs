@@ -4,13 +4,14 @@
 use jiff::Timestamp;
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
-use labkit_work::{Cause, EntryId, Journal, JournalHeader, Parsed, Version, Work};
+use labkit_work::{Cause, EntryId, Journal, JournalHeader, Parsed, Reversal, Version, Work};
 
 use super::open_work::{OpenWork, unreadable};
 use super::{LiveOptions, history};
 use crate::home;
 use crate::programs::starter_files;
 use crate::protocol::replies::{MoveKind, Moved, MovedPoints};
+use crate::recording::with_all_objects;
 use crate::restart::Restart;
 use crate::session::snapshot::Snapshot;
 
@@ -40,6 +41,19 @@ struct Destination {
     kind: MoveKind,
 }
 
+/// The label of a command is stored when it begins, so its later objects are only in its steps.
+fn label_with_all_objects(work: &Work, action: EntryId, end: EntryId) -> Option<String> {
+    let entry = work.entry(action)?;
+    let Cause::Command(label) = &entry.cause else { return None };
+    let steps_at = |id: EntryId| {
+        let journal: Journal<Snapshot> = work.journal(work.last_version(id)?).ok()?;
+        Some(journal.snapshot.accepted_steps())
+    };
+    let earlier_count = steps_at(entry.parent?)?.len();
+    let steps = steps_at(end)?;
+    with_all_objects(label, steps.iter().skip(earlier_count).map(|(_, step)| step))
+}
+
 impl LiveOptions {
     /// Returns the state for the next world, and records the move to it. After an error, the student has not moved.
     pub fn begin(&self, point: StartPoint, now: Timestamp) -> Result<Restart, Failure> {
@@ -65,13 +79,14 @@ impl LiveOptions {
     }
 
     pub(super) fn undo(&self, from: EntryId, count: u32, now: Timestamp) -> Result<Restart, Failure> {
-        let earliest = self.with_work(|work| (0..count).zip(work.undo_targets(from)).last());
-        let Some((later, reversal)) = earliest else {
+        let reversals: Vec<Reversal> =
+            self.with_work(|work| work.undo_targets(from).take(count as usize).collect());
+        let Some((reversal, later)) = reversals.split_last() else {
             let next = text!("labkit history lists the commands that have changed something");
             return Err(Failure::failed(text!("there is nothing to undo")).next(next));
         };
-        let command = self.label(reversal.action);
-        let label = match later {
+        let command = self.label(reversal.action, later.last().map_or(from, |next| next.target.entry));
+        let label = match later.len() {
             0 => command,
             count => text!("{command}, and {count} later command" | "{command}, and {count} later commands"),
         };
@@ -84,7 +99,8 @@ impl LiveOptions {
                 text!("redo works only directly after an undo; labkit history lists all earlier states");
             return Err(Failure::failed(text!("there is nothing to redo")).next(next));
         };
-        self.move_to_version(reversal.target, Cause::Redo, MoveKind::Redo(self.label(reversal.action)), now)
+        let label = self.label(reversal.action, reversal.target.entry);
+        self.move_to_version(reversal.target, Cause::Redo, MoveKind::Redo(label), now)
     }
 
     fn return_to(&self, name: &str, now: Timestamp) -> Result<Restart, Failure> {
@@ -194,8 +210,12 @@ impl LiveOptions {
         self.with_work(|work| work.journal(version)).map_err(unreadable)
     }
 
-    fn label(&self, action: EntryId) -> Text {
-        self.with_work(|work| history::label_of_entry(work, action))
+    /// Describes an action with all that it has changed. `end` is its last entry.
+    fn label(&self, action: EntryId, end: EntryId) -> Text {
+        self.with_work(|work| match label_with_all_objects(work, action, end) {
+            Some(label) => Text::plain(label),
+            None => history::label_of_entry(work, action),
+        })
     }
 
     fn moved(&self, kind: MoveKind, points: Option<MovedPoints>) -> Moved {

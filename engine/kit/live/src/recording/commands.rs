@@ -7,8 +7,9 @@ use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_cluster::etcd::{self, Change, request_of};
 use labkit_reports::request_info::RequestInfo;
 use labkit_sim::Record;
-use labkit_steps::Step;
+use labkit_steps::{RequestMethod, Step};
 use percent_encoding::percent_decode_str;
+use serde_json::Value;
 
 use super::Recorder;
 use super::running::CommandSteps;
@@ -115,8 +116,7 @@ impl Command {
         };
         let info = RequestInfo::of(sent.method.as_str(), &sent.target);
         let body = step.request.as_ref().and_then(|request| request.body.as_ref());
-        let name = body.and_then(|body| body["metadata"]["name"].as_str()).unwrap_or(info.name);
-        let object = format!("{}/{name}", info.plural);
+        let object = object_of(&info, body);
         let object = object.trim_end_matches('/');
         let description = match &sent.full_request.as_ref()?.command.command {
             Some(command) => format!("{command} ({object})"),
@@ -154,9 +154,52 @@ impl Command {
     }
 }
 
+/// `pods/web`, or `pods/` for a request without a name.
+fn object_of(info: &RequestInfo<'_>, body: Option<&Value>) -> String {
+    let name = body.and_then(|body| body["metadata"]["name"].as_str()).unwrap_or(info.name);
+    format!("{}/{name}", info.plural)
+}
+
+/// An installed kubectl does not send its command line, so its label names the object of its first write:
+/// `kubectl delete (pods/a)`. Returns that label with all objects that the steps of the command write to, or `None` for
+/// another label.
+pub(crate) fn with_all_objects<'a>(label: &str, steps: impl Iterator<Item = &'a Step>) -> Option<String> {
+    let (command, first) = label.strip_suffix(')')?.rsplit_once(" (")?;
+    let mut objects = Vec::new();
+    for request in steps.filter_map(|step| step.request.as_ref()) {
+        if request.method == RequestMethod::Get || request.path.contains("dryRun=") {
+            continue;
+        }
+        // The method does not affect the resource or the name.
+        let info = RequestInfo::of("GET", &request.path);
+        let object = object_of(&info, request.body.as_ref());
+        if !object.ends_with('/') && !objects.contains(&object) {
+            objects.push(object);
+        }
+    }
+    objects.iter().any(|object| object == first).then(|| format!("{command} ({})", objects.join(", ")))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_label_of_an_installed_kubectl_gets_all_objects() {
+        let request = |method: &str, name: &str| {
+            let path = format!("/api/v1/namespaces/default/pods/{name}");
+            serde_json::from_value(serde_json::json!({"request": {"method": method, "path": path}})).unwrap()
+        };
+        let steps: [Step; 4] = [
+            request("DELETE", "a"),
+            request("GET", "b"),
+            request("DELETE", "c"),
+            request("DELETE", "d?dryRun=All"),
+        ];
+        let label = with_all_objects("kubectl delete (pods/a)", steps.iter());
+        assert_eq!(label.as_deref(), Some("kubectl delete (pods/a, pods/c)"));
+        assert_eq!(with_all_objects("kubectl delete pods $(cat names) (old)", steps.iter()), None);
+    }
 
     #[test]
     fn a_label_is_one_short_line_without_escape_sequences() {

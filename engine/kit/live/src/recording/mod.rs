@@ -32,7 +32,7 @@ use parking_lot::Mutex;
 use regex::Regex;
 use serde::{Deserialize, Serialize};
 
-pub(crate) use commands::{Command, CommandObserver, Source};
+pub(crate) use commands::{Command, CommandObserver, Source, with_all_objects};
 pub(crate) use node::record_session;
 pub(crate) use recorded_step::RecordedStep;
 pub(crate) use size::Size;
