@@ -7,7 +7,7 @@ use labkit_course::syllabus::Lesson;
 use labkit_live::protocol::replies::QuizView;
 use labkit_live::readme::quiz_for_review;
 use labkit_notation::keyboard::in_latin_layout;
-use labkit_practice::record::Event;
+use labkit_practice::record::{Event, Fact};
 use labkit_practice::today::{Exercise, Item, NextReview, Review, ReviewState};
 use labkit_screen::{Failure, Screen, Style};
 use labkit_text::{Language, Text, text};
@@ -54,7 +54,11 @@ pub fn ask(screen: &Screen, study: &mut Study, read_line: ReadLine<'_>) -> Resul
         } else {
             match prompt(screen, study, item, read_line)? {
                 Reply::Answered(event) => events.push(event),
-                Reply::Skipped => {}
+                Reply::Skipped => {
+                    if let Exercise::Quiz { id, .. } = &item.exercise {
+                        events.push(study.store(Fact::Skip { quiz: id.clone() })?);
+                    }
+                }
                 Reply::Quit => break,
             }
         }

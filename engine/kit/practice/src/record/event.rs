@@ -34,6 +34,8 @@ pub enum Fact {
     Result { lab: String, outcome: Outcome },
     /// The student has read a section of a lab again, because a review had nothing to ask about it.
     Reading { lab: String },
+    /// The student has skipped a quiz in a review. It stays due, but comes after the others.
+    Skip { quiz: QuizId },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

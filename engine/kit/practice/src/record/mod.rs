@@ -2,7 +2,7 @@
 //!
 //! - `event`: the format. `slips`: the events that saved work contains.
 //!
-//! Predictions, readings and the results of practice exams exist only here. The other events are derived from work and
+//! Predictions, skips, readings and the results of practice exams exist only here. The other events are derived from work and
 //! scores, and are stored too, because another computer has neither the drills' work nor that of a lab it has not opened.
 
 mod event;

@@ -71,7 +71,9 @@ impl<'a> Knowledge<'a> {
 
     pub fn reason_for(&self, miss: &Event) -> Text {
         match &miss.fact {
-            Fact::Prediction { .. } | Fact::Reading { .. } => text!("You missed this prediction before."),
+            Fact::Prediction { .. } | Fact::Reading { .. } | Fact::Skip { .. } => {
+                text!("You missed this prediction before.")
+            }
             Fact::Slip { lab, slip, .. } => {
                 let place = self.place_of(lab);
                 match slip {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::Timestamp;
 use labkit_course::drills::{Drill, Drills, parse_review_name};
 use labkit_course::page::QuizId;
 use labkit_course::syllabus::{Lesson, Syllabus};
@@ -31,6 +32,8 @@ pub(super) struct Knowledge<'a> {
     pub solved: BTreeSet<Subject>,
     /// The names of the drills and questions that have a result.
     pub ended: BTreeSet<&'a str>,
+    /// When the student has last skipped each quiz, unless an answer has followed.
+    pub skipped: BTreeMap<QuizId, Timestamp>,
     /// The lab that the student has begun or finished last.
     latest_lab: Option<&'a str>,
 }
@@ -49,6 +52,7 @@ impl<'a> Knowledge<'a> {
             schedules: BTreeMap::new(),
             solved: BTreeSet::new(),
             ended: BTreeSet::new(),
+            skipped: BTreeMap::new(),
             latest_lab: None,
         };
         for event in record.events() {
@@ -68,10 +72,16 @@ impl<'a> Knowledge<'a> {
         match &event.fact {
             Fact::Prediction { quiz, is_right, reviews } => {
                 if let Some((_, found)) = self.syllabus.find_quiz(quiz) {
+                    self.skipped.remove(&found.id);
                     self.note_answer(Subject::Quiz(found.id.clone()), *is_right, event, day);
                 }
                 if let Some(lab) = reviews {
                     self.note_review_of_lab(lab, *is_right, day);
+                }
+            }
+            Fact::Skip { quiz } => {
+                if let Some((_, found)) = self.syllabus.find_quiz(quiz) {
+                    self.skipped.insert(found.id.clone(), event.at);
                 }
             }
             Fact::Reading { lab } => self.note_review_of_lab(lab, true, day),

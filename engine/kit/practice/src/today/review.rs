@@ -107,6 +107,10 @@ impl<'a> Review<'a> {
                 add_once(&mut all, item);
             }
         }
+        all.sort_by_key(|item| match &item.exercise {
+            Exercise::Quiz { id, .. } => knowledge.skipped.get(id).copied(),
+            Exercise::Lab { .. } | Exercise::Reading { .. } => None,
+        });
         let state = if all.is_empty() {
             ReviewState::None
         } else if is_anything_due {

@@ -313,3 +313,17 @@ fn a_merge_skips_damage_and_keeps_the_lines_of_a_later_release() {
     assert_eq!(record.to_text(), format!("{prediction}\n{later}\n"));
     assert_eq!(record.events().len(), 1);
 }
+
+#[test]
+fn a_skipped_prediction_stays_due_and_comes_after_the_others() {
+    let mut student = Student::new();
+    student.predict(0, false);
+    student.predict(1, false);
+    assert_eq!(student.due_on(1), ["quiz 1", "quiz 2"]);
+    student.add(Fact::Skip { quiz: student.quiz(0) });
+    assert_eq!(student.due(), ["quiz 2", "quiz 1"]);
+    student.add(Fact::Skip { quiz: student.quiz(1) });
+    assert_eq!(student.due_on(2), ["quiz 1", "quiz 2"]);
+    student.predict(1, false);
+    assert_eq!(student.due_on(3), ["quiz 2", "quiz 1"], "an answer ends the skip");
+}
