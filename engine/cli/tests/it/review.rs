@@ -80,7 +80,14 @@ fn in_a_week_misses_return_and_right_answers_return_later() {
     home.run(&[]).out_has(&["2 items tomorrow", "2 need work"]);
 
     pass_days(&home, 1);
-    home.run(&["review"]).out_has(&["Review, 1 of 2", "Which color?", "b) blue"]);
+    home.run(&["review"]).out_has(&[
+        "Review, 1 of 2",
+        "From 1.1 ",
+        ", task 1:",
+        "Open the door.",
+        "Which color?",
+        "b) blue",
+    ]);
     home.run(&["review", "c"]).exits_with(2).err_has(&["a, b"]);
     home.run(&["review", "a"]).out_has(&[
         "It is blue.",

@@ -1,5 +1,6 @@
 //! Prints the text of a lesson without starting its lab.
 
+use labkit_course::page::QuizId;
 use labkit_course::syllabus::{Lesson, read_pages};
 use labkit_course::translations::choose;
 use labkit_course::{LabFolder, load_lab};
@@ -57,6 +58,27 @@ pub fn print(screen: &Screen, study: &Study, section: &Section<'_>) -> Result<()
     screen.print_prose(screen.paint(Style::Bold, section.title()));
     screen.print("");
     screen.print_prose(texts.join("\n\n"));
+    Ok(())
+}
+
+/// Prints the task that a quiz belongs to, and the text that leads up to it.
+pub(crate) fn print_context(
+    screen: &Screen,
+    study: &Study,
+    lesson: &Lesson,
+    id: &QuizId,
+) -> Result<(), Failure> {
+    let quiz = lesson.quizzes.iter().find(|quiz| quiz.id == *id);
+    let task_id = quiz.and_then(|quiz| quiz.task.as_ref());
+    let section = Section { lesson, task: lesson.tasks.iter().position(|task| Some(task) == task_id) };
+    screen.print_prose(screen.paint(Style::Dim, text!("From {section}:", section = section.title())));
+    screen.print("");
+    let (folder, markdown) = load(study, lesson, screen.language)?;
+    let context = Readme::new(&folder.lab, &markdown, screen.language, true).text_before_quiz(id.position);
+    if !context.is_empty() {
+        screen.print_prose(context);
+        screen.print("");
+    }
     Ok(())
 }
 

@@ -264,6 +264,7 @@ fn print_head(screen: &Screen, item: &Item<'_>, number: usize, total: usize) {
 
 fn print_exercise(screen: &Screen, study: &Study, item: &Item<'_>) -> Result<(), Failure> {
     if let Exercise::Quiz { lesson, id, .. } = &item.exercise {
+        reading::print_context(screen, study, lesson, id)?;
         screen.print_prose(load_quiz(study, lesson, id, screen.language)?.text);
     } else if let Some(section) = &item.section {
         reading::print(screen, study, section)?;

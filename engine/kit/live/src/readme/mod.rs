@@ -18,6 +18,9 @@ use crate::protocol::replies::QuizView;
 use plain::Writer;
 pub use plain::quiz_for_review;
 
+/// A quiz can refer to this many paragraphs before it.
+const CONTEXT_PARAGRAPHS_MAX: usize = 4;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Part<'a> {
     /// Everything before the first task.
@@ -86,6 +89,29 @@ impl<'a> Readme<'a> {
         }
         if let (Part::Introduction, Some(node)) = (part, &self.lab.terminal) {
             writer.login(node);
+        }
+        writer.finish()
+    }
+
+    /// Returns the paragraphs that lead up to the quiz at a position of the page, for a reader outside the lab.
+    pub fn text_before_quiz(&self, position: usize) -> String {
+        let Some(quiz) = self.quizzes.iter().find(|placed| placed.position == position) else {
+            return String::new();
+        };
+        let mut blocks: Vec<Block<'_>> = Vec::new();
+        for (_, block) in self.blocks.iter().take_while(|(_, block)| block.start < quiz.scope.start) {
+            let is_of_quiz = self.quizzes.iter().any(|placed| placed.scope.contains(&block.start));
+            if is_of_quiz || block.task().is_some() || matches!(block.kind, Kind::Heading { .. }) {
+                blocks.clear();
+            } else if matches!(block.kind, Kind::Blank | Kind::Prose | Kind::Code { .. } | Kind::Table(_)) {
+                blocks.push(block.clone());
+            }
+        }
+        let mut paragraphs: Vec<&[Block<'_>]> = blocks.split(|block| block.kind == Kind::Blank).collect();
+        paragraphs.retain(|paragraph| !paragraph.is_empty());
+        let mut writer = Writer::new(self.language);
+        for paragraph in &paragraphs[paragraphs.len().saturating_sub(CONTEXT_PARAGRAPHS_MAX)..] {
+            writer.blocks(paragraph, &[], self.unfolds);
         }
         writer.finish()
     }

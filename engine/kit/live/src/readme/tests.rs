@@ -129,3 +129,16 @@ fn an_exam_has_neither_outcomes_nor_a_lesson() {
     assert_eq!(readme.text(Part::Task("a")), "Which color?\n\n- red\n- blue\n\nGo on.");
     assert_eq!((readme.quizzes(&[]), readme.text(Part::Lesson)), (Vec::new(), String::new()));
 }
+
+#[test]
+fn the_text_before_a_quiz_begins_after_its_task_or_the_previous_quiz() {
+    let quiz = "{{quiz}}\n\nWhich?\n\n- [ ] red\n- [x] blue\n\n> Blue.\n\n";
+    let page =
+        ["Welcome.\n\n{{task a}}\n\nPaint it.\n\n", quiz, "A.\n\nB.\n\nC.\n\nD.\n\nE.\n\n", quiz, quiz]
+            .concat();
+    let lab = lab(None);
+    let readme = Readme::new(&lab, &page, Language::En, true);
+    assert_eq!(readme.text_before_quiz(1), "Paint it.");
+    assert_eq!(readme.text_before_quiz(2), "B.\n\nC.\n\nD.\n\nE.");
+    assert_eq!(readme.text_before_quiz(3), "");
+}
