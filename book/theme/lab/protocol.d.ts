@@ -1172,6 +1172,8 @@ export type MissView = {
   /** The days until then. It is due unless this is positive. */
   days: number;
   isWeak: boolean;
+  /** The lab, drill or question, if the miss is a hint in it. */
+  hintIn: string | null;
   section: SectionView | null;
 };
 

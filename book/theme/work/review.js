@@ -111,7 +111,13 @@ class Review {
       actions,
     );
     try {
-      const review = (await askToday())?.review;
+      const reply = await askToday();
+      const review = reply?.review;
+      const misses = reply?.topics.flatMap((topic) => topic.misses) ?? [];
+      for (const [index, item] of items.entries()) {
+        const hadHint = item.kind === "lab" && misses.some(({ hintIn }) => hintIn === item.lab);
+        if (hadHint && results[index].verdict === "solved") noteHint(rows[index]);
+      }
       outlook.textContent = describeOutlook(review);
       if (review && countDue(review) > 0) {
         actions.append(button(t("Review more"), () => this.#begin(followingRun(run, review))));
@@ -140,6 +146,12 @@ function describeOutlook(review) {
   }
   if (review?.next) return describeNextReview(review.next);
   return t("No review is scheduled. What you miss in a lab comes back the next day.");
+}
+
+/** A solved item returns only because of a hint, which its badge does not show. @param {HTMLElement} row */
+function noteHint(row) {
+  const note = element("p", { class: "source" }, t("You used a hint, so this returns tomorrow."));
+  row.querySelector(".source")?.before(note);
 }
 
 /** @param {Item} item @param {Result} result */

@@ -327,3 +327,15 @@ fn a_skipped_prediction_stays_due_and_comes_after_the_others() {
     student.predict(1, false);
     assert_eq!(student.due_on(3), ["quiz 2", "quiz 1"], "an answer ends the skip");
 }
+
+#[test]
+fn a_question_that_was_solved_with_a_hint_returns_tomorrow_and_names_the_hint() {
+    let mut student = Student::new();
+    student.end("q-fence", Outcome::Missed);
+    assert_eq!(student.due_on(1), ["review-1-q-fence"]);
+    student.use_hint("review-1-q-fence");
+    student.answer(true);
+    let today = student.today();
+    let miss = today.topics.iter().flat_map(|topic| &topic.misses).next().unwrap();
+    assert_eq!((miss.hint_in, miss.days), (Some("review-1-q-fence"), 1));
+}

@@ -11,6 +11,7 @@ use serde::Serialize;
 use super::describe::Section;
 use super::knowledge::{Knowledge, Subject};
 use super::schedule::Calendar;
+use crate::record::{Fact, Slip};
 
 #[derive(Debug)]
 pub struct Topic<'a> {
@@ -53,6 +54,8 @@ pub struct ScheduledMiss<'a> {
     /// The days until then. It is due unless this is positive.
     pub days: i64,
     pub is_weak: bool,
+    /// The lab, drill or question, if the miss is a hint in it.
+    pub hint_in: Option<&'a str>,
     pub section: Option<Section<'a>>,
 }
 
@@ -156,12 +159,17 @@ impl<'a> Topic<'a> {
         } else {
             self.counts.improving += 1;
         }
+        let hint_in = match &schedule.miss.fact {
+            Fact::Slip { lab, slip: Slip::Hint, .. } => Some(lab.as_str()),
+            _ => None,
+        };
         self.misses.push(ScheduledMiss {
             title: knowledge.title_of(subject),
             reason: knowledge.reason_for(schedule.miss),
             due: calendar.midnight_before(day),
             days: day - knowledge.today,
             is_weak: schedule.is_weak(),
+            hint_in,
             section: knowledge.section_of(subject, schedule.miss),
         });
     }

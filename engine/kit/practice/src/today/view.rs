@@ -90,6 +90,8 @@ struct MissView {
     /// The days until then. It is due unless this is positive.
     days: i64,
     is_weak: bool,
+    /// The lab, drill or question, if the miss is a hint in it.
+    hint_in: Option<String>,
     section: Option<SectionView>,
 }
 
@@ -155,6 +157,7 @@ impl ScheduledMiss<'_> {
             due: self.due,
             days: self.days,
             is_weak: self.is_weak,
+            hint_in: self.hint_in.map(str::to_owned),
             section: self.section.as_ref().map(|section| section.view(language)),
         }
     }
