@@ -174,7 +174,9 @@ fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
     plan("gate");
     home.run(&["drill", "--exam"]).exits_with(0).out_has(&["question 1 of 3", "labkit next"]);
     let lab = home.json(&["status"])["lab"].as_str().unwrap().to_owned();
-    for refused in [&["hint"][..], &["give-up"], &["drill", &lab, "--explain"]] {
+    for refused in
+        [&["hint"][..], &["give-up"], &["drill", &lab, "--explain"], &["drill", "--exam", "--question", "1"]]
+    {
         home.run(refused).exits_with(2).err_has(&["an exam"]);
     }
     home.run(&["next"]).exits_with(0).out_has(&["question 2 of 3"]);
@@ -197,11 +199,11 @@ fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
         "passed with 66%",
     ]);
     let report = home.run(&["drill", "--exam", "--list"]).out;
-    assert_eq!(
-        report.matches("How to solve it").count(),
-        3,
-        "the unopened drill is explained, too: {report}"
-    );
+    assert!(!report.contains("How to solve it"), "the report has one line per question: {report}");
+    home.run(&["drill", "--exam", "--question", "3"])
+        .exits_with(0)
+        .out_has(&["(not started)", "How to solve it"]);
+    home.run(&["drill", "--exam", "--question", "4"]).exits_with(2).err_has(&["from 1 to 3"]);
     assert_eq!(home.json(&["drill", "--history"])["drills"].as_array().unwrap().len(), 2);
     home.run(&["drill", "--exam", "--finish"]).exits_with(2);
 
@@ -245,10 +247,11 @@ tasks:
     home.run(&["etcdctl", "put", "code", "mine"]).exits_with(0);
     home.run(&["answer", "room", "cellar"]).exits_with(0);
     home.run(&["drill", "--exam", "--flag"]).exits_with(0).out_has(&["Flagged: 1"]);
-    let report =
-        ["The code is stored", &format!("The code was {code}."), "labkit shell drill-1", "Locks: 0%"];
+    let report = ["Locks: 0%", "(safe): 0/7", "--question"];
     home.run(&["drill", "--exam", "--finish"]).exits_with(1).out_has(&report);
-    let again = home.run(&["drill", "--exam", "--list"]).exits_with(1).out_has(&report);
+    home.run(&["drill", "--exam", "--list"]).exits_with(1).out_has(&report);
+    let explanation = ["The code is stored", &format!("The code was {code}."), "labkit shell drill-1"];
+    let again = home.run(&["drill", "--exam", "--question", "1"]).exits_with(0).out_has(&explanation);
     let again = again.out_has(&[&format!("Store x{code} as code."), "key-attic", "the-attic"]);
     assert!(!again.out.contains("***"), "{again:?}");
 
@@ -263,6 +266,7 @@ tasks:
 
     home.run(&["stop"]).exits_with(0);
     home.run(&["drill", "--exam"]).exits_with(0);
-    let untouched = home.run(&["drill", "--exam", "--finish"]).out_has(&["no answer", "the-attic"]);
+    home.run(&["drill", "--exam", "--finish"]).exits_with(1);
+    let untouched = home.run(&["drill", "--exam", "--question", "1"]).out_has(&["no answer", "the-attic"]);
     assert!(!untouched.out.contains("cellar"), "the work of the last exam must not count: {untouched:?}");
 }

@@ -1,4 +1,4 @@
-//! Prints the list of a practice exam's questions, and its report.
+//! Prints the list of a practice exam's questions, its report, and the explanation of one question.
 
 use std::collections::BTreeSet;
 
@@ -55,7 +55,7 @@ fn listed(numbers: &[usize]) -> String {
     if words.is_empty() { "–".to_owned() } else { words.join(", ") }
 }
 
-/// Explains every question, and ends with the score. `describe` gets the index of a question.
+/// Lists the questions by domain, and ends with the score. Only the JSON has the explanations. `describe` gets the index of a question.
 pub fn print(screen: &Screen, exam: &PracticeExam, describe: impl Fn(usize) -> Option<Description>) -> Exit {
     let result = ExamScore::of(&exam.questions, exam.pass_percent);
     let exit = if result.passed { Exit::Passed } else { Exit::Failed };
@@ -78,9 +78,6 @@ pub fn print(screen: &Screen, exam: &PracticeExam, describe: impl Fn(usize) -> O
         );
         return exit;
     }
-    for entry in &entries {
-        entry.explain(screen);
-    }
     for Domain { title, percent, entries } in domains {
         screen.print(format!("{}: {percent}%", screen.paint(Style::Bold, title)));
         for entry in entries {
@@ -95,9 +92,22 @@ pub fn print(screen: &Screen, exam: &PracticeExam, describe: impl Fn(usize) -> O
     screen.print("");
     screen.print_prose(verdict);
     screen.print_prose(text!(
+        "To see what a question asked and how to solve it, run `labkit drill --exam --question NUMBER`."
+    ));
+    screen.print_prose(text!(
         "To reopen your cluster of a question, with its checks, run `labkit drill --exam --review NUMBER`."
     ));
     exit
+}
+
+/// Explains the question at an index.
+pub fn print_question(screen: &Screen, exam: &PracticeExam, index: usize, description: Option<Description>) {
+    let entry = Entry { number: index + 1, question: &exam.questions[index], description };
+    if screen.json {
+        screen.print_json(&entry.to_json());
+    } else {
+        entry.explain(screen);
+    }
 }
 
 impl Domain<'_> {
@@ -180,6 +190,5 @@ impl Entry<'_> {
                 screen.paint(Style::Cyan, text!("The lab for this: labkit shell {lab}")),
             );
         }
-        screen.print("");
     }
 }

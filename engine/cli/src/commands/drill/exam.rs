@@ -32,6 +32,9 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) 
     if let Some(number) = &arguments.review {
         return review(screen, global, number);
     }
+    if let Some(number) = &arguments.question {
+        return explain(screen, number);
+    }
     match SavedExam::in_progress() {
         Ok(Some(saved)) if arguments.finish => finish(screen, global, saved),
         Ok(Some(saved)) if arguments.flag => toggle_flag(screen, saved),
@@ -118,6 +121,18 @@ pub fn reminder() -> Option<Text> {
     ))
 }
 
+/// Explains a question of the last exam. An exam in progress may have the same question.
+fn explain(screen: &Screen, number: &str) -> Outcome {
+    if SavedExam::in_progress()?.is_some() {
+        return Err(Failure::usage(text!("an exam shows no explanations"))
+            .next(text!("to end the exam, run labkit drill --exam --finish")));
+    }
+    let saved = SavedExam::last_ended()?;
+    let index = saved.exam.index_of(number)?;
+    exam_report::print_question(screen, &saved.exam, index, describe(&saved, index));
+    Ok(Exit::Passed)
+}
+
 /// Opens a question of the last exam as an ordinary lab, with the student's work.
 fn review(screen: &Screen, global: &Global, number: &str) -> Outcome {
     let saved = SavedExam::last_ended()?;
@@ -192,12 +207,14 @@ fn print_list(screen: &Screen, saved: &SavedExam) -> Exit {
     exam_report::print_list(screen, &saved.exam, real_time::date())
 }
 
-/// A question that has left the course keeps its score, and has no description.
 fn print_report(screen: &Screen, saved: &SavedExam) -> Exit {
-    exam_report::print(screen, &saved.exam, |index| {
-        let lab = load_original(saved, index).ok()?;
-        Some(Description::of(&lab, saved.exam.attempt))
-    })
+    exam_report::print(screen, &saved.exam, |index| describe(saved, index))
+}
+
+/// A question that has left the course keeps its score, and has no description.
+fn describe(saved: &SavedExam, index: usize) -> Option<Description> {
+    let lab = load_original(saved, index).ok()?;
+    Some(Description::of(&lab, saved.exam.attempt))
 }
 
 /// Loads a question with its checks.

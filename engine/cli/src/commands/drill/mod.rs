@@ -58,6 +58,9 @@ pub struct DrillArguments {
     /// Mark the current question of the practice exam for later, or remove the mark.
     #[arg(long, group = "action", requires = "exam", conflicts_with_all = ["fresh", "level"])]
     pub flag: bool,
+    /// Show what this question of the last practice exam asked, what was missing, and how to solve it.
+    #[arg(long, value_name = "N", group = "action", requires = "exam", conflicts_with_all = ["fresh", "level"])]
+    pub question: Option<String>,
     /// Reopen your cluster of this question of the last practice exam, with its checks.
     #[arg(long, value_name = "N", group = "action", requires = "exam", conflicts_with_all = ["fresh", "level"])]
     pub review: Option<String>,
