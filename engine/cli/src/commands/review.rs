@@ -34,7 +34,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ReviewArguments) -> Out
     stop_solved_questions(screen)?;
     let class = Membership::of(&course.key());
     if let Some(class) = &class {
-        class.exchange_record();
+        class.exchange_record(screen);
     }
     let mut study = Study::of(course)?;
     if let Some(warning) = &study.warning {
@@ -49,7 +49,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ReviewArguments) -> Out
         None => return review::show(screen, &study).map(|()| Exit::Passed),
     }
     if let Some(class) = &class {
-        class.exchange_record();
+        class.exchange_record(screen);
     }
     match chosen {
         Some(lab) => {

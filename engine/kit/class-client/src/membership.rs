@@ -11,7 +11,7 @@ use labkit_storage::{Continues, CourseKey, Owner, SavedWork, State, Student, rec
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
-use crate::server::{Pulse, Server};
+use crate::server::{Pulse, RecordReply, Server};
 use crate::standing::Standing;
 use crate::work::LabWork;
 
@@ -37,6 +37,9 @@ pub struct Membership {
     /// The edition of the course that was fetched last.
     #[serde(default)]
     pub edition: Option<String>,
+    /// Whether the student has been warned that the server refuses the record.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_record_refused: bool,
 }
 
 impl Membership {
@@ -137,21 +140,50 @@ impl Membership {
         labs.sort_by_cached_key(|work| work.saved.read().is_err());
         let standings = labs.iter().map(|work| Ok((work.saved.name.clone(), work.send(pulse)?)));
         let standings = standings.collect::<Result<_, Failure>>()?;
-        self.exchange_record();
+        self.exchange_record_quietly();
         Ok(standings)
     }
 
-    /// Merges this computer's record of misses and reviews with the server's. Errors are ignored: no grade depends on the
-    /// record, an earlier server does not keep it, and the next exchange sends all of it again.
-    pub fn exchange_record(&self) {
+    /// Merges this computer's record of misses and reviews with the server's. Warns once if the server refuses it.
+    pub fn exchange_record(&self, screen: &Screen) {
+        if let Ok(RecordReply::Refused { reason }) = self.try_exchange_record()
+            && !self.set_record_refused(true)
+        {
+            screen.warn(text!(
+                "the class server has refused your record for reviews, so it stays on this computer. Your work and your points are not affected. The reason: {reason}"
+            ));
+        }
+    }
+
+    /// For a caller without a screen. The next command that exchanges the record reports a refusal.
+    pub fn exchange_record_quietly(&self) {
         let _ = self.try_exchange_record();
     }
 
-    fn try_exchange_record(&self) -> Result<(), Failure> {
+    /// Callers ignore an error: no grade depends on the record, an earlier server does not keep it, and the next exchange
+    /// sends all of it again.
+    fn try_exchange_record(&self) -> Result<RecordReply, Failure> {
         record::claim(&self.course, &self.id)?;
         let updated = record::update(&self.course, &self.student())?;
-        let lines = self.server.exchange_record(updated.record.to_text())?;
-        record::merge(&self.course, &lines)
+        let reply = self.server.exchange_record(updated.record.to_text())?;
+        if let RecordReply::Lines(lines) = &reply {
+            record::merge(&self.course, lines)?;
+            if self.is_record_refused {
+                self.set_record_refused(false);
+            }
+        }
+        Ok(reply)
+    }
+
+    /// Returns the stored value, which may be newer than that of `self`. After an error, the warning is only shown again.
+    fn set_record_refused(&self, is_refused: bool) -> bool {
+        let mut was_refused = false;
+        let _ = Membership::change(|all| {
+            for class in all.iter_mut().filter(|class| class.is_for(&self.course)) {
+                was_refused = std::mem::replace(&mut class.is_record_refused, is_refused);
+            }
+        });
+        was_refused
     }
 
     /// Uses only what earlier exchanges have stored.
@@ -185,7 +217,7 @@ pub fn send_rest(screen: &Screen, course: &CourseKey) -> Option<Standings> {
     let class = Membership::of(course)?;
     let standings = class.standings();
     if standings.values().all(|standing| *standing != Standing::Waiting) {
-        class.exchange_record();
+        class.exchange_record(screen);
         return Some(standings);
     }
     let sent = class.server.pulse(None, None).and_then(|pulse| class.send_all(&pulse));

@@ -21,6 +21,15 @@ const HANDOUT_TIMEOUT: Duration = Duration::from_secs(120);
 /// Maximum size of a reply, in bytes.
 const REPLY_MAX: usize = 64 << 20;
 
+/// The reply of a server that keeps the students' records.
+pub(crate) enum RecordReply {
+    /// All lines that the server has.
+    Lines(Vec<u8>),
+    Refused {
+        reason: String,
+    },
+}
+
 /// The number of letters in a workshop's code.
 const CODE_LENGTH: usize = 6;
 
@@ -180,10 +189,22 @@ impl Server {
         self.accept(reply).map(Response::into_body)
     }
 
-    /// Sends all lines of the student's record, and returns all that the server has.
-    pub(crate) fn exchange_record(&self, lines: String) -> Result<Vec<u8>, Failure> {
+    /// Sends all lines of the student's record.
+    pub(crate) fn exchange_record(&self, lines: String) -> Result<RecordReply, Failure> {
         let reply = self.send(Method::POST, "record", lines.into_bytes(), PULSE_TIMEOUT)?;
-        self.accept(reply).map(Response::into_body)
+        // An earlier server answers a route that it lacks with one of these.
+        let is_unknown_route = matches!(reply.status(), StatusCode::FORBIDDEN | StatusCode::NOT_FOUND);
+        if !reply.status().is_success()
+            && !is_unknown_route
+            && let Some(reason) = reason(&reply)
+        {
+            return Ok(RecordReply::Refused { reason });
+        }
+        // The size limit of a proxy refuses the record without a reason.
+        if reply.status() == StatusCode::PAYLOAD_TOO_LARGE {
+            return Ok(RecordReply::Refused { reason: reply.status().to_string() });
+        }
+        Ok(RecordReply::Lines(self.accept(reply)?.into_body()))
     }
 
     /// Returns the reply to a GET request below `class/`.

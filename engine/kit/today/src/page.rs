@@ -25,7 +25,7 @@ fn try_answer(named: Option<&Path>, request: &TodayRequest, seed: Seed) -> Resul
     request.add_exam_results(&mut of_page);
     record::merge(&course.key(), of_page.to_text().as_bytes())?;
     if let Some(class) = Membership::of(&course.key()) {
-        class.exchange_record();
+        class.exchange_record_quietly();
     }
     let study = Study::of(course)?;
     let student = StudentProgress::of(&study.course)?;

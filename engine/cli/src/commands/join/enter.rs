@@ -62,6 +62,7 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
         title,
         course,
         announced: Default::default(),
+        is_record_refused: false,
         class: welcome.class,
         edition,
     };

@@ -46,6 +46,36 @@ fn a_second_computer_reviews_the_misses_of_the_first() {
 }
 
 #[test]
+fn a_refused_record_gets_one_warning_and_a_missing_server_none() {
+    let instructor = course();
+    let server = Server::start(&instructor, "127.0.0.1:0");
+    let laptop = Home::new();
+    join(&laptop, &server, "Kim");
+    shell(&laptop, "labkit etcdctl put a b; labkit check; labkit answer count 7; labkit check; labkit stop");
+    let review = || laptop.run(&["review", "--course", "small"]).exits_with(0);
+    assert_eq!(review().err, "");
+
+    let files = folder_contents(&instructor.path().join("class"));
+    let record = files.into_keys().find(|path| path.ends_with("/record.jsonl")).unwrap();
+    let line =
+        |number: usize| json!({"at": "2027-01-01T00:00:00Z", "kind": format!("{number:0900}")}).to_string();
+    let too_large = (0..2500).map(line).collect::<Vec<_>>().join("\n");
+    fs::write(&record, &too_large).unwrap();
+    review().err_has(&["has refused your record"]);
+    assert_eq!(review().err, "");
+
+    fs::write(&record, "").unwrap();
+    assert_eq!(review().err, "");
+    fs::write(&record, &too_large).unwrap();
+    review().err_has(&["has refused your record"]);
+
+    fs::write(&record, "").unwrap();
+    assert_eq!(review().err, "");
+    drop(server);
+    assert_eq!(review().err, "");
+}
+
+#[test]
 fn a_second_computer_continues_the_latest_work_and_can_undo_it() {
     let instructor = course();
     let server = Server::start(&instructor, "127.0.0.1:0");
