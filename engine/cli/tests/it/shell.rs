@@ -56,6 +56,14 @@ fn a_command_runs_in_the_lab_with_the_built_in_clients() {
 }
 
 #[test]
+fn only_a_lab_without_an_api_server_points_to_etcdctl() {
+    let home = home_with_labs();
+    let one = home.run(&["start", "./one"]).exits_with(0);
+    assert!(!one.out.contains("no API server"), "{one:?}");
+    home.run(&["start", "./two"]).exits_with(0).out_has(&["This lab has no API server."]);
+}
+
+#[test]
 fn ssh_reaches_the_nodes_of_the_lab_and_leaves_other_hosts_to_the_installed_program() {
     let home = home_with_labs();
     home.write_lab("three", &format!("cluster: {{preset: basic}}\n{TASKS}"));

@@ -173,6 +173,10 @@ pub fn print_connected(screen: &Screen, place: &LabState, exam: Option<&ExamView
 }
 
 fn print_commands(screen: &Screen, place: &LabState, exam: Option<&ExamView>) {
+    // An installed kubectl would only report that localhost:8080 has refused the connection.
+    if !place.kubeconfig().exists() {
+        screen.print_prose(text!("This lab has no API server. Use etcdctl instead of kubectl."));
+    }
     if let Some(limit) = exam {
         return exam::print_rules(screen, limit);
     }
