@@ -4,6 +4,7 @@ import { t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { askToday, hasHistory, lastReply } from "../work/ask-today.js";
 import { messageOf } from "./controls.js";
+import { topicTitle } from "./drill-topics.js";
 
 /** @typedef {import("./protocol").TodayReply["drills"]} Rows */
 
@@ -44,6 +45,6 @@ function table(rows) {
 function topicRow(row) {
   const parts = RESULTS.map((result) => element("span", { class: result, style: `flex: ${row[result]}` }));
   const counts = RESULTS.map((result) => String(row[result]));
-  const cells = [row.topic, element("span", { class: "drill-bar" }, ...parts), ...counts];
+  const cells = [topicTitle(row.topic), element("span", { class: "drill-bar" }, ...parts), ...counts];
   return element("tr", {}, ...cells.map((cell) => element("td", {}, cell)));
 }

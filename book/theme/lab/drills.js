@@ -6,6 +6,7 @@ import { askToday } from "../work/ask-today.js";
 import { describeDownload, linkButton } from "../work/parts.js";
 import { itemOfLab, REVIEW_URL } from "../work/review-run.js";
 import { drillResults } from "./drill-results.js";
+import { topicTitle } from "./drill-topics.js";
 import { mount as mountLab } from "./main.js";
 
 /**
@@ -67,7 +68,8 @@ function drawForm(applications, query) {
   /** @param {string | null} wantedTopic @param {string | null} wantedLevel */
   const narrow = (wantedTopic, wantedLevel) => {
     const drills = applications.filter(({ name }) => [name, ""].includes(application.value)).flatMap(listDrills);
-    topic.replaceChildren(new Option(t("any"), ""), ...options(drills.flatMap(({ topics }) => topics)));
+    const topics = drills.flatMap((drill) => drill.topics);
+    topic.replaceChildren(new Option(t("any"), ""), ...options(topics, topicTitle));
     select(topic, wantedTopic);
     const ofTopic = drills.filter(({ topics }) => topic.value === "" || topics.includes(topic.value));
     level.replaceChildren(...options(ofTopic.map((drill) => drill.level)));
@@ -120,8 +122,9 @@ function numberForm(value) {
   return element("form", {}, element("label", {}, t("Number"), input), open);
 }
 
-/** @param {string[]} values */
-const options = (values) => [...new Set(values)].sort().map((value) => new Option(value));
+/** @param {string[]} values @param {(value: string) => string} titleOf */
+const options = (values, titleOf = String) =>
+  [...new Set(values)].sort().map((value) => new Option(titleOf(value), value));
 
 /** Selects a value if the list has it, and otherwise the first one. @param {HTMLSelectElement} list @param {string | null} value */
 function select(list, value) {

@@ -1,7 +1,7 @@
 //! `labkit drill --history`: prints the student's strength by topic.
 
 use labkit_live::BestScore;
-use labkit_practice::{History, Strength, is_repaired};
+use labkit_practice::{History, Strength, is_repaired, topic_title};
 use labkit_screen::{Screen, Style};
 use labkit_text::text;
 use serde_json::{Value, json};
@@ -20,7 +20,8 @@ pub fn print(screen: &Screen, history: &History<'_>) {
         return screen.print_json(&json!({"topics": topics, "drills": drills, "next": next}));
     }
     let header = [text!("Topic"), "".into(), text!("Repaired"), text!("Failed"), text!("Not seen")];
-    screen.print_table("", &header, topics.iter().map(row).collect(), 2);
+    let rows = topics.iter().map(|strength| row(screen, strength)).collect();
+    screen.print_table("", &header, rows, 2);
     screen.print("");
     screen.print_prose(text!("Each cause counts with the latest drill that had it."));
     screen.print(format!("{} {}", screen.localize(text!("Next:")), screen.paint(Style::Cyan, &next)));
@@ -30,11 +31,14 @@ fn drill_json(lab: &str, score: &BestScore) -> Value {
     json!({"lab": lab, "repaired": is_repaired(score), "gaveUp": score.gave_up, "at": score.at})
 }
 
-fn row(strength: &Strength<'_>) -> Vec<String> {
+fn row(screen: &Screen, strength: &Strength<'_>) -> Vec<String> {
     let Strength { topic, repaired, failed, unseen, .. } = *strength;
     let columns = |causes: usize| (BAR_COLUMNS * causes).div_ceil(strength.total());
     let good = columns(repaired);
     let seen = columns(repaired + failed);
     let bar = ["█".repeat(good), "▒".repeat(seen - good), "·".repeat(BAR_COLUMNS - seen)].concat();
-    vec![topic.to_owned(), bar, repaired.to_string(), failed.to_string(), unseen.to_string()]
+    // `--topic` takes the English name.
+    let title = screen.localize(topic_title(topic));
+    let label = if title == topic { title } else { format!("{title} ({topic})") };
+    vec![label, bar, repaired.to_string(), failed.to_string(), unseen.to_string()]
 }

@@ -6,6 +6,7 @@ use labkit_text::{Text, text};
 
 use super::knowledge::{Knowledge, Subject};
 use crate::record::{Event, Fact, Outcome, Slip};
+use crate::topic::topic_title;
 
 /// A part of a lesson.
 #[derive(Debug, Clone, PartialEq)]
@@ -55,7 +56,7 @@ impl<'a> Knowledge<'a> {
                 title_of_lesson(self.syllabus.lab(name).expect("a subject is in the course"))
             }
             Subject::Question(name) => self.syllabus.questions[name].title.clone(),
-            Subject::DrillTopic(topic) => text!("Drills on {topic}"),
+            Subject::DrillTopic(topic) => text!("Drills on {topic}", topic = topic_title(topic)),
         }
     }
 

@@ -10,6 +10,7 @@ use super::knowledge::{Knowledge, Subject};
 use super::review::{Exercise, Item};
 use super::schedule::Schedule;
 use crate::record::Fact;
+use crate::topic::topic_title;
 
 /// The number of an application's drills among which one is chosen. Drawing all of them takes too long.
 const DRILL_CANDIDATES: usize = 30;
@@ -34,7 +35,7 @@ impl<'a> Knowledge<'a> {
             }
             Subject::DrillTopic(topic) => {
                 let (drill, catalogue) = self.choose_drill(topic)?;
-                title = text!("Drill {number} on {topic}", number = drill.id());
+                title = text!("Drill {number} on {topic}", number = drill.id(), topic = topic_title(topic));
                 (Exercise::Lab { name: drill.name() }, catalogue.minutes())
             }
             Subject::Lab(lab) => (Exercise::Reading { lab: lab.clone() }, 1),
