@@ -109,6 +109,21 @@ test("an exam of release 02971a1e continues, and shows its report before a new o
   assert.deepEqual(student.errors, []);
 });
 
+test("the result of a drill is kept for the record, like that of a question", async () => {
+  const attempt = { ...RELEASED.paper.attempt, started: new Date().toISOString().replace(/\.\d+/, "") };
+  const student = await studentWith({ paper: { ...RELEASED.paper, attempt } });
+  const { page } = student;
+  await page.getByText("Continue the exam").click();
+  await student.waitForPrompt();
+  await student.run("kubectl create namespace tried");
+  await student.reads("namespace/tried created");
+  await student.press("End the exam");
+  await student.press("Show the report");
+  await student.sees(".practice-verdict", "You did not pass");
+  const seen = await page.evaluate(() => localStorage.getItem("labkit:/course/:practice-exam-seen"));
+  assert.equal(JSON.parse(seen ?? "{}")["drill-reports-400"]?.isFull, false);
+});
+
 test("the report of release 02971a1e gets its score, and then needs no engine", async () => {
   const student = await studentWith({ paper: RELEASED.endedPaper });
   const { page } = student;

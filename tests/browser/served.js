@@ -129,6 +129,9 @@ async function anInterruptedEditSurvivesAReload() {
 async function todayShowsTheWorkOnDisk() {
   await page.evaluate(() => {
     for (const key of Object.keys(localStorage)) if (key.startsWith("labkit-progress")) localStorage.removeItem(key);
+    // The results of a practice exam. book.rs looks for them in the record.
+    const seen = { "q-missed": { isFull: false, at: Date.now() }, "drill-7": { isFull: true, at: Date.now() } };
+    localStorage.setItem("labkit:/:practice-exam-seen", JSON.stringify(seen));
   });
   await page.goto(new URL("en/students/my-work.html", address).href);
   await student.sees(".today-topics", "Needs work");

@@ -89,7 +89,8 @@ async function complete(host, paper, number) {
   changePaper(addReply);
   if (!result) return;
   if (question.drill) recordProgress(question.lab, result.points, result.pointsMax);
-  else noteSeen(question.lab, result.points === result.pointsMax);
+  // `labkit book serve` reads these results, but not the progress in the browser.
+  noteSeen(question.lab, result.points === result.pointsMax);
 }
 
 /** @param {Plan} plan @param {ExamScore} result */

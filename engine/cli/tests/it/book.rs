@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use labkit_test_host::{has, isolated, skip};
 
 use crate::engine_module::matching_module;
-use crate::home::{CommandOutput, Home, interrupt, wait_for};
+use crate::home::{CommandOutput, DATA, Home, interrupt, wait_for};
 
 /// Writes the course `notes`. Its book is quick to build, because it has only one lab to grade.
 pub fn small_course(home: &Home) {
@@ -248,6 +248,10 @@ fn a_lab_is_played_in_its_page_and_the_download_earns_full_marks() {
     home.write("download/submission.yaml", played.exits_with(0).out);
     let graded = home.json(&["run", "two-replicas", "--course", "notes", "--submission", "download"]);
     assert_eq!(graded["points"], 10, "{graded:#}");
+    let record = home.read(&format!("{DATA}/records/1/record.jsonl"));
+    for result in [r#""lab":"q-missed","outcome":"missed""#, r#""lab":"drill-7","outcome":"solved""#] {
+        assert!(record.contains(result), "the page's practice exam reaches the record: {record}");
+    }
 }
 
 #[test]
