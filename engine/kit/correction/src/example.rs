@@ -107,7 +107,7 @@ impl Example {
 /// A loaded step has both the name of its file and the content.
 fn self_contained(step: &Step) -> Step {
     let mut written = serde_json::to_value(step).expect("a step is plain data");
-    if let Some(Value::Object(fields)) = written.get_mut(step.verb().0)
+    if let Some(Value::Object(fields)) = written.get_mut(step.verb_name())
         && fields.contains_key("manifest")
     {
         fields.shift_remove("file");

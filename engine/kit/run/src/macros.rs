@@ -32,8 +32,8 @@ macro_rules! verbs {
 
             pub fn verb_name(&self) -> &'static str {
                 let (name, _) = self.verb();
-                    name
-                }
+                name
+            }
 
             /// Returns the verb that is set.
             pub fn as_verb(&self) -> &dyn $Verb {

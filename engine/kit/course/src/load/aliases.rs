@@ -109,7 +109,7 @@ fn defines_alias_inside(check: &Check) -> bool {
 
 /// An alias can stand for another object at each moment, so it has no history.
 fn is_about_the_present(check: &Check) -> bool {
-    let reads_state = matches!(check.verb().1.input(), Input::State | Input::Clock | Input::Containers);
+    let reads_state = matches!(check.as_verb().input(), Input::State | Input::Clock | Input::Containers);
     let is_watched = matches!(check.timing(), Timing::Never(_) | Timing::Sometime | Timing::Throughout);
     check.answer.is_none() && (!check.when.is_empty() || (reads_state && !is_watched))
 }

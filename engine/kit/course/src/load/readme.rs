@@ -151,7 +151,7 @@ fn check_question(id: &str, current_task: Option<&str>, lab: &Lab) -> Result<(),
 
 fn check_selection(directive: &str, options: &str, lab: &Lab) -> Result<(), Text> {
     let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
-    let checks = lab.checks().filter(|check| !check.verb().1.patterns().is_empty());
+    let checks = lab.checks().filter(|check| !check.as_verb().patterns().is_empty());
     let Figure::Messages(selection) = Figure::parse(directive, options)? else { return Ok(()) };
     // An exam's handout has no checks.
     let check = if lab.mode().shows_results() { selection.check } else { None };

@@ -416,7 +416,7 @@ fn validate_only(validator: &mut Validator<'_>, at: &str, step: &Step, lab: &Lab
 
 /// Checks that a step of a submission uses an allowed verb and an existing task.
 fn validate_submission_step(validator: &mut Validator<'_>, at: &str, step: &Step, lab: &Lab) {
-    let (verb, _) = step.verb();
+    let verb = step.verb_name();
     let allowed = lab.submission.allow.iter().map(String::as_str);
     let allowed: Vec<&str> = allowed.filter(|verb| *verb != ANSWER).chain([ANSWER]).collect();
     if step.script.is_some() {

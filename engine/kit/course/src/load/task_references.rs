@@ -102,7 +102,7 @@ fn validate_after(validator: &mut Validator<'_>, at: &str, task: &Task, index: u
 
 /// Validates an entry of `needs` or `endsWith`.
 fn validate_condition(validator: &mut Validator<'_>, at: &str, condition: &Check, lab: &Lab) {
-    let reads_state = matches!(condition.verb().1.input(), Input::State | Input::Clock | Input::Containers);
+    let reads_state = matches!(condition.as_verb().input(), Input::State | Input::Clock | Input::Containers);
     let is_tried = condition.trial.is_some()
         || condition.script.is_some()
         || !condition.when.is_empty()
@@ -125,7 +125,7 @@ fn validate_trial(validator: &mut Validator<'_>, at: &str, check: &Check, trial:
     }
     let at = format!("{at}/trial");
     for (index, inner) in trial.checks.iter().enumerate() {
-        if let name @ ("trial" | "answer") = inner.verb().0 {
+        if let name @ ("trial" | "answer") = inner.verb_name() {
             validator
                 .report(&format!("{at}/checks/{index}/{name}"), text!("a trial cannot contain `{name}`"));
         } else if !inner.when.is_empty() || has_tried_part(inner) {

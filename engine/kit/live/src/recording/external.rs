@@ -62,7 +62,7 @@ struct Pending {
 impl Follower {
     pub fn new(run: Arc<Run>, recorder: Recorder, lab: &Lab) -> Follower {
         let checks = lab.checks().filter(|check| check.expects_messages()).cloned().collect();
-        let patterns = lab.checks().flat_map(|check| check.verb().1.patterns()).cloned().collect();
+        let patterns = lab.checks().flat_map(|check| check.as_verb().patterns()).cloned().collect();
         let records_all = lab.exam.as_ref().is_some_and(|exam| exam.records_all_requests);
         let keeps_audit_ids = lab.checks().flat_map(|check| &check.answer).any(AnswerCheck::reads_requests);
         Follower {
@@ -155,7 +155,7 @@ impl Follower {
         let is_reply = latest.cause == Some(request.id) && latest.to == request.from;
         let step = if let Some(sent) = request.payload_as::<HttpRequest>() {
             let is_needed =
-                |code| *is_needed || self.checks.iter().any(|check| check.verb().1.counts(sent, code));
+                |code| *is_needed || self.checks.iter().any(|check| check.as_verb().counts(sent, code));
             let code = match latest.payload_as::<HttpResponse>() {
                 Some(response) if is_reply => response.code,
                 _ if requests::has_no_response(sent) && sent.acting_user().is_some() && is_needed(200) => 200,

@@ -294,7 +294,7 @@ impl Recorder {
             recording.omissions.iter().map(|omission| (omission.action.clone(), omission.count)).collect();
         for RecordedStep { step, .. } in &recording.steps {
             if !step.is_allowed(allowed) {
-                let (verb, _) = step.verb();
+                let verb = step.verb_name();
                 *left_out.entry(verb.to_owned()).or_default() += 1;
             }
         }
@@ -410,7 +410,7 @@ mod tests {
         let (steps, tasks) = recorder.recording().steps_and_tasks(&allowed, Duration::from_secs(now));
         let exported = steps.iter().map(|step| {
             let (task, at) = (step.task.as_deref().unwrap_or_default(), step.at.unwrap());
-            format!("{task} {at}: {}", step.verb().1.command())
+            format!("{task} {at}: {}", step.as_verb().command())
         });
         assert_eq!(exported.collect::<Vec<_>>(), expected);
         let tasks = tasks.iter().map(|task| format!("{} {}", task.id, task.lasted));

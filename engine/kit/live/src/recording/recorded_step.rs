@@ -43,7 +43,7 @@ impl RecordedStep {
     pub fn to_step(&self) -> Step {
         let mut step = Step { outcome: self.outcome, after_task: self.after_task, ..self.step.clone() };
         // A labkit command is recorded only if it succeeds.
-        if step.verb().1.request_target() == RequestTarget::None && step.fast_forward.is_none() {
+        if step.as_verb().request_target() == RequestTarget::None && step.fast_forward.is_none() {
             step.outcome.get_or_insert(StepOutcome::Accepted);
         }
         // Release 0.1.0 has no outcomes, and has left some resource versions as numbers.

@@ -107,7 +107,7 @@ impl Session {
     /// Runs a step, records it for the export, and returns its output.
     fn run_step(&self, step: Step) -> BoxFuture<'_, Result<String, Text>> {
         Box::pin(async move {
-            self.lab().submission.permit(step.verb().0)?;
+            self.lab().submission.permit(step.verb_name())?;
             self.wait_for_setup().await;
             let (at, after) = self.moment();
             let printed = step.run(&self.inner.run).await.map_err(|failure| failure.error)?;

@@ -41,7 +41,7 @@ impl Session {
                 && (has_failed || report.verdict == Verdict::Skipped && violated_at(check).is_some())
         })?;
         let text = text!("A rule of this task is broken: “{title}”.", title = rule.title);
-        let broken_at = rule.verb().1.broken_at(&self.inner.run).or_else(|| violated_at(rule));
+        let broken_at = rule.as_verb().broken_at(&self.inner.run).or_else(|| violated_at(rule));
         self.was_attempted().then(|| Setback { text, at_ms: broken_at.map(|at| self.snapshot_time_ms(at)) })
     }
 

@@ -233,7 +233,7 @@ async fn act(session: &Session, step: &Step) {
     }
     let (at, after) = session.moment();
     let has_succeeded = run_step(run, &step, false, None).await.is_ok();
-    let is_command = match step.verb().1.request_target() {
+    let is_command = match step.as_verb().request_target() {
         RequestTarget::None => has_succeeded && step.wait.is_none(),
         RequestTarget::Node => true,
         // Such a step starts a process of the lab, whose requests the recorder does not take for the student's.
