@@ -18,7 +18,7 @@ use labkit_course::PodSecurity;
 use labkit_kubectl::Connection;
 use labkit_reports::clients::{GRADER, KUBECTL};
 use labkit_reports::report::ClusterReport;
-use labkit_run::cluster::{Actor, Exchange, LabCluster, Replies, Times, WriteObserver};
+use labkit_run::cluster::{Actor, Exchange, LabCluster, ReadLogError, Replies, Times, WriteObserver};
 use labkit_sim::{Component, World};
 use labkit_text::{Text, text};
 use serde_json::Value;
@@ -329,7 +329,7 @@ impl LabCluster for RealCluster {
         &'a self,
         container: &'a PodContainer,
         previous: bool,
-    ) -> BoxFuture<'a, Result<String, String>> {
+    ) -> BoxFuture<'a, Result<String, ReadLogError>> {
         Box::pin(self.containers.log(container, previous))
     }
 

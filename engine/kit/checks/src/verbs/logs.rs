@@ -63,7 +63,8 @@ impl CheckVerb for LogsCheck {
                 return CheckResult::one(self.output.holds(&log), finding(self.output.facts(&label, &log)));
             }
             match logs.iter().find_map(|log| log.as_ref().err()) {
-                Some(why) => {
+                Some(error) => {
+                    let why = error.to_string();
                     CheckResult::unmet(finding(vec![Fact::new(label, text!("cannot be read: {why}"))]))
                 }
                 None => CheckResult::unmet(self.of.not_running(run)),

@@ -16,6 +16,7 @@ use labkit_api::ObjectKey;
 use labkit_api::selector::LabelSelector;
 use labkit_cluster::node::PodContainer;
 use labkit_cluster::{CommandOutput, PreviewError};
+use labkit_run::cluster::ReadLogError;
 use labkit_text::text;
 
 use crate::api::{ApiServer, escaped, request};
@@ -61,7 +62,7 @@ impl Containers {
         pods.iter().filter_map(|pod| pod.decode()).filter_map(container).collect()
     }
 
-    pub async fn log(&self, container: &PodContainer, previous: bool) -> Result<String, String> {
+    pub async fn log(&self, container: &PodContainer, previous: bool) -> Result<String, ReadLogError> {
         let target = format!(
             "{}/log?container={}&previous={previous}&tailLines={LOG_LINES_MAX}&limitBytes={LOG_BYTES_MAX}",
             path_of(&container.pod),
@@ -69,10 +70,12 @@ impl Containers {
         );
         match self.api.call(request(Method::GET, &target)).await {
             Ok(bytes) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
-            Err(ClusterError::Refused(status)) if status.code < 500 => Err(status.message),
+            Err(ClusterError::Refused(status)) if status.code < 500 => {
+                Err(ReadLogError::Refused(status.message))
+            }
             Err(error) => {
                 self.outage.report(error);
-                Err(String::new())
+                Err(ReadLogError::Outage)
             }
         }
     }

@@ -4,7 +4,7 @@
 
 mod simulated;
 
-use std::fmt::Debug;
+use std::fmt::{self, Debug};
 use std::net::SocketAddrV4;
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,12 +15,33 @@ use labkit_api::selector::LabelSelector;
 use labkit_cluster::client::Client;
 use labkit_cluster::etcd::{KeyValue, KeyWrite};
 use labkit_cluster::network::{Message, Reply};
-use labkit_cluster::node::PodContainer;
+use labkit_cluster::node::{LogError, PodContainer};
 use labkit_cluster::{CallEnd, Cluster, CommandOutput, PreviewError, PreviewHost, Unreachable};
 use labkit_sim::{Component, World};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+/// The reason why the log of a container cannot be read.
+#[derive(Debug)]
+pub enum ReadLogError {
+    /// The simulated kubelet has no such log.
+    Kubelet(LogError),
+    /// The API server of a real cluster has refused the request, with this message.
+    Refused(String),
+    /// A real cluster has failed. It reports the outage itself, so this error has no message.
+    Outage,
+}
+
+impl fmt::Display for ReadLogError {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            ReadLogError::Kubelet(error) => write!(formatter, "{error}"),
+            ReadLogError::Refused(message) => formatter.write_str(message),
+            ReadLogError::Outage => Ok(()),
+        }
+    }
+}
 
 /// A cluster on which a lab runs.
 pub trait LabCluster: Debug + Send + Sync {
@@ -77,12 +98,12 @@ pub trait LabCluster: Debug + Send + Sync {
     /// Returns a variable with which a running container has started.
     fn variable<'a>(&'a self, container: &'a PodContainer, name: &'a str) -> BoxFuture<'a, Option<String>>;
 
-    /// Returns the log of a container or of its previous run, or the kubelet's reason why there is none.
+    /// Returns the log of a container or of its previous run.
     fn log<'a>(
         &'a self,
         container: &'a PodContainer,
         previous: bool,
-    ) -> BoxFuture<'a, Result<String, String>>;
+    ) -> BoxFuture<'a, Result<String, ReadLogError>>;
 
     /// Runs a command. The simulation runs it in a copy of its host, and also knows the messages that it has sent.
     fn exec<'a>(

@@ -19,7 +19,7 @@ use labkit_reports::clients::{GRADER, KUBECTL, is_from_student};
 use labkit_sim::{Component, RecordId, Trace, World};
 use serde_json::Value;
 
-use super::{Actor, Author, Exchange, LabCluster, Replies, Through, Times, WriteObserver};
+use super::{Actor, Author, Exchange, LabCluster, ReadLogError, Replies, Through, Times, WriteObserver};
 
 impl Times {
     pub const SIMULATED: Times = Times {
@@ -113,10 +113,10 @@ impl LabCluster for Cluster {
         &'a self,
         container: &'a PodContainer,
         previous: bool,
-    ) -> BoxFuture<'a, Result<String, String>> {
+    ) -> BoxFuture<'a, Result<String, ReadLogError>> {
         let machine = self.machine(&container.node).ok_or(LogError::NoPod);
         let log = machine.and_then(|machine| machine.log_text(container, previous));
-        Box::pin(async { log.map_err(|error| error.to_string()) })
+        Box::pin(async { log.map_err(ReadLogError::Kubelet) })
     }
 
     fn exec<'a>(
