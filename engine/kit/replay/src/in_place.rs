@@ -18,7 +18,7 @@ impl Grading<'_> {
         for check in script.lab.tasks.iter_mut().flat_map(|task| &mut task.checks) {
             check.shorten_default_windows();
         }
-        let run = Run::on(cluster, self.options.trusted, self.options.reveal_answers, self.until);
+        let run = Run::on(cluster, self.options.run_settings(self.until));
         script.configure(&run);
         let mut report = empty(&script.lab, self.options.seed, &self.options.submission);
         let mut replay = Replay::begin(&script, &run, &mut report.bugs).await;

@@ -85,7 +85,7 @@ impl Script {
         let boot = played.and_then(|played| Some(played.boot?.0));
         let cluster = boot_at(world, &self.lab.cluster, date, boot).await?;
         cluster.allow_sleep();
-        let run = Run::new(cluster, self.options.trusted, self.options.reveal_answers, self.until);
+        let run = Run::new(cluster, self.options.run_settings(self.until));
         self.configure(&run);
         Ok(run)
     }

@@ -16,7 +16,7 @@ use labkit_replay::run_setup;
 use labkit_reports::finding::Finding;
 use labkit_reports::report::{CheckReport, ClusterReport};
 use labkit_run::CheckResult;
-use labkit_run::state::Run;
+use labkit_run::state::{Run, RunSettings};
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
@@ -103,7 +103,7 @@ impl Session {
         cluster: Arc<dyn OwnCluster>,
         seed: u64,
     ) -> Result<Session, Failure> {
-        let run = Run::on(cluster.cluster(), false, false, Duration::MAX);
+        let run = Run::on(cluster.cluster(), RunSettings::LIVE);
         let mut inner = Inner { in_place: Some(InPlace::new(cluster)), ..Inner::new(lab, run, seed) };
         let checks = inner.lab.tasks.iter_mut().flat_map(|task| &mut task.checks);
         checks.for_each(Check::shorten_default_windows);

@@ -52,7 +52,7 @@ use labkit_replay::hidden_setup::SetupPolicy;
 use labkit_replay::run_setup;
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_reports::report::CheckReport;
-use labkit_run::state::Run;
+use labkit_run::state::{Run, RunSettings};
 use labkit_sim::{RecordId, Seed, World};
 use labkit_text::Text;
 use labkit_why::ChangeLog;
@@ -205,7 +205,7 @@ impl Session {
         Box::pin(async move {
             let changes = why::has_stored_objects(&cluster).then(|| ChangeLog::follow(&cluster));
             cluster.allow_sleep();
-            let run = Run::new(cluster, false, false, Duration::MAX);
+            let run = Run::new(cluster, RunSettings::LIVE);
             run.component().spawn(thinning::thin_out(run.clone()));
             let inner = Inner { changes, ..Inner::new(&lab, run.clone(), seed) };
             if inner.lab.mode().records_work() {

@@ -133,19 +133,28 @@ pub struct TaskStart {
     pub leader: Option<String>,
 }
 
+/// The settings of a [`Run`], whose fields of the same names describe them.
+#[derive(Debug, Clone, Copy)]
+pub struct RunSettings {
+    pub trusted: bool,
+    pub reveal_answers: bool,
+    pub until: Duration,
+}
+
+impl RunSettings {
+    /// A live lab runs a student's steps, and has no deadline.
+    pub const LIVE: RunSettings = RunSettings { trusted: false, reveal_answers: false, until: Duration::MAX };
+}
+
 impl Run {
-    /// Creates a run on a booted cluster. `until` is the deadline for steps.
-    pub fn new(cluster: Cluster, trusted: bool, reveal_answers: bool, until: Duration) -> Arc<Run> {
-        Run::on(Arc::new(cluster), trusted, reveal_answers, until)
+    /// Creates a run on a booted cluster.
+    pub fn new(cluster: Cluster, settings: RunSettings) -> Arc<Run> {
+        Run::on(Arc::new(cluster), settings)
     }
 
     /// Like [`Run::new`], on any cluster.
-    pub fn on(
-        cluster: Arc<dyn LabCluster>,
-        trusted: bool,
-        reveal_answers: bool,
-        until: Duration,
-    ) -> Arc<Run> {
+    pub fn on(cluster: Arc<dyn LabCluster>, settings: RunSettings) -> Arc<Run> {
+        let RunSettings { trusted, reveal_answers, until } = settings;
         let grader = cluster.world().component(GRADER);
         let changes = ChangeNotifier::start(&grader);
         if cluster.simulation().is_none() {
@@ -161,7 +170,8 @@ impl Run {
 
     /// Creates the run of a trial, whose steps are the author's.
     pub fn of_trial(cluster: Cluster) -> Arc<Run> {
-        let run = Run::new(cluster, true, false, Duration::MAX);
+        let settings = RunSettings { trusted: true, reveal_answers: false, until: Duration::MAX };
+        let run = Run::new(cluster, settings);
         run.state.lock().is_trial = true;
         run
     }
