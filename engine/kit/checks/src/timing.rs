@@ -233,7 +233,7 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, until:
             evaluated = state;
         }
         let next = check.poll_interval().map_or(deadline, |interval| deadline.min(Instant::now() + interval));
-        run.wait_for_change_until(seen, next, false).await;
+        run.wait_for_change_until(seen, next).await;
     }
 }
 

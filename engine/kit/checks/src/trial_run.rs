@@ -13,7 +13,7 @@ use labkit_run::state::Run;
 use labkit_run::state::trials::{Origin, TrialRun, TrialStart};
 use labkit_sim::World;
 use labkit_sim::seed::fnv1a;
-use labkit_steps::{Step, await_reaction, run_step, run_unlisted};
+use labkit_steps::{Step, Templates, await_reaction, run_step, run_unlisted};
 use labkit_text::{Text, text};
 use serde_json::json;
 
@@ -297,7 +297,7 @@ async fn run_steps(
             tested.before_step(index).await;
         }
         *has_reached_last_step |= Some(index) == last && !has_failed_wait;
-        match run_step(run, step, true, None).await {
+        match run_step(run, step, Templates::Evaluated, None).await {
             Ok(_) => {}
             Err(_) if trial.may_fail => has_failed_wait |= step.wait.is_some(),
             Err(_) if step.wait.is_some() => {

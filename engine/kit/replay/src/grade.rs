@@ -258,7 +258,7 @@ async fn judge_with_grace(run: &Arc<Run>, task: &Task, watches: &Watches) -> Vec
         if is_done || Instant::now() >= deadline {
             return present;
         }
-        run.wait_for_change_until(run.change_count(), deadline, true).await;
+        run.wait_for_change_or_tick(run.change_count(), deadline).await;
     }
 }
 

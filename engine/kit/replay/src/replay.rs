@@ -10,7 +10,7 @@ use labkit_course::{Lab, Submission};
 use labkit_reports::report::Report;
 use labkit_run::state::Run;
 use labkit_sim::World;
-use labkit_steps::{Step, await_reaction, run_step};
+use labkit_steps::{Step, Templates, await_reaction, run_step};
 use labkit_text::Text;
 
 use crate::options::GradeOptions;
@@ -144,8 +144,9 @@ impl<'a> Replay<'a> {
                     self.open(index);
                 }
                 Cue::Step { step, timeout } => {
+                    let templates = Templates::of_submission(run);
                     // A failed step is not an error of the grader. The report lists it, and the checks show its effect.
-                    let _ = run.gaps.of_work.collect(run_step(run, &step, run.trusted, timeout)).await;
+                    let _ = run.gaps.of_work.collect(run_step(run, &step, templates, timeout)).await;
                     after_step();
                 }
                 Cue::WorkAhead(index) => {
@@ -194,7 +195,8 @@ impl<'a> Replay<'a> {
             if let Some(answer) = self.script.submission.answers.get(&question.id)
                 && run.answered(&question.id).is_none()
             {
-                let _ = run_step(run, &Step::answer(&question.id, answer.clone()), run.trusted, None).await;
+                let step = Step::answer(&question.id, answer.clone());
+                let _ = run_step(run, &step, Templates::of_submission(run), None).await;
             }
         }
     }

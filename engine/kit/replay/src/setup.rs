@@ -11,7 +11,7 @@ use labkit_course::Lab;
 use labkit_run::state::Run;
 use labkit_sim::World;
 use labkit_steps::faults::schedule::schedule_faults;
-use labkit_steps::{await_reaction, run_step, run_unlisted};
+use labkit_steps::{Templates, await_reaction, run_step, run_unlisted};
 use labkit_text::{Text, text};
 
 /// The start dates that a recording can ask for, in seconds since 1970: the years 1971 to 2199.
@@ -51,7 +51,7 @@ pub async fn run_setup(run: &Arc<Run>, lab: &Lab, bugs: &mut Vec<String>) {
         lab.answer_ids().into_iter().filter_map(|id| lab.answer_form(id)?.followed_prefix()).collect();
     run.object_names.follow(&*run.cluster, prefixes);
     for (index, step) in lab.setup.iter().enumerate() {
-        if let Err(error) = Gaps::silent().collect(run_step(run, step, true, None)).await {
+        if let Err(error) = Gaps::silent().collect(run_step(run, step, Templates::Evaluated, None)).await {
             bugs.push(format!("setup step {}: {}: {}", index + 1, step.verb_name(), error.en));
         }
     }

@@ -16,7 +16,7 @@ mod step_verb;
 mod verbs;
 
 pub use play::{
-    StepProgress, await_deletion, await_reaction, outcome_of, perform, run_step, run_unlisted,
+    StepProgress, Templates, await_deletion, await_reaction, outcome_of, perform, run_step, run_unlisted,
     with_templates_evaluated,
 };
 pub use step_effects::StepEffects;

@@ -11,7 +11,7 @@ use labkit_notation::duration::millis;
 use labkit_replay::{GradeOptions, grade, steps_by_task};
 use labkit_reports::report::StepOutcome;
 use labkit_sim::Pace;
-use labkit_steps::{RequestTarget, Step, run_step, with_templates_evaluated};
+use labkit_steps::{RequestTarget, Step, Templates, run_step, with_templates_evaluated};
 use labkit_text::{Language, Text};
 use serde_json::json;
 
@@ -232,7 +232,7 @@ async fn act(session: &Session, step: &Step) {
         tokio::time::sleep(TYPING).await;
     }
     let (at, after) = session.moment();
-    let has_succeeded = run_step(run, &step, false, None).await.is_ok();
+    let has_succeeded = run_step(run, &step, Templates::Literal, None).await.is_ok();
     let is_command = match step.as_verb().request_target() {
         RequestTarget::None => has_succeeded && step.wait.is_none(),
         RequestTarget::Node => true,

@@ -9,7 +9,7 @@ use labkit_checks::{Check, Tested, TrialCheck};
 use labkit_cluster::Cluster;
 use labkit_run::program_cases::Case;
 use labkit_run::state::Run;
-use labkit_steps::{Apply, Delete, Manifest, Step, run_step};
+use labkit_steps::{Apply, Delete, Manifest, Step, Templates, run_step};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
@@ -114,7 +114,7 @@ impl Scenario {
             tested.before_step(index).await;
             for step in group {
                 let failed = |error| text!("`{step}` did not work: {error}", step = step.command());
-                run_step(run, step, false, None).await.map_err(failed)?;
+                run_step(run, step, Templates::Literal, None).await.map_err(failed)?;
             }
             match expected {
                 None => tested.command_settled(self.settling_time).await?,

@@ -126,7 +126,7 @@ impl Run {
     /// Waits until a condition holds. After `at_most`, returns the reason why it does not.
     pub async fn wait_for_condition(&self, condition: &Condition, at_most: Duration) -> Result<(), Text> {
         let deadline = Instant::now() + at_most;
-        let ticks = condition.depends_on_time();
+        let depends_on_time = condition.depends_on_time();
         let mut last = None;
         loop {
             let seen = self.changes.count();
@@ -146,18 +146,26 @@ impl Run {
                 return Err(held.err().unwrap_or_else(|| text!("the condition is false")));
             }
             last = Some((variables, held));
-            self.wait_for_change_until(seen, deadline, ticks).await;
+            if depends_on_time {
+                self.wait_for_change_or_tick(seen, deadline).await;
+            } else {
+                self.wait_for_change_until(seen, deadline).await;
+            }
         }
     }
 
     /// Waits until the number of changes exceeds `seen`, or until the deadline.
-    pub async fn wait_for_change_until(&self, seen: u64, deadline: Instant, ticks: bool) {
-        let until = if ticks { deadline.min(Instant::now() + TICK) } else { deadline };
+    pub async fn wait_for_change_until(&self, seen: u64, deadline: Instant) {
         tokio::select! {
             biased;
             () = self.changes.wait_for_change(seen) => {}
-            () = tokio::time::sleep_until(until) => {}
+            () = tokio::time::sleep_until(deadline) => {}
         }
+    }
+
+    /// Like [`Run::wait_for_change_until`], but waits for at most one tick. It is for conditions that depend on the time.
+    pub async fn wait_for_change_or_tick(&self, seen: u64, deadline: Instant) {
+        self.wait_for_change_until(seen, deadline.min(Instant::now() + TICK)).await;
     }
 
     fn since_task_began(&self, at: Duration) -> f64 {

@@ -6,4 +6,6 @@ mod steps;
 
 pub use outcome::outcome_of;
 pub use reaction::await_reaction;
-pub use steps::{StepProgress, await_deletion, perform, run_step, run_unlisted, with_templates_evaluated};
+pub use steps::{
+    StepProgress, Templates, await_deletion, perform, run_step, run_unlisted, with_templates_evaluated,
+};

@@ -33,18 +33,34 @@ pub enum StepProgress {
     Waiting(JoinHandle<StepResult>),
 }
 
-/// Runs a step and adds it to the report. Its templates are evaluated if `templates` is set. If the step sends a
-/// request to the cluster, the function waits for at most `timeout`.
+/// How the templates in a step are treated.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Templates {
+    /// They are evaluated, as in the steps of a lab's author.
+    Evaluated,
+    /// They are plain text, as in a student's steps.
+    Literal,
+}
+
+impl Templates {
+    /// Returns the treatment for the steps of the submission that a run replays.
+    pub fn of_submission(run: &Run) -> Templates {
+        if run.trusted { Templates::Evaluated } else { Templates::Literal }
+    }
+}
+
+/// Runs a step and adds it to the report. If the step sends a request to the cluster, the function waits for at most
+/// `timeout`.
 pub async fn run_step(
     run: &Arc<Run>,
     step: &Step,
-    templates: bool,
+    templates: Templates,
     timeout: Option<Duration>,
 ) -> Result<(), Text> {
     let at = run.now();
     let after = run.last_message();
     let mut pending = None;
-    let evaluated = if templates {
+    let evaluated = if templates == Templates::Evaluated {
         with_templates_evaluated(run, step).await
     } else if step.only.is_empty() {
         Ok(step.clone())
