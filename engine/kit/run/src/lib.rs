@@ -31,4 +31,4 @@ pub use content::Content;
 pub use file_edit::FileEdit;
 pub use secrets::{Hide, MASK, Secrets, has_word, replace_word};
 pub use step_result::{StepFailure, StepResult, set_outcome};
-pub use validation::{KnownNames, Validator, exclusive_fields, shape_of};
+pub use validation::{DocumentKind, KnownNames, Validator, exclusive_fields, shape_of};

@@ -9,8 +9,8 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::{Document, PROBLEMS_MAX, Part, list_of, suggestion};
 use labkit_notation::objects::{CustomKinds, collect_custom_kinds};
 use labkit_notation::template::{escaped, plain_text, with_escape_help};
-use labkit_run::Validator;
 use labkit_run::program_cases::{COMBINATIONS_MAX, GRADING_SEEDS};
+use labkit_run::{DocumentKind, Validator};
 use labkit_steps::{RequestTarget, Step};
 use labkit_text::{Text, text};
 use serde_json::Value;
@@ -71,7 +71,7 @@ pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
 /// Validates a lab. `with_files` is the document including the files that its steps refer to.
 pub(super) fn check_lab(loaded: &LoadedFile<Lab>, with_files: &Value, folder: &str) -> Vec<Diagnostic> {
     let lab = &loaded.typed;
-    let mut validator = validator(&loaded.document, with_files, lab, Role::Setup);
+    let mut validator = validator(&loaded.document, with_files, lab, DocumentKind::Lab);
     validate_lab(&mut validator, lab, with_files, folder);
     validator.problems
 }
@@ -83,7 +83,7 @@ pub(super) fn check_submission(
     lab: &Lab,
 ) -> Vec<Diagnostic> {
     let submission = &loaded.typed;
-    let mut validator = validator(&loaded.document, with_files, lab, Role::Submission);
+    let mut validator = validator(&loaded.document, with_files, lab, DocumentKind::Submission);
     if submission.lab != lab.metadata.name {
         let theirs = &submission.lab;
         let ours = &lab.metadata.name;
@@ -125,7 +125,7 @@ pub(super) fn check_submission(
 pub(super) fn check_cause(loaded: &LoadedFile<Cause>, with_files: &Value, lab: &Lab) -> Vec<Diagnostic> {
     let Cause { breaking, repair, right, wrong, .. } = &loaded.typed;
     let broken = Lab { setup: [&lab.setup[..], breaking].concat(), ..lab.clone() };
-    let mut validator = validator(&loaded.document, with_files, &broken, Role::Setup);
+    let mut validator = validator(&loaded.document, with_files, &broken, DocumentKind::Lab);
     validate_steps(&mut validator, "/break", breaking, lab, Role::Setup);
     validate_steps(&mut validator, "/repair", repair, lab, Role::Submission);
     for (field, named) in [("right", right), ("wrong", wrong)] {
@@ -144,9 +144,8 @@ pub(super) fn check_cause(loaded: &LoadedFile<Cause>, with_files: &Value, lab: &
 
 /// Creates a validator for a document, which is the lab itself or a submission. `with_files` is its content including
 /// the files that its steps refer to.
-fn validator<'a>(document: &'a Document, with_files: &Value, lab: &Lab, role: Role) -> Validator<'a> {
-    let in_submission = role == Role::Submission;
-    Validator::new(document, known_names(lab), &lab.cluster, custom_kinds(lab, with_files), in_submission)
+fn validator<'a>(document: &'a Document, with_files: &Value, lab: &Lab, kind: DocumentKind) -> Validator<'a> {
+    Validator::new(document, known_names(lab), &lab.cluster, custom_kinds(lab, with_files), kind)
 }
 
 fn custom_kinds(lab: &Lab, document: &Value) -> CustomKinds {

@@ -6,4 +6,4 @@ mod validator;
 
 pub use names::KnownNames;
 pub use patterns::shape_of;
-pub use validator::{Validator, exclusive_fields};
+pub use validator::{DocumentKind, Validator, exclusive_fields};

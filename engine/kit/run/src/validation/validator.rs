@@ -14,12 +14,19 @@ use labkit_text::{Text, text};
 use super::names::KnownNames;
 use crate::state::workloads::KINDS_WITH_PODS;
 
+/// The kind of file that is validated.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DocumentKind {
+    /// A lab or a drill.
+    Lab,
+    Submission,
+}
+
 /// Validates a document and collects its problems. Positions are JSON pointers.
 pub struct Validator<'a> {
     pub document: &'a Document,
     pub names: KnownNames,
-    /// Whether the document is a submission instead of a lab.
-    pub in_submission: bool,
+    pub document_kind: DocumentKind,
     has_api_server: bool,
     has_dns: bool,
     /// Whether the API server has an authorization mode other than AlwaysAllow.
@@ -40,12 +47,12 @@ impl<'a> Validator<'a> {
         names: KnownNames,
         cluster: &ClusterSpec,
         custom: CustomKinds,
-        in_submission: bool,
+        document_kind: DocumentKind,
     ) -> Validator<'a> {
         Validator {
             document,
             names,
-            in_submission,
+            document_kind,
             has_api_server: cluster.api_server.is_some(),
             has_dns: cluster.network.as_ref().is_some_and(|network| network.dns),
             authorizes: authorizes(cluster),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_notation::template::plain_text;
 use labkit_run::state::Run;
-use labkit_run::{StepResult, Validator, answer_key};
+use labkit_run::{DocumentKind, StepResult, Validator, answer_key};
 use labkit_text::text;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -42,7 +42,7 @@ impl StepVerb for AnswerStep {
     }
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
-        if validator.in_submission {
+        if validator.document_kind == DocumentKind::Submission {
             validator.one_of(
                 &format!("{at}/id"),
                 &text!("answer"),

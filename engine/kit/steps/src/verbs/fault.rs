@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use labkit_run::state::Run;
-use labkit_run::{StepResult, Validator};
+use labkit_run::{DocumentKind, StepResult, Validator};
 use labkit_text::text;
 
 use crate::faults::{FaultSpec, schedule};
@@ -24,7 +24,7 @@ impl StepVerb for FaultSpec {
     }
 
     fn validate(&self, at: &str, _: StepContext<'_>, validator: &mut Validator<'_>) {
-        if validator.in_submission && validator.names.faults.contains(&self.id) {
+        if validator.document_kind == DocumentKind::Submission && validator.names.faults.contains(&self.id) {
             let id = &self.id;
             let message = text!("the lab already has a fault `{id}`; choose another id");
             validator.report(&format!("{at}/id"), message);
