@@ -12,8 +12,16 @@ use labkit_text::text;
 use crate::embedded::built_in_course;
 use crate::folder_files::FolderFiles;
 
+/// How [`compare`] treats the labs that have changed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OnChange {
+    Report,
+    /// Records their new versions, and replaces a damaged file.
+    Accept,
+}
+
 /// New labs are recorded at once. A change is reported until it is accepted.
-pub fn compare(screen: &Screen, folder: &Path, accepts: bool) {
+pub fn compare(screen: &Screen, folder: &Path, on_change: OnChange) {
     let Ok(written) = load_course_file(&FolderFiles::new(folder)) else { return };
     let now = Lock::of(&written, &built_in_course());
     let path = folder.join(Lock::FILE);
@@ -23,7 +31,7 @@ pub fn compare(screen: &Screen, folder: &Path, accepts: bool) {
         Err(error) => (error.kind() == ErrorKind::NotFound).then(Lock::default),
     };
     let new = match &earlier {
-        _ if accepts => now,
+        _ if on_change == OnChange::Accept => now,
         None => return screen.warn(text!("{shown} is damaged; to write it again, run labkit lint --accept")),
         Some(earlier) => {
             let changes = now.changes_since(earlier);

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use labkit_course::LabFolder;
 use labkit_grader::Limits;
-use labkit_grader::printing::{print_class, print_course};
+use labkit_grader::printing::{OutputFolder, print_class, print_course};
 use labkit_grader::run::{
     CourseRun, GradingJob, Inputs, JobOptions, Run, RunOptions, lock_gradebook, why_nothing_is_graded,
 };
@@ -98,7 +98,8 @@ fn grade(
     let format = arguments.format(screen.json);
     if arguments.shards.is_some() {
         for lab in &graded.labs {
-            print_class(screen, format, &lab.class, lab.merged.folder.as_deref(), false);
+            let folder = lab.merged.folder.as_deref().map(|path| OutputFolder { path, has_summary: false });
+            print_class(screen, format, &lab.class, folder);
         }
         // A pod has succeeded if each submission has a report. The final run retries the pending ones.
         return Ok(finished.and(Ok(if graded.has_bug() { Exit::Bug } else { Exit::Passed })));

@@ -9,7 +9,8 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use labkit_cluster_runs::{ClusterComparison, LabOnClusters};
 use labkit_course::{LabFolder, drills};
-use labkit_course_files::{course_lock, lab_lock, require_submissions};
+use labkit_course_files::course_lock::{self, OnChange};
+use labkit_course_files::{lab_lock, require_submissions};
 use labkit_lint::executor::{Executor, in_order, reporting};
 use labkit_lint::{LintOptions, LintResult, lint_drills, lint_with};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
@@ -105,7 +106,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     if named.is_some() || arguments.labs.is_empty() || arguments.accept {
         let global = Global { course: named.or_else(|| global.course.clone()), ..global.clone() };
         if let Some(folder) = course::folder(&global)? {
-            course_lock::compare(screen, &folder, arguments.accept);
+            let on_change = if arguments.accept { OnChange::Accept } else { OnChange::Report };
+            course_lock::compare(screen, &folder, on_change);
         }
     }
     Ok(if has_passed { Exit::Passed } else { Exit::Failed })

@@ -15,19 +15,21 @@ const CHECKS_MAX: usize = 5;
 const GROUPS_MAX: usize = 2;
 const DIFFERENCES_MAX: usize = 5;
 
-/// Prints a class in the requested format. `folder` contains its `reports/`.
-pub fn print_class(
-    screen: &Screen,
-    format: Format,
-    class: &ClassReport,
-    folder: Option<&Path>,
-    has_summary: bool,
-) {
+/// The folder that contains the `reports/` of a class.
+#[derive(Debug, Clone, Copy)]
+pub struct OutputFolder<'a> {
+    pub path: &'a Path,
+    /// Whether `summary.csv` was written into it.
+    pub has_summary: bool,
+}
+
+/// Prints a class in the requested format.
+pub fn print_class(screen: &Screen, format: Format, class: &ClassReport, folder: Option<OutputFolder<'_>>) {
     match format {
         Format::Text => {
             print_text(screen, class);
             if let Some(folder) = folder {
-                print_files(screen, folder, has_summary);
+                print_files(screen, folder);
             }
         }
         Format::Json => screen.print(class.to_json()),
@@ -105,10 +107,10 @@ fn print_groups(screen: &Screen, class: &ClassReport) {
     }
 }
 
-fn print_files(screen: &Screen, folder: &Path, has_summary: bool) {
-    let folder = folder.components().as_path().display();
+fn print_files(screen: &Screen, output: OutputFolder<'_>) {
+    let folder = output.path.components().as_path().display();
     let mut text = text!("Reports: {folder}/reports");
-    if has_summary {
+    if output.has_summary {
         let summary = text!(", summary: {folder}/summary.csv");
         text = text!("{text}{summary}");
     }

@@ -6,7 +6,7 @@ use labkit_screen::layout::truncate;
 use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
 
-use super::class::print_class;
+use super::class::{OutputFolder, print_class};
 use super::{Format, copies};
 use crate::gradebook::{Change, Grade, Gradebook, Review, Status, Ungraded, WrittenFiles};
 use crate::run::{CourseRun, Run};
@@ -22,7 +22,9 @@ pub fn print_course(screen: &Screen, format: Format, run: &Run<'_>, course: &Cou
     match (&run.options.lab, format) {
         (Some(_), _) => {
             for class in &course.classes {
-                print_class(screen, format, &class.report, class.folder.as_deref(), class.has_summary);
+                let folder =
+                    class.folder.as_deref().map(|path| OutputFolder { path, has_summary: class.has_summary });
+                print_class(screen, format, &class.report, folder);
             }
         }
         (None, Format::Json) => {

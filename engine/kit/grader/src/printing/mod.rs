@@ -8,7 +8,7 @@ mod course;
 
 use labkit_reports::report::Visibility;
 
-pub use class::print_class;
+pub use class::{OutputFolder, print_class};
 pub use course::print_course;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
