@@ -1,7 +1,7 @@
 //! The import of killercoda and Katacoda scenarios.
 
 use labkit_course::{MemoryFiles, load_lab};
-use labkit_live::readme::{Part, Readme};
+use labkit_live::readme::{Folds, Part, Readme};
 use labkit_notation::diagnostic::render_plain;
 use labkit_scenario::{ImportedLab, Scenario};
 use labkit_text::Language;
@@ -117,15 +117,14 @@ fn details_are_folded_in_the_page_and_in_a_terminal() {
         ),
     );
     let folder = load_lab(&files_of_page(page), "").unwrap();
-    let text = |unfolds, part| {
-        Readme::new(&folder.lab, &folder.readme[&Language::En], Language::En, unfolds).text(part)
-    };
+    let text =
+        |folds, part| Readme::new(&folder.lab, &folder.readme[&Language::En], Language::En, folds).text(part);
     assert_eq!(
-        text(false, Part::Task("step1")),
+        text(Folds::Closed, Part::Task("step1")),
         "Do it.\n\n(To see the commands, run `labkit task --commands`.)"
     );
-    assert_eq!(text(true, Part::Task("step1")), "Do it.\n\nTip\n\nSecret\n\nMore\n\n    ls");
-    assert!(text(false, Part::Introduction).contains("`labkit node controlplane`"));
+    assert_eq!(text(Folds::Open, Part::Task("step1")), "Do it.\n\nTip\n\nSecret\n\nMore\n\n    ls");
+    assert!(text(Folds::Closed, Part::Introduction).contains("`labkit node controlplane`"));
 }
 
 #[test]

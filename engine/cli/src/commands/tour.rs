@@ -7,7 +7,7 @@ use include_dir::{Dir, include_dir};
 use labkit_commands::check::{finding_lines, row};
 use labkit_course::{LabFolder, load_lab};
 use labkit_course_files::EmbeddedFiles;
-use labkit_live::readme::{Part, Readme};
+use labkit_live::readme::{Folds, Part, Readme};
 use labkit_replay::{GradeOptions, grade};
 use labkit_reports::report::Report;
 use labkit_screen::layout::{pad, truncate};
@@ -77,7 +77,7 @@ impl Tour<'_> {
     fn narrate(&self, lab: &LabFolder, report: &Report) {
         let screen = self.screen;
         let markdown = lab.readme_in(screen.language).map_or("", String::as_str);
-        let text = Readme::new(&lab.lab, markdown, screen.language, true).text(Part::Introduction);
+        let text = Readme::new(&lab.lab, markdown, screen.language, Folds::Open).text(Part::Introduction);
         let mut steps = report.steps.iter().filter(|step| step.command.starts_with("kubectl"));
         screen.print_prose(screen.paint(Style::Bold, &lab.lab.title));
         for paragraph in text.split("\n\n") {

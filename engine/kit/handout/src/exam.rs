@@ -1,7 +1,7 @@
 //! Chooses the exam of a course, and warns about labs that are not suitable for one.
 
 use labkit_course::{Course, Files, LabEntry, LabFolder, load_lab_by_name};
-use labkit_live::readme::{Part, Readme};
+use labkit_live::readme::{Folds, Part, Readme};
 use labkit_text::{Text, text};
 
 use crate::error::HandoutError;
@@ -19,7 +19,7 @@ pub(crate) fn warnings(lab: &LabFolder, built_in_course: &dyn Files) -> Vec<Text
     for task in &lab.lab.tasks {
         let id = &task.id;
         let mut pages =
-            lab.readme.iter().map(|(language, page)| Readme::new(&lab.lab, page, *language, true));
+            lab.readme.iter().map(|(language, page)| Readme::new(&lab.lab, page, *language, Folds::Open));
         if pages.any(|page| page.text(Part::Task(id)).is_empty()) {
             warnings.push(text!("{name}: the README has no instructions for the task {id}, and an exam does not show its checks"));
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use labkit_course::LabFolder;
 use labkit_course::drills::number_of;
 use labkit_course::variants::{fill_in, starting_seed};
-use labkit_live::readme::{Part, Readme};
+use labkit_live::readme::{Folds, Part, Readme};
 use labkit_notation::template::plain_text;
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_sim::Seed;
@@ -36,7 +36,7 @@ impl Description {
         }
         let asked_in = |language| {
             let markdown = fill_in(original.readme_in(language).map_or("", String::as_str), &values);
-            let readme = Readme::new(&lab, &markdown, language, false);
+            let readme = Readme::new(&lab, &markdown, language, Folds::Closed);
             let texts: Vec<String> = parts.iter().map(|part| readme.text(*part)).collect();
             texts.join("\n\n").trim().to_owned()
         };

@@ -4,7 +4,7 @@ use labkit_course::page::QuizId;
 use labkit_course::syllabus::{Lesson, read_pages};
 use labkit_course::translations::choose;
 use labkit_course::{LabFolder, load_lab};
-use labkit_live::readme::{Part, Readme};
+use labkit_live::readme::{Folds, Part, Readme};
 use labkit_practice::today::Section;
 use labkit_screen::{Failure, Screen, Style};
 use labkit_text::{Language, text};
@@ -43,7 +43,7 @@ pub(crate) fn command(section: &Section<'_>) -> String {
 
 pub fn print(screen: &Screen, study: &Study, section: &Section<'_>) -> Result<(), Failure> {
     let (folder, markdown) = load(study, section.lesson, screen.language)?;
-    let readme = Readme::new(&folder.lab, &markdown, screen.language, true).with_outcomes();
+    let readme = Readme::new(&folder.lab, &markdown, screen.language, Folds::Open).with_outcomes();
     let tasks = section.lesson.tasks.iter().map(|id| Part::Task(id));
     let parts: Vec<Part<'_>> = match section.task {
         Some(index) => tasks.skip(index).take(1).collect(),

@@ -3,7 +3,7 @@
 use labkit_commands::{exam, quiz, restore, task};
 use labkit_course::{LabFolder, drills};
 use labkit_live::protocol::replies::{ExamView, Ready, Resumed};
-use labkit_live::readme::{Part, Readme};
+use labkit_live::readme::{Folds, Part, Readme};
 use labkit_live::{LiveLab, LiveOptions};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Screen, Style};
@@ -67,7 +67,12 @@ impl Started {
         if screen.json {
             return screen.print_json(&Ready { resumed: resumed.clone(), ..ready.clone() });
         }
-        let page = Readme::new(&lab.lab, lab.readme_in(language).map_or("", String::as_str), language, false);
+        let page = Readme::new(
+            &lab.lab,
+            lab.readme_in(language).map_or("", String::as_str),
+            language,
+            Folds::Closed,
+        );
         screen.print_prose(screen.paint(Style::Bold, &lab.lab.title));
         for message in messages {
             screen.print("");

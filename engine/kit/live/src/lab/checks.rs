@@ -12,14 +12,13 @@ use labkit_screen::layout::millis;
 use labkit_text::{Text, text};
 
 use super::announcements::Position;
-use super::tasks::Folds;
 use super::{LiveLab, answers, exam, tasks};
 use crate::host::BestScore;
 use crate::protocol::replies::{
     CheckResults, CheckUpdate, CheckView, HintView, Hints, RealClusterView, SetbackView, ShownValues,
     TaskView,
 };
-use crate::readme::Part;
+use crate::readme::{Folds, Part};
 use crate::session::Setback;
 use crate::session::in_place::untried;
 

@@ -11,14 +11,7 @@ use super::checks::NewTask;
 use super::{LiveLab, checks};
 use crate::protocol::replies::{Lesson, QuizView, TaskText};
 use crate::protocol::requests;
-use crate::readme::{Part, Readme};
-
-/// Whether the text of a page includes its folded blocks, which have the commands.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Folds {
-    Open,
-    Closed,
-}
+use crate::readme::{Folds, Part, Readme};
 
 /// Returns the index of the task with this number or id. The default is the current task.
 pub(super) fn find(live: &LiveLab, wanted: Option<&str>) -> Result<usize, Failure> {
@@ -111,7 +104,7 @@ pub(super) async fn quizzes(live: &LiveLab, request: &requests::Quizzes) -> Vec<
         current.push(Part::Introduction);
     }
     let markdown = markdown(live, language);
-    let readme = Readme::new(live.session.lab(), &markdown, language, false);
+    let readme = Readme::new(live.session.lab(), &markdown, language, Folds::Closed);
     if let Some(position) = request.answered.and_then(|number| readme.quiz_position(number))
         && let Some(is_right) = request.is_right
     {
@@ -147,8 +140,7 @@ pub(super) async fn lesson(live: &LiveLab, now: bool) -> Result<Lesson, Failure>
 /// Returns a part of the page in each language.
 pub(super) fn from_page(live: &LiveLab, folds: Folds, part: Part<'_>) -> Text {
     let lab = live.session.lab();
-    let unfolds = folds == Folds::Open;
-    let in_language = |language| Readme::new(lab, &markdown(live, language), language, unfolds).text(part);
+    let in_language = |language| Readme::new(lab, &markdown(live, language), language, folds).text(part);
     let text =
         Text::from_fn(Language::built_in().chain(live.options.lab.readme.keys().copied()), in_language);
     match lab.tasks.iter().find(|task| Part::Task(&task.id) == part) {

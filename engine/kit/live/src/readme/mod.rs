@@ -33,11 +33,19 @@ pub enum Part<'a> {
     Runbook,
 }
 
+/// Whether the text of a page includes its folded blocks, which have the commands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Folds {
+    Open,
+    /// A notice replaces each folded block.
+    Closed,
+}
+
 /// The page of a lab in one language.
 pub struct Readme<'a> {
     lab: &'a Lab,
     language: Language,
-    unfolds: bool,
+    folds: Folds,
     shows_outcomes: bool,
     /// The blocks that a terminal shows.
     blocks: Vec<(Part<'a>, Block<'a>)>,
@@ -46,12 +54,11 @@ pub struct Readme<'a> {
 }
 
 impl<'a> Readme<'a> {
-    /// Unless `unfolds` is set, a notice replaces each folded block.
-    pub fn new(lab: &'a Lab, markdown: &'a str, language: Language, unfolds: bool) -> Readme<'a> {
+    pub fn new(lab: &'a Lab, markdown: &'a str, language: Language, folds: Folds) -> Readme<'a> {
         let page = Page::parse(markdown);
         let is_exam = lab.mode() == Mode::Exam;
-        let blocks =
-            page.blocks_for(if is_exam { Reader::Exam } else { Reader::Terminal { commands: unfolds } });
+        let reader = if is_exam { Reader::Exam } else { Reader::Terminal { commands: folds == Folds::Open } };
+        let blocks = page.blocks_for(reader);
         let blocks = without_paragraphs_for_the_page(blocks);
         let is_shown = |scope: &Range<usize>| {
             blocks.iter().any(|block| block.kind != Kind::Blank && scope.contains(&block.start))
@@ -61,7 +68,7 @@ impl<'a> Readme<'a> {
         Readme {
             lab,
             language,
-            unfolds,
+            folds,
             shows_outcomes: false,
             quizzes,
             blocks: with_parts(without_title(&blocks)),
@@ -84,7 +91,7 @@ impl<'a> Readme<'a> {
             match quiz(&run[0]) {
                 Some(index) if self.shows_outcomes => writer.solved_quiz(&self.quizzes[index].quiz),
                 Some(index) => writer.quiz(index + 1, &self.quizzes[index].quiz),
-                None => writer.blocks(run, &self.lab.objectives, self.unfolds),
+                None => writer.blocks(run, &self.lab.objectives, self.folds),
             }
         }
         if let (Part::Introduction, Some(node)) = (part, &self.lab.terminal) {

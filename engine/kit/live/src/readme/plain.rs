@@ -4,7 +4,7 @@ use labkit_course::page::{Block, Directive, Kind, Page, Quiz, answer_command, wi
 use labkit_screen::layout::{aligned, columns, list_marker};
 use labkit_text::{Language, Text, text};
 
-use super::mermaid;
+use super::{Folds, mermaid};
 use crate::protocol::replies::{QuizOptionView, QuizView};
 
 const CODE_INDENT: &str = "    ";
@@ -37,7 +37,7 @@ impl Writer {
         self.paragraphs.join("\n\n")
     }
 
-    pub fn blocks(&mut self, blocks: &[Block<'_>], objectives: &[Text], unfolds: bool) {
+    pub fn blocks(&mut self, blocks: &[Block<'_>], objectives: &[Text], folds: Folds) {
         let is_line = |block: &Block<'_>| matches!(block.kind, Kind::Prose | Kind::Quote);
         let mut open_question = None;
         for run in blocks.chunk_by(|one, next| is_line(one) && one.kind == next.kind) {
@@ -62,7 +62,7 @@ impl Writer {
                 Kind::Table(rows) => self.table(rows),
                 Kind::Directive(Directive::Objectives) => self.objectives(objectives),
                 Kind::Directive(Directive::Figure { .. } | Directive::Timeline) => self.figure(),
-                Kind::Directive(Directive::Fold) if !unfolds => {
+                Kind::Directive(Directive::Fold) if folds == Folds::Closed => {
                     self.notice(&text!("(To see the commands, run `labkit task --commands`.)"))
                 }
                 Kind::Directive(Directive::Runbook) => {
@@ -101,12 +101,12 @@ impl Writer {
 
     /// Writes the question of a quiz, its right options and its outcome.
     pub fn solved_quiz(&mut self, quiz: &Quiz) {
-        self.blocks(&Page::parse(&quiz.question).blocks, &[], true);
+        self.blocks(&Page::parse(&quiz.question).blocks, &[], Folds::Open);
         for option in quiz.options.iter().filter(|option| option.is_right) {
             let answer = format!("✓ {}", self.inline(&option.text));
             self.paragraphs.push(answer);
         }
-        self.blocks(&Page::parse(&quiz.outcome).blocks, &[], true);
+        self.blocks(&Page::parse(&quiz.outcome).blocks, &[], Folds::Open);
     }
 
     fn options(&mut self, quiz: &Quiz) -> Vec<QuizOptionView> {
@@ -122,7 +122,7 @@ impl Writer {
     /// Returns the paragraphs of Markdown that is inside another block.
     fn nested(&mut self, markdown: &str) -> Vec<String> {
         let start = self.paragraphs.len();
-        self.blocks(&Page::parse(markdown).blocks, &[], true);
+        self.blocks(&Page::parse(markdown).blocks, &[], Folds::Open);
         self.paragraphs.split_off(start)
     }
 
@@ -215,7 +215,7 @@ pub(super) fn quiz_view(language: Language, number: usize, quiz: &Quiz, is_curre
     let mut outcome = Writer::new(language);
     asked.quiz(number, quiz);
     let options = outcome.options(quiz);
-    outcome.blocks(&Page::parse(&quiz.outcome).blocks, &[], true);
+    outcome.blocks(&Page::parse(&quiz.outcome).blocks, &[], Folds::Open);
     QuizView { number, is_current, text: asked.finish(), options, outcome: outcome.finish() }
 }
 
@@ -224,7 +224,7 @@ pub fn quiz_for_review(language: Language, number: usize, quiz: &Quiz) -> QuizVi
     let view = quiz_view(language, number, quiz, true);
     let options: Vec<&str> = view.options.iter().map(|option| option.text.as_str()).collect();
     let mut question = Writer::new(language);
-    question.blocks(&Page::parse(&quiz.question).blocks, &[], true);
+    question.blocks(&Page::parse(&quiz.question).blocks, &[], Folds::Open);
     question.paragraphs.push(options.join("\n"));
     QuizView { text: question.finish(), ..view }
 }

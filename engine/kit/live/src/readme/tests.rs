@@ -17,7 +17,7 @@ fn lab(exam: Option<serde_json::Value>) -> Lab {
 }
 
 fn text(markdown: &str, part: Part<'_>) -> String {
-    Readme::new(&lab(None), markdown, Language::En, false).text(part)
+    Readme::new(&lab(None), markdown, Language::En, Folds::Closed).text(part)
 }
 
 #[track_caller]
@@ -116,7 +116,7 @@ fn a_question_ends_with_the_command_that_answers_it() {
 fn a_paragraph_for_the_page_is_left_out_even_in_an_exam() {
     let page = "One.\n{{only page}}\nClick\nhere.\n\n{{only terminal}}\nType this.\n\nTwo.\n\n{{task a}}\n";
     for lab in [lab(None), lab(Some(json!({"labVersion": "1", "points": 1})))] {
-        let readme = Readme::new(&lab, page, Language::En, false);
+        let readme = Readme::new(&lab, page, Language::En, Folds::Closed);
         assert_eq!(readme.text(Part::Introduction), "One.\n\nType this.\n\nTwo.");
     }
 }
@@ -125,7 +125,7 @@ fn a_paragraph_for_the_page_is_left_out_even_in_an_exam() {
 fn an_exam_has_neither_outcomes_nor_a_lesson() {
     let (exam, page) =
         (lab(Some(json!({"labVersion": "1", "points": 1}))), format!("{QUIZ}\n## E\n\nEnd.\n"));
-    let readme = Readme::new(&exam, &page, Language::En, true);
+    let readme = Readme::new(&exam, &page, Language::En, Folds::Open);
     assert_eq!(readme.text(Part::Task("a")), "Which color?\n\n- red\n- blue\n\nGo on.");
     assert_eq!((readme.quizzes(&[]), readme.text(Part::Lesson)), (Vec::new(), String::new()));
 }
