@@ -180,7 +180,7 @@ impl Inner {
     fn new(lab: &LabFolder, run: Arc<Run>, seed: u64) -> Inner {
         let (drawn, variants) = lab.draw_variants(Seed(seed));
         Inner {
-            picture: LivePicture::new(drawn.hides_faults).into(),
+            picture: LivePicture::new(&drawn).into(),
             application: Default::default(),
             changes: None,
             lab: drawn,

@@ -8,8 +8,11 @@ use futures::future::BoxFuture;
 use labkit_api::UserInfo;
 use labkit_cluster::client::Body;
 use labkit_cluster::etcd::records::watch_events;
+use labkit_course::Lab;
 use labkit_replay::hidden_setup::SetupFilter;
-use labkit_reports::picture::{Extractor, Frame, Part, Picture, Selection, Sources, apply, is_pictured_key};
+use labkit_reports::picture::{
+    ComponentStates, Extractor, Frame, Part, Picture, Selection, Sources, apply, is_pictured_key,
+};
 use labkit_reports::store_history;
 use labkit_sim::{Record, RecordId};
 use labkit_text::Text;
@@ -64,10 +67,14 @@ pub struct NewFrames {
     pub loads: BTreeSet<String>,
 }
 
+pub(super) fn component_states(lab: &Lab) -> ComponentStates {
+    if lab.hides_faults { ComponentStates::Hidden } else { ComponentStates::Shown }
+}
+
 impl LivePicture {
-    pub fn new(hides_states: bool) -> LivePicture {
+    pub fn new(lab: &Lab) -> LivePicture {
         LivePicture {
-            extractor: Extractor::live(hides_states),
+            extractor: Extractor::live(component_states(lab)),
             setups: SetupFilter::default(),
             read: ReadPosition::default(),
             scene: BTreeMap::new(),

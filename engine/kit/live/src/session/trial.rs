@@ -11,7 +11,9 @@ use labkit_checks::{Check, TrialCheck, start_with_seed};
 use labkit_cluster::TimelineEntry;
 use labkit_cluster::timeline::timeline_of;
 use labkit_notation::duration::millis;
-use labkit_reports::picture::{Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key};
+use labkit_reports::picture::{
+    ComponentStates, Extractor, MessageGroup, Picture, Selection, Sources, is_pictured_key,
+};
 use labkit_reports::program_timeline::program_timeline;
 use labkit_reports::query::Query;
 use labkit_reports::report::{Report, StepKind, TaskReport, timeline_excerpt};
@@ -21,6 +23,7 @@ use labkit_run::state::Run;
 use labkit_text::Text;
 
 use super::Session;
+use super::picture::component_states;
 
 /// Maximum number of lines in the summary of a timeline.
 const SUMMARY_LINES_MAX: usize = 50;
@@ -58,9 +61,9 @@ impl Session {
     ) -> BoxFuture<'a, Result<OpenedTrial, Text>> {
         Box::pin(async move {
             let run = &self.inner.run;
-            let hides_states = self.lab().hides_faults;
+            let visibility = component_states(self.lab());
             let finish = move |trial: TrialCheck, outcome: Outcome| {
-                open(outcome, query.map_or_else(|| View::of(&trial), View::Matching), hides_states).boxed()
+                open(outcome, query.map_or_else(|| View::of(&trial), View::Matching), visibility).boxed()
             };
             let start = match seed {
                 Some(seed) => start_with_seed(run, trial, seed).await?,
@@ -92,13 +95,14 @@ impl View {
 
 /// Opens the run of a command, which cannot be repeated. Also returns the messages of all components.
 pub async fn open_with_messages(outcome: Outcome, secrets: &Secrets) -> (OpenedTrial, Vec<TimelineEntry>) {
-    let all = open(outcome.clone(), View::Matching(Query::default()), false).await.report.timeline;
-    let mut opened = open(outcome, View::Programs, false).await;
+    let all =
+        open(outcome.clone(), View::Matching(Query::default()), ComponentStates::Shown).await.report.timeline;
+    let mut opened = open(outcome, View::Programs, ComponentStates::Shown).await;
     opened.mask(secrets);
     (opened, all)
 }
 
-async fn open(outcome: Outcome, view: View, hides_states: bool) -> OpenedTrial {
+async fn open(outcome: Outcome, view: View, visibility: ComponentStates) -> OpenedTrial {
     let mut opened = OpenedTrial { does: outcome.does, ..OpenedTrial::default() };
     match outcome.checks {
         Ok(checks) => opened.report.tasks.push(TaskReport { id: String::new(), title: None, checks }),
@@ -107,7 +111,7 @@ async fn open(outcome: Outcome, view: View, hides_states: bool) -> OpenedTrial {
     let problems = outcome.lasting_error.into_iter().chain(opened.problem.take());
     opened.problem = problems.reduce(|error, why| Text::joined([&error, &why], "\n"));
     if let Some(run) = outcome.run {
-        opened.picture = read_run(&run, &mut opened.report, view, hides_states).await;
+        opened.picture = read_run(&run, &mut opened.report, view, visibility).await;
         opened.count_from(millis(run.task_start().at));
     }
     // The condition of a wait is CEL, which is not for students.
@@ -119,7 +123,7 @@ async fn open(outcome: Outcome, view: View, hides_states: bool) -> OpenedTrial {
 }
 
 /// Completes the report with what has happened since the boot, and returns the picture of it.
-async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool) -> Picture {
+async fn read_run(run: &Run, report: &mut Report, view: View, visibility: ComponentStates) -> Picture {
     let world = run.cluster.world();
     let start = run.booted();
     let loads = run.load_ids();
@@ -139,7 +143,7 @@ async fn read_run(run: &Run, report: &mut Report, view: View, hides_states: bool
         start,
         hidden: &hidden,
     };
-    let excerpt = Extractor::live(hides_states).read(sources, &BTreeSet::new());
+    let excerpt = Extractor::live(visibility).read(sources, &BTreeSet::new());
     let records = &trace[trace.partition_point(|record| record.id <= start)..];
     let (timeline, gaps) = match view {
         View::Programs => program_timeline(timeline_of(records)),

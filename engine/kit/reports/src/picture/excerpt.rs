@@ -97,11 +97,18 @@ pub struct Extractor {
     next_load_ms: u64,
 }
 
+/// Whether a picture shows the states of the components. They would give away a hidden fault.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ComponentStates {
+    Shown,
+    Hidden,
+}
+
 impl Extractor {
-    /// For a live lab, which may hide the states of its components.
-    pub fn live(hides_states: bool) -> Extractor {
+    /// Creates the extractor of a live lab.
+    pub fn live(states: ComponentStates) -> Extractor {
         let mut extractor = Extractor { load_interval_ms: Some(5_000), ..Extractor::default() };
-        extractor.scene.hides_states = hides_states;
+        extractor.scene.hides_states = states == ComponentStates::Hidden;
         extractor
     }
 

@@ -26,7 +26,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-pub use excerpt::Excerpt;
+pub use excerpt::{ComponentStates, Excerpt};
 pub use excerpt::{Extractor, Sources};
 pub(crate) use scene::status_label;
 pub use scene::{is_pictured_key, is_ready, pod_status};
