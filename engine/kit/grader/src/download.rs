@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use labkit_course::LabFolder;
 use labkit_reports::report::{Platform, Source};
 use labkit_roster::Student;
-use labkit_submission_files::file_tree::{Entry, EntryKind, FileTree};
+use labkit_submission_files::file_tree::{Entry, EntryKind, FileTree, Location};
 use labkit_submission_files::manifests::object_names;
 use labkit_submission_files::names::{PlatformName, is_export, student_of_file};
 use labkit_submission_files::printable::readable;
@@ -171,7 +171,7 @@ impl Folder {
     fn open(path: &Path) -> io::Result<Folder> {
         let is_in_archive = path.ancestors().skip(1).any(Path::is_file);
         let path = if is_in_archive { std::path::absolute(path)? } else { path.canonicalize()? };
-        let (mut tree, mut at, kind) = FileTree::of(&path)?;
+        let Location { mut tree, inside: mut at, kind } = FileTree::locate(&path)?;
         if kind != EntryKind::Folder {
             if !at.to_string_lossy().to_lowercase().ends_with(".zip") {
                 return Err(io::ErrorKind::NotADirectory.into());

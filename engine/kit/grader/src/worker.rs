@@ -21,7 +21,7 @@ use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::{Outcome, Report};
 use labkit_submission_files::SubmissionFiles;
 use labkit_submission_files::commands::find_command;
-use labkit_submission_files::kept::Kept;
+use labkit_submission_files::kept::{Kept, KeptFile};
 use labkit_submission_files::manifests::FoundHomework;
 use labkit_submission_files::printable::readable;
 use labkit_submission_files::sources::{find_sources, student_programs};
@@ -173,8 +173,10 @@ fn read(
     }
     if let Some(found) = find_command(&folder, beside, lab) {
         let found = found.map_err(|problem| Answer::Refused(vec![problem.in_language(language)]))?;
-        let kept =
-            found.files.iter().map(|(path, text)| (path.clone(), (path.into(), text.clone().into_bytes())));
+        let kept = found.files.iter().map(|(path, text)| {
+            let file = KeptFile { path: path.into(), content: text.clone().into_bytes() };
+            (path.clone(), file)
+        });
         keep(Kept::of(&kept.collect()));
         let notes = found.notes.iter().map(|note| note.in_language(language)).collect();
         let work = CommandWork { program: found.program, run: found.command.run, files: found.files, notes };
@@ -183,8 +185,8 @@ fn read(
     if let Some(found) = find_sources(&folder, beside, lab) {
         let (submission, notes) =
             found.map_err(|problem| Answer::Refused(vec![problem.in_language(language)]))?;
-        let file = ("submission.yaml".to_owned(), (PathBuf::new(), submission.to_yaml().into_bytes()));
-        let mut kept = Kept::of(&[file].into());
+        let file = KeptFile { path: PathBuf::new(), content: submission.to_yaml().into_bytes() };
+        let mut kept = Kept::of_file("submission.yaml", file);
         kept.paths = student_programs(lab).iter().map(|name| format!("*{name}.js")).collect();
         keep(kept);
         return Ok((submission, notes));
@@ -219,11 +221,11 @@ fn read_submission_file(
     };
     let files = SubmissionFiles::find_with(folder, beside, lab.name())
         .map_err(|problem| refused(vec![problem.in_language(language)]))?;
-    if let Some((path, file)) = files.read_export()
-        && let Some(saved) = SavedWork::of_export(&file, lab.name()).transpose()
+    if let Some(file) = files.read_export()
+        && let Some(saved) = SavedWork::of_export(&file.content, lab.name()).transpose()
     {
         if request.version.is_none() {
-            keep(Kept::of(&[("submission.yaml".to_owned(), (path, file))].into()));
+            keep(Kept::of_file("submission.yaml", file));
         }
         let saved = saved.map_err(|error| failed(&error, language))?;
         return Ok((read_version(lab, &saved, request, language)?, files.notes));

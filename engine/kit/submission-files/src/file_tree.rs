@@ -44,22 +44,28 @@ pub enum EntryKind {
     Other,
 }
 
+/// A file or a folder, with the tree that contains it.
+pub struct Location {
+    pub tree: FileTree,
+    /// The path within the tree.
+    pub inside: PathBuf,
+    pub kind: EntryKind,
+}
+
 impl FileTree {
-    /// Opens the tree that contains a path. Returns the tree, the path within it, and the type of the entry. The path
-    /// may lead into a ZIP file, such as `class.zip/kim`. For a file the tree is its folder.
-    pub fn of(path: &Path) -> io::Result<(FileTree, PathBuf, EntryKind)> {
+    /// Opens the tree that contains a path. The path may lead into a ZIP file, such as `class.zip/kim`. For a file the
+    /// tree is its folder.
+    pub fn locate(path: &Path) -> io::Result<Location> {
         let error = match path.symlink_metadata() {
             Ok(metadata) if metadata.is_dir() => {
-                return Ok((FileTree::Folder(path.to_owned()), PathBuf::new(), EntryKind::Folder));
+                let tree = FileTree::Folder(path.to_owned());
+                return Ok(Location { tree, inside: PathBuf::new(), kind: EntryKind::Folder });
             }
             Ok(metadata) => {
                 let folder = path.parent().filter(|parent| !parent.as_os_str().is_empty());
-                let folder = FileTree::Folder(folder.unwrap_or(Path::new(".")).to_owned());
-                return Ok((
-                    folder,
-                    path.file_name().unwrap_or_default().into(),
-                    metadata.file_type().into(),
-                ));
+                let tree = FileTree::Folder(folder.unwrap_or(Path::new(".")).to_owned());
+                let inside = path.file_name().unwrap_or_default().into();
+                return Ok(Location { tree, inside, kind: metadata.file_type().into() });
             }
             Err(error) => error,
         };
@@ -67,7 +73,7 @@ impl FileTree {
         let archive = open_class_archive(file)?;
         let inside = path.strip_prefix(file).unwrap_or(path).to_owned();
         let kind = archive.kind(&archive_path(&inside)?).ok_or(error)?;
-        Ok((FileTree::Archive(archive), inside, kind))
+        Ok(Location { tree: FileTree::Archive(archive), inside, kind })
     }
 
     /// Lists a folder in the order of names, without hidden files and those of the operating system.

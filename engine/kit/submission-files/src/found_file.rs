@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use labkit_text::{Text, text};
 
-use crate::file_tree::{EntryKind, FileTree};
+use crate::file_tree::{EntryKind, FileTree, Location};
 use crate::limits::{DEPTH_MAX, FILES_MAX};
 use crate::names::{PlatformName, to_nfc};
 use crate::printable::readable;
@@ -64,7 +64,7 @@ pub(crate) fn list_files(
     path: &Path,
     beside: &[OsString],
 ) -> Result<(FileTree, Vec<FoundFile>, EntryKind), Text> {
-    let (tree, inside, kind) = FileTree::of(path).map_err(|error| unreadable(&error))?;
+    let Location { tree, inside, kind } = FileTree::locate(path).map_err(|error| unreadable(&error))?;
     let found = |at: PathBuf| {
         let name = to_nfc(at.file_name().unwrap_or_default());
         let path = PlatformName::of_file(&name).map_or(name.as_str(), |parts| parts.file).to_owned();

@@ -19,11 +19,24 @@ pub struct Kept {
     pub paths: Vec<String>,
 }
 
+/// A file of a submission.
+#[derive(Debug)]
+pub struct KeptFile {
+    /// Where it is in the student's folder.
+    pub path: PathBuf,
+    pub content: Vec<u8>,
+}
+
 impl Kept {
-    /// `files` has each file's path in the student's folder and its content, by its path in the submission.
-    pub fn of(files: &BTreeMap<String, (PathBuf, Vec<u8>)>) -> Kept {
-        let plain = files.iter().map(|(name, (_, bytes))| (name.trim_start_matches("./"), bytes.as_slice()));
-        let paths = files.values().map(|(path, _)| path.to_string_lossy().into_owned());
+    /// Keeps a single file. `name` is its path in the submission.
+    pub fn of_file(name: &str, file: KeptFile) -> Kept {
+        Kept::of(&BTreeMap::from([(name.to_owned(), file)]))
+    }
+
+    /// The keys of `files` are their paths in the submission.
+    pub fn of(files: &BTreeMap<String, KeptFile>) -> Kept {
+        let plain = files.iter().map(|(name, file)| (name.trim_start_matches("./"), file.content.as_slice()));
+        let paths = files.values().map(|file| file.path.to_string_lossy().into_owned());
         Kept { zip: STANDARD.encode(zipped(plain.collect())), paths: paths.collect() }
     }
 

@@ -14,7 +14,7 @@ use labkit_notation::manifests::{
 use labkit_text::{Text, text};
 
 use crate::found_file::{display_path, list_paths, unreadable};
-use crate::kept::Kept;
+use crate::kept::{Kept, KeptFile};
 use crate::limits::{FILES_MAX, FILES_READ_MAX, SUBMISSION_MAX};
 use crate::located::Located;
 use crate::printable::readable;
@@ -228,7 +228,8 @@ impl Search {
         let mut kept = BTreeMap::new();
         for file in files {
             if let Ok(bytes) = &file.content {
-                kept.insert(file.path.clone(), (places[&file.path].clone(), bytes.clone()));
+                let path = places[&file.path].clone();
+                kept.insert(file.path.clone(), KeptFile { path, content: bytes.clone() });
             }
         }
         Kept::of(&kept)

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use labkit_notation::manifests::is_left_by_tool;
 use labkit_text::{Text, text};
 
-use crate::file_tree::{EntryKind, FileTree};
+use crate::file_tree::{EntryKind, FileTree, Location};
 use crate::found_file::{FoundFile, display_path, is_archive, join, list_files};
 use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX};
 use crate::located::Located;
@@ -34,7 +34,7 @@ impl Repository {
     /// An upload that cannot be read has no files. The search for a `submission.yaml` reports the reason.
     pub fn list(path: &Path, beside: &[OsString]) -> Repository {
         let mut repository = Repository::default();
-        if let Ok((tree, inside, EntryKind::Folder)) = FileTree::of(path) {
+        if let Ok(Location { tree, inside, kind: EntryKind::Folder }) = FileTree::locate(path) {
             let Ok(files) = repository.walk(&tree, &inside, "") else { return Repository::default() };
             repository.add(tree, files, ARCHIVE_DEPTH_MAX);
         } else if let Ok((tree, files, _)) = list_files(path, beside) {

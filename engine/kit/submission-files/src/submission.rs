@@ -4,15 +4,16 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use labkit_course::Files;
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 
 use crate::choice::{choose_submission, not_found};
-use crate::file_tree::{EntryKind, FileTree};
+use crate::file_tree::{EntryKind, FileTree, Location};
 use crate::found_file::{FoundFile, display_path, is_archive, join, list_files, unreadable, walk};
+use crate::kept::KeptFile;
 use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILE_MAX, SUBMISSION_MAX};
 use crate::names::{match_name, to_nfc};
 use crate::recognition::{SUBMISSION, read_submission};
@@ -31,8 +32,8 @@ pub struct SubmissionFiles {
     pub notes: Vec<Text>,
     /// Number of bytes that may still be read.
     bytes_left: Cell<u64>,
-    /// The files that were read, by their path in the submission, with their path in the tree.
-    read: RefCell<BTreeMap<String, (PathBuf, Vec<u8>)>>,
+    /// The files that were read, by their path in the submission.
+    read: RefCell<BTreeMap<String, KeptFile>>,
 }
 
 impl SubmissionFiles {
@@ -50,7 +51,7 @@ impl SubmissionFiles {
 
     /// Uses the given file as the submission. It may refer to the files beside it.
     pub fn file(path: &Path) -> Result<SubmissionFiles, Text> {
-        let (tree, at, _) = FileTree::of(path).map_err(|error| unreadable(&error))?;
+        let Location { tree, inside: at, .. } = FileTree::locate(path).map_err(|error| unreadable(&error))?;
         // If listing fails, reading the file reports the error.
         let files = walk(&tree, Path::new("")).unwrap_or_default();
         let submission = FoundFile { path: to_nfc(at.as_os_str()), at };
@@ -80,14 +81,15 @@ impl SubmissionFiles {
         outline.is_handed_out && outline.lab.is_none_or(|name| name == lab)
     }
 
-    /// Returns the path and the content of the submission. If it is an export, it can exceed the limit of other files.
-    pub fn read_export(&self) -> Option<(PathBuf, Vec<u8>)> {
+    /// Reads the submission's own file. If it is an export, it can exceed the limit of other files.
+    pub fn read_export(&self) -> Option<KeptFile> {
         let path = &self.submission.at;
-        Some((path.clone(), read_submission(&self.tree, path).ok()?))
+        let content = read_submission(&self.tree, path).ok()?;
+        Some(KeptFile { path: path.clone(), content })
     }
 
-    /// Returns the files that were read, by their path in the submission, with their path in the student's folder.
-    pub fn read_files(&self) -> BTreeMap<String, (PathBuf, Vec<u8>)> {
+    /// Returns the files that were read, by their path in the submission.
+    pub fn read_files(&self) -> BTreeMap<String, KeptFile> {
         self.read.take()
     }
 
@@ -119,9 +121,9 @@ impl SubmissionFiles {
 impl Files for SubmissionFiles {
     fn read(&self, path: &str) -> io::Result<Vec<u8>> {
         if path == SUBMISSION
-            && let Some((_, bytes)) = self.read.borrow().get(path)
+            && let Some(file) = self.read.borrow().get(path)
         {
-            return Ok(bytes.clone());
+            return Ok(file.content.clone());
         }
         let refused = |message: Text| Err(message.into_io_error(io::ErrorKind::FileTooLarge));
         let file = if path == SUBMISSION { Some(&self.submission) } else { self.resolve(path) };
@@ -140,7 +142,7 @@ impl Files for SubmissionFiles {
             return refused(text!("the total size of the files exceeds 8 MiB, the limit per submission"));
         };
         self.bytes_left.set(bytes_left);
-        self.read.borrow_mut().insert(path.to_owned(), (at, bytes.clone()));
+        self.read.borrow_mut().insert(path.to_owned(), KeptFile { path: at, content: bytes.clone() });
         Ok(bytes)
     }
 

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use labkit_notation::manifests::has_manifest_ending;
 use labkit_text::text;
 
-use crate::file_tree::{EntryKind, FileTree};
+use crate::file_tree::{EntryKind, FileTree, Location};
 use crate::found_file::{FoundFile, is_archive, list_files};
 use crate::names::to_nfc;
 
@@ -27,7 +27,7 @@ type Item = (FoundFile, EntryKind);
 ///
 /// If the work is one ZIP file, the folder has its content, without the single folder that programs put around it.
 pub fn unpack(upload: &Path, beside: &[OsString], scratch: &Path) -> io::Result<PathBuf> {
-    let (mut tree, inside, kind) = FileTree::of(upload)?;
+    let Location { mut tree, inside, kind } = FileTree::locate(upload)?;
     let mut items = if kind == EntryKind::Folder {
         list(&tree, &inside)?
     } else {

@@ -12,8 +12,8 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::decode;
 use labkit_replay::{GradeOptions, grade, written_answers};
 use labkit_reports::report::Outcome;
-use labkit_submission_files::file_tree::FileTree;
-use labkit_submission_files::kept::Kept;
+use labkit_submission_files::file_tree::{FileTree, Location};
+use labkit_submission_files::kept::{Kept, KeptFile};
 use labkit_submission_files::{RECORDS_START, SubmissionFiles};
 use labkit_text::{Language, Text, text};
 use labkit_work::{
@@ -88,7 +88,9 @@ impl SavedWork {
 
     /// Reads the result of [`SavedWork::to_kept`]. Returns `None` for a copy of release 0.1.0, which has one journal.
     pub fn of_kept(zip: &Path, lab: &str) -> Result<Option<SavedWork>, Unreadable> {
-        let Ok((tree, file, _)) = FileTree::of(&zip.join(KEPT_WORK)) else { return Ok(None) };
+        let Ok(Location { tree, inside: file, .. }) = FileTree::locate(&zip.join(KEPT_WORK)) else {
+            return Ok(None);
+        };
         let lines =
             tree.read(&file, FILE_BYTES_MAX as u64).map_err(|error| Unreadable::of_path(zip, &error))?;
         let mut work = Work::new(lab);
@@ -101,8 +103,8 @@ impl SavedWork {
         if !self.damage.is_empty() {
             return None;
         }
-        let lines = self.work.lines().to_text().into_bytes();
-        Some(Kept::of(&[(KEPT_WORK.to_owned(), (PathBuf::new(), lines))].into()))
+        let content = self.work.lines().to_text().into_bytes();
+        Some(Kept::of_file(KEPT_WORK, KeptFile { path: PathBuf::new(), content }))
     }
 
     /// Returns `None` unless the file has a history of this lab. Its receipts are ignored.
@@ -161,7 +163,7 @@ pub fn counted_submission(
     files: &SubmissionFiles,
     lab: &LabFolder,
 ) -> Option<Result<Submission, Vec<Diagnostic>>> {
-    let (_, file) = files.read_export()?;
+    let file = files.read_export()?.content;
     let saved = SavedWork::of_export(&file, lab.name()).ok()??;
     let load = |version| Some(load_submission(&saved.files_of(version).ok()?, "", &lab.lab));
     let candidates = saved.candidates(lab);

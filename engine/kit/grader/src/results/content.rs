@@ -10,7 +10,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use labkit_sim::seed::fnv1a;
-use labkit_submission_files::file_tree::FileTree;
+use labkit_submission_files::file_tree::{FileTree, Location};
 
 /// Maximum number of files and folders in a digest. Larger submissions have no digest and are always graded again.
 const ENTRIES_MAX: usize = 10_000;
@@ -41,7 +41,7 @@ pub fn digests<'a>(
         let Ok(on_disk) = path_on_disk(path) else { continue };
         let found = if on_disk == path {
             digest_with_others(path, beside, large_files)
-        } else if let Ok((FileTree::Archive(archive), inside, _)) = FileTree::of(path) {
+        } else if let Ok(Location { tree: FileTree::Archive(archive), inside, .. }) = FileTree::locate(path) {
             let mut described = archive.describe(&inside.to_string_lossy());
             for name in beside {
                 described += &archive.describe(&inside.with_file_name(name).to_string_lossy());
