@@ -19,10 +19,11 @@ pub(super) fn add_to_its_course(folder: &Path) -> Option<String> {
 pub(super) fn add_to_course(file: &Path, lab: &Path) -> Option<String> {
     // The file may be a link, which must stay one.
     let file = file.canonicalize().ok()?;
-    let (text, session) = add_lab_to_course(&fs::read_to_string(&file).ok()?, lab.to_str()?)?;
+    let edited = add_lab_to_course(&fs::read_to_string(&file).ok()?, lab.to_str()?)?;
     let permissions = fs::metadata(&file).ok()?.permissions();
     if permissions.readonly() {
         return None;
     }
-    write_atomically(&file, text.as_bytes(), permissions.mode()).ok().map(|()| session)
+    write_atomically(&file, edited.text.as_bytes(), permissions.mode()).ok()?;
+    Some(edited.session)
 }

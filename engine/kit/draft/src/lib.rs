@@ -83,10 +83,16 @@ pub struct DemonstratedTask {
 }
 
 #[derive(Debug)]
+pub struct DraftedTask {
+    pub title: String,
+    /// The titles of its checks.
+    pub checks: Vec<Text>,
+}
+
+#[derive(Debug)]
 pub struct Draft {
     pub files: LabFiles,
-    /// The title of each task, with the titles of its checks.
-    pub tasks: Vec<(String, Vec<Text>)>,
+    pub tasks: Vec<DraftedTask>,
     /// What the author should know about.
     pub notes: Vec<Text>,
 }
@@ -122,7 +128,8 @@ pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
     files.insert(bench.demonstration.language.markdown_file("README"), page.into_bytes());
     let mut tasks = Vec::new();
     for (task, goals) in bench.demonstration.tasks.iter().zip(goals_by_task) {
-        tasks.push((task.title.clone(), goals.into_iter().map(|goal| goal.title).collect()));
+        let checks = goals.into_iter().map(|goal| goal.title).collect();
+        tasks.push(DraftedTask { title: task.title.clone(), checks });
     }
     Ok(Draft { files, tasks, notes })
 }

@@ -44,7 +44,7 @@ pub(super) fn write(
     let session = if earlier.is_empty() { add_to_its_course(folder) } else { None };
     if screen.json {
         let tasks: Vec<_> =
-            draft.tasks.iter().map(|(title, checks)| json!({"title": title, "checks": checks})).collect();
+            draft.tasks.iter().map(|task| json!({"title": task.title, "checks": task.checks})).collect();
         screen.print_json(&json!({
             "folder": folder,
             "files": written,
@@ -66,9 +66,9 @@ fn shown(path: &Path) -> &Path {
 fn print(screen: &Screen, draft: &Draft, folder: &Path, notes: &[Text]) {
     let shown = shown(folder).display();
     screen.print_prose(text!("Wrote {shown}, with these goals:"));
-    for (title, checks) in &draft.tasks {
-        screen.print_indented("  ", screen.paint(Style::Bold, title));
-        for check in checks {
+    for task in &draft.tasks {
+        screen.print_indented("  ", screen.paint(Style::Bold, &task.title));
+        for check in &task.checks {
             screen.print_indented("    ", format!("- {}", check.for_language(screen.language)));
         }
     }

@@ -7,10 +7,18 @@ use serde_json::Value;
 
 use crate::course::{Course, LabEntry};
 
-/// Returns the text of `course.yaml` with the lab in `folder`, and the id of its session. That is the last session with
-/// a lab in the same parent folder, else the last one of the course. Returns `None` if the file is not a valid course,
-/// or has a lab of this name.
-pub fn add_lab_to_course(text: &str, folder: &str) -> Option<(String, String)> {
+/// A `course.yaml` to which a lab was added.
+#[derive(Debug, PartialEq, Eq)]
+pub struct EditedCourse {
+    pub text: String,
+    /// The id of the session that has the new lab.
+    pub session: String,
+}
+
+/// Adds the lab in `folder` to the text of `course.yaml`. It goes into the last session with a lab in the same parent
+/// folder, else into the last one of the course. Returns `None` if the file is not a valid course, or has a lab of this
+/// name.
+pub fn add_lab_to_course(text: &str, folder: &str) -> Option<EditedCourse> {
     let (mark, text) = text.strip_prefix('\u{feff}').map_or(("", text), |text| ("\u{feff}", text));
     let document = Document::parse("course.yaml", text).ok()?;
     let mut expected = document.value();
@@ -27,7 +35,7 @@ pub fn add_lab_to_course(text: &str, folder: &str) -> Option<(String, String)> {
     expected["sessions"][index]["labs"].as_array_mut()?.push(Value::from(folder));
 
     let edited = append_item(text, last, folder, &expected)?;
-    Some((format!("{mark}{edited}"), sessions[index].id.clone()))
+    Some(EditedCourse { text: format!("{mark}{edited}"), session: sessions[index].id.clone() })
 }
 
 /// Adds an item to the YAML list whose `last` item is at these bytes. That item may be a mapping, so each place at which it
@@ -74,7 +82,10 @@ mod tests {
         let course = format!(
             "\u{feff}apiVersion: labkit.dev/v1alpha1\nkind: Course\ntitle: 강의\nsessions:\n{sessions}"
         );
-        let expected = expected.map(|(added, session)| (course.replace('@', added), session.to_owned()));
+        let expected = expected.map(|(added, session)| EditedCourse {
+            text: course.replace('@', added),
+            session: session.to_owned(),
+        });
         assert_eq!(add_lab_to_course(&course.replace('@', ""), folder), expected);
     }
 

@@ -46,7 +46,7 @@ use reader::{FileKind, LoadedFile};
 use submissions::CourseSubmissions;
 
 pub use built_in::{BuiltInCourse, Lock, renamed_copy, with_built_in};
-pub use course_file::add_lab_to_course;
+pub use course_file::{EditedCourse, add_lab_to_course};
 pub use drills::{drill_files, load_drills};
 pub use images::load_images;
 pub use lab_folder::LabFolder;
