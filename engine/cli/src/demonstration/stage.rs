@@ -9,7 +9,7 @@ use labkit_draft::{Demonstration, LabFiles, Plan};
 use labkit_lint::observed_steps;
 use labkit_live::Snapshot;
 use labkit_screen::{Failure, Screen};
-use labkit_steps::Step;
+use labkit_steps::TimedStep;
 use labkit_storage::State;
 use labkit_storage::files::{cannot_read, cannot_write, write_file};
 use labkit_text::text;
@@ -108,7 +108,7 @@ impl Stage {
         )
     }
 
-    fn steps(&self, snapshot: &Snapshot) -> Result<Vec<(u64, Step)>, Failure> {
+    fn steps(&self, snapshot: &Snapshot) -> Result<Vec<TimedStep>, Failure> {
         Ok(observed_steps(&read_lab(&self.lab_folder())?, snapshot))
     }
 

@@ -9,7 +9,7 @@ use labkit_daemon::{ask_if_running, json_line};
 use labkit_draft::Typed;
 use labkit_live::protocol::requests;
 use labkit_notation::document::decode;
-use labkit_steps::Step;
+use labkit_steps::TimedStep;
 use labkit_storage::environment::variable;
 use labkit_storage::running::find_cluster;
 use labkit_storage::{LAB_VARIABLE, LabState, State};
@@ -46,7 +46,7 @@ fn demonstration() -> Option<(Stage, LabState)> {
     Some((Stage::of_lab(&name)?, State::open().ok()?.lab(&name)))
 }
 
-fn steps(lab: &LabState) -> Vec<(u64, Step)> {
+fn steps(lab: &LabState) -> Vec<TimedStep> {
     let snapshot = block_on(ask_if_running(lab, requests::Snapshot { name: None }));
     snapshot.ok().flatten().map(|snapshot| snapshot.accepted_steps()).unwrap_or_default()
 }

@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 
 use labkit_notation::document::to_compact_yaml;
-use labkit_steps::Step;
+use labkit_steps::TimedStep;
 use labkit_text::{Language, text};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -17,7 +17,7 @@ use crate::{DemonstratedTask, Demonstration, LabFiles, Strictness};
 /// The stage of NAME is NAME-draft, so that the author can also run NAME.
 const SUFFIX: &str = "-draft";
 
-/// A method's `steps` are the [observed steps](labkit_lint::observed_steps) of the stage, with their times in milliseconds.
+/// A method's `steps` are the [observed steps](labkit_lint::observed_steps) of the stage.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Plan {
@@ -50,11 +50,11 @@ struct Position {
 }
 
 impl Position {
-    fn after(steps: &[(u64, Step)]) -> Position {
-        Position { steps: steps.len(), last_ms: steps.last().map(|(time, _)| *time) }
+    fn after(steps: &[TimedStep]) -> Position {
+        Position { steps: steps.len(), last_ms: steps.last().map(|last| last.at_ms) }
     }
 
-    fn is_in(self, steps: &[(u64, Step)]) -> bool {
+    fn is_in(self, steps: &[TimedStep]) -> bool {
         steps.get(..self.steps).is_some_and(|before| Position::after(before) == self)
     }
 }
@@ -105,11 +105,11 @@ impl Plan {
     }
 
     /// Returns the number of the task. It replaces one in which nothing was done.
-    pub fn begin_task(&mut self, title: &str, instructions: Option<String>, steps: &[(u64, Step)]) -> usize {
+    pub fn begin_task(&mut self, title: &str, instructions: Option<String>, steps: &[TimedStep]) -> usize {
         self.forget_undone(steps);
         let begins = Position::after(steps);
         let work_of = |task: &TaskMark| &steps[task.begins.steps..task.ends.unwrap_or(begins).steps];
-        self.tasks.pop_if(|last| work_of(last).iter().all(|(_, step)| step.effects.are_none()));
+        self.tasks.pop_if(|last| work_of(last).iter().all(|timed| timed.step.effects.are_none()));
         if let Some(last) = self.tasks.last_mut() {
             last.ends.get_or_insert(begins);
         }
@@ -121,7 +121,7 @@ impl Plan {
     /// task with a number.
     pub fn finish(
         &mut self,
-        steps: &[(u64, Step)],
+        steps: &[TimedStep],
         typed: &[Typed],
         attachments: impl Fn(usize) -> LabFiles,
     ) -> Option<Demonstration> {
@@ -158,7 +158,7 @@ impl Plan {
         })
     }
 
-    fn forget_undone(&mut self, steps: &[(u64, Step)]) {
+    fn forget_undone(&mut self, steps: &[TimedStep]) {
         self.tasks.retain(|task| task.begins.is_in(steps));
         for task in &mut self.tasks {
             task.ends = task.ends.filter(|ends| ends.is_in(steps));

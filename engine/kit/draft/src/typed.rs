@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_notation::shell_words::shell_quoted;
-use labkit_steps::Step;
+use labkit_steps::TimedStep;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -34,8 +34,8 @@ pub struct Typed {
     pub arguments: Vec<String>,
     /// The content of the files that it names with `-f`, at that time.
     pub files: BTreeMap<String, String>,
-    /// What the lab has recorded meanwhile, with the times in milliseconds.
-    pub steps: Vec<(u64, Step)>,
+    /// What the lab has recorded meanwhile.
+    pub steps: Vec<TimedStep>,
 }
 
 impl Typed {
@@ -108,8 +108,8 @@ impl Typed {
     /// The namespace that the command has used, unless it is `default`. It may be from the kubeconfig.
     fn namespace(&self) -> Option<&str> {
         let of_request =
-            self.steps.iter().filter_map(|(_, step)| namespace_in_path(&step.request.as_ref()?.path));
-        let of_exec = self.steps.iter().filter_map(|(_, step)| step.exec.as_ref()?.namespace.as_deref());
+            self.steps.iter().filter_map(|timed| namespace_in_path(&timed.step.request.as_ref()?.path));
+        let of_exec = self.steps.iter().filter_map(|timed| timed.step.exec.as_ref()?.namespace.as_deref());
         let mut used = of_request.chain(of_exec);
         let first = used.next().filter(|namespace| *namespace != "default")?;
         used.all(|namespace| namespace == first).then_some(first)

@@ -4,7 +4,7 @@ use labkit_api::json::Json;
 use labkit_lint::effect::{kind_of, without_templates};
 use labkit_lint::readable;
 use labkit_notation::document::to_compact_yaml;
-use labkit_steps::{RequestMethod, Step};
+use labkit_steps::{RequestMethod, Step, TimedStep};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
@@ -38,10 +38,9 @@ impl Work {
         Work { steps: Vec::new(), files }
     }
 
-    /// `recorded` are steps of a live lab, with their times in milliseconds. `taken` has the files of the lab's earlier
-    /// work, and gets the new ones.
+    /// `recorded` are steps of a live lab. `taken` has the files of the lab's earlier work, and gets the new ones.
     pub(crate) fn of_recording(
-        recorded: &[(u64, Step)],
+        recorded: &[TimedStep],
         typed: &[Typed],
         purpose: Purpose,
         taken: &mut LabFiles,
@@ -51,13 +50,16 @@ impl Work {
         let mut last_time: Option<u64> = None;
         let mut is_rolling_out = false;
         let mut has_written = false;
-        while let Some((time, first)) = rest.first() {
+        while let Some(TimedStep { at_ms: time, step: first }) = rest.first() {
             // One typed command can stand for several recorded steps.
             let command =
                 typed.iter().find(|typed| !typed.steps.is_empty() && rest.starts_with(&typed.steps));
             let count = command.map_or(1, |command| command.steps.len());
-            let changing: Vec<&Step> =
-                rest[..count].iter().map(|(_, step)| step).filter(|step| !step.effects.are_none()).collect();
+            let changing: Vec<&Step> = rest[..count]
+                .iter()
+                .map(|timed| &timed.step)
+                .filter(|step| !step.effects.are_none())
+                .collect();
             let steps = work.steps_for(command, &changing, taken);
 
             let has_waited = last_time.is_some_and(|last| time.saturating_sub(last) >= PAUSE_MIN_MS);

@@ -3,7 +3,7 @@
 use labkit_course::{LabFolder, Submission};
 use labkit_live::Snapshot;
 use labkit_replay::{GradeOptions, for_verdicts, grade};
-use labkit_steps::{NodeCommand, Step};
+use labkit_steps::{NodeCommand, Step, TimedStep};
 
 use crate::seeds::{SEED, seeds_for_every_case};
 
@@ -33,7 +33,7 @@ pub(crate) fn observe<T>(submission: &mut Submission, replay: impl FnOnce(&Submi
 }
 
 /// Like [`Snapshot::accepted_steps`], with observed steps.
-pub fn observed_steps(lab: &LabFolder, snapshot: &Snapshot) -> Vec<(u64, Step)> {
+pub fn observed_steps(lab: &LabFolder, snapshot: &Snapshot) -> Vec<TimedStep> {
     let mut observed = snapshot.clone();
     observed.steps_mut().for_each(begin_observation);
     let submission = observed.clone().into_submission(&lab.lab, None);

@@ -13,6 +13,7 @@ pub mod faults;
 mod play;
 mod step_effects;
 mod step_verb;
+mod timed_step;
 mod verbs;
 
 pub use play::{
@@ -21,6 +22,7 @@ pub use play::{
 };
 pub use step_effects::StepEffects;
 pub use step_verb::RequestTarget;
+pub use timed_step::TimedStep;
 pub use verbs::{
     Apply, DISRUPTIONS, Delete, EtcdRequest, Etcdctl, ExecStep, Heal, InputStep, Kubectl, Manifest,
     NodeCommand, ProgramStep, Raft, Request, RequestMethod, RequestPatch, Script, SessionPart, SourceEdit,

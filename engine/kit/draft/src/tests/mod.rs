@@ -5,7 +5,7 @@ mod lenient;
 use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
 use labkit_notation::document::Document;
 use labkit_replay::{grade, trusted};
-use labkit_steps::Step;
+use labkit_steps::TimedStep;
 use labkit_text::Language;
 use serde_json::{Value, json};
 
@@ -350,7 +350,7 @@ fn permissions_are_graded_by_what_they_allow() {
 
 #[test]
 fn a_recording_keeps_the_typed_commands() {
-    let step = |time: u64, step| (time, serde_json::from_value::<Step>(step).unwrap());
+    let step = |at_ms, step| TimedStep { at_ms, step: serde_json::from_value(step).unwrap() };
     let path = "/api/v1/namespaces/shop/configmaps";
     let post = |name: &str| json!({"request": {"method": "POST", "path": path, "body": {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}}}});
     let delete = json!({"request": {"method": "DELETE", "path": "/api/v1/namespaces/default/pods/web-7c5ddbdf54-x2x9k"}});

@@ -11,7 +11,7 @@ use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_reports::report::{CheckReport, StepOutcome};
 use labkit_run::state::TryLog;
 use labkit_sim::Edition;
-use labkit_steps::Step;
+use labkit_steps::{Step, TimedStep};
 use labkit_work::Release;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
@@ -138,10 +138,10 @@ impl Snapshot {
         self.steps.iter_mut().map(|done| &mut done.step)
     }
 
-    /// The steps that were not refused, each with its time since the start of the first task, in milliseconds.
-    pub fn accepted_steps(&self) -> Vec<(u64, Step)> {
+    /// The steps that were not refused.
+    pub fn accepted_steps(&self) -> Vec<TimedStep> {
         let accepted = self.steps.iter().filter(|done| done.outcome != Some(StepOutcome::Refused));
-        accepted.map(|done| (done.at_ms, done.step.clone())).collect()
+        accepted.map(|done| TimedStep { at_ms: done.at_ms, step: done.step.clone() }).collect()
     }
 }
 
