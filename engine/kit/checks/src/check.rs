@@ -227,8 +227,8 @@ impl Check {
     }
 
     /// Whether something must happen during the task, as opposed to a state at its end.
-    pub fn asks_for_deed(&self) -> bool {
-        self.timing() == Timing::Sometime || (self.as_verb().deed().is_some() && !self.is_rule())
+    pub fn requires_action(&self) -> bool {
+        self.timing() == Timing::Sometime || (self.as_verb().occurrence_key().is_some() && !self.is_rule())
     }
 
     /// The objects that the check reads in the student's cluster. For an alias, the name is a template.

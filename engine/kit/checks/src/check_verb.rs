@@ -93,7 +93,7 @@ pub trait CheckVerb: Send + Sync {
     }
 
     /// If the check only asks that something has happened, returns the key of its value in the task's folds.
-    fn deed(&self) -> Option<FoldKey> {
+    fn occurrence_key(&self) -> Option<FoldKey> {
         None
     }
 

@@ -55,7 +55,7 @@ pub use needs::missing_steps;
 pub use program_trial::start_with_seed;
 pub use some::{alias_in, object_of_alias};
 pub use task::{Hint, Task, YOUR_TURN};
-pub use tested_program::{Tested, baseline};
+pub use tested_program::{ProgramUnderTest, baseline};
 pub use timing::{Judgement, LIVE_READ_INTERVAL, Watches, begin_checks};
 pub use trial::{Ground, Inputs, TrialCheck};
 pub use verbs::answer::{

@@ -8,7 +8,7 @@ use labkit_cluster::client::HttpRequest;
 use labkit_cluster::programs::{Program, Role};
 use labkit_cluster::{Fault, WriteEffect, WriteFault, is_housekeeping};
 use labkit_reports::request_info::RequestInfo;
-use labkit_run::program_cases::{Baseline, Case, Mishap};
+use labkit_run::program_cases::{Baseline, Case, Disruption};
 use labkit_run::state::Run;
 use labkit_sim::{ComponentState, RecordId};
 use labkit_text::{Text, text};
@@ -77,14 +77,14 @@ fn requests(run: &Run, name: &str, after: RecordId) -> Vec<HttpRequest> {
 }
 
 /// A program in the cluster of one run.
-pub struct Tested<'a> {
+pub struct ProgramUnderTest<'a> {
     pub run: &'a Arc<Run>,
     pub name: &'a str,
     pub program: &'a Program,
     pub case: &'a Case,
 }
 
-impl Tested<'_> {
+impl ProgramUnderTest<'_> {
     pub fn is_command(&self) -> bool {
         self.run.simulation().is_command(self.name)
     }
@@ -92,9 +92,9 @@ impl Tested<'_> {
     pub async fn start(&self) -> Result<(), Text> {
         self.run.simulation().start_program(self.name, self.program.clone()).await;
         let target = format!("program/{}", self.name);
-        for mishap in &self.case.mishaps {
-            let fault = match mishap.clone() {
-                Mishap::Write { number, effect } => {
+        for disruption in &self.case.disruptions {
+            let fault = match disruption.clone() {
+                Disruption::Write { number, effect } => {
                     let mut fault = WriteFault {
                         target: target.clone(),
                         effect,
@@ -110,11 +110,11 @@ impl Tested<'_> {
                     }
                     Fault::Api(fault)
                 }
-                Mishap::StaleCache { resource } => {
+                Disruption::StaleCache { resource } => {
                     let by = Duration::from_secs(STALE_SECONDS);
                     Fault::StaleCache { target: target.clone(), resource: Some(resource), by }
                 }
-                Mishap::Downtime { .. } => continue,
+                Disruption::Downtime { .. } => continue,
             };
             // The fault lasts as long as the cluster.
             drop(self.run.simulation().inject(&fault).await.map_err(|error| error.text())?);
@@ -139,7 +139,11 @@ impl Tested<'_> {
 
     /// Waits until a command has been silent for `span`, and has seen all events.
     pub async fn command_settled(&self, span: Duration) -> Result<(), Text> {
-        let is_stale = self.case.mishaps.iter().any(|mishap| matches!(mishap, Mishap::StaleCache { .. }));
+        let is_stale = self
+            .case
+            .disruptions
+            .iter()
+            .any(|disruption| matches!(disruption, Disruption::StaleCache { .. }));
         let span = span + Duration::from_secs(if is_stale { STALE_SECONDS } else { 0 });
         let limit = span + Duration::from_secs(COMMAND_SETTLE_SECONDS_MAX);
         if timeout(limit, self.run.simulation().command_silent_for(span)).await.is_ok() {
@@ -160,7 +164,7 @@ impl Tested<'_> {
     }
 
     pub async fn before_step(&self, step: usize) {
-        if !self.case.mishaps.contains(&Mishap::Downtime { step }) {
+        if !self.case.disruptions.contains(&Disruption::Downtime { step }) {
             return;
         }
         for (index, replica) in self.run.simulation().replicas_of(self.name).into_iter().enumerate() {
@@ -222,12 +226,12 @@ impl Tested<'_> {
     /// Says which faults this run has had.
     pub fn happened(&self) -> Vec<Text> {
         let name = self.name;
-        let lasting = self.case.mishaps.iter().filter_map(|mishap| match mishap {
-            Mishap::Write { .. } => None,
-            Mishap::StaleCache { resource } => Some(text!(
+        let lasting = self.case.disruptions.iter().filter_map(|disruption| match disruption {
+            Disruption::Write { .. } => None,
+            Disruption::StaleCache { resource } => Some(text!(
                 "Every change to {resource} reached the program's cache {STALE_SECONDS} seconds late."
             )),
-            Mishap::Downtime { step } => {
+            Disruption::Downtime { step } => {
                 let command = self.run.steps().get(*step)?.with_objects();
                 let step = command.lines().next().unwrap_or_default();
                 Some(text!("{name} was down for {DOWN_SECONDS} seconds, from just before `{step}`."))

@@ -144,7 +144,7 @@ pub(super) fn watch_until_achieved(run: &Arc<Run>, check: Check) -> Watch {
     let slot = verdict.clone();
     let shared = run.clone();
     let task = run.component().spawn(async move {
-        if check.as_verb().deed().is_none() {
+        if check.as_verb().occurrence_key().is_none() {
             evaluate_until(&shared, &check, Duration::MAX, Until::Fails).await;
         }
         let judged = evaluate_until(&shared, &check, Duration::MAX, Until::Holds).await;

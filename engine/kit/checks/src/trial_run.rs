@@ -21,7 +21,7 @@ use crate::at_rest::judge_workloads;
 use crate::check::Check;
 use crate::program_trial;
 use crate::task::Task;
-use crate::tested_program::Tested;
+use crate::tested_program::ProgramUnderTest;
 use crate::timing::{Judgement, Watches, begin_checks};
 use crate::trial::{NodeFile, TrialCheck};
 use crate::verdicts::{judge_after_windows, verdicts};
@@ -194,13 +194,15 @@ async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome 
     }
     let tested = match &start.origin {
         Origin::Cluster(_) => None,
-        Origin::Program { name, program, case, .. } => Some(Tested { run: &run, name, program, case }),
+        Origin::Program { name, program, case, .. } => {
+            Some(ProgramUnderTest { run: &run, name, program, case })
+        }
     };
     play_in(&run, trial, tested).await
 }
 
 /// Runs a trial in a cluster that has booted.
-pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<Tested<'_>>) -> Outcome {
+pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<ProgramUnderTest<'_>>) -> Outcome {
     run.cluster.world().trace().keep_bodies();
     let events: Vec<_> = trial.checks.iter().flat_map(Check::events).collect();
     if !events.is_empty() {
@@ -234,7 +236,7 @@ pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<Tested<'
     if !has_reached_last_step {
         does.push(text!("That was the plan, but the run did not get that far."));
     }
-    does.extend(tested.iter().flat_map(Tested::happened));
+    does.extend(tested.iter().flat_map(ProgramUnderTest::happened));
     Outcome { run: Some(run.clone()), checks, does: Text::joined(&does, " "), lasting_error }
 }
 
@@ -270,7 +272,7 @@ async fn steps_and_checks(
     run: &Arc<Run>,
     trial: &TrialCheck,
     task: &Task,
-    tested: Option<&Tested<'_>>,
+    tested: Option<&ProgramUnderTest<'_>>,
     has_reached_last_step: &mut bool,
 ) -> Result<Vec<Judgement>, Text> {
     set_up(run, &trial.setup).await?;
@@ -286,7 +288,7 @@ async fn steps_and_checks(
 async fn run_steps(
     run: &Arc<Run>,
     trial: &TrialCheck,
-    tested: Option<&Tested<'_>>,
+    tested: Option<&ProgramUnderTest<'_>>,
     has_reached_last_step: &mut bool,
 ) -> Result<(), Text> {
     let mut has_failed_wait = false;
@@ -327,7 +329,7 @@ async fn judge_after_steps(
     run: &Arc<Run>,
     trial: &TrialCheck,
     task: &Task,
-    tested: Option<&Tested<'_>>,
+    tested: Option<&ProgramUnderTest<'_>>,
     watches: &Watches,
 ) -> Result<Vec<Judgement>, Text> {
     let have_passed = |checks: &[Judgement]| checks.iter().all(|check| check.passed);
@@ -342,7 +344,7 @@ async fn judge_after_steps(
         tested.settle_again(have_passed(&checks)).await?;
         checks = judge_after_windows(run, task, watches).await;
     }
-    if trial.quiet && have_passed(&checks) && tested.case.mishaps.is_empty() {
+    if trial.quiet && have_passed(&checks) && tested.case.disruptions.is_empty() {
         tested.stay_quiet().await?;
     }
     Ok(checks)

@@ -31,7 +31,7 @@ impl WorkAhead {
         next.answer_checks().for_each(|answer| answer.start_measuring(run));
         let checks: Vec<Check> = event_checks(current, next).into_iter().cloned().collect();
         let writes = run.store.writes().count();
-        for key in checks.iter().filter_map(|check| check.as_verb().deed()) {
+        for key in checks.iter().filter_map(|check| check.as_verb().occurrence_key()) {
             run.trace_folds().start_late(key, writes);
         }
         follow_writes(run, &checks);
@@ -61,10 +61,11 @@ fn with_quiet_next(tasks: &[Task]) -> Option<(&Task, &Task)> {
 
 /// Returns the checks of the next task that ask whether something has happened, unless the current task asks the same.
 fn event_checks<'a>(current: &Task, next: &'a Task) -> Vec<&'a Check> {
-    let current_keys: Vec<_> = current.checks.iter().filter_map(|check| check.as_verb().deed()).collect();
-    let counts = |check: &&Check| match (check.timing(), check.as_verb().deed()) {
-        (Timing::AtTheEnd | Timing::Eventually(_) | Timing::Sometime, Some(deed)) => {
-            !current_keys.contains(&deed)
+    let current_keys: Vec<_> =
+        current.checks.iter().filter_map(|check| check.as_verb().occurrence_key()).collect();
+    let counts = |check: &&Check| match (check.timing(), check.as_verb().occurrence_key()) {
+        (Timing::AtTheEnd | Timing::Eventually(_) | Timing::Sometime, Some(key)) => {
+            !current_keys.contains(&key)
         }
         (Timing::Sometime, None) => matches!(check.as_verb().input(), Input::State | Input::Containers),
         _ => false,

@@ -53,11 +53,11 @@ pub struct Welcome {
     pub class: Option<String>,
     /// `None` if a workshop needs a name.
     #[serde(flatten)]
-    pub seat: Option<Seat>,
+    pub enrollment: Option<Enrollment>,
 }
 
 #[derive(Deserialize)]
-pub struct Seat {
+pub struct Enrollment {
     pub token: String,
     pub id: String,
     pub name: String,

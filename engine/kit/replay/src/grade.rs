@@ -17,7 +17,7 @@ use tokio::time::Instant;
 use crate::earlier_runs::credit_earlier_runs;
 use crate::graded_run::{GradedRun, Keep};
 use crate::homework::{add_created_namespaces, add_refusals};
-use crate::judge::{Ending, JudgedTask, is_unfinished, look_ahead, needs_look_ahead};
+use crate::judge::{EndOfTask, JudgedTask, is_unfinished, look_ahead, needs_look_ahead};
 use crate::observation::Observation;
 use crate::options::GradeOptions;
 use crate::places::add_places;
@@ -188,13 +188,13 @@ impl<'a> Grading<'a> {
                 if can_rest_in_place(run, script, index, &present) {
                     last = Some(LastTask { index, watches, present });
                 } else {
-                    let ending = Ending {
+                    let end_of_task = EndOfTask {
                         script: script.clone(),
                         earlier: earlier.clone(),
                         present,
                         is_fully_recorded: true,
                     };
-                    match look_ahead(run, ending).await {
+                    match look_ahead(run, end_of_task).await {
                         Some(at_rest) => judged = at_rest,
                         None => report.bugs.push(format!("task {}: looking ahead has failed", task.id)),
                     }

@@ -27,7 +27,7 @@ pub struct JudgedTask {
 
 /// The end of a task.
 #[derive(Debug, Clone)]
-pub struct Ending {
+pub struct EndOfTask {
     pub script: Arc<Script>,
     /// All tasks before this one.
     pub earlier: Vec<JudgedTask>,
@@ -57,15 +57,17 @@ fn undecided<'a>(task: &'a Task, present: &'a [Judgement]) -> Vec<(&'a Check, &'
 }
 
 /// Returns the final verdicts of the current task of `run`, or `None` if labkit has failed to look ahead.
-pub async fn look_ahead(run: &Arc<Run>, ending: Ending) -> Option<Vec<Judgement>> {
-    let task = &ending.script.lab.tasks[ending.earlier.len()];
-    if !is_unfinished(run, task, &ending.present) && is_confirmed_by_copy(run, task, &ending.present).await {
-        return Some(ending.present);
+pub async fn look_ahead(run: &Arc<Run>, end_of_task: EndOfTask) -> Option<Vec<Judgement>> {
+    let task = &end_of_task.script.lab.tasks[end_of_task.earlier.len()];
+    if !is_unfinished(run, task, &end_of_task.present)
+        && is_confirmed_by_copy(run, task, &end_of_task.present).await
+    {
+        return Some(end_of_task.present);
     }
     let world = run.cluster.world();
     let now = run.now();
     let has_diverged = run.divergence().is_some();
-    let in_replay = move |world| judge_in_replay(world, ending, now, has_diverged).boxed();
+    let in_replay = move |world| judge_in_replay(world, end_of_task, now, has_diverged).boxed();
     world.aside(world.seed().0, in_replay).await.flatten()
 }
 
@@ -96,11 +98,11 @@ async fn is_confirmed_by_copy(run: &Arc<Run>, task: &Task, present: &[Judgement]
 /// `now` and `has_diverged` describe the original run.
 async fn judge_in_replay(
     world: World,
-    ending: Ending,
+    end_of_task: EndOfTask,
     now: Duration,
     has_diverged: bool,
 ) -> Option<Vec<Judgement>> {
-    let Ending { script, earlier, mut present, is_fully_recorded } = ending;
+    let EndOfTask { script, earlier, mut present, is_fully_recorded } = end_of_task;
     let run = script.boot(&world).await.ok()?;
     let mut replay = Replay::begin(&script, &run, &mut Vec::new()).await;
     for judged in &earlier {

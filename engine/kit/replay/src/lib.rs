@@ -36,7 +36,7 @@ mod work_summary;
 pub use grade::{Grading, grade};
 pub use graded_run::{GradedRun, Keep, RunHistory};
 pub use homework::refused_manifests;
-pub use judge::{Ending, JudgedTask, look_ahead, needs_look_ahead};
+pub use judge::{EndOfTask, JudgedTask, look_ahead, needs_look_ahead};
 pub use observation::Observation;
 pub use options::{GradeOptions, for_verdicts, trusted};
 pub use player::{Cue, Player, TaskWork};

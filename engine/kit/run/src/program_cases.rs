@@ -54,7 +54,7 @@ pub struct Baseline {
 
 /// One fault at one moment.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Mishap {
+pub enum Disruption {
     Write { number: u32, effect: WriteEffect },
     StaleCache { resource: String },
     Downtime { step: usize },
@@ -63,30 +63,32 @@ pub enum Mishap {
 /// One run of a trial. The default is the undisturbed one.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Case {
-    /// 0, unless the mishaps and the inputs were drawn.
+    /// 0, unless the disruptions and the inputs were drawn.
     pub seed: u64,
     /// The index among the combinations of the inputs that the trial combines.
     pub combination: usize,
-    pub mishaps: Vec<Mishap>,
+    pub disruptions: Vec<Disruption>,
 }
 
 impl Case {
     /// Returns the run with the same inputs and no faults. If it fails too, it is easier to understand.
     pub fn without_faults(&self) -> Option<Case> {
-        (self.seed > 0 && !self.mishaps.is_empty()).then(|| Case { mishaps: Vec::new(), ..*self })
+        (self.seed > 0 && !self.disruptions.is_empty()).then(|| Case { disruptions: Vec::new(), ..*self })
     }
 }
 
 impl Baseline {
-    /// Returns a case for each single mishap, and then one for each seed from 1 to `seeds` that gives a new combination,
+    /// Returns a case for each single disruption, and then one for each seed from 1 to `seeds` that gives a new combination,
     /// or has inputs.
     pub fn cases(&self, faults: &[ProgramFault], seeds: u64, has_inputs: bool) -> Vec<Case> {
-        let mishaps = faults.iter().flat_map(|fault| self.mishaps(*fault));
+        let disruptions = faults.iter().flat_map(|fault| self.disruptions(*fault));
         let mut cases: Vec<_> =
-            mishaps.map(|mishap| Case { mishaps: vec![mishap], ..Case::default() }).collect();
+            disruptions.map(|disruption| Case { disruptions: vec![disruption], ..Case::default() }).collect();
         for case in (1..=seeds).map(|seed| self.random_case(faults, seed)) {
-            let repeats = |other: &Case| case.mishaps.iter().all(|mishap| other.mishaps.contains(mishap));
-            if has_inputs || (case.mishaps.len() > 1 && !cases.iter().any(repeats)) {
+            let repeats = |other: &Case| {
+                case.disruptions.iter().all(|disruption| other.disruptions.contains(disruption))
+            };
+            if has_inputs || (case.disruptions.len() > 1 && !cases.iter().any(repeats)) {
                 cases.push(case);
             }
         }
@@ -99,34 +101,35 @@ impl Baseline {
             return Case {
                 seed,
                 combination: 0,
-                mishaps: self.mishaps(ProgramFault::StaleCache).split_off(1),
+                disruptions: self.disruptions(ProgramFault::StaleCache).split_off(1),
             };
         }
+        // The name of the stream decides the cases of a seed, so a change would affect grades.
         let mut rng = Seed(seed).stream("mishaps");
-        let mut kinds: Vec<_> = faults.iter().map(|fault| self.mishaps(*fault)).collect();
-        let mut mishaps = Vec::new();
+        let mut kinds: Vec<_> = faults.iter().map(|fault| self.disruptions(*fault)).collect();
+        let mut disruptions = Vec::new();
         for _ in 0..FAULTS_PER_SEED {
             kinds.retain(|kind| !kind.is_empty());
             if !kinds.is_empty() {
                 let index = index_below(&mut rng, kinds.len());
                 let kind = &mut kinds[index];
-                mishaps.push(kind.remove(index_below(&mut rng, kind.len())));
+                disruptions.push(kind.remove(index_below(&mut rng, kind.len())));
             }
         }
-        Case { seed, combination: 0, mishaps }
+        Case { seed, combination: 0, disruptions }
     }
 
-    fn mishaps(&self, fault: ProgramFault) -> Vec<Mishap> {
+    fn disruptions(&self, fault: ProgramFault) -> Vec<Disruption> {
         let effect = match fault {
             ProgramFault::StaleCache => {
                 return self
                     .watched
                     .iter()
-                    .map(|resource| Mishap::StaleCache { resource: resource.clone() })
+                    .map(|resource| Disruption::StaleCache { resource: resource.clone() })
                     .collect();
             }
             ProgramFault::Downtime => {
-                return self.step_groups.iter().map(|&step| Mishap::Downtime { step }).collect();
+                return self.step_groups.iter().map(|&step| Disruption::Downtime { step }).collect();
             }
             ProgramFault::Crash => WriteEffect::Crash,
             ProgramFault::LostReply => WriteEffect::LostReply,
@@ -142,7 +145,7 @@ impl Baseline {
         let numbers: Vec<u32> = writes.map(|(number, _)| number).collect();
         let count = numbers.len().min(WRITES_MAX);
         let evenly_spread = (0..count).map(|index| numbers[index * numbers.len() / count]);
-        evenly_spread.map(|number| Mishap::Write { number, effect }).collect()
+        evenly_spread.map(|number| Disruption::Write { number, effect }).collect()
     }
 }
 
@@ -151,8 +154,10 @@ mod tests {
     use super::*;
 
     fn numbers(writes: Vec<bool>, fault: ProgramFault) -> Vec<u32> {
-        let mishaps = Baseline { writes, ..Baseline::default() }.mishaps(fault).into_iter();
-        mishaps.map(|mishap| if let Mishap::Write { number, .. } = mishap { number } else { 0 }).collect()
+        let disruptions = Baseline { writes, ..Baseline::default() }.disruptions(fault).into_iter();
+        disruptions
+            .map(|disruption| if let Disruption::Write { number, .. } = disruption { number } else { 0 })
+            .collect()
     }
 
     #[test]
@@ -167,8 +172,8 @@ mod tests {
         let watched = ["websites", "deployments", "secrets"].map(str::to_owned).to_vec();
         let baseline = Baseline { watched, writes: vec![false, false, true], ..Baseline::default() };
         let cases = baseline.cases(&[ProgramFault::StaleCache, ProgramFault::ServerError], LIVE_SEEDS, false);
-        let both =
-            ["deployments", "secrets"].map(|resource| Mishap::StaleCache { resource: resource.to_owned() });
-        assert!(cases.iter().any(|case| case.mishaps == both), "{cases:?}");
+        let both = ["deployments", "secrets"]
+            .map(|resource| Disruption::StaleCache { resource: resource.to_owned() });
+        assert!(cases.iter().any(|case| case.disruptions == both), "{cases:?}");
     }
 }

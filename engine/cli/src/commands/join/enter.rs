@@ -3,7 +3,7 @@
 use std::io::stdin;
 use std::path::{Path, PathBuf};
 
-use labkit_class_client::{Membership, Seat, Server, printable, send_rest};
+use labkit_class_client::{Enrollment, Membership, Server, printable, send_rest};
 use labkit_course_files::handout;
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Failure, Outcome, Screen, Style};
@@ -45,20 +45,20 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
         screen.print_prose(notice)
     }
     let course = fetch_course(screen, global, &server, &out)?;
-    let seat = match welcome.seat {
-        Some(seat) => seat,
+    let enrollment = match welcome.enrollment {
+        Some(enrollment) => enrollment,
         None => {
             // A token is sent only to the class that has issued it.
             let issued_here = earlier.filter(|class| is_same(class) || class.server.url == server.url);
             take_seat(screen, &server, issued_here, arguments.name.as_deref())?
         }
     };
-    let server = Server { token: seat.token, ..server };
+    let server = Server { token: enrollment.token, ..server };
     let edition = server.pulse(None, None).ok().and_then(|pulse| pulse.edition);
     let class = Membership {
         server,
-        id: seat.id,
-        name: seat.name,
+        id: enrollment.id,
+        name: enrollment.name,
         title,
         course,
         announced: Default::default(),
@@ -124,23 +124,23 @@ pub fn fetch_course(
     course::key_of(&in_folder(global, out))
 }
 
-/// Joins a workshop. A participant who uses its link again keeps the seat, unless the name is another one.
+/// Joins a workshop. A participant who uses its link again stays enrolled, unless the name is another one.
 fn take_seat(
     screen: &Screen,
     server: &Server,
     earlier: Option<&Membership>,
     name: Option<&str>,
-) -> Result<Seat, Failure> {
+) -> Result<Enrollment, Failure> {
     if let Some(class) = earlier
         && name.is_none_or(|name| name == class.name)
     {
         let with_token = Server { token: class.server.token.clone(), ..server.clone() };
-        if let Some(seat) = with_token.join(None).ok().and_then(|welcome| welcome.seat) {
-            return Ok(seat);
+        if let Some(enrollment) = with_token.join(None).ok().and_then(|welcome| welcome.enrollment) {
+            return Ok(enrollment);
         }
     }
     let name = name.map(str::to_owned).or_else(|| ask_name(screen));
-    server.join(name.as_deref())?.seat.ok_or_else(|| {
+    server.join(name.as_deref())?.enrollment.ok_or_else(|| {
         Failure::usage(text!("this workshop needs your name")).next(text!(
             "add --name NAME; if you have joined on another computer, use the link that labkit join --show-link prints there"
         ))

@@ -100,7 +100,7 @@ impl CheckVerb for RequestsCheck {
         self.selects(request) && self.accepts(request, code)
     }
 
-    fn deed(&self) -> Option<FoldKey> {
+    fn occurrence_key(&self) -> Option<FoldKey> {
         (self.is.is_none() && self.at_most.is_none()).then(|| FoldKey::of(self))
     }
 

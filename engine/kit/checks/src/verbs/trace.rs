@@ -157,7 +157,7 @@ impl CheckVerb for TraceCheck {
         &self.order
     }
 
-    fn deed(&self) -> Option<FoldKey> {
+    fn occurrence_key(&self) -> Option<FoldKey> {
         Some(FoldKey::of(self))
     }
 

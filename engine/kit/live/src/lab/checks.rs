@@ -248,7 +248,7 @@ fn without_goals(report: &CheckReport) -> CheckReport {
 /// A student who has read ahead may have run the commands before they counted.
 fn advice_after_reading_ahead(live: &LiveLab, check: &Check, report: &CheckReport) -> Option<Text> {
     let task = live.session.task();
-    let first = task.checks.iter().find(|check| check.asks_for_deed())?;
+    let first = task.checks.iter().find(|check| check.requires_action())?;
     let could_have = live.session.task_index() > 0 && task.setup.is_empty() && task.faults.is_empty();
     (could_have && first.id == check.id && !report.verdict.is_good())
         .then(|| text!("This counts from the start of the task. If you did it earlier, do it again."))

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_checks::{Judgement, judge_now};
-use labkit_replay::{Ending, GradeOptions, JudgedTask, Script, look_ahead, needs_look_ahead};
+use labkit_replay::{EndOfTask, GradeOptions, JudgedTask, Script, look_ahead, needs_look_ahead};
 use labkit_run::rest::REST_WAIT_MAX;
 use labkit_sim::RecordId;
 use labkit_text::text;
@@ -138,7 +138,7 @@ impl Session {
         self.cluster().world().settle().await;
         let moment = self.moment();
         let steps = self.inner.recorder.step_count();
-        let judged = look_ahead(&self.inner.run, self.ending(present.clone())).await.unwrap_or_else(|| {
+        let judged = look_ahead(&self.inner.run, self.end_of_task(present.clone())).await.unwrap_or_else(|| {
             self.warn(text!("labkit could not check whether this state lasts, so grading may give other points. This is a bug in labkit"));
             present.clone()
         });
@@ -147,7 +147,7 @@ impl Session {
         outlook
     }
 
-    fn ending(&self, present: Vec<Judgement>) -> Ending {
+    fn end_of_task(&self, present: Vec<Judgement>) -> EndOfTask {
         let script = Script {
             lab: self.lab().clone(),
             submission: self.snapshot(0).into_submission(self.lab(), None),
@@ -161,7 +161,7 @@ impl Session {
             checks: state.done.get(&index).cloned().unwrap_or_default(),
             until: Duration::ZERO,
         };
-        Ending {
+        EndOfTask {
             script: Arc::new(script),
             earlier: (0..state.task).map(judged).collect(),
             present,

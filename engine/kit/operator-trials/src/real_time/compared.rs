@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_checks::trial_run::{Outcome, set_up};
-use labkit_checks::{Check, Tested, TrialCheck};
+use labkit_checks::{Check, ProgramUnderTest, TrialCheck};
 use labkit_cluster::Cluster;
 use labkit_run::program_cases::Case;
 use labkit_run::state::Run;
@@ -80,7 +80,7 @@ impl Scenario {
         let run = Run::of_trial(cluster);
         let program = subject.program();
         let mut states = Vec::new();
-        let tested = Tested { run: &run, name: &subject.name, program: &program, case };
+        let tested = ProgramUnderTest { run: &run, name: &subject.name, program: &program, case };
         let played = self.play(&tested, subject.patience, expected, &mut states).await;
         let end = run.simulation().programs().end(&subject.name);
         // A command that has ended is the better explanation for any failure.
@@ -100,7 +100,7 @@ impl Scenario {
 
     async fn play(
         &self,
-        tested: &Tested<'_>,
+        tested: &ProgramUnderTest<'_>,
         patience: Duration,
         expected: Option<&Expected>,
         states: &mut Vec<EndState>,
@@ -145,7 +145,7 @@ impl Scenario {
 
 /// Waits until the objects are as expected and stay so. Fails if the command rests before that.
 async fn arrive(
-    tested: &Tested<'_>,
+    tested: &ProgramUnderTest<'_>,
     settling_time: Duration,
     patience: Duration,
     differences: impl Fn() -> Option<Text>,
@@ -170,9 +170,9 @@ async fn arrive(
     verdict()
 }
 
-fn require_writes(run: &Arc<Run>, tested: &Tested<'_>) -> Result<(), Text> {
+fn require_writes(run: &Arc<Run>, tested: &ProgramUnderTest<'_>) -> Result<(), Text> {
     let trial = TrialCheck { program: Some(tested.name.to_owned()), ..TrialCheck::default() };
-    if tested.case.mishaps.is_empty() && labkit_checks::baseline(run, &trial).writes.is_empty() {
+    if tested.case.disruptions.is_empty() && labkit_checks::baseline(run, &trial).writes.is_empty() {
         return Err(text!(
             "the command wrote nothing, so there is nothing to test; check that it watches the namespaces of the samples"
         ));

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use labkit_checks::trial_run::{Outcome, play_in, result_of};
-use labkit_checks::{Check, Judgement, Task, Tested, TrialCheck, baseline, verdicts};
+use labkit_checks::{Check, Judgement, ProgramUnderTest, Task, TrialCheck, baseline, verdicts};
 use labkit_cluster::programs::{Program, ProgramSpec};
 use labkit_cluster::{Cluster, TimelineEntry};
 use labkit_live::open_with_messages;
@@ -63,7 +63,7 @@ impl Subject {
         let trial = check.trial.as_ref().expect("the check has a trial").prepared(case);
         let run = Run::of_trial(cluster);
         let program = self.program();
-        let tested = Tested { run: &run, name: &self.name, program: &program, case };
+        let tested = ProgramUnderTest { run: &run, name: &self.name, program: &program, case };
         let skipping = run.component().spawn(skip_idle_time(run.simulation().clone(), self.patience));
         let outcome = play_in(&run, &trial, Some(tested)).await;
         skipping.abort();

@@ -114,7 +114,7 @@ impl CheckVerb for ChangedCheck {
         Input::Store
     }
 
-    fn deed(&self) -> Option<FoldKey> {
+    fn occurrence_key(&self) -> Option<FoldKey> {
         (self.is.is_none() && self.at_most.is_none()).then(|| FoldKey::of(self))
     }
 
