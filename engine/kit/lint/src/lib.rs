@@ -8,7 +8,7 @@
 //!
 //! `subject` is a task and its runs, and [`effect`] is what its solution achieves. Below them are `actions`, the kinds of
 //! steps; `seeds`, the seeds to grade on; `failures`, the summary of a failed run; and [`executor`], which runs the jobs.
-//! `observed` finds the steps that change nothing.
+//! `observed` finds the steps that change nothing. [`printing`] shows the results.
 //!
 //! Invariant: lint does not interpret a task's text. It reports what runs have shown, and the author decides what it means.
 
@@ -28,6 +28,7 @@ mod observed;
 pub mod own_submission;
 mod page_commands;
 mod pasted_share;
+pub mod printing;
 mod probes;
 mod record;
 mod seeds;
@@ -36,14 +37,13 @@ mod subject;
 
 pub use actions::manifests;
 pub use drill_selection::DrillSelection;
-pub use free::{FREE_LINES_MAX, FreeSummary, FreeValue, Freedom, Weight};
+pub use free::{FreeSummary, FreeValue, Freedom, Weight};
 pub use lint::{LintOptions, LintResult, lint_with};
 pub use lint_drills::{lint_drill, lint_drills};
 pub use lint_languages::{lint_languages, misnamed_pages};
 pub use lint_numbers::lint_numbers;
 pub use mutants::Survivor;
 pub use observed::observed_steps;
-pub use pasted_share::PastedShare;
 pub use record::{Recorded, readable, record};
 pub use seeds::SEED;
 pub use silent_checks::SilentCheck;

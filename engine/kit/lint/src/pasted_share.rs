@@ -10,7 +10,7 @@ const LAB_PERCENT_MAX: u32 = 50;
 const COURSE_PERCENT_MAX: u32 = 25;
 
 #[derive(Debug)]
-pub struct PastedShare {
+pub(crate) struct PastedShare {
     /// Includes the advice if the share is too large.
     pub description: Text,
     pub is_too_large: bool,

@@ -1,6 +1,5 @@
-//! `labkit lint`: tests labs. `selection` loads the labs and drills that the arguments name, and `printing` shows the results.
+//! `labkit lint`: tests labs. `selection` loads the labs and drills that the arguments name.
 
-mod printing;
 mod selection;
 
 use std::path::{Path, PathBuf};
@@ -12,13 +11,13 @@ use labkit_course::{LabFolder, drills};
 use labkit_course_files::course_lock::{self, OnChange};
 use labkit_course_files::{lab_lock, require_submissions};
 use labkit_lint::executor::{Executor, in_order, reporting};
+use labkit_lint::printing::{FreeListing, print_results};
 use labkit_lint::{LintOptions, LintResult, lint_drills, lint_with};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::Pace;
 use labkit_text::{Text, text};
 use labkit_workbench::{follow_text, paste};
 
-use self::printing::{FreeListing, print_results};
 use self::selection::{catalogues, is_course, labs, portable_labs};
 use super::grade::install_interrupt_flag;
 use crate::arguments::Global;

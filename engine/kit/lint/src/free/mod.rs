@@ -27,7 +27,8 @@ use crate::effect::kubectl_name;
 use crate::executor::Executor;
 use crate::subject::Subject;
 use baseline::Baseline;
-pub use summary::{FREE_LINES_MAX, FreeSummary};
+pub(crate) use summary::FREE_LINES_MAX;
+pub use summary::FreeSummary;
 use vocabulary::Vocabulary;
 
 /// Something that a submission can do differently from the solution, and keep all points of the task.

@@ -13,7 +13,7 @@ use labkit_text::{Language, Text, text};
 use super::{FreeValue, Freedom};
 
 /// Maximum number of lines for a lab, including the heading and the number of the values that are left out.
-pub const FREE_LINES_MAX: usize = 15;
+pub(crate) const FREE_LINES_MAX: usize = 15;
 
 /// A longer name of an object does not widen the first column.
 const OBJECT_COLUMNS_MAX: usize = 36;

@@ -1,8 +1,11 @@
 //! Prints the results of linting on a screen.
 
-use labkit_lint::{FREE_LINES_MAX, FreeSummary, LintResult, PastedShare};
 use labkit_screen::{Screen, Style};
 use labkit_text::text;
+
+use crate::free::{FREE_LINES_MAX, FreeSummary};
+use crate::lint::LintResult;
+use crate::pasted_share::PastedShare;
 
 /// Which of the values that the checks leave free are printed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
