@@ -25,7 +25,7 @@ pub mod session;
 pub use finish::{finish_advice, nothing_to_submit};
 pub use host::{BestScore, BestScores, Host, Machine};
 pub use lab::refusals::{fixed_order, not_paused};
-pub use lab::{Computer, Ending, LiveLab, LiveOptions, StartPoint, trial_view};
+pub use lab::{Computer, LiveLab, LiveOptions, StartPoint, Termination, trial_view};
 pub use own_cluster::OwnCluster;
 pub use restart::{Restart, grading_digest};
 pub use session::snapshot::Snapshot;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use labkit_live::protocol::requests::Page;
 use labkit_live::protocol::{Reply, Request};
-use labkit_live::{Ending, LiveLab};
+use labkit_live::{LiveLab, Termination};
 use labkit_screen::Failure;
 use labkit_storage::files::{cannot_create, cannot_read, make_private};
 use labkit_storage::{LabState, with_socket_path};
@@ -92,9 +92,11 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
     while let Ok(Some(line)) = lines.next_line().await {
         daemon.lab.note_request();
         let planned = plan(&daemon.lab, &line).await;
-        let stops = matches!(planned, Ok((_, Some(Ending::Stop))));
+        let stops = matches!(planned, Ok((_, Some(Termination::Stop))));
         let result = match planned {
-            Ok((_, Some(ending @ Ending::Restart(_)))) => return restart(&daemon, ending, lines, write),
+            Ok((_, Some(termination @ Termination::Restart(_)))) => {
+                return restart(&daemon, termination, lines, write);
+            }
             Ok((Request::Node(request), _)) => {
                 return node_session::server::serve(&daemon.lab, request, without_limit(lines), write).await;
             }
@@ -113,7 +115,7 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
         };
         let sent = write.write_all(&json_line(&Reply::of(result, daemon.lab.options().language))).await;
         if stops {
-            daemon.lab.end(Ending::Stop);
+            daemon.lab.end(Termination::Stop);
         }
         if sent.is_err() {
             return;
@@ -122,15 +124,15 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
 }
 
 /// Parses a request. If it ends the lab's world, also returns how the lab continues.
-async fn plan(lab: &LiveLab, line: &str) -> Result<(Request, Option<Ending>), Failure> {
+async fn plan(lab: &LiveLab, line: &str) -> Result<(Request, Option<Termination>), Failure> {
     let request = serde_json::from_str(line).map_err(|error| {
         Failure::usage(text!("the running lab does not support this request: {error}")).next(text!(
             "the lab was started by another version of labkit; run labkit stop, then start it again"
         ))
     })?;
     let read = |file: &str| std::fs::read(file).map_err(|error| cannot_read(Path::new(file), &error));
-    let ending = lab.plan_ending(&request, &read).await?;
-    Ok((request, ending))
+    let termination = lab.plan_termination(&request, &read).await?;
+    Ok((request, termination))
 }
 
 fn without_limit(lines: RequestLines) -> impl AsyncBufRead + Unpin {
@@ -156,8 +158,8 @@ async fn execute(
 }
 
 /// Restarts the lab and passes the connection on to the new one, which replies once it is ready.
-fn restart(daemon: &Daemon, ending: Ending, lines: RequestLines, write: OwnedWriteHalf) {
+fn restart(daemon: &Daemon, termination: Termination, lines: RequestLines, write: OwnedWriteHalf) {
     let stream = lines.into_inner().into_inner().into_inner().reunite(write);
     *daemon.reset_for.lock() = stream.ok().and_then(|stream| stream.into_std().ok());
-    daemon.lab.end(ending);
+    daemon.lab.end(termination);
 }

@@ -128,7 +128,7 @@ async fn serve(
     }
     tokio::select! {
         biased;
-        _ = daemon.lab.ending() => Ok(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }),
+        _ = daemon.lab.termination() => Ok(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }),
         never = control::accept(&daemon, &listener) => match never {},
     }
 }

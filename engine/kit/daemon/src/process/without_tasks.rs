@@ -33,7 +33,7 @@ pub async fn serve_without_tasks(
     let daemon = Daemon::new(LiveLab::new(session, options, host), Vec::new(), None);
     tokio::select! {
         biased;
-        _ = daemon.lab.ending() => {}
+        _ = daemon.lab.termination() => {}
         never = control::accept(&daemon, &listener) => match never {},
         () = report_node_ports(screen, node_ports) => {}
     }

@@ -8,7 +8,7 @@ use labkit_cluster::{Cluster, ServedEndpoints};
 use labkit_course::LabFolder;
 use labkit_live::protocol::replies::{ExamView, Ready};
 use labkit_live::session::Session;
-use labkit_live::{Ending, LiveLab, LiveOptions, Restart};
+use labkit_live::{LiveLab, LiveOptions, Restart, Termination};
 use labkit_reports::query::Query;
 use labkit_screen::layout::millis;
 use labkit_screen::{Exit, Failure};
@@ -111,11 +111,11 @@ pub(super) async fn run(
     }
 
     let source = services.source.as_deref();
-    let (reason, ending) = tokio::select! {
+    let (reason, termination) = tokio::select! {
         biased;
         signal = shutdown.first() => {
             let is_ctrl_c = signal == SignalKind::interrupt();
-            (if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal }, Ending::Stop)
+            (if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal }, Termination::Stop)
         }
         suspended = interruptions::wait_for_suspension(world.clock()) => {
             let mut snapshot = daemon.lab.session().snapshot(options.live.lab.digest());
@@ -125,8 +125,8 @@ pub(super) async fn run(
             let state = booted.into_reset_state(&daemon, restart)?;
             return Ok(WorldEnd::Reset(Box::new(ResetState { warning, ..state })));
         }
-        ending = daemon.lab.ending() => (EndReason::Stopped, ending),
-        () = idle::wait_until_idle(&world, &activity) => (EndReason::Idle, Ending::Stop),
+        termination = daemon.lab.termination() => (EndReason::Stopped, termination),
+        () = idle::wait_until_idle(&world, &activity) => (EndReason::Idle, Termination::Stop),
         (edit, waiting) = control::accept_until_edit(&daemon, &booted.listener, source, waiting) => {
             let Edit { lab, restart, notice } = edit;
             let state = booted.into_reset_state(&daemon, restart)?;
@@ -136,12 +136,12 @@ pub(super) async fn run(
         never = services.writer.save_changes(&daemon.lab) => match never {},
         never = services.reporter.inform(&daemon.lab) => match never {},
     };
-    if matches!(ending, Ending::Stop) {
+    if matches!(termination, Termination::Stop) {
         save_at_end(&daemon.lab, reason, &options).await;
     }
     let history = daemon.lab.session().history().await;
     last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());
-    if let Ending::Restart(restart) = ending {
+    if let Termination::Restart(restart) = termination {
         return Ok(WorldEnd::Reset(Box::new(booted.into_reset_state(&daemon, *restart)?)));
     }
     Ok(WorldEnd::Exited(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }))

@@ -4,7 +4,6 @@ mod announcements;
 mod answers;
 mod checks;
 mod dashboard;
-mod ending;
 mod exam;
 mod faults;
 mod files;
@@ -23,6 +22,7 @@ mod student;
 mod submit;
 mod targets;
 mod tasks;
+mod termination;
 mod trials;
 mod verbs;
 mod without_tasks;
@@ -47,10 +47,10 @@ use crate::programs::starter_files;
 use crate::protocol::{Client, Property, Reply, Request};
 use crate::session::{Session, TaskPace};
 
-pub use ending::Ending;
 pub use moves::StartPoint;
 pub use open_work::Computer;
 pub use options::LiveOptions;
+pub use termination::Termination;
 pub use trials::trial_view;
 
 /// Real time after which a request fails while the lab's time is paused.
@@ -69,7 +69,7 @@ pub struct LiveLab {
     /// The workstation's files, and their changes since the work was last recorded.
     files: Files,
     unsaved_files: Mutex<watch::Receiver<()>>,
-    ending: watch::Sender<Option<Ending>>,
+    termination: watch::Sender<Option<Termination>>,
     /// Number of faults that requests have injected. It is locked during an injection, so that their ids are unique.
     faults_injected: tokio::sync::Mutex<u32>,
 }
@@ -131,7 +131,7 @@ impl LiveLab {
             workstation: OnceLock::new(),
             unsaved_files: Mutex::new(files.root().changes()),
             files,
-            ending: watch::Sender::new(None),
+            termination: watch::Sender::new(None),
             faults_injected: last_fault.into(),
             session,
             options,
@@ -180,7 +180,7 @@ impl LiveLab {
 
     /// Executes a request, and returns its result once the work is stored. `events` receives progress and warnings.
     ///
-    /// The host itself must act on the requests that need a stream (`Node`, `Page`) or a new world (see [`Ending`]).
+    /// The host itself must act on the requests that need a stream (`Node`, `Page`) or a new world (see [`Termination`]).
     pub fn execute<'a>(
         &'a self,
         request: Request,

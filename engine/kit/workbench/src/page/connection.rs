@@ -6,7 +6,7 @@ use std::sync::Arc;
 use futures::future::BoxFuture;
 use labkit_live::protocol::replies::Moved;
 use labkit_live::protocol::{Property, Reply, Request};
-use labkit_live::{Ending, LiveLab};
+use labkit_live::{LiveLab, Termination};
 use labkit_screen::Failure;
 use labkit_text::{Language, Text, text};
 use serde_json::Value;
@@ -131,7 +131,7 @@ impl Connection {
 enum Answer {
     Done(Value),
     /// The lab ends after the reply.
-    Ends(Ending),
+    Ends(Termination),
 }
 
 async fn answer(lab: Arc<LiveLab>, outbox: Outbox, id: u64, request: Value) {
@@ -146,9 +146,9 @@ async fn answer(lab: Arc<LiveLab>, outbox: Outbox, id: u64, request: Value) {
     }
     match answer {
         Ok(Answer::Done(value)) => reply(Reply::Done(value)),
-        Ok(Answer::Ends(ending)) => {
+        Ok(Answer::Ends(termination)) => {
             reply(Reply::Done(Value::Null));
-            lab.end(ending);
+            lab.end(termination);
         }
         Err(failure) => reply(Reply::of(Err(failure), outbox.language)),
     }
@@ -160,8 +160,8 @@ async fn execute(lab: &LiveLab, request: Value, events: &(dyn Fn(Reply) + Sync))
     if request.has(Property::NotForPages) {
         return Err(refusal());
     }
-    if let Some(ending) = lab.plan_ending(&request, &|_| Err(refusal())).await? {
-        return Ok(Answer::Ends(ending));
+    if let Some(termination) = lab.plan_termination(&request, &|_| Err(refusal())).await? {
+        return Ok(Answer::Ends(termination));
     }
     let writes_file = matches!(request, Request::WriteFile(_));
     let result = lab.execute(request, events).await?;

@@ -8,7 +8,7 @@ use labkit_course::{LabFolder, Mode};
 use labkit_live::protocol::ErrorReply;
 use labkit_live::protocol::replies::damaged_records;
 use labkit_live::session::{Session, TaskPace};
-use labkit_live::{Computer, Ending, LiveLab, LiveOptions, Machine, Restart, Snapshot, StartPoint};
+use labkit_live::{Computer, LiveLab, LiveOptions, Machine, Restart, Snapshot, StartPoint, Termination};
 use labkit_notation::FILE_BYTES_MAX;
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_screen::Failure;
@@ -135,8 +135,8 @@ impl Standalone {
     pub fn run(mut self, world: World) -> BoxFuture<'static, Option<Standalone>> {
         Box::pin(async move {
             let lab = self.boot(&world).await?;
-            let ending = self.serve(&lab).await;
-            self.end(ending)
+            let termination = self.serve(&lab).await;
+            self.end(termination)
         })
     }
 
@@ -208,15 +208,15 @@ impl Standalone {
     }
 
     /// Serves the page, and saves the work, until the lab's world has to end.
-    pub(super) async fn serve(&mut self, lab: &Arc<LiveLab>) -> Ending {
+    pub(super) async fn serve(&mut self, lab: &Arc<LiveLab>) -> Termination {
         // These messages were meant for the previous world.
         while self.channel.from_page.try_recv().is_ok() {}
         let notes = std::mem::take(&mut self.notes);
         let moved = self.restart.moved.take();
-        let ending = tokio::select! {
+        let termination = tokio::select! {
             biased;
-            () = serve(lab.clone(), self.host.outbox.language, &notes, moved, &mut self.channel) => Ending::Stop,
-            ending = lab.ending() => ending,
+            () = serve(lab.clone(), self.host.outbox.language, &notes, moved, &mut self.channel) => Termination::Stop,
+            termination = lab.termination() => termination,
             never = save_changes(lab, &self.host) => never,
         };
         // The class server may have moved the deadline.
@@ -225,12 +225,12 @@ impl Standalone {
         {
             self.exam = Some(current);
         }
-        ending
+        termination
     }
 
-    /// Tells the page about the ending. Returns the lab if it has to restart.
-    pub(super) fn end(self, ending: Ending) -> Option<Standalone> {
-        let Ending::Restart(restart) = ending else { return self.stop(None) };
+    /// Tells the page about the termination. Returns the lab if it has to restart.
+    pub(super) fn end(self, termination: Termination) -> Option<Standalone> {
+        let Termination::Restart(restart) = termination else { return self.stop(None) };
         self.host.outbox.send(&ToPage::Restarting);
         Some(Standalone { restart: *restart, ..self })
     }
@@ -248,7 +248,7 @@ fn is_released_playground(work: &Work) -> bool {
 }
 
 /// Saves the lab now, and after every change. Never returns.
-async fn save_changes(lab: &LiveLab, host: &PageStorage) -> Ending {
+async fn save_changes(lab: &LiveLab, host: &PageStorage) -> Termination {
     let mut reported = None;
     loop {
         let warning = lab.save(None).await.err().or_else(|| playground_limit(lab.session()));

@@ -8,7 +8,7 @@ use labkit_cluster::shell::{Call, FileError};
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::{CommandHost, Store, confirmation};
 use labkit_live::protocol::{Client, Reply, Request};
-use labkit_live::{Ending, home};
+use labkit_live::{Termination, home};
 use labkit_screen::{Failure, Screen};
 use labkit_text::{Text, text};
 use serde_json::Value;
@@ -118,8 +118,8 @@ impl Client for OwnLab<'_> {
         let screen = screen.clone();
         lab.note_request();
         let read = |file: &str| call.files().read(file).map_err(|error| home::cannot_read(file, error));
-        if let Some(ending) = lab.plan_ending(&request, &read).await? {
-            if let Ending::Restart(restart) = &ending {
+        if let Some(termination) = lab.plan_termination(&request, &read).await? {
+            if let Termination::Restart(restart) = &termination {
                 // A page shows the notes itself, after the restart.
                 if let (Some(moved), None) = (&restart.moved, &program.download) {
                     for note in &moved.notes() {
@@ -128,7 +128,7 @@ impl Client for OwnLab<'_> {
                 }
                 screen.print_error(text!("Restarting the lab and the workstation. Your files are kept."));
             }
-            lab.end(ending);
+            lab.end(termination);
             return Ok(Value::Null);
         }
         // The request continues after Ctrl-C, because the lab records it only at its end.

@@ -12,7 +12,7 @@ use labkit_course::LabFolder;
 use labkit_live::protocol::replies::HistoryView;
 use labkit_live::protocol::requests;
 use labkit_live::session::TaskPace;
-use labkit_live::{Computer, Ending, LiveLab, LiveOptions, StartPoint};
+use labkit_live::{Computer, LiveLab, LiveOptions, StartPoint, Termination};
 use labkit_sim::Pace;
 use labkit_text::Language;
 use labkit_work::Work;
@@ -78,7 +78,7 @@ impl Laptop {
             lab.save(None).await.unwrap();
             let result = work(&lab).await;
             lab.save(None).await.unwrap();
-            if let Some(Ending::Restart(restart)) = lab.ending().now_or_never()
+            if let Some(Termination::Restart(restart)) = lab.termination().now_or_never()
                 && restart.snapshot.is_none()
             {
                 self.next = StartPoint::Fresh;

@@ -3,7 +3,7 @@
 use labkit_commands::{check, next, task};
 use labkit_course::Submission;
 use labkit_live::protocol::{Request, requests};
-use labkit_live::{Ending, Snapshot};
+use labkit_live::{Snapshot, Termination};
 use labkit_replay::{GradeOptions, grade};
 use labkit_screen::Exit::{Failed, Passed, Usage};
 use serde_json::json;
@@ -31,8 +31,8 @@ pub async fn live_and_graded_points(student: &Student) -> [u64; 2] {
 
 /// Returns the snapshot from which the lab would continue after a request.
 pub async fn continued(student: &Student, request: Request) -> Snapshot {
-    match student.lab.plan_ending(&request, &|_| Ok(Vec::new())).await.unwrap() {
-        Some(Ending::Restart(restart)) => restart.snapshot.unwrap(),
+    match student.lab.plan_termination(&request, &|_| Ok(Vec::new())).await.unwrap() {
+        Some(Termination::Restart(restart)) => restart.snapshot.unwrap(),
         other => panic!("{other:?}"),
     }
 }

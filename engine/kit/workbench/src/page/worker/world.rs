@@ -99,7 +99,7 @@ async fn run(mut lab: Standalone, world: World, mut controls: UnboundedReceiver<
     loop {
         let successor = tokio::select! {
             biased;
-            ending = lab.serve(&live) => return lab.end(ending).map_or(End::Stopped, |lab| End::Moved(Box::new(lab))),
+            termination = lab.serve(&live) => return lab.end(termination).map_or(End::Stopped, |lab| End::Moved(Box::new(lab))),
             Some(successor) = serve_controls(&live, &mut controls) => successor,
         };
         live.retire();

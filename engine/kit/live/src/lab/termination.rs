@@ -25,7 +25,7 @@ type ReadFile<'a> = &'a (dyn Fn(&str) -> Result<Vec<u8>, Failure> + Sync);
 
 /// How a lab continues after its world has ended.
 #[derive(Debug, Clone)]
-pub enum Ending {
+pub enum Termination {
     Stop,
     /// The lab restarts in a new world.
     Restart(Box<Restart>),
@@ -34,30 +34,30 @@ pub enum Ending {
 /// Ends the world if a request is cancelled after its move was recorded.
 struct EndOnDrop<'a> {
     lab: &'a LiveLab,
-    ending: Option<Ending>,
+    termination: Option<Termination>,
 }
 
 impl Drop for EndOnDrop<'_> {
     fn drop(&mut self) {
-        if let Some(ending) = self.ending.take() {
-            self.lab.end(ending);
+        if let Some(termination) = self.termination.take() {
+            self.lab.end(termination);
         }
     }
 }
 
 impl LiveLab {
-    /// Saves the work and returns the ending that a request asks for, which the caller must pass to [`LiveLab::end`].
+    /// Saves the work and returns the termination that a request asks for, which the caller must pass to [`LiveLab::end`].
     /// Returns `None` for all other requests.
-    pub fn plan_ending<'a>(
+    pub fn plan_termination<'a>(
         &'a self,
         request: &'a Request,
         read: ReadFile<'a>,
-    ) -> BoxFuture<'a, Result<Option<Ending>, Failure>> {
+    ) -> BoxFuture<'a, Result<Option<Termination>, Failure>> {
         Box::pin(async move {
             self.permit(request)?;
             if matches!(request, Request::Stop(_)) {
                 self.save_before_end(Some(EndReason::Stopped)).await?;
-                return Ok(Some(Ending::Stop));
+                return Ok(Some(Termination::Stop));
             }
             if !request.has(Property::Moves) {
                 return Ok(None);
@@ -71,10 +71,11 @@ impl LiveLab {
                 moved.was_paused = self.clock().is_frozen() && !self.session.cluster().holds_messages();
             }
             self.state().has_moved = true;
-            let mut guard = EndOnDrop { lab: self, ending: Some(Ending::Restart(Box::new(restart))) };
+            let mut guard =
+                EndOnDrop { lab: self, termination: Some(Termination::Restart(Box::new(restart))) };
             // After an error, the next world tries again and reports it.
             let _ = self.store().await;
-            Ok(guard.ending.take())
+            Ok(guard.termination.take())
         })
     }
 
@@ -158,15 +159,16 @@ impl LiveLab {
     }
 
     /// Asks the host to end the world.
-    pub fn end(&self, ending: Ending) {
-        self.ending.send_replace(Some(ending));
+    pub fn end(&self, termination: Termination) {
+        self.termination.send_replace(Some(termination));
     }
 
     /// Waits for [`LiveLab::end`].
-    pub async fn ending(&self) -> Ending {
-        let mut changes = self.ending.subscribe();
-        let ending = changes.wait_for(Option::is_some).await.ok().and_then(|ending| ending.clone());
-        ending.expect("the lab holds the sender")
+    pub async fn termination(&self) -> Termination {
+        let mut changes = self.termination.subscribe();
+        let termination =
+            changes.wait_for(Option::is_some).await.ok().and_then(|termination| termination.clone());
+        termination.expect("the lab holds the sender")
     }
 
     /// Describes a step that had another result when it was replayed.
