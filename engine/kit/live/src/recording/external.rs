@@ -14,7 +14,7 @@ use labkit_cluster::etcd::{Change, Request, request_of};
 use labkit_course::Lab;
 use labkit_reports::clients::ETCDCTL;
 use labkit_reports::request_info::{RequestInfo, is_dry_run};
-use labkit_run::state::Run;
+use labkit_run::state::{Moment, Run};
 use labkit_sim::{Record, RecordId};
 use labkit_steps::Step;
 
@@ -213,7 +213,7 @@ impl Follower {
             self.recorder.note_command(request.at, command);
         }
         // The request directly follows this record in the trace.
-        self.recorder.record_step(request.at, request.id - 1, step);
+        self.recorder.record_step(Moment { at: request.at, after: request.id - 1 }, step);
     }
 
     /// Whether the request opens a watch whose events a check looks for.

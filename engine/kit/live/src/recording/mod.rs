@@ -25,7 +25,7 @@ use labkit_course::{Lab, PlayedTask, WebhookAnswer};
 use labkit_notation::duration::{LabDuration, millis};
 use labkit_replay::{RecordedAnswer, TaskWork, WebhookLog};
 use labkit_reports::exam_attempt::ExamAttempt;
-use labkit_run::state::Run;
+use labkit_run::state::{Moment, Run};
 use labkit_sim::{RecordId, watch};
 use labkit_steps::Step;
 use parking_lot::Mutex;
@@ -56,7 +56,7 @@ pub(crate) struct Recording {
     /// Steps by start time.
     pub steps: Vec<RecordedStep>,
     /// For each step, its time and the trace record that preceded it.
-    order: Vec<(Duration, RecordId)>,
+    order: Vec<Moment>,
     pub webhooks: WebhookLog,
     /// The trace record that preceded the last answer of a webhook.
     last_webhook_call: RecordId,
@@ -151,16 +151,16 @@ impl Recorder {
         self.recording.lock().start()
     }
 
-    pub fn begin_task(&self, id: &str, setup_began: Option<Duration>, (began, after): (Duration, RecordId)) {
+    pub fn begin_task(&self, id: &str, setup_began: Option<Duration>, start: Moment) {
         {
             let mut recording = self.recording.lock();
             let index = recording.tasks.len();
             recording.webhooks.begin_task(index);
             recording.tasks.push(TaskRecord {
                 id: id.to_owned(),
-                began,
+                began: start.at,
                 setup_began,
-                after,
+                after: start.after,
                 ahead: None,
                 end: None,
             });
@@ -177,14 +177,14 @@ impl Recorder {
     }
 
     /// Ends the current task at the moment that was judged. Steps that have arrived since then follow the task.
-    pub fn end_task(&self, (at, after): (Duration, RecordId), done: bool, judged_steps: usize) {
+    pub fn end_task(&self, end: Moment, done: bool, judged_steps: usize) {
         {
             let recording = &mut *self.recording.lock();
             if let Some(task) = recording.tasks.last_mut() {
-                task.end = Some(TaskEnd { at, after, done });
+                task.end = Some(TaskEnd { at: end.at, after: end.after, done });
             }
             for (recorded, moment) in recording.steps.iter_mut().zip(&recording.order).skip(judged_steps) {
-                recorded.after_task |= *moment >= (at, after);
+                recorded.after_task |= *moment >= end;
             }
         }
         self.changed();
@@ -194,9 +194,9 @@ impl Recorder {
         self.recording.lock().steps.len()
     }
 
-    /// Records a step. `after` is the id of the trace record that preceded the step. It decides the order while the
-    /// clock is stopped, because requests are recorded only when their response arrives.
-    pub fn record_step(&self, at: Duration, after: RecordId, mut step: Step) {
+    /// Records a step that began at `moment`. It may precede steps that are already recorded, because requests are
+    /// recorded only when their response arrives.
+    pub fn record_step(&self, moment: Moment, mut step: Step) {
         if self.is_time_up() {
             return;
         }
@@ -209,12 +209,16 @@ impl Recorder {
         }
         {
             let mut recording = self.recording.lock();
-            let place = recording.order.partition_point(|before| *before <= (at, after));
-            recording.order.insert(place, (at, after));
-            let task = recording.tasks.iter().rposition(|task| (task.began, task.after) <= (at, after));
+            let place = recording.order.partition_point(|before| *before <= moment);
+            recording.order.insert(place, moment);
+            let task = recording
+                .tasks
+                .iter()
+                .rposition(|task| Moment { at: task.began, after: task.after } <= moment);
             let end = task.and_then(|task| recording.tasks[task].end);
-            step.after_task = end.is_some_and(|end| end.done && (end.at, end.after) <= (at, after));
-            let recorded = RecordedStep::new(recording.since_start(at), task.unwrap_or(0), step);
+            step.after_task =
+                end.is_some_and(|end| end.done && Moment { at: end.at, after: end.after } <= moment);
+            let recorded = RecordedStep::new(recording.since_start(moment.at), task.unwrap_or(0), step);
             recording.steps.insert(place, recorded);
         }
         self.changed();
@@ -395,11 +399,11 @@ mod tests {
         let seconds = Duration::from_secs;
         let recorder = Recorder::default();
         for (id, began, end) in tasks {
-            recorder.begin_task(id, None, (seconds(*began), 1));
-            end.iter().for_each(|end| recorder.end_task((seconds(*end), 1), true, 0));
+            recorder.begin_task(id, None, Moment { at: seconds(*began), after: 1 });
+            end.iter().for_each(|end| recorder.end_task(Moment { at: seconds(*end), after: 1 }, true, 0));
         }
         for (at, step) in steps {
-            recorder.record_step(seconds(*at), 0, serde_yaml::from_str(step).unwrap());
+            recorder.record_step(Moment { at: seconds(*at), after: 0 }, serde_yaml::from_str(step).unwrap());
         }
         recorder
     }
@@ -438,7 +442,8 @@ mod tests {
     #[test]
     fn a_step_belongs_to_the_task_that_it_ends_while_the_clock_is_stopped() {
         let recorder = recorder(&[("one", 0, Some(5)), ("two", 5, None)], &[(5, "etcdctl: put a b")]);
-        recorder.record_step(Duration::from_secs(5), 1, serde_yaml::from_str("etcdctl: put c d").unwrap());
+        let moment = Moment { at: Duration::from_secs(5), after: 1 };
+        recorder.record_step(moment, serde_yaml::from_str("etcdctl: put c d").unwrap());
         let expected = ["one 5s: etcdctl put a b", "two 0s: etcdctl put c d"];
         check(&recorder, &["etcdctl"], 5, &expected, &["one 5s", "two 0s"]);
     }

@@ -4,7 +4,6 @@
 
 use std::fmt;
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::{Input, Session};
@@ -13,9 +12,9 @@ use labkit_cluster::shell::Editor;
 use labkit_notation::FILE_BYTES_MAX;
 use labkit_notation::duration::{LAB_DURATION_MAX, LabDuration};
 use labkit_reports::report::StepOutcome;
-use labkit_run::state::Run;
+use labkit_run::state::{Moment, Run};
 use labkit_run::{Content, FileEdit};
-use labkit_sim::{Effects, RecordId, effects};
+use labkit_sim::{Effects, effects};
 use labkit_steps::{NodeCommand, Step};
 use parking_lot::Mutex;
 
@@ -32,8 +31,8 @@ struct NodeSession {
     recorder: Recorder,
     /// The step without its input.
     command: NodeCommand,
-    /// Time of the last input, and the trace record before it.
-    moment: (Duration, RecordId),
+    /// The moment of the last input.
+    moment: Moment,
     /// Input that has not been recorded in a step yet.
     input: Vec<u8>,
     effects: Arc<Effects>,
@@ -130,7 +129,7 @@ impl InputRecorder for NodeSession {
     fn end(&mut self, outcome: Option<StepOutcome>) {
         let is_interrupted = outcome.is_none();
         if self.command.terminal.is_none() {
-            let lasted = whole_millis(self.run.now().saturating_sub(self.moment.0)).min(LAB_DURATION_MAX);
+            let lasted = whole_millis(self.run.now().saturating_sub(self.moment.at)).min(LAB_DURATION_MAX);
             let interrupt_after = is_interrupted.then_some(LabDuration(lasted));
             self.record(NodeCommand { interrupt_after, ..self.command.clone() }, outcome);
             return;
@@ -166,7 +165,7 @@ impl NodeSession {
     /// Tells undo of the command that the next step belongs to.
     fn note_command(&mut self, input: &[u8]) {
         let NodeCommand { name, command: words, .. } = &self.command;
-        let at = self.moment.0;
+        let at = self.moment.at;
         if let Some(commands) = &mut self.commands {
             commands.add_input(at, name, input);
         } else if self.effects.has_changes() {
@@ -185,7 +184,6 @@ impl NodeSession {
         let input = if command.terminal.is_some() { with_line_feeds(input) } else { input };
         self.note_command(&input);
         let command = NodeCommand { stdin: (!input.is_empty()).then_some(Content(input)), ..command };
-        let (at, after) = self.moment;
-        self.recorder.record_step(at, after, Step { node: Some(command), outcome, ..Step::default() });
+        self.recorder.record_step(self.moment, Step { node: Some(command), outcome, ..Step::default() });
     }
 }

@@ -2,15 +2,13 @@
 //! step, and its input becomes `input` steps at the times when the process received it.
 
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use labkit_cluster::client::{HttpRequest, Input, Session};
 use labkit_cluster::shell::TypedInput;
 use labkit_cluster::{SessionObserver, SessionRequest};
 use labkit_reports::report::StepOutcome;
 use labkit_run::Content;
-use labkit_run::state::Run;
-use labkit_sim::RecordId;
+use labkit_run::state::{Moment, Run};
 use labkit_steps::{ExecStep, InputStep, SessionPart, Step};
 use parking_lot::Mutex;
 
@@ -61,8 +59,7 @@ impl PodSessions {
             commands.begin(record.at, Command::of_client(sent, &description));
         }
         self.recorder.record_step(
-            record.at,
-            id - 1,
+            Moment { at: record.at, after: id - 1 },
             Step { exec: Some(exec), identity, outcome: Some(StepOutcome::Accepted), ..Step::default() },
         );
         let moment = run.moment();
@@ -92,8 +89,8 @@ struct RecordedSession {
     recorder: Recorder,
     number: u32,
     tty: bool,
-    /// The time of the next step, and the trace record before it.
-    moment: (Duration, RecordId),
+    /// The moment of the next step.
+    moment: Moment,
     /// Input that has not been recorded in a step yet.
     input: Vec<u8>,
     pod: String,
@@ -132,13 +129,12 @@ impl RecordedSession {
     /// Records a step with the input so far, unless it would do nothing.
     fn record(&mut self, close: Option<SessionPart>) {
         let input = std::mem::take(&mut self.input);
-        self.commands.add_input(self.moment.0, &self.pod, &input);
+        self.commands.add_input(self.moment.at, &self.pod, &input);
         let stdin =
             (!input.is_empty()).then(|| Content(if self.tty { with_line_feeds(input) } else { input }));
         if stdin.is_some() || close.is_some() {
             let input = InputStep { session: self.number, stdin, close };
-            let (at, after) = self.moment;
-            self.recorder.record_step(at, after, Step { input: Some(input), ..Step::default() });
+            self.recorder.record_step(self.moment, Step { input: Some(input), ..Step::default() });
         }
     }
 }

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use labkit_replay::RecordedAnswer;
+use labkit_run::state::Moment;
 use labkit_sim::RecordId;
 
 use super::{Recorder, Recording, TaskEnd};
@@ -47,7 +48,7 @@ impl Recorder {
         }
         for recorded in saved.steps {
             recording.size.add(&recorded.step);
-            recording.order.push((start + Duration::from_millis(recorded.at_ms), 0));
+            recording.order.push(Moment { at: start + Duration::from_millis(recorded.at_ms), after: 0 });
             recording.steps.push(recorded);
         }
         recording.boot = saved.boot.or(recording.boot);

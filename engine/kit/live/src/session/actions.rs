@@ -2,14 +2,13 @@
 //! is recorded as a step.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_cluster::client::Session as ProcessSession;
 use labkit_cluster::node::SessionOptions;
 use labkit_cluster::shell::Editor;
 use labkit_notation::duration::SkippedTime;
-use labkit_sim::RecordId;
+use labkit_run::state::Moment;
 use labkit_steps::faults::FaultSpec;
 use labkit_steps::{Heal, ProgramStep, Start, Step, Stop};
 use labkit_text::{Language, Text, text};
@@ -42,10 +41,10 @@ impl Session {
                 return Err(text!("this lab has no program {name}"));
             }
             self.wait_for_setup().await;
-            let (at, after) = self.moment();
+            let moment = self.moment();
             let program = ProgramStep::of_source(name, source);
             let warnings = program.load(&self.inner.run).await?;
-            self.record_command(at, after, Step { program: Some(program), ..Step::default() });
+            self.record_command(moment, Step { program: Some(program), ..Step::default() });
             Ok(warnings)
         })
     }
@@ -64,11 +63,11 @@ impl Session {
         self.wait_for_setup().await;
         let command = Command::new("labkit fault heal", Source::Invocation(ids.join(" ")));
         for id in ids {
-            let (at, after) = self.moment();
+            let moment = self.moment();
             let step = Step { heal: Some(Heal((*id).to_owned())), ..Step::default() };
             step.run(&self.inner.run).await.map_err(|failure| failure.error)?;
-            self.inner.recorder.note_command(at, command.clone());
-            self.inner.recorder.record_step(at, after, step);
+            self.inner.recorder.note_command(moment.at, command.clone());
+            self.inner.recorder.record_step(moment, step);
         }
         Ok(())
     }
@@ -109,15 +108,15 @@ impl Session {
         Box::pin(async move {
             self.lab().submission.permit(step.verb_name())?;
             self.wait_for_setup().await;
-            let (at, after) = self.moment();
+            let moment = self.moment();
             let printed = step.run(&self.inner.run).await.map_err(|failure| failure.error)?;
-            self.record_command(at, after, step);
+            self.record_command(moment, step);
             Ok(printed)
         })
     }
 
     /// Records a step that is a whole command.
-    pub(super) fn record_command(&self, at: Duration, after: RecordId, step: Step) {
+    pub(super) fn record_command(&self, moment: Moment, step: Step) {
         let command = match step.fast_forward {
             Some(by) if self.cluster().world().clock().is_frozen() => {
                 Command::pacing(&format!("labkit step {by}"))
@@ -125,7 +124,7 @@ impl Session {
             Some(_) => Command::pacing(&step.command()),
             None => Command::single(&step.command()),
         };
-        self.inner.recorder.note_command(at, command);
-        self.inner.recorder.record_step(at, after, step);
+        self.inner.recorder.note_command(moment.at, command);
+        self.inner.recorder.record_step(moment, step);
     }
 }

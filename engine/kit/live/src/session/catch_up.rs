@@ -90,9 +90,9 @@ impl Session {
         let divergence = run.divergence();
         self.inner.state.lock().is_restoring = true;
         world.reproduce(snapshot.edition, snapshot.winners.clone());
-        recorder.begin_repetition(run.moment().1, &[]);
+        recorder.begin_repetition(run.moment().after, &[]);
         self.replay(&rest.undivided_work()).await;
-        recorder.end_repetition(run.moment().1);
+        recorder.end_repetition(run.moment().after);
         recorder.adopt(rest.recording(self.lab()));
         if run.divergence() != divergence || self.snapshot(0).position().state != snapshot.position().state {
             return false;

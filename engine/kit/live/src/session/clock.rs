@@ -27,10 +27,10 @@ impl Session {
         if raft == Raft::Hold && !self.cluster().holds_messages() {
             self.freeze_for_messages().await;
         }
-        let (at, after) = self.moment();
+        let moment = self.moment();
         let view = raft.perform(&self.inner.run).await;
         if view.is_ok() {
-            self.record_command(at, after, Step { raft: Some(raft), ..Step::default() });
+            self.record_command(moment, Step { raft: Some(raft), ..Step::default() });
         }
         let must_thaw = !self.cluster().holds_messages()
             && std::mem::take(&mut self.inner.state.lock().frozen_for_messages);

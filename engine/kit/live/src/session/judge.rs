@@ -209,7 +209,7 @@ impl Session {
                     }
                     let outlook =
                         self.unless_cluster_fails(self.outlook()).await.map_err(|failure| failure.message)?;
-                    self.inner.recorder.note_command(outlook.moment.0, Command::pacing("labkit next"));
+                    self.inner.recorder.note_command(outlook.moment.at, Command::pacing("labkit next"));
                     self.complete_schedule().await;
                     self.end_task(index, outlook, false).await;
                     self.move_on_to(index + 1).await;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use labkit_checks::{Judgement, judge_now};
 use labkit_replay::{EndOfTask, GradeOptions, JudgedTask, Script, look_ahead, needs_look_ahead};
 use labkit_run::rest::REST_WAIT_MAX;
-use labkit_sim::RecordId;
+use labkit_run::state::Moment;
 use labkit_text::text;
 
 use super::Session;
@@ -16,7 +16,7 @@ use super::Session;
 #[derive(Debug, Clone)]
 pub(super) struct Outlook {
     pub judged: Vec<Judgement>,
-    pub moment: (Duration, RecordId),
+    pub moment: Moment,
     /// The number of steps that were recorded by then.
     pub steps: usize,
 }
@@ -173,7 +173,7 @@ impl Session {
         let lapse =
             |(was, judged): (&Judgement, &Judgement)| (was.passed && !judged.passed).then(|| judged.clone());
         let failures: Vec<_> = present.iter().zip(&outlook.judged).map(lapse).collect();
-        let (now, _) = outlook.moment;
+        let now = outlook.moment.at;
         let mut state = self.inner.state.lock();
         let earlier = state.lapses.take().filter(|lapses| lapses.steps == outlook.steps);
         if failures.iter().any(Option::is_some) {

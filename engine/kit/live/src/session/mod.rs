@@ -52,8 +52,8 @@ use labkit_replay::hidden_setup::SetupPolicy;
 use labkit_replay::run_setup;
 use labkit_reports::exam_attempt::ExamAttempt;
 use labkit_reports::report::CheckReport;
-use labkit_run::state::{Run, RunSettings};
-use labkit_sim::{RecordId, Seed, World};
+use labkit_run::state::{Moment, Run, RunSettings};
+use labkit_sim::{Seed, World};
 use labkit_text::Text;
 use labkit_why::ChangeLog;
 use parking_lot::Mutex;
@@ -298,7 +298,7 @@ impl Session {
     }
 
     /// The current time and the latest trace record.
-    fn moment(&self) -> (Duration, RecordId) {
+    fn moment(&self) -> Moment {
         self.inner.run.moment()
     }
 

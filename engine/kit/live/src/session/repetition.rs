@@ -93,7 +93,7 @@ impl Session {
     /// Repeats work that was set aside up to the end of its task, or from there up to the next task.
     async fn repeat_steps(&self, player: &mut Player<'_>, webhooks: &[RecordedAnswer]) {
         let play = async {
-            self.inner.recorder.begin_repetition(self.moment().1, webhooks);
+            self.inner.recorder.begin_repetition(self.moment().after, webhooks);
             loop {
                 match player.next_cue().await {
                     Some(Cue::Step { step, timeout }) => self.repeat_step(*step, timeout).await,
@@ -101,7 +101,7 @@ impl Session {
                     Some(Cue::End(_) | Cue::Open(_)) | None => break,
                 }
             }
-            self.inner.recorder.end_repetition(self.moment().1);
+            self.inner.recorder.end_repetition(self.moment().after);
         };
         self.cluster().world().clock().run_accelerated(play).await;
     }
@@ -109,7 +109,7 @@ impl Session {
     /// Records the step with its new outcome, and warns if it was accepted and is refused now.
     async fn repeat_step(&self, mut step: Step, timeout: Option<Duration>) {
         let run = &self.inner.run;
-        let (at, after) = self.moment();
+        let moment = self.moment();
         let earlier = step.outcome.take();
         if let StepProgress::Done(result) = perform(run, &step, timeout).await
             && earlier.is_some()
@@ -127,6 +127,6 @@ impl Session {
                 ));
             }
         }
-        self.inner.recorder.record_step(at, after, Step { at: None, ..step });
+        self.inner.recorder.record_step(moment, Step { at: None, ..step });
     }
 }

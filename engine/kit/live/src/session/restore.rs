@@ -57,14 +57,14 @@ impl Session {
         self.inner.state.lock().is_restoring = true;
         self.warn_of_future_date();
         self.cluster().world().reproduce(snapshot.edition, snapshot.winners.clone());
-        recorder.begin_repetition(run.moment().1, &snapshot.webhooks);
+        recorder.begin_repetition(run.moment().after, &snapshot.webhooks);
         let work = if saved.tasks.is_empty() {
             snapshot.undivided_work()
         } else {
             saved.work(Duration::from_millis(snapshot.at_ms))
         };
         self.replay(&work).await;
-        recorder.end_repetition(run.moment().1);
+        recorder.end_repetition(run.moment().after);
         recorder.adopt(saved);
         let divergence = run.divergence();
         self.close_pod_sessions();
@@ -101,10 +101,10 @@ impl Session {
 
     /// The clients of these sessions are gone, so later replays must close them at this moment, too.
     pub(super) fn close_pod_sessions(&self) {
-        let (at, after) = self.moment();
+        let moment = self.moment();
         for session in self.inner.run.disconnect_pod_sessions() {
             let input = InputStep { session, stdin: None, close: Some(SessionPart::Connection) };
-            self.inner.recorder.record_step(at, after, Step { input: Some(input), ..Step::default() });
+            self.inner.recorder.record_step(moment, Step { input: Some(input), ..Step::default() });
         }
     }
 

@@ -231,7 +231,7 @@ async fn act(session: &Session, step: &Step) {
     if !run.holds_messages() {
         tokio::time::sleep(TYPING).await;
     }
-    let (at, after) = session.moment();
+    let moment = session.moment();
     let has_succeeded = run_step(run, &step, Templates::Literal, None).await.is_ok();
     let is_command = match step.as_verb().request_target() {
         RequestTarget::None => has_succeeded && step.wait.is_none(),
@@ -242,6 +242,6 @@ async fn act(session: &Session, step: &Step) {
     };
     if is_command {
         let outcome = Some(StepOutcome::of_success(has_succeeded));
-        session.inner.recorder.record_step(at, after, Step { task: None, at: None, outcome, ..step });
+        session.inner.recorder.record_step(moment, Step { task: None, at: None, outcome, ..step });
     }
 }

@@ -117,12 +117,20 @@ struct State {
     holds: Vec<Range<RecordId>>,
     steps: Vec<StepReport>,
     /// The first step whose outcome was not the recorded one, with the moment of its start.
-    divergence: Option<((Duration, RecordId), Divergence)>,
+    divergence: Option<(Moment, Divergence)>,
     terminals: Terminals,
     /// The sessions that `input` steps refer to, by number.
     pod_sessions: BTreeMap<u32, PodSession>,
     /// `None` until a task has begun.
     trace_folds: Option<Arc<TraceFolds>>,
+}
+
+/// A point in a run. Moments are ordered by their time and, while the clock is stopped, by the trace.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Moment {
+    pub at: Duration,
+    /// The last trace record before it.
+    pub after: RecordId,
 }
 
 /// State of the cluster at the start of the current task.
@@ -247,9 +255,8 @@ impl Run {
         }
     }
 
-    /// The current time and the latest trace record, which orders events while the clock is stopped.
-    pub fn moment(&self) -> (Duration, RecordId) {
-        (self.now(), self.cluster.world().trace().last_id())
+    pub fn moment(&self) -> Moment {
+        Moment { at: self.now(), after: self.cluster.world().trace().last_id() }
     }
 
     /// Runs the setup of a task, and notes which records belong to it.

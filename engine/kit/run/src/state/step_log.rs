@@ -1,11 +1,8 @@
 //! The steps that a run has reported, and the first one whose outcome was not the recorded one.
 
-use std::time::Duration;
-
 use labkit_reports::report::{Divergence, StepReport};
-use labkit_sim::RecordId;
 
-use super::Run;
+use super::{Moment, Run};
 use crate::step_result::{StepResult, set_outcome};
 
 impl Run {
@@ -26,7 +23,7 @@ impl Run {
     }
 
     /// Notes a step whose outcome is not the recorded one. A step that began earlier may end later.
-    pub fn note_divergence(&self, began: (Duration, RecordId), divergence: Divergence) {
+    pub fn note_divergence(&self, began: Moment, divergence: Divergence) {
         let first = &mut self.state.lock().divergence;
         if first.as_ref().is_none_or(|(earliest, _)| began < *earliest) {
             *first = Some((began, divergence));
