@@ -12,7 +12,12 @@ pub struct ShutdownSignals {
 }
 
 impl ShutdownSignals {
-    pub fn listen(foreground: bool) -> Result<ShutdownSignals, Failure> {
+    /// Listens in a process that belongs to a terminal, so that a hangup ends it too.
+    pub fn listen_in_foreground() -> Result<ShutdownSignals, Failure> {
+        ShutdownSignals::listen(true)
+    }
+
+    pub(crate) fn listen(foreground: bool) -> Result<ShutdownSignals, Failure> {
         let mut kinds = vec![SignalKind::terminate(), SignalKind::interrupt()];
         if foreground {
             kinds.push(SignalKind::hangup());

@@ -35,7 +35,7 @@ pub fn run(screen: &Screen, arguments: &EtcdArguments) -> Outcome {
 }
 
 async fn member(screen: &Screen, world: World, config: MemberConfig, listen: ListenAddresses) -> Outcome {
-    let mut shutdown = ShutdownSignals::listen(true)?;
+    let mut shutdown = ShutdownSignals::listen_in_foreground()?;
     let name = config.name.clone();
     let data_dir = config.data_dir.clone();
     let peers = join_urls(&listen.peers);

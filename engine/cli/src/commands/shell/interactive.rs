@@ -87,7 +87,7 @@ impl UserShell {
             Failure::usage(text!("cannot run the shell {program}: {error}"))
                 .next(text!("choose another one: export SHELL=/bin/bash"))
         };
-        let mut signals = ShutdownSignals::listen(true)?;
+        let mut signals = ShutdownSignals::listen_in_foreground()?;
         let mut shell = tokio::process::Command::from(command).spawn().map_err(cannot_run)?;
         let process = shell.id().and_then(|id| i32::try_from(id).ok()).map(Pid::from_raw);
         loop {

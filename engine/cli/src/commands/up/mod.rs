@@ -61,7 +61,7 @@ async fn serve(
     has_storage: bool,
 ) -> Outcome {
     world.trace().keep(LiveLab::RECORDS_WITHOUT_TASKS);
-    let mut shutdown = ShutdownSignals::listen(true)?;
+    let mut shutdown = ShutdownSignals::listen_in_foreground()?;
     let progress = Progress::spinning(screen);
     progress.set_message(text!("booting a cluster"));
 
