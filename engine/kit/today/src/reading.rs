@@ -74,7 +74,8 @@ pub(crate) fn print_context(
     screen.print_prose(screen.paint(Style::Dim, text!("From {section}:", section = section.title())));
     screen.print("");
     let (folder, markdown) = load(study, lesson, screen.language)?;
-    let context = Readme::new(&folder.lab, &markdown, screen.language, true).text_before_quiz(id.position);
+    let context =
+        Readme::new(&folder.lab, &markdown, screen.language, Folds::Open).text_before_quiz(id.position);
     if !context.is_empty() {
         screen.print_prose(context);
         screen.print("");

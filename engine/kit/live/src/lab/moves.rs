@@ -51,7 +51,7 @@ fn label_with_all_objects(work: &Work, action: EntryId, end: EntryId) -> Option<
     };
     let earlier_count = steps_at(entry.parent?)?.len();
     let steps = steps_at(end)?;
-    with_all_objects(label, steps.iter().skip(earlier_count).map(|(_, step)| step))
+    with_all_objects(label, steps.iter().skip(earlier_count).map(|timed| &timed.step))
 }
 
 impl LiveOptions {

@@ -118,7 +118,7 @@ impl<'a> Readme<'a> {
         paragraphs.retain(|paragraph| !paragraph.is_empty());
         let mut writer = Writer::new(self.language);
         for paragraph in &paragraphs[paragraphs.len().saturating_sub(CONTEXT_PARAGRAPHS_MAX)..] {
-            writer.blocks(paragraph, &[], self.unfolds);
+            writer.blocks(paragraph, &[], self.folds);
         }
         writer.finish()
     }

@@ -137,7 +137,7 @@ fn the_text_before_a_quiz_begins_after_its_task_or_the_previous_quiz() {
         ["Welcome.\n\n{{task a}}\n\nPaint it.\n\n", quiz, "A.\n\nB.\n\nC.\n\nD.\n\nE.\n\n", quiz, quiz]
             .concat();
     let lab = lab(None);
-    let readme = Readme::new(&lab, &page, Language::En, true);
+    let readme = Readme::new(&lab, &page, Language::En, Folds::Open);
     assert_eq!(readme.text_before_quiz(1), "Paint it.");
     assert_eq!(readme.text_before_quiz(2), "B.\n\nC.\n\nD.\n\nE.");
     assert_eq!(readme.text_before_quiz(3), "");
