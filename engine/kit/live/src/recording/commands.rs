@@ -50,12 +50,12 @@ impl fmt::Debug for CommandObserver {
 }
 
 impl Recorder {
-    /// Returns `false` if there already is an observer.
+    /// Sets the observer. Returns `false` if there already is one.
     pub fn observe_commands(&self, observer: CommandObserver) -> bool {
         self.command_observer.set(observer).is_ok()
     }
 
-    /// Must precede the recording of the command's step.
+    /// Tells the observer that a command begins. This must precede the recording of the command's step.
     pub fn note_command(&self, at: Duration, command: Command) {
         self.note_running_commands();
         self.report_command(at, command);
@@ -125,15 +125,16 @@ impl Command {
         Some(Command::of_client(sent, &description))
     }
 
-    /// `description` is the label if the client has not sent its command line.
+    /// Returns the command that has sent a request. `description` is the label if the client has not sent its command
+    /// line.
     pub(super) fn of_client(sent: &HttpRequest, description: &str) -> Command {
-        let Some(whole) = &sent.full_request else { return Command::single(description) };
-        let source = match &whole.command.session {
+        let Some(full_request) = &sent.full_request else { return Command::single(description) };
+        let source = match &full_request.command.session {
             Some(session) => Source::Invocation(session.clone()),
             None if matches!(&*sent.user_agent, "curl" | "Wget" | "kubectl") => Source::Single,
             None => Source::Client(sent.user_agent.to_string()),
         };
-        match &whole.command.line {
+        match &full_request.command.line {
             Some(line) => Command::new(&percent_decode_str(line).decode_utf8_lossy(), source),
             None => Command::new(description, source),
         }
@@ -154,7 +155,7 @@ impl Command {
     }
 }
 
-/// `pods/web`, or `pods/` for a request without a name.
+/// Names the object of a request, as in `pods/web`, or `pods/` for a request without a name.
 fn object_of(info: &RequestInfo<'_>, body: Option<&Value>) -> String {
     let name = body.and_then(|body| body["metadata"]["name"].as_str()).unwrap_or(info.name);
     format!("{}/{name}", info.plural)

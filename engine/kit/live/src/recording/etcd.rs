@@ -55,8 +55,8 @@ pub(super) fn step_of(
     if change == Change::None && !is_accepted_write && !is_needed {
         return None;
     }
-    let is_known = change != Change::Possible && !has_expired;
-    let outcome = is_known.then(|| StepOutcome::of_success(error.is_none()));
+    let has_outcome = change != Change::Possible && !has_expired;
+    let outcome = has_outcome.then(|| StepOutcome::of_success(error.is_none()));
     let is_for_member = matches!(request, Request::MoveLeader { .. } | Request::Defragment);
     let members = if is_for_member {
         Vec::new()
@@ -72,6 +72,14 @@ pub(super) fn step_of(
         }
         return Some(Step { etcd_request: Some(request), outcome, ..Step::default() });
     };
+    let end_of_flags = words.iter().position(|word| word == "--").unwrap_or(words.len());
+    words.splice(end_of_flags..end_of_flags, replay_flags(request, &response, &members));
+    let line = words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ");
+    Some(Step { etcdctl: Some(Etcdctl(line)), outcome, ..Step::default() })
+}
+
+/// Returns the flags with which etcdctl reaches the same members in a replay, and gets the same lease.
+fn replay_flags(request: &Request, response: &Response<'_>, members: &[String]) -> Vec<String> {
     let mut flags = Vec::new();
     if !members.is_empty() {
         flags.push(format!("--endpoints={}", members.join(",")));
@@ -80,10 +88,7 @@ pub(super) fn step_of(
         // Keep the lease id, because later commands refer to it.
         flags.push(format!("--id={id}"));
     }
-    let end_of_flags = words.iter().position(|word| word == "--").unwrap_or(words.len());
-    words.splice(end_of_flags..end_of_flags, flags);
-    let line = words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ");
-    Some(Step { etcdctl: Some(Etcdctl(line)), outcome, ..Step::default() })
+    flags
 }
 
 /// Converts a change whose outcome is not known yet.

@@ -53,6 +53,9 @@ pub(super) struct Follower {
     first_revision: i64,
 }
 
+/// The step that repeats a request, or `None` if the request needs no step.
+type Conversion = Result<Option<Step>, Unsupported>;
+
 struct Pending {
     request: Record,
     /// Whether the request must be repeated even if it changes nothing.
@@ -105,6 +108,7 @@ impl Follower {
                     let id = record.id;
                     let sent = sent.clone();
                     authenticating.push(async move {
+                        // After a timeout the read stays pending, until it is forgotten.
                         let _ = tokio::time::timeout(RESPONSE_TIMEOUT, sent.wait_for_acting_user()).await;
                         id
                     });
@@ -115,78 +119,115 @@ impl Follower {
         }
     }
 
+    /// Reads a record of the trace. It may be a new request, an effect of a pending one, or unrelated.
     fn add(&mut self, record: &Record) {
-        let is_new = |id| !self.run.is_of_setup(id) && !self.recorder.is_repeated(id);
-        let takes_audit_id = self.keeps_audit_ids && is_attempt_to_change(record);
-        let origin = if (is_external(record) || takes_audit_id) && is_new(record.id) {
-            let is_needed = self.records_all
-                || takes_audit_id
-                || self.is_watched(record)
-                || self.is_first_read_of_defaults(record);
-            // An open watch reconnects by itself.
-            if record.payload_as::<HttpRequest>().is_none_or(|sent| !sent.target.contains("watch=")) {
-                self.run.student_activity.notify_one();
-            }
-            self.pending.insert(record.id, Pending { request: record.clone(), is_needed });
+        let origin = if self.is_new_request(record) {
+            self.begin_request(record);
             Some(record.id)
         } else {
             record.cause.and_then(|cause| self.origins.get(&cause).copied())
         };
         let Some(mut pending) = origin.and_then(|origin| self.pending.remove(&origin)) else { return };
         pending.is_needed |= self.patterns.iter().any(|pattern| pattern.matching_entry(record).is_some());
-        if !self.record_if_decided(&pending, record) {
-            if is_write(&pending.request, record) {
-                self.writes.entry(pending.request.id).or_insert(record.at + WRITE_TIMEOUT);
-            }
-            self.origins.insert(record.id, pending.request.id);
-            self.pending.insert(pending.request.id, pending);
+        if let Some(conversion) = self.convert(&pending, record) {
+            return self.record_answered(&pending.request, record, conversion);
         }
+        if is_write(&pending.request, record) {
+            self.writes.entry(pending.request.id).or_insert(record.at + WRITE_TIMEOUT);
+        }
+        self.origins.insert(record.id, pending.request.id);
+        self.pending.insert(pending.request.id, pending);
     }
 
+    /// Whether a record is a request of the student, and not one of a setup or of repeated work.
+    fn is_new_request(&self, record: &Record) -> bool {
+        (is_external(record) || self.takes_audit_id(record))
+            && !self.run.is_of_setup(record.id)
+            && !self.recorder.is_repeated(record.id)
+    }
+
+    fn takes_audit_id(&self, record: &Record) -> bool {
+        self.keeps_audit_ids && is_attempt_to_change(record)
+    }
+
+    /// Adds a request to the pending ones.
+    fn begin_request(&mut self, request: &Record) {
+        let mut is_needed = self.records_all || self.takes_audit_id(request) || self.is_watched(request);
+        if !is_needed && let Some(path) = path_with_defaults(request) {
+            // Only the first read stores the objects.
+            is_needed = self.default_paths.insert(path);
+        }
+        // An open watch reconnects by itself.
+        if request.payload_as::<HttpRequest>().is_none_or(|sent| !sent.target.contains("watch=")) {
+            self.run.student_activity.notify_one();
+        }
+        self.pending.insert(request.id, Pending { request: request.clone(), is_needed });
+    }
+
+    /// Records a pending read whose user has become known, if a check can see it.
     fn decide_read(&mut self, id: RecordId) {
-        if self.pending.get(&id).is_some_and(|pending| self.record_if_decided(pending, &pending.request)) {
-            self.pending.remove(&id);
+        let Some(pending) = self.pending.get(&id) else { return };
+        let Some(conversion) = self.convert(pending, &pending.request) else { return };
+        self.record_answered(&pending.request, &pending.request, conversion);
+        self.pending.remove(&id);
+    }
+
+    /// Converts a request to a step. Returns `None` if the result depends on records after `latest`.
+    fn convert(&self, pending: &Pending, latest: &Record) -> Option<Conversion> {
+        match pending.request.payload_as::<HttpRequest>() {
+            Some(sent) => self.convert_api_request(pending, sent, latest),
+            None => self.convert_etcd_request(pending, latest),
         }
     }
 
-    /// Records the step for a request, if it needs one. Returns `false` if that depends on records after `latest`.
-    fn record_if_decided(&self, pending: &Pending, latest: &Record) -> bool {
-        let Pending { request, is_needed } = pending;
-        let is_reply = latest.cause == Some(request.id) && latest.to == request.from;
-        let step = if let Some(sent) = request.payload_as::<HttpRequest>() {
-            let is_needed =
-                |code| *is_needed || self.checks.iter().any(|check| check.as_verb().counts(sent, code));
-            let code = match latest.payload_as::<HttpResponse>() {
-                Some(response) if is_reply => response.code,
-                _ if requests::has_no_response(sent) && sent.acting_user().is_some() && is_needed(200) => 200,
-                _ => return false,
-            };
-            // In a replay, a refused request must take its webhook's answer, or the next request would get it.
-            let has_used_answer = code >= 300 && self.recorder.has_called_webhook_since(request.id);
-            let mut step = requests::step_of(sent, code, is_needed(code) || has_used_answer);
-            if let Ok(Some(Step { request: Some(request), .. })) = &mut step {
-                request.keep_distance(self.run.cluster.revision(), self.first_revision);
-            }
-            step
-        } else if is_reply || (*is_needed && is_etcd_watch(request)) {
-            let change = Change::of_response(latest);
-            let mut step = etcd::step_of(&self.run, request, &latest.payload.fields(), change, *is_needed);
-            if let Some(request) = step.as_mut().and_then(|step| step.etcd_request.as_mut()) {
-                request.keep_distance(&self.run, self.first_revision);
-            }
-            Ok(step)
-        } else {
-            return false;
+    fn convert_api_request(
+        &self,
+        pending: &Pending,
+        sent: &HttpRequest,
+        latest: &Record,
+    ) -> Option<Conversion> {
+        const OK: u16 = http::StatusCode::OK.as_u16();
+        let is_needed =
+            |code| pending.is_needed || self.checks.iter().any(|check| check.as_verb().counts(sent, code));
+        let code = match latest.payload_as::<HttpResponse>() {
+            Some(response) if is_reply(latest, &pending.request) => response.code,
+            _ if requests::has_no_response(sent) && sent.acting_user().is_some() && is_needed(OK) => OK,
+            _ => return None,
         };
-        match step {
-            Ok(Some(step)) => self.record(request, Command::of_request(request, latest, &step), step),
+        // In a replay, a refused request must take its webhook's answer, or the next request would get it.
+        let has_used_answer =
+            requests::is_refusal(code) && self.recorder.has_called_webhook_since(pending.request.id);
+        let mut conversion = requests::step_of(sent, code, is_needed(code) || has_used_answer);
+        if let Ok(Some(Step { request: Some(request), .. })) = &mut conversion {
+            request.keep_distance(self.run.cluster.revision(), self.first_revision);
+        }
+        Some(conversion)
+    }
+
+    fn convert_etcd_request(&self, pending: &Pending, latest: &Record) -> Option<Conversion> {
+        let Pending { request, is_needed } = pending;
+        let is_needed_watch = *is_needed && is_etcd_watch(request);
+        if !is_reply(latest, request) && !is_needed_watch {
+            return None;
+        }
+        let change = Change::of_response(latest);
+        let mut step = etcd::step_of(&self.run, request, &latest.payload.fields(), change, *is_needed);
+        if let Some(Step { etcd_request: Some(etcd_request), .. }) = &mut step {
+            etcd_request.keep_distance(&self.run, self.first_revision);
+        }
+        Some(Ok(step))
+    }
+
+    fn record_answered(&self, request: &Record, response: &Record, conversion: Conversion) {
+        match conversion {
+            Ok(Some(step)) => self.record(request, Command::of_request(request, response, &step), step),
             Ok(None) => {}
             Err(Unsupported(action)) => self.recorder.record_unsupported(&action),
         }
-        true
     }
 
-    /// While Raft messages are held, the clock is stopped, and no write completes by itself.
+    /// Records the writes that etcd has not answered in time, without an outcome. While Raft messages are held, the
+    /// clock is stopped and no write completes by itself, so all of them are overdue.
     fn record_overdue_writes(&mut self) {
         self.writes.retain(|id, _| self.pending.contains_key(id));
         if self.writes.is_empty() {
@@ -225,15 +266,6 @@ impl Follower {
         is_watch && self.patterns.iter().any(|pattern| pattern.expects_watch_events(&record.from))
     }
 
-    /// The API server stores its default flow schemas, priority levels and priority classes when they are first read.
-    fn is_first_read_of_defaults(&mut self, record: &Record) -> bool {
-        let Some(sent) = record.payload_as::<HttpRequest>() else { return false };
-        let request = RequestInfo::of(sent.method.as_str(), &sent.target);
-        matches!(request.verb, "get" | "list" | "watch")
-            && matches!(request.plural, "flowschemas" | "prioritylevelconfigurations" | "priorityclasses")
-            && self.default_paths.insert(request.path.to_owned())
-    }
-
     fn forget_unanswered(&mut self) {
         let now = self.run.now();
         while let Some(oldest) = self.pending.first_entry()
@@ -244,6 +276,21 @@ impl Follower {
         let oldest = self.pending.keys().next().copied().unwrap_or(RecordId::MAX);
         self.origins = self.origins.split_off(&oldest);
     }
+}
+
+fn is_reply(record: &Record, request: &Record) -> bool {
+    record.cause == Some(request.id) && record.to == request.from
+}
+
+/// Returns the path of a request that reads flow schemas, priority levels or priority classes. The API server stores
+/// their default objects when they are first read.
+fn path_with_defaults(record: &Record) -> Option<String> {
+    let sent = record.payload_as::<HttpRequest>()?;
+    let request = RequestInfo::of(sent.method.as_str(), &sent.target);
+    let is_read = matches!(request.verb, "get" | "list" | "watch");
+    let has_defaults =
+        matches!(request.plural, "flowschemas" | "prioritylevelconfigurations" | "priorityclasses");
+    (is_read && has_defaults).then(|| request.path.to_owned())
 }
 
 /// Whether a record is a request of an external client, other than a dry run. The trace keeps the bodies only of

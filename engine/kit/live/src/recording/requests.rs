@@ -35,6 +35,11 @@ pub(super) fn has_no_response(sent: &HttpRequest) -> bool {
     sent.method == Method::GET && !matches!(subresource, Some("attach" | "exec" | "portforward"))
 }
 
+/// Whether a status code says that the request was not executed.
+pub(super) fn is_refusal(code: u16) -> bool {
+    code >= http::StatusCode::MULTIPLE_CHOICES.as_u16()
+}
+
 /// Whether the request changes an object if it is accepted.
 pub(super) fn is_change(sent: &HttpRequest) -> bool {
     let info = RequestInfo::of(sent.method.as_str(), &sent.target);
@@ -46,7 +51,7 @@ pub(super) fn is_change(sent: &HttpRequest) -> bool {
 
 /// Converts a request to a step if it changed an object, or if it `is_needed` for a check.
 pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<Option<Step>, Unsupported> {
-    let Some(whole) = &sent.full_request else { return Ok(None) };
+    let Some(full_request) = &sent.full_request else { return Ok(None) };
     let info = RequestInfo::of(sent.method.as_str(), &sent.target);
     match (code, info.subresource) {
         // The session is recorded with its input.
@@ -62,11 +67,14 @@ pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<
     let unsupported = || Unsupported(format!("{} {}", sent.method, info.path));
     let method = RequestMethod::of(&sent.method).ok_or_else(unsupported)?;
     let patch_type = match method {
-        RequestMethod::Patch => Some(RequestPatch::of(&whole.content_type).ok_or_else(unsupported)?),
+        RequestMethod::Patch => Some(RequestPatch::of(&full_request.content_type).ok_or_else(unsupported)?),
         _ => None,
     };
-    let mut body =
-        if whole.body.is_empty() { None } else { Some(parse_body(&whole.body).ok_or_else(unsupported)?) };
+    let mut body = if full_request.body.is_empty() {
+        None
+    } else {
+        Some(parse_body(&full_request.body).ok_or_else(unsupported)?)
+    };
     // The API server maintains this field itself.
     if let Some(Value::Object(metadata)) = body.as_mut().and_then(|body| body.get_mut("metadata")) {
         metadata.shift_remove("managedFields");
@@ -76,8 +84,8 @@ pub(super) fn step_of(sent: &HttpRequest, code: u16, is_needed: bool) -> Result<
         Some(sent.user_agent.to_string()).filter(|agent| agent != KUBECTL && is_printable(agent));
     let mut request = Request { method, path: sent.target.to_string(), patch_type, body, user_agent };
     request.replace_versions(code);
-    let is_known = code >= 300 || (code != SWITCHING_PROTOCOLS && !has_no_response(sent));
-    let outcome = is_known.then(|| StepOutcome::of_success(code < 300));
+    let has_outcome = is_refusal(code) || (code != SWITCHING_PROTOCOLS && !has_no_response(sent));
+    let outcome = has_outcome.then(|| StepOutcome::of_success(!is_refusal(code)));
     Ok(Some(Step { request: Some(request), identity: identity(sent), outcome, ..Step::default() }))
 }
 

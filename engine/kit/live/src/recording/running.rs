@@ -35,6 +35,7 @@ pub(crate) struct CommandSteps {
 
 impl CommandSteps {
     pub fn remove_from(self, steps: &mut Vec<RecordedStep>) {
+        // Keeps the steps of other sessions, and the first `earlier` ones of this session.
         let mut seen = 0;
         steps.retain(|recorded| {
             if SessionId::of(&recorded.step) != Some(self.session) {
@@ -72,7 +73,7 @@ impl SessionCommands {
         SessionCommands { recorder: recorder.clone(), session, effects, has_begun: false }
     }
 
-    /// Must precede the recording of the command's first step.
+    /// Starts to follow a command. This must precede the recording of its first step.
     pub fn begin(&mut self, began: Duration, command: Command) {
         let session = self.session;
         let is_of_session = |recorded: &&RecordedStep| SessionId::of(&recorded.step) == Some(session);
@@ -83,7 +84,8 @@ impl SessionCommands {
         self.has_begun = true;
     }
 
-    /// Must precede the recording of the input. `host` is the node or the pod.
+    /// Begins a new command if the shell is at its prompt. This must precede the recording of the input. `host` is
+    /// the node or the pod.
     pub fn add_input(&mut self, at: Duration, host: &str, input: &[u8]) {
         if input.is_empty() || (self.has_begun && !self.effects.is_at_prompt()) {
             return;

@@ -4,7 +4,7 @@ use labkit_course::{EarlierRun, STEP_COUNT_MAX, WebhookAnswer};
 use labkit_notation::FILE_BYTES_MAX;
 use labkit_notation::document::{DEPTH_MAX, VALUES_MAX};
 use labkit_steps::Step;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// The number of bytes that a value counts as at least. A recording that fits into a file then also has few enough
 /// values, including those that long texts count as.
@@ -30,10 +30,8 @@ pub(crate) struct Size {
 impl Size {
     /// Adds a step. Returns `false` if it does not fit.
     pub fn add(&mut self, step: &Step) -> bool {
-        let step = serde_json::json!({"steps": [step]});
-        let (values, depth) = values_and_depth(&step);
-        let text = serde_yaml::to_string(&step).expect("a step is plain data");
-        let bytes = text.len().max(values * VALUE_BYTES) + STEP_HEAD_BYTES;
+        let Footprint { bytes, depth } = Footprint::of(&json!({"steps": [step]}));
+        let bytes = bytes + STEP_HEAD_BYTES;
         let reserved =
             RESERVED_BYTES + if bytes > LARGE_STEP_BYTES { RESERVED_FOR_SMALL_STEPS_BYTES } else { 0 };
         let fits = self.bytes + bytes + reserved <= FILE_BYTES_MAX
@@ -47,9 +45,7 @@ impl Size {
 
     /// Adds the answer of a webhook. Returns `false` if it would not leave space for steps.
     pub fn add_answer(&mut self, answer: &WebhookAnswer) -> bool {
-        let answer = serde_json::json!({"played": {"tasks": [{"webhooks": [answer]}]}});
-        let text = serde_yaml::to_string(&answer).expect("an answer is plain data");
-        let bytes = text.len().max(values_and_depth(&answer).0 * VALUE_BYTES);
+        let bytes = Footprint::of(&json!({"played": {"tasks": [{"webhooks": [answer]}]}})).bytes;
         let fits = self.bytes + bytes + RESERVED_BYTES + RESERVED_FOR_SMALL_STEPS_BYTES <= FILE_BYTES_MAX;
         if fits {
             self.bytes += bytes;
@@ -59,24 +55,41 @@ impl Size {
 
     /// Adds a whole run. Returns `false` if it does not fit. It then still counts, so that no further run is added.
     pub fn add_run(&mut self, run: &EarlierRun) -> bool {
-        let run = serde_json::json!({"played": {"earlierRuns": [run]}});
-        let (values, depth) = values_and_depth(&run);
-        let text = serde_yaml::to_string(&run).expect("a run is plain data");
-        self.bytes += text.len().max(values * VALUE_BYTES);
+        let Footprint { bytes, depth } = Footprint::of(&json!({"played": {"earlierRuns": [run]}}));
+        self.bytes += bytes;
         self.bytes + RESERVED_BYTES <= FILE_BYTES_MAX && depth <= DEPTH_MAX
     }
 }
 
-/// Counts the keys, scalars and collections in a value, and the levels of its collections.
-fn values_and_depth(value: &Value) -> (usize, usize) {
-    let add = |(values, depth): (usize, usize), item: &Value| {
-        let (item_values, item_depth) = values_and_depth(item);
-        (values + item_values, depth.max(item_depth + 1))
-    };
+/// The space that one item takes in a file.
+struct Footprint {
+    bytes: usize,
+    depth: usize,
+}
+
+impl Footprint {
+    /// Measures a document that has the item at its place in a submission, so that the indent and the depth are right.
+    fn of(document: &Value) -> Footprint {
+        let text = serde_yaml::to_string(document).expect("JSON can be written as YAML");
+        Footprint { bytes: text.len().max(count_values(document) * VALUE_BYTES), depth: depth_of(document) }
+    }
+}
+
+/// Counts the keys, scalars and collections in a value, including itself.
+fn count_values(value: &Value) -> usize {
     match value {
-        Value::Array(items) => items.iter().fold((1, 1), add),
-        Value::Object(fields) => fields.values().fold((1 + fields.len(), 1), add),
-        _ => (1, 0),
+        Value::Array(items) => 1 + items.iter().map(count_values).sum::<usize>(),
+        Value::Object(fields) => 1 + fields.len() + fields.values().map(count_values).sum::<usize>(),
+        _ => 1,
+    }
+}
+
+/// Returns the number of nested collections. It is 0 for a scalar.
+fn depth_of(value: &Value) -> usize {
+    match value {
+        Value::Array(items) => 1 + items.iter().map(depth_of).max().unwrap_or(0),
+        Value::Object(fields) => 1 + fields.values().map(depth_of).max().unwrap_or(0),
+        _ => 0,
     }
 }
 
