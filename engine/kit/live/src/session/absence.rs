@@ -56,19 +56,20 @@ impl Session {
 }
 
 impl Snapshot {
-    /// Applies the same rule to work of an earlier edition, whose clock ran on in any absence.
+    /// Shortens each gap between two events to [`ABSENCE_MAX`], in work of an earlier edition, whose clock never
+    /// stopped. Time that the student has skipped on purpose is no gap.
     pub(super) fn with_limited_absences(&self) -> Cow<'_, Snapshot> {
         // Such work gets a date when it is first resumed.
         if self.edition.has(Difference::LimitedAbsences) || self.date.is_some() {
             return Cow::Borrowed(self);
         }
         let mut limited = self.clone();
-        let mut moments: BTreeMap<u64, u64> = limited.times_mut().map(|at_ms| (*at_ms, 0)).collect();
+        let mut limited_times: BTreeMap<u64, u64> = limited.times_mut().map(|at_ms| (*at_ms, 0)).collect();
         let mut previous_ms = 0;
         let mut removed_ms = 0;
         let mut skips =
             self.steps.iter().filter_map(|step| Some((step.at_ms, step.step.fast_forward?))).peekable();
-        for (at_ms, limited_ms) in &mut moments {
+        for (at_ms, limited_ms) in &mut limited_times {
             while let Some((began_ms, skipped)) = skips.next_if(|(began_ms, _)| began_ms < at_ms) {
                 previous_ms = began_ms.saturating_add(millis(skipped.simulated())).max(previous_ms);
             }
@@ -77,7 +78,7 @@ impl Snapshot {
             previous_ms = previous_ms.max(*at_ms);
         }
         for at_ms in limited.times_mut() {
-            *at_ms = moments[at_ms];
+            *at_ms = limited_times[at_ms];
         }
         Cow::Owned(limited)
     }

@@ -17,28 +17,28 @@ impl Session {
     pub fn answer<'a>(&'a self, id: &'a str, value: Value) -> BoxFuture<'a, Result<bool, Text>> {
         Box::pin(async move {
             let tasks = &self.lab().tasks;
-            let Some(asking) = tasks.iter().position(|task| self.lab().asks(task, id)) else {
+            let Some(question_task) = tasks.iter().position(|task| self.lab().asks(task, id)) else {
                 let ids = list_of(self.lab().answer_ids());
                 return Err(text!("this lab has no question `{id}`; available: {ids}"));
             };
             // The last action may have completed the task before this question.
-            while self.lock_and_advance().await {}
-            self.open_for_answer(asking).await;
+            self.settle().await;
+            self.open_for_answer(question_task).await;
             // An evaluation must not note its verdict for an answer that was given in the meantime.
             let guard = self.lock_judging().await;
-            let present = self.task_index();
-            let is_over = self.inner.state.lock().done.contains_key(&asking);
+            let current_task = self.task_index();
+            let is_over = self.inner.state.lock().done.contains_key(&question_task);
             if is_over && self.lab().written_question(id).is_none() {
                 return Err(text!(
                     "the task with the question `{id}` has ended, so your answer can no longer be changed"
                 ));
             }
-            if asking > present {
-                return Err(self.not_open_yet(id, asking, present));
+            if question_task > current_task {
+                return Err(self.not_open_yet(id, question_task, current_task));
             }
             let value = self.read_answer(id, &value)?;
-            self.keep_correct_answer(&tasks[asking], id, &value).await?;
-            self.admit_answer(&tasks[asking], id, &value)?;
+            self.keep_correct_answer(&tasks[question_task], id, &value).await?;
+            self.admit_answer(&tasks[question_task], id, &value)?;
             if !self.has_answer(id, &value) {
                 let line = format!("labkit answer {id} {}", answer_text(&value));
                 self.inner.recorder.note_command(self.inner.run.now(), Command::single(&line));
@@ -47,8 +47,8 @@ impl Session {
             self.inner.run.answer(id, value);
             drop(guard);
             self.inner.recorder.changed();
-            while self.lock_and_advance().await {}
-            Ok(self.inner.state.lock().done.contains_key(&asking))
+            self.settle().await;
+            Ok(self.inner.state.lock().done.contains_key(&question_task))
         })
     }
 
@@ -74,15 +74,17 @@ impl Session {
         Ok(())
     }
 
-    fn not_open_yet(&self, id: &str, asking: usize, present: usize) -> Text {
+    /// Returns the error for an answer to a question of a later task.
+    fn not_open_yet(&self, id: &str, question_task: usize, current_task: usize) -> Text {
         let title = |index: usize| {
             let task = &self.lab().tasks[index];
             task.title.clone().unwrap_or_else(|| Text::plain(task.id.clone()))
         };
-        let theirs = title(asking);
-        let ours = title(present);
-        let asking = asking + 1;
-        let present = present + 1;
+        // These four are the placeholders of the messages.
+        let theirs = title(question_task);
+        let ours = title(current_task);
+        let asking = question_task + 1;
+        let present = current_task + 1;
         if self.is_waiting() {
             return text!(
                 "the question `{id}` belongs to task {asking}, \"{theirs}\", which you have not opened"

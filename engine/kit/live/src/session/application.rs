@@ -59,8 +59,8 @@ pub enum ApplicationUpdate {
 /// The last graph, and its inputs. It is computed only on request.
 #[derive(Debug, Default)]
 pub(super) struct LiveApplication {
-    /// Each key's stored and decoded value.
-    objects: BTreeMap<Bytes, (Bytes, Value)>,
+    /// By their keys in etcd.
+    objects: BTreeMap<Bytes, CachedObject>,
     calls: Vec<PodCall>,
     graph: ApplicationGraph,
     /// Counts the changes of the graph.
@@ -69,9 +69,15 @@ pub(super) struct LiveApplication {
     answered_at: Option<Duration>,
 }
 
+#[derive(Debug)]
+struct CachedObject {
+    stored: Bytes,
+    decoded: Value,
+}
+
 impl LiveApplication {
     /// Decodes the objects that have changed. Returns whether any has.
-    fn read_objects(&mut self, cluster: &dyn LabCluster, foreign_namespaces: &BTreeSet<String>) -> bool {
+    fn refresh_objects(&mut self, cluster: &dyn LabCluster, foreign_namespaces: &BTreeSet<String>) -> bool {
         let mut previous = std::mem::take(&mut self.objects);
         let mut has_changed = false;
         for (kind, prefix) in KINDS {
@@ -82,20 +88,21 @@ impl LiveApplication {
                     continue;
                 }
                 let object = match previous.remove(&stored.key) {
-                    Some((bytes, object)) if bytes == stored.value => object,
+                    Some(cached) if cached.stored == stored.value => cached.decoded,
                     _ => {
                         has_changed = true;
                         decode(&stored.value, kind, namespace, name)
                     }
                 };
-                self.objects.insert(stored.key.clone(), (stored.value, object));
+                self.objects
+                    .insert(stored.key.clone(), CachedObject { stored: stored.value, decoded: object });
             }
         }
         has_changed || !previous.is_empty()
     }
 }
 
-/// Of an object that is encrypted at rest, only the name is known.
+/// Parses a stored object. Of an object that is encrypted at rest, only the name is known.
 fn decode(stored: &[u8], kind: &str, namespace: &str, name: &str) -> Value {
     let decoded = serde_json::from_slice::<Value>(stored).ok().filter(Value::is_object);
     let mut object = decoded.unwrap_or_else(|| json!({"metadata": {"namespace": namespace, "name": name}}));
@@ -118,7 +125,7 @@ impl Session {
         Box::pin(async move {
             let mut live = self.inner.application.lock().await;
             let is_available = if self.is_simulated() {
-                self.api_server_answers(&mut live.answered_at).await
+                self.probe_api_server(&mut live.answered_at).await
             } else {
                 self.unless_cluster_fails(std::future::ready(())).await.is_ok()
             };
@@ -141,8 +148,8 @@ impl Session {
         let none = BTreeSet::new();
         let foreign_namespaces =
             self.inner.in_place.as_ref().map_or(&none, |in_place| &in_place.foreign_namespaces);
-        let has_changed = live.read_objects(&*self.inner.run.cluster, foreign_namespaces);
-        let objects: Vec<&Value> = live.objects.values().map(|(_, object)| object).collect();
+        let has_changed = live.refresh_objects(&*self.inner.run.cluster, foreign_namespaces);
+        let objects: Vec<&Value> = live.objects.values().map(|cached| &cached.decoded).collect();
         let is_exam = self.mode() == Mode::Exam;
         let calls = if is_exam || !self.is_simulated() { Vec::new() } else { self.recent_calls(&objects) };
         if !has_changed && calls == live.calls {
@@ -159,7 +166,7 @@ impl Session {
         }
     }
 
-    /// Leaves out the calls during hidden setups.
+    /// Returns the recent calls of the pods among `objects`, except those during hidden setups.
     fn recent_calls(&self, objects: &[&Value]) -> Vec<PodCall> {
         let clock = self.cluster().world().clock();
         let now = clock.elapsed();
@@ -178,9 +185,10 @@ impl Session {
         calls
     }
 
-    /// A server that runs can still be cut off from etcd, by a fault in the network or by a mistake in its manifest. Only
-    /// where that is possible, this sends a request, as the dashboard does.
-    async fn api_server_answers(&self, answered_at: &mut Option<Duration>) -> bool {
+    /// Returns whether the API server answers, and updates `answered_at`. A server that runs can still be cut off
+    /// from etcd, by a fault in the network or by a mistake in its manifest. Only where that is possible, this sends
+    /// a request, as the dashboard does.
+    async fn probe_api_server(&self, answered_at: &mut Option<Duration>) -> bool {
         let cluster = self.cluster();
         let world = cluster.world();
         let is_running = cluster.components().iter().any(|component| {

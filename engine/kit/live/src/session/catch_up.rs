@@ -31,17 +31,18 @@ impl Snapshot {
         };
         position.at_ms <= self.at_ms
             && rest.iter().all(can_repeat)
-            && self.state_after(position.steps) == position.state
+            && self.digest_after(position.steps) == position.state
     }
 
     fn position(&self) -> WorkPosition {
         let steps = self.steps.len();
-        WorkPosition { state: self.state_after(steps), steps, at_ms: self.at_ms }
+        WorkPosition { state: self.digest_after(steps), steps, at_ms: self.at_ms }
     }
 
-    /// Leaves out the fields that [`Session::catch_up`] or the host takes from the later snapshot. Any other field must be
-    /// equal, so a new one can cost a replay, but never gives a wrong lab.
-    fn state_after(&self, steps: usize) -> String {
+    /// Returns a digest of the work after this many steps. Leaves out the fields that [`Session::catch_up`] or the
+    /// host takes from the later snapshot. Any other field must be equal, so a new one can cost a replay, but never
+    /// gives a wrong lab.
+    fn digest_after(&self, steps: usize) -> String {
         let mut state = Snapshot {
             made_with: None,
             digest: 0,
@@ -62,19 +63,20 @@ impl Snapshot {
 }
 
 impl Session {
-    /// Returns `None` if the snapshot may not describe the cluster: requests pile up unrecorded while the clock is stopped,
-    /// and an exam records nothing once its time is up.
+    /// Returns the current position in the work. Returns `None` if the snapshot may not describe the cluster:
+    /// requests pile up unrecorded while the clock is stopped, and an exam records nothing once its time is up.
     pub fn position(&self) -> Option<WorkPosition> {
         let is_restoring = self.inner.state.lock().is_restoring;
         let is_over = self.exam().is_some_and(|(_, left)| left.is_zero());
         if is_restoring || is_over || self.cluster().world().clock().is_frozen() {
             return None;
         }
-        Some(self.snapshot(0).position())
+        Some(self.snapshot_without_digest().position())
     }
 
+    /// Whether the snapshot continues this session's work, with the same winners of elections.
     pub fn can_catch_up(&self, snapshot: &Snapshot) -> bool {
-        let current = self.snapshot(0);
+        let current = self.snapshot_without_digest();
         let agrees = |(race, winner): (&String, &String)| snapshot.winners.get(race) == Some(winner);
         snapshot.follows(&current.position()) && current.winners.iter().all(agrees)
     }
@@ -94,7 +96,8 @@ impl Session {
         self.replay(&rest.undivided_work()).await;
         recorder.end_repetition(run.moment().after);
         recorder.adopt(rest.recording(self.lab()));
-        if run.divergence() != divergence || self.snapshot(0).position().state != snapshot.position().state {
+        let reached = self.snapshot_without_digest().position();
+        if run.divergence() != divergence || reached.state != snapshot.position().state {
             return false;
         }
         self.close_pod_sessions();

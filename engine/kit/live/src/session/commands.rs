@@ -68,6 +68,7 @@ impl Session {
         self.inner.state.lock().effort.attempted.contains(task)
     }
 
+    /// Keeps the state before a command whose step is at `at`, unless the step continues the last command.
     fn begin_command(&self, at: Duration, command: Command) {
         let is_change = command.source != Source::Pacing;
         let recorded_at = if command.recorded.is_some() { at } else { self.inner.run.now() };
@@ -75,7 +76,7 @@ impl Session {
             return;
         };
         // A step is recorded at its end, by which it may have completed a task.
-        let mut before = self.snapshot(0);
+        let mut before = self.snapshot_without_digest();
         if let Some(steps) = command.recorded {
             steps.remove_from(&mut before.steps);
         }

@@ -28,8 +28,19 @@ impl Snapshot {
             |index| items.iter().any(|item| origin_of(*item, &self.earlier_runs, &present) == Some(index));
         let mut size = Size::default();
         size.add_run(&present);
-        let runs = self.earlier_runs.iter().enumerate();
-        let needed = runs.filter(|(index, run)| is_origin(*index) && size.add_run(run));
-        needed.map(|(_, run)| run.clone()).take(EARLIER_RUNS_MAX).collect()
+        let mut needed = Vec::new();
+        for (index, run) in self.earlier_runs.iter().enumerate() {
+            if needed.len() == EARLIER_RUNS_MAX {
+                break;
+            }
+            if !is_origin(index) {
+                continue;
+            }
+            let fits = size.add_run(run);
+            if fits {
+                needed.push(run.clone());
+            }
+        }
+        needed
     }
 }

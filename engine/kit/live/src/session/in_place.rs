@@ -27,7 +27,7 @@ use super::{Inner, Session};
 use crate::own_cluster::OwnCluster;
 
 /// The time between two looks at whether the cluster has changed.
-const PAUSE: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 const NAMESPACES: &str = "/registry/namespaces/";
 
@@ -45,9 +45,16 @@ pub(super) struct InPlace {
 #[derive(Default)]
 struct State {
     observation: Option<Observation>,
-    last: Option<Rejection>,
-    /// The number of the cluster's failures when it last answered, and the time of that answer.
-    confirmed: (u64, Duration),
+    rejection: Option<Rejection>,
+    last_answer: ClusterAnswer,
+}
+
+/// A moment at which the cluster has answered.
+#[derive(Default)]
+struct ClusterAnswer {
+    at: Duration,
+    /// The number of its failures until then.
+    failures: u64,
 }
 
 /// The judge at work.
@@ -134,11 +141,10 @@ impl Session {
     pub(crate) async fn unless_cluster_fails<T>(&self, work: impl Future<Output = T>) -> Result<T, Failure> {
         let Some(in_place) = &self.inner.in_place else { return Ok(work.await) };
         let failures = in_place.cluster.confirm().await?;
-        let confirmed = (failures, self.inner.run.now());
-        let (earlier_failures, answered_at) =
-            std::mem::replace(&mut in_place.state.lock().confirmed, confirmed);
-        if failures > earlier_failures {
-            self.forgive_violations_since(answered_at);
+        let answer = ClusterAnswer { at: self.inner.run.now(), failures };
+        let previous = std::mem::replace(&mut in_place.state.lock().last_answer, answer);
+        if failures > previous.failures {
+            self.forgive_violations_since(previous.at);
         }
         let result = work.await;
         in_place.cluster.failure_after(failures).map_or(Ok(result), Err)
@@ -169,10 +175,8 @@ impl Session {
     /// Whether the judge has already rejected this state of the cluster.
     fn is_rejected(&self, fingerprint: u64) -> bool {
         let state = self.in_place().state.lock();
-        state
-            .last
-            .as_ref()
-            .is_some_and(|last| last.task == self.task_index() && last.fingerprint == fingerprint)
+        let Some(rejection) = &state.rejection else { return false };
+        rejection.task == self.task_index() && rejection.fingerprint == fingerprint
     }
 
     /// Calls the judge after each change, until the last task is done.
@@ -186,10 +190,10 @@ impl Session {
             }
             let changed = async {
                 while cluster.fingerprint() == fingerprint {
-                    tokio::time::sleep(PAUSE).await;
+                    tokio::time::sleep(POLL_INTERVAL).await;
                 }
             };
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             tokio::select! {
                 biased;
                 () = changed => {}
@@ -211,6 +215,8 @@ impl Session {
         concluded.await.map_err(|error| Failure::bug(error.to_string()))?
     }
 
+    /// Watches the cluster if the task seems done, and ends the task if that state lasts. Returns whether it has
+    /// watched.
     async fn observe(&self, trials: Trials) -> Result<bool, Failure> {
         let run = &self.inner.run;
         let guard = self.lock_judging().await;
@@ -236,6 +242,7 @@ impl Session {
             self.forgive_violations_since(began);
         }
         let judged = judged?;
+        // The verdicts are about an answer that the student has replaced meanwhile.
         if run.answers() != answers {
             return Ok(true);
         }
@@ -244,16 +251,24 @@ impl Session {
             self.move_on_from(index).await;
             return Ok(true);
         }
-        let mut failures: BTreeMap<usize, Judgement> = judged.into_iter().enumerate().collect();
-        // A trial that was skipped has no finding.
-        let is_skipped = |position: usize, judged: &Judgement| {
-            task.checks[position].has_trial() && judged.result.finding.is_empty()
-        };
-        failures.retain(|position, judged| !judged.passed && !is_skipped(*position, judged));
-        let fingerprint = run.cluster.fingerprint();
-        self.in_place().state.lock().last = Some(Rejection { task: index, failures, fingerprint });
-        run.notify();
+        self.note_rejection(index, judged);
         Ok(true)
+    }
+
+    /// Remembers the checks that the judge has failed, so that the same state of the cluster is not judged again.
+    fn note_rejection(&self, task_index: usize, judgements: Vec<Judgement>) {
+        let checks = &self.lab().tasks[task_index].checks;
+        let mut failures = BTreeMap::new();
+        for (position, judgement) in judgements.into_iter().enumerate() {
+            // A trial that was skipped has no finding.
+            let is_skipped = checks[position].has_trial() && judgement.result.finding.is_empty();
+            if !judgement.passed && !is_skipped {
+                failures.insert(position, judgement);
+            }
+        }
+        let fingerprint = self.inner.run.cluster.fingerprint();
+        self.in_place().state.lock().rejection = Some(Rejection { task: task_index, failures, fingerprint });
+        self.inner.run.notify();
     }
 
     /// Returns the verdicts of this moment if all checks pass, apart from their trials.
@@ -293,10 +308,12 @@ impl Session {
             None => judge_now(&self.inner.run, &task.without_trials(), &self.watches()).await,
         };
         let state = self.in_place().state.lock();
-        let last =
-            state.last.as_ref().filter(|last| last.task == self.task_index() && state.observation.is_none());
+        let rejection = state
+            .rejection
+            .as_ref()
+            .filter(|rejection| rejection.task == self.task_index() && state.observation.is_none());
         for (position, (check, judged)) in task.checks.iter().zip(&mut present).enumerate() {
-            match last.and_then(|last| last.failures.get(&position)) {
+            match rejection.and_then(|rejection| rejection.failures.get(&position)) {
                 Some(failure) if judged.passed => *judged = failure.clone(),
                 // The trial itself may have changed the state.
                 Some(failure) if check.has_trial() => {

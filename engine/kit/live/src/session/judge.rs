@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_checks::{Check, LIVE_READ_INTERVAL, Task, Timing, judge_once, verdicts};
+use labkit_checks::{Check, Judgement, LIVE_READ_INTERVAL, Task, Timing, judge_once, verdicts};
 use labkit_replay::begin_task;
 use labkit_replay::report::{complete_report, empty};
 use labkit_reports::report::{CheckReport, Report, Verdict};
@@ -22,9 +22,11 @@ use super::look_ahead::Outlook;
 use crate::recording::Command;
 
 /// Minimum and maximum time between two evaluations.
-const PAUSE: Duration = Duration::from_millis(20);
+const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
+/// The pause after an evaluation is this many times as long as the evaluation took.
+const PAUSE_PER_EVALUATION: u32 = 10;
 /// Polling interval for a task that only waits for time to pass.
 const TICK: Duration = Duration::from_millis(100);
 
@@ -43,7 +45,7 @@ impl Session {
             }
             while self.lock_and_advance().await {}
             // After a slow check the loop waits longer, so that checks use a small share of the time.
-            let pause = (run.now().saturating_sub(began) * 10).clamp(PAUSE, PAUSE_MAX);
+            let pause = (run.now().saturating_sub(began) * PAUSE_PER_EVALUATION).clamp(PAUSE_MIN, PAUSE_MAX);
             tokio::select! {
                 biased;
                 () = clock.frozen() => {}
@@ -74,6 +76,7 @@ impl Session {
         of_task.or_else(|| task.checks.iter().filter_map(Check::poll_interval).min())
     }
 
+    /// Makes a task the current one, and starts the watches of its checks. Its setup has run.
     pub(super) fn begin(&self, index: usize, setup_began: Option<Duration>) {
         let task = &self.lab().tasks[index];
         let work_ahead = std::mem::take(&mut self.inner.state.lock().work_ahead);
@@ -92,6 +95,7 @@ impl Session {
         state.hints_in_checks.clear();
     }
 
+    /// Like [`Session::advance`], for a caller that does not hold the `judging` lock.
     pub(super) async fn lock_and_advance(&self) -> bool {
         let _guard = self.lock_judging().await;
         self.advance().await
@@ -117,29 +121,15 @@ impl Session {
         }
         run.trials.note_actions(Some(self.snapshot_changes()), run.now());
         let task = &self.lab().tasks[index];
-        let mut answers = task.checks.iter().filter_map(|check| check.answer.as_ref());
-        if answers.any(|answer| run.answered(&answer.id).is_none()) || task.is_in_progress(run) {
+        let has_open_question = task.answer_checks().any(|question| run.answered(&question.id).is_none());
+        if has_open_question || task.is_in_progress(run) {
             return false;
         }
-        let watches = self.inner.state.lock().watches.clone();
-        // Trials are expensive, so they come last.
-        let mut checks: Vec<(usize, &Check)> = task.checks.iter().enumerate().collect();
-        checks.sort_by_key(|(_, check)| check.has_trial());
-        let mut judged = BTreeMap::new();
-        for (position, check) in checks {
-            let found = judge_once(run, check, &watches).await;
-            if !found.passed {
-                if check.answer.is_some() {
-                    self.count_tries_that_block(task).await;
-                }
-                return false;
-            }
-            judged.insert(position, found);
-        }
+        let Some(judgements) = self.judge_until_failure(task).await else { return false };
         if !self.known_lapses().is_empty() {
             return false;
         }
-        let outlook = self.outlook_from(judged.into_values().collect()).await;
+        let outlook = self.outlook_from(judgements).await;
         if outlook.judged.iter().any(|judged| !judged.passed) {
             run.notify();
             return false;
@@ -147,6 +137,27 @@ impl Session {
         self.end_task(index, outlook, true).await;
         self.move_on_from(index).await;
         true
+    }
+
+    /// Evaluates the checks of a task, and returns their judgements in order. Returns `None` as soon as one fails. If that
+    /// one is a question, the answer may cost a try.
+    async fn judge_until_failure(&self, task: &Task) -> Option<Vec<Judgement>> {
+        let watches = self.inner.state.lock().watches.clone();
+        // Trials are expensive, so they come last.
+        let mut checks: Vec<(usize, &Check)> = task.checks.iter().enumerate().collect();
+        checks.sort_by_key(|(_, check)| check.has_trial());
+        let mut judgements = BTreeMap::new();
+        for (position, check) in checks {
+            let judgement = judge_once(&self.inner.run, check, &watches).await;
+            if !judgement.passed {
+                if check.answer.is_some() {
+                    self.count_tries_that_block(task).await;
+                }
+                return None;
+            }
+            judgements.insert(position, judgement);
+        }
+        Some(judgements.into_values().collect())
     }
 
     /// Stores the results of a task. `done` says that its checks had passed by its end.
@@ -202,28 +213,33 @@ impl Session {
                 let _guard = self.lock_judging().await;
                 let has_concluded = !self.is_simulated() && self.task_index() != asked_in;
                 let has_advanced = has_concluded || self.advance().await;
-                if !self.open_if_waiting().await && !has_advanced {
-                    let index = self.inner.state.lock().task;
-                    if index + 1 == self.lab().tasks.len() {
-                        return Err(text!("this is the last task"));
-                    }
-                    let outlook =
-                        self.unless_cluster_fails(self.outlook()).await.map_err(|failure| failure.message)?;
-                    self.inner.recorder.note_command(outlook.moment.at, Command::pacing("labkit next"));
-                    self.complete_schedule().await;
-                    self.end_task(index, outlook, false).await;
-                    self.move_on_to(index + 1).await;
+                let has_opened = self.open_if_waiting().await;
+                if !has_opened && !has_advanced {
+                    self.skip_task().await?;
                 }
             }
             Ok(self.check().await)
         })
     }
 
+    /// Ends an unfinished task, and begins the next one. The caller must hold the `judging` lock.
+    async fn skip_task(&self) -> Result<(), Text> {
+        let index = self.task_index();
+        if index + 1 == self.lab().tasks.len() {
+            return Err(text!("this is the last task"));
+        }
+        let outlook = self.unless_cluster_fails(self.outlook()).await.map_err(|failure| failure.message)?;
+        self.inner.recorder.note_command(outlook.moment.at, Command::pacing("labkit next"));
+        self.complete_schedule().await;
+        self.end_task(index, outlook, false).await;
+        self.move_on_to(index + 1).await;
+        Ok(())
+    }
+
     /// Reports the current results, without a timeline. This does not affect the score, because the lab is evaluated in the
     /// background.
     pub fn check(&self) -> BoxFuture<'_, Report> {
         Box::pin(async move {
-            let run = &self.inner.run;
             let _guard = self.lock_judging().await;
             while self.advance().await {}
             let index = self.task_index();
@@ -243,26 +259,30 @@ impl Session {
             for (check, report) in task.checks.iter().zip(&mut checks) {
                 report.verdict = self.live_verdict(task, check, report);
             }
-            let ids_with = |is_wanted: fn(Verdict) -> bool| {
-                checks.iter().filter(|check| is_wanted(check.verdict)).map(|check| check.id.clone()).collect()
-            };
-            {
-                let mut state = self.inner.state.lock();
-                state.failed = ids_with(|verdict| verdict == Verdict::Failed);
-                state.passed = ids_with(Verdict::is_good);
-                state.effort.note_wrong_answers(task, &checks, &run.answers());
-            }
+            self.note_shown_results(task, &checks);
             self.report(index, checks)
         })
     }
 
+    /// Remembers the results that the student sees, on which the next hint depends.
+    fn note_shown_results(&self, task: &Task, checks: &[CheckReport]) {
+        let failed = checks.iter().filter(|check| check.verdict == Verdict::Failed);
+        let passed = checks.iter().filter(|check| check.verdict.is_good());
+        let mut state = self.inner.state.lock();
+        state.failed = failed.map(|check| check.id.clone()).collect();
+        state.passed = passed.map(|check| check.id.clone()).collect();
+        state.effort.note_wrong_answers(task, checks, &self.inner.run.answers());
+    }
+
+    /// Adjusts a verdict to a task that has not ended: a failure may be "not yet", and a pass only "so far".
     fn live_verdict(&self, task: &Task, check: &Check, report: &CheckReport) -> Verdict {
         let run = &self.inner.run;
-        let answered = check.answer.as_ref().map(|answer| run.answered(&answer.id).is_some());
+        let is_question = check.answer.is_some();
+        let is_answered = check.answer.as_ref().is_some_and(|answer| run.answered(&answer.id).is_some());
         let has_cost_a_try = check.answer.as_ref().is_some_and(|answer| {
             let wrong = self.wrong_answers(&answer.id);
             let is_used_up = answer.tries.is_some_and(|tries| wrong >= tries);
-            is_used_up || (answer.is_limited() && answered == Some(true) && report.error.is_none())
+            is_used_up || (answer.is_limited() && is_answered && report.error.is_none())
         });
         match (check.timing(), report.verdict) {
             (_, Verdict::Failed) if has_cost_a_try => Verdict::Failed,
@@ -271,9 +291,9 @@ impl Session {
             (Timing::AtTheEnd, Verdict::Failed) if report.error.is_some() => Verdict::NotYet,
             (Timing::Always(_) | Timing::Never(_) | Timing::Throughout, Verdict::Passed) => Verdict::SoFar,
             (Timing::Eventually(_) | Timing::Sometime, Verdict::Failed) => Verdict::NotYet,
-            (Timing::AtTheEnd, Verdict::Failed) if answered == Some(false) => Verdict::NotYet,
+            (Timing::AtTheEnd, Verdict::Failed) if is_question && !is_answered => Verdict::NotYet,
             // The check may depend on a fault or on time that has yet to pass.
-            (Timing::AtTheEnd, Verdict::Failed) if answered.is_none() && task.is_in_progress(run) => {
+            (Timing::AtTheEnd, Verdict::Failed) if !is_question && task.is_in_progress(run) => {
                 Verdict::NotYet
             }
             (_, verdict) => verdict,

@@ -1,4 +1,6 @@
-//! Asks the judge for the final verdicts of the current task, and remembers which states will not last.
+//! Predicts the final verdicts of the current task. Grading lets the cluster come to rest before it evaluates the
+//! checks, so a check that passes now may still fail. The judge finds that out in a second world, which runs ahead of
+//! the lab. Such a failure is called a lapse, and is remembered until the student's next step.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -27,8 +29,10 @@ pub(super) struct Lapses {
     /// By the position of the check.
     failures: Vec<Option<Judgement>>,
     steps: usize,
-    /// The judge has looked only so far. The pauses double, so that a lab that is left open takes few replays.
+    /// The time at which the first of these lapses was found.
     first_at: Duration,
+    /// The judge has looked only this far ahead. The periods double, so that a lab that is left open takes few
+    /// replays.
     valid_until: Duration,
 }
 
@@ -57,19 +61,18 @@ impl Session {
     /// again until they have failed.
     async fn judge_new_states(&self, present: &[Judgement]) {
         let run = &self.inner.run;
-        let mut earning = BTreeSet::new();
+        let mut scoring_checks = BTreeSet::new();
         for (position, (check, judged)) in self.task().checks.iter().zip(present).enumerate() {
             if judged.passed && check.points > 0 && check.must_last() {
-                earning.insert(position);
+                scoring_checks.insert(position);
             }
         }
         let lapses = self.known_lapses();
         let has_new_state = {
             let mut state = self.inner.state.lock();
-            state.lasting.retain(|position| earning.contains(position));
-            earning
-                .difference(&state.lasting)
-                .any(|position| lapses.get(*position).is_none_or(Option::is_none))
+            state.lasting.retain(|position| scoring_checks.contains(position));
+            let has_lapsed = |position: usize| matches!(lapses.get(position), Some(Some(_)));
+            scoring_checks.difference(&state.lasting).any(|position| !has_lapsed(*position))
         };
         let is_paused = self.cluster().world().clock().is_frozen();
         if !has_new_state || is_paused || self.task().is_in_progress(run) {
@@ -78,11 +81,11 @@ impl Session {
         // Without the wait for the other checks, a copy of the cluster is usually enough.
         let mut asked = present.to_vec();
         for (position, judged) in asked.iter_mut().enumerate() {
-            judged.is_final |= !earning.contains(&position);
+            judged.is_final |= !scoring_checks.contains(&position);
         }
         let judged = self.outlook_from(asked).await.judged;
         self.inner.state.lock().lasting =
-            earning.into_iter().filter(|position| judged[*position].passed).collect();
+            scoring_checks.into_iter().filter(|position| judged[*position].passed).collect();
     }
 
     /// Whether the current task seems done, and only the judge can tell.
@@ -114,7 +117,8 @@ impl Session {
         self.outlook_from(judge_now(run, self.task(), &watches).await).await
     }
 
-    /// The same, with the verdicts of this moment. The lab's time and the student's requests wait for the judge.
+    /// Like [`Session::outlook`], for a caller that has the verdicts of this moment. The lab's time and the student's
+    /// requests wait for the judge.
     pub(super) async fn outlook_from(&self, present: Vec<Judgement>) -> Outlook {
         if present.is_empty() || !needs_look_ahead(&self.inner.run, self.task(), &present) {
             return Outlook {
@@ -138,19 +142,23 @@ impl Session {
         self.cluster().world().settle().await;
         let moment = self.moment();
         let steps = self.inner.recorder.step_count();
-        let judged = look_ahead(&self.inner.run, self.end_of_task(present.clone())).await.unwrap_or_else(|| {
-            self.warn(text!("labkit could not check whether this state lasts, so grading may give other points. This is a bug in labkit"));
-            present.clone()
-        });
+        let judged = match look_ahead(&self.inner.run, self.end_of_task(present.clone())).await {
+            Some(judged) => judged,
+            None => {
+                self.warn(text!("labkit could not check whether this state lasts, so grading may give other points. This is a bug in labkit"));
+                present.clone()
+            }
+        };
         let outlook = Outlook { judged, moment, steps };
         self.note_lapses(&present, &outlook);
         outlook
     }
 
+    /// Describes the work so far, for the second world.
     fn end_of_task(&self, present: Vec<Judgement>) -> EndOfTask {
         let script = Script {
             lab: self.lab().clone(),
-            submission: self.snapshot(0).into_submission(self.lab(), None),
+            submission: self.snapshot_without_digest().into_submission(self.lab(), None),
             tasks: self.inner.recorder.recording().work(self.inner.run.now()),
             options: GradeOptions { live_seeds_only: true, ..GradeOptions::default() },
             until: self.inner.run.until,
@@ -169,10 +177,13 @@ impl Session {
         }
     }
 
+    /// Remembers the checks that pass now and fail in the outlook.
     fn note_lapses(&self, present: &[Judgement], outlook: &Outlook) {
-        let lapse =
-            |(was, judged): (&Judgement, &Judgement)| (was.passed && !judged.passed).then(|| judged.clone());
-        let failures: Vec<_> = present.iter().zip(&outlook.judged).map(lapse).collect();
+        let mut failures = Vec::new();
+        for (current, at_rest) in present.iter().zip(&outlook.judged) {
+            let has_lapsed = current.passed && !at_rest.passed;
+            failures.push(has_lapsed.then(|| at_rest.clone()));
+        }
         let now = outlook.moment.at;
         let mut state = self.inner.state.lock();
         let earlier = state.lapses.take().filter(|lapses| lapses.steps == outlook.steps);

@@ -16,11 +16,13 @@ impl Session {
         }
         let index = self.task_index();
         let tasks = &self.lab().tasks;
+        // Only a lab with tasks shows results, so the index is valid.
         let conditions = if self.has_task_ended() {
             tasks[index].closing_conditions(tasks.get(index + 1))
         } else {
             tasks[index].needs.iter().collect()
         };
+        // The future is large, and would otherwise be a part of each caller's.
         Box::pin(missing_steps(run, &conditions)).await
     }
 }

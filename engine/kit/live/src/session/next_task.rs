@@ -71,7 +71,8 @@ impl Session {
         }
     }
 
-    /// The caller must hold the `judging` lock.
+    /// Opens the next task if the lab waits for that, and returns whether it did. The caller must hold the `judging`
+    /// lock.
     pub(super) async fn open_if_waiting(&self) -> bool {
         if !self.is_waiting() {
             return false;
@@ -109,6 +110,7 @@ impl Session {
         }
     }
 
+    /// Lets the student's work count for the next task from now on, if the tasks allow that.
     pub(super) fn begin_work_ahead(&self) {
         let run = &self.inner.run;
         let index = self.inner.state.lock().task;
@@ -160,6 +162,7 @@ impl Session {
         })
     }
 
+    /// Runs the setup of a task, and begins the task even if that fails.
     pub(super) async fn set_up_and_begin(&self, index: usize) {
         let setup_began = (!self.lab().tasks[index].setup.is_empty()).then(|| self.inner.run.now());
         if let Some(failure) = run_task_setup(&self.inner.run, self.lab(), index).await

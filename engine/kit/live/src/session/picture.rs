@@ -145,8 +145,8 @@ impl Session {
         })
     }
 
-    /// Without a leader, a read would wait for as long as the clock is paused. While Raft messages are held, it would
-    /// add to the messages that the student delivers.
+    /// Whether etcd can be read now. Without a leader, a read would wait for as long as the clock is paused. While
+    /// Raft messages are held, it would add to the messages that the student delivers.
     pub(super) fn can_read_store(&self) -> bool {
         let cluster = self.cluster();
         super::why::has_stored_objects(cluster)

@@ -11,6 +11,9 @@ use super::Session;
 /// Limits of the pause between two evaluations. It grows with the time since the student's last action.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(600);
+const IDLE_TIME_PER_PAUSE: u32 = 8;
+/// A pause is at least this many times as long as the evaluation before it.
+const PAUSE_PER_EVALUATION: u32 = 10;
 
 #[derive(Debug, Default)]
 pub(super) struct PointsLog {
@@ -69,26 +72,31 @@ impl Session {
     /// Evaluates the current task after each action, and more and more rarely while only the cluster changes.
     pub(super) async fn follow_points(self) {
         let run = &self.inner.run;
-        let mut acted = run.now();
+        let mut last_action_at = run.now();
         loop {
             let actions = self.snapshot_changes();
             let changes = run.change_count();
             let began = run.now();
             self.evaluate_points(actions).await;
             self.inner.points.send_modify(|log| log.evaluated = Some(actions));
-            let pause = ((run.now() - acted) / 8).max((run.now() - began) * 10).clamp(PAUSE_MIN, PAUSE_MAX);
+            let idle_time = run.now() - last_action_at;
+            let evaluation_time = run.now() - began;
+            let pause = (idle_time / IDLE_TIME_PER_PAUSE).max(evaluation_time * PAUSE_PER_EVALUATION);
+            let pause = pause.clamp(PAUSE_MIN, PAUSE_MAX);
             let changed = async {
                 tokio::time::sleep(pause).await;
                 run.wait_for_change(changes).await;
             };
             tokio::select! {
                 biased;
-                () = self.wait_for_snapshot_change(actions) => acted = run.now(),
+                () = self.wait_for_snapshot_change(actions) => last_action_at = run.now(),
                 () = changed, if !self.has_task_ended() => {}
             }
         }
     }
 
+    /// Updates the points, unless the clock stops first. `actions` is the current count of
+    /// [`Session::snapshot_changes`].
     async fn evaluate_points(&self, actions: u64) {
         let clock = self.cluster().world().clock();
         let guard = self.lock_judging().await;
@@ -109,6 +117,7 @@ impl Session {
         }
     }
 
+    /// Evaluates the current task and notes its points, without showing a verdict or counting a try.
     async fn judge_quietly(&self) {
         let run = &self.inner.run;
         let index = self.inner.state.lock().task;
@@ -123,7 +132,7 @@ impl Session {
             return;
         }
         let mut judged = task.checks.iter().zip(&judgements);
-        let has_only_questions = judged.all(|(check, judged)| check.answer.is_some() || judged.passed);
+        let only_questions_remain = judged.all(|(check, judged)| check.answer.is_some() || judged.passed);
         for (check, judgement) in task.checks.iter().zip(&mut judgements) {
             let Some(question) = &check.answer else { continue };
             // The history shows the points, which would tell for free whether this answer is correct.
@@ -133,7 +142,7 @@ impl Session {
             }
         }
         self.note_points(index, &verdicts(task, judgements));
-        if has_only_questions {
+        if only_questions_remain {
             self.begin_work_ahead_within(index).await;
         }
     }

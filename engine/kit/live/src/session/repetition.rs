@@ -10,7 +10,7 @@ use labkit_steps::{Step, StepProgress, outcome_of, perform};
 use labkit_text::text;
 
 use super::Session;
-use super::reset::{LaterEnd, LaterWork, pass_on_work_ahead, points};
+use super::reset::{LaterEnd, LaterWork, pass_on_work_ahead, total_points};
 
 impl Session {
     /// Repeats the work of an [adapted](Snapshot::adapt_to) snapshot, and tells the student how much of it is kept.
@@ -46,7 +46,8 @@ impl Session {
         })
     }
 
-    /// Ends the task again if it is as complete as before. Otherwise the student continues with it.
+    /// Repeats the work of a task, and ends the task again if it is as complete as before. Otherwise the student
+    /// continues with it.
     async fn repeat_task(&self, index: usize, work: LaterWork) {
         let run = &self.inner.run;
         let number = index + 1;
@@ -68,17 +69,18 @@ impl Session {
         let Some(LaterEnd { points: before, done: was_done, pause_ms, .. }) = work.end else { return };
         let outlook = self.outlook().await;
         let checks = verdicts(self.task(), outlook.judged.clone());
-        let now = points(&checks);
+        let now = total_points(&checks);
         let is_done = self.mode().shows_results() && checks.iter().all(|check| check.verdict.is_good());
+        let has_next_task = number < self.lab().tasks.len();
         if now < before && !is_done {
             self.warn(text!("your earlier work in task {number} was repeated, but now earns {now} points instead of {before}. Complete the task, or run labkit reset --task to start it over"));
         } else if was_done && !is_done && self.mode().shows_results() {
             self.warn(text!("your earlier work in task {number} was repeated, but does not pass all of its checks now. Run labkit check to see what is missing"));
-        } else if is_done || number < self.lab().tasks.len() {
+        } else if is_done || has_next_task {
             self.complete_schedule().await;
             self.end_task(index, outlook, is_done && was_done).await;
-            let has_waited = pause_ms > 0 || work.steps.iter().any(|step| step.after_task);
-            if has_waited && number < self.lab().tasks.len() {
+            let has_work_after_end = pause_ms > 0 || work.steps.iter().any(|step| step.after_task);
+            if has_work_after_end && has_next_task {
                 if was_done {
                     self.begin_work_ahead();
                 }

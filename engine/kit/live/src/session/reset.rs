@@ -29,12 +29,14 @@ pub(super) struct LaterWork {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub webhooks: Vec<RecordedAnswer>,
     pub answers: BTreeMap<String, Value>,
+    /// The time from which the work has also counted for the next task.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     ahead_ms: Option<u64>,
     /// `None` if the student was still working on the task.
     pub end: Option<LaterEnd>,
 }
 
+/// How a task had ended before its work was set aside.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct LaterEnd {
@@ -53,6 +55,7 @@ impl LaterWork {
         self.end.is_none() && self.steps.is_empty() && self.answers.is_empty()
     }
 
+    /// Converts the work to the form that a replay plays.
     pub fn to_task_work(&self) -> TaskWork {
         let time = |time_ms| LabDuration(Duration::from_millis(time_ms));
         // Unfinished work ends with its last step, which may skip time.
@@ -105,28 +108,40 @@ impl Snapshot {
         }
         *self = self.with_limited_absences().into_owned();
         self.earlier_runs.clear();
-        let done = self.done.clone();
+        self.fill_in_task_boundaries();
+        self.answers.retain(|id, _| lab.tasks.iter().any(|task| lab.asks(task, id)));
+
+        let results = self.done.clone();
+        self.set_all_work_aside(lab);
+        self.later.keys().all(|index| self.is_task_in_place(*index, lab, results.get(index)))
+    }
+
+    /// Adds what snapshots of older versions lack: the task of each step, and the end of each task.
+    fn fill_in_task_boundaries(&mut self) {
         for step in self.steps.iter_mut().filter(|step| step.task.is_none()) {
             step.task = self.tasks.iter().rposition(|began| *began <= step.at_ms);
         }
         for index in self.ends.len()..self.tasks.len() {
             self.ends.push(self.tasks.get(index + 1).map(|next| RecordedEnd { at_ms: *next, done: true }));
         }
-        self.answers.retain(|id, _| lab.tasks.iter().any(|task| lab.asks(task, id)));
+    }
+
+    /// Returns to the start of the first task, and keeps the work of all tasks for a repetition.
+    fn set_all_work_aside(&mut self, lab: &Lab) {
         for index in (0..self.tasks.len()).rev() {
             let work = self.take_work(lab);
-            // A task that the student has opened stays open, even without work.
-            let is_known = self.task_ids.get(index) == lab.tasks.get(index).map(|task| &task.id);
+            let has_same_id = self.task_ids.get(index) == lab.tasks.get(index).map(|task| &task.id);
             if !work.is_empty() {
                 self.later.insert(index, work);
-            } else if index > 0 && index < lab.tasks.len() && is_known {
+            } else if index > 0 && index < lab.tasks.len() && has_same_id {
+                // A task that the student has opened stays open, even without work.
                 self.later.entry(index).or_insert(work);
             }
+            // The first task has always begun.
             self.tasks.truncate(index.max(1));
         }
         self.hints.clear();
         self.failed.clear();
-        self.later.keys().all(|index| self.is_task_in_place(*index, lab, done.get(index)))
     }
 
     /// Whether the lab still has the task that had this index. `results` are those with which it ended.
@@ -243,7 +258,7 @@ impl Snapshot {
             std::mem::take(&mut self.answers).into_iter().partition(|(id, _)| is_earlier(id));
         self.answers = earlier;
         self.answered.retain(|id, _| is_earlier(id));
-        let points = points(&self.done.remove(&index).unwrap_or_default());
+        let points = total_points(&self.done.remove(&index).unwrap_or_default());
         LaterWork {
             steps,
             webhooks,
@@ -278,7 +293,7 @@ fn recovers(step: &Step) -> bool {
     step.start.is_some() || step.heal.is_some() || step.fast_forward.is_some()
 }
 
-pub(super) fn points(checks: &[CheckReport]) -> u32 {
+pub(super) fn total_points(checks: &[CheckReport]) -> u32 {
     checks.iter().map(|check| check.points).sum()
 }
 
@@ -286,16 +301,20 @@ impl Session {
     /// Returns a snapshot that restores the lab to the start of a task, or `None` if the task has not begun.
     pub fn snapshot_before_task(&self, digest: u64, index: usize) -> Option<Snapshot> {
         let mut snapshot = self.snapshot(digest);
-        snapshot.tasks.get(index)?;
+        if index >= snapshot.tasks.len() {
+            return None;
+        }
         snapshot.set_aside_after(index, self.lab());
         let work = snapshot.take_work(self.lab());
         pass_on_work_ahead(&mut snapshot.later, self.lab(), index, &work);
         // What the student did just before opening the task may be the mistake, unless it only ended the last task's faults.
         let is_between =
             |recorded: &RecordedStep| recorded.after_task && recorded.task == index.checked_sub(1);
-        let own_work =
+        let first_own_step =
             snapshot.steps.iter().position(|recorded| is_between(recorded) && !recovers(&recorded.step));
-        snapshot.steps.truncate(own_work.unwrap_or(usize::MAX));
+        if let Some(position) = first_own_step {
+            snapshot.steps.truncate(position);
+        }
         snapshot.failed.clear();
         snapshot.passed.clear();
         Some(snapshot)

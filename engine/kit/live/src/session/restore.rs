@@ -89,7 +89,8 @@ impl Session {
         }
     }
 
-    /// Real clients check the cluster's certificate authority with this computer's clock.
+    /// Warns if the work began in this computer's future. Real clients check the cluster's certificate authority with
+    /// this computer's clock.
     fn warn_of_future_date(&self) {
         let clock = self.cluster().world().clock();
         if clock.pace() == Pace::Wall && clock.start_date() - BACKDATED > clock.now() - clock.ahead_of_host()
@@ -99,7 +100,8 @@ impl Session {
         }
     }
 
-    /// The clients of these sessions are gone, so later replays must close them at this moment, too.
+    /// Closes the sessions with containers that a replay has left open. The clients of these sessions are gone, so
+    /// later replays must close them at this moment, too.
     pub(super) fn close_pod_sessions(&self) {
         let moment = self.moment();
         for session in self.inner.run.disconnect_pod_sessions() {
@@ -108,6 +110,7 @@ impl Session {
         }
     }
 
+    /// Takes over the snapshot's answers, verdicts and hints, which a replay of its steps does not produce.
     pub(super) fn restore_results(&self, snapshot: &Snapshot) {
         let run = &self.inner.run;
         for (id, value) in &snapshot.answers {

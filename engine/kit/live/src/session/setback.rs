@@ -19,7 +19,8 @@ pub struct Setback {
 }
 
 impl Session {
-    /// `checks` are the results of the current task.
+    /// Returns the student's mistake in the current task, if there is one. `checks` are the results of the current
+    /// task.
     pub fn setback(&self, checks: &[CheckReport]) -> Option<Setback> {
         // A real cluster has no undo.
         if !self.is_simulated() || self.has_task_ended() || !self.mode().shows_results() {
@@ -49,7 +50,8 @@ impl Session {
         millis(at.saturating_sub(self.inner.recorder.start()))
     }
 
-    /// Reports the earliest deletion, because undoing it brings the later ones back, too.
+    /// Finds a deleted object that an open check needs. Reports the earliest deletion, because undoing it brings the
+    /// later ones back, too.
     pub(super) fn missing_object(&self, checks: &[CheckReport]) -> Option<Setback> {
         let run = &self.inner.run;
         let mut deletions = self.inner.changes.as_ref()?.deleted_by_users();

@@ -39,7 +39,8 @@ pub struct Snapshot {
     /// Random seed of the run. Snapshots of older versions do not have it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chance: Option<u64>,
-    /// Snapshots of older versions do not have it, and resume with the seed that their computer has stored.
+    /// The seed of the cluster's keys. Snapshots of older versions do not have it, and resume with the seed that
+    /// their computer has stored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) key_seed: Option<KeySeed>,
     /// The date at which the run started, and the time until the lab's setup. Snapshots of older versions have neither.
@@ -47,7 +48,8 @@ pub struct Snapshot {
     pub(super) date: Option<Timestamp>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) boot_ms: Option<u64>,
-    /// Work of the first edition is written without it, and so keeps its released bytes.
+    /// The edition of the simulation's behaviour. Work of the first edition is written without it, and so keeps its
+    /// released bytes.
     #[serde(default, skip_serializing_if = "is_first")]
     pub(super) edition: Edition,
     /// Outcomes that depended on timing, such as the winners of elections.
@@ -76,12 +78,16 @@ pub struct Snapshot {
     pub(super) answers: BTreeMap<String, Value>,
     /// Results of finished tasks.
     pub(super) done: BTreeMap<usize, Vec<CheckReport>>,
+    /// The checks of the current task that failed when they were last evaluated.
     pub(super) failed: BTreeSet<String>,
     /// The checks of the current task that passed when they were last evaluated. A class's wall shows the first other one.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) passed: BTreeSet<String>,
+    /// Indexes of the hints given for the current task, in order.
     pub(super) hints: Vec<usize>,
+    /// The number of fault ids that the session has generated.
     pub(super) faults: u32,
+    /// The accepted answers of finished tasks, by question.
     #[serde(default)]
     pub(super) answered: BTreeMap<String, AcceptedAnswer>,
     /// The work in tasks that follow a task that was reset, by task.
@@ -102,6 +108,7 @@ pub struct Snapshot {
     pub(super) omissions: Vec<Omission>,
 }
 
+/// The end of a task. `done` says that all its checks had passed.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RecordedEnd {
@@ -131,21 +138,26 @@ impl Serialize for Snapshot {
 impl Snapshot {
     /// All steps, in order.
     pub fn steps(&self) -> Vec<&Step> {
-        self.steps.iter().map(|done| &done.step).collect()
+        self.steps.iter().map(|recorded| &recorded.step).collect()
     }
 
     pub fn steps_mut(&mut self) -> impl Iterator<Item = &mut Step> {
-        self.steps.iter_mut().map(|done| &mut done.step)
+        self.steps.iter_mut().map(|recorded| &mut recorded.step)
     }
 
     /// The steps that were not refused.
     pub fn accepted_steps(&self) -> Vec<TimedStep> {
-        let accepted = self.steps.iter().filter(|done| done.outcome != Some(StepOutcome::Refused));
-        accepted.map(|done| TimedStep { at_ms: done.at_ms, step: done.step.clone() }).collect()
+        let accepted = self.steps.iter().filter(|recorded| recorded.outcome != Some(StepOutcome::Refused));
+        accepted.map(|recorded| TimedStep { at_ms: recorded.at_ms, step: recorded.step.clone() }).collect()
     }
 }
 
 impl Session {
+    /// Creates a snapshot that is only inspected or converted. It cannot be restored until it gets the lab's digest.
+    pub fn snapshot_without_digest(&self) -> Snapshot {
+        self.snapshot(0)
+    }
+
     /// Creates a snapshot. `digest` is the hash of the lab's files.
     pub fn snapshot(&self, digest: u64) -> Snapshot {
         let Recording { boot, tasks, steps, webhooks, omissions, .. } = self.inner.recorder.recording();

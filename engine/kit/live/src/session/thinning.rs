@@ -14,7 +14,8 @@ use labkit_sim::Record;
 /// The trace has all messages of this time, so that checks read each of them.
 const COMPLETE: Duration = LIVE_READ_INTERVAL.saturating_mul(3);
 
-/// The trace and the writes share one timer, because another would reorder simultaneous events in recorded work.
+/// Periodically drops old routine messages and writes. The trace and the writes share one timer, because another
+/// would reorder simultaneous events in recorded work.
 pub(super) async fn thin_out(run: Arc<Run>) {
     let world = run.cluster.world();
     loop {

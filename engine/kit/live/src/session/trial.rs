@@ -102,14 +102,15 @@ pub async fn open_with_messages(outcome: Outcome, secrets: &Secrets) -> (OpenedT
     (opened, all)
 }
 
+/// Converts the outcome of a trial to what the student sees.
 async fn open(outcome: Outcome, view: View, visibility: ComponentStates) -> OpenedTrial {
     let mut opened = OpenedTrial { does: outcome.does, ..OpenedTrial::default() };
+    let mut problems: Vec<Text> = outcome.lasting_error.into_iter().collect();
     match outcome.checks {
         Ok(checks) => opened.report.tasks.push(TaskReport { id: String::new(), title: None, checks }),
-        Err(why) => opened.problem = Some(why),
+        Err(reason) => problems.push(reason),
     }
-    let problems = outcome.lasting_error.into_iter().chain(opened.problem.take());
-    opened.problem = problems.reduce(|error, why| Text::joined([&error, &why], "\n"));
+    opened.problem = problems.into_iter().reduce(|error, reason| Text::joined([&error, &reason], "\n"));
     if let Some(run) = outcome.run {
         opened.picture = read_run(&run, &mut opened.report, view, visibility).await;
         opened.count_from(millis(run.task_start().at));

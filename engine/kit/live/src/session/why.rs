@@ -63,9 +63,11 @@ impl Session {
         let name = |link: &Link| {
             format!("{} {}", link.subject, link.text.en.replace(|c: char| c.is_ascii_digit(), ""))
         };
-        let Some(new) = links.iter().position(|link| state.given_links.insert((index, name(link)))) else {
+        let Some(new) = links.iter().position(|link| !state.given_links.contains(&(index, name(link))))
+        else {
             return;
         };
+        state.given_links.insert((index, name(&links[new])));
         state.effort.count_hint(task);
         self.inner.recorder.changed();
         // The past of an object that works leads to no cause.
@@ -76,6 +78,7 @@ impl Session {
         }
     }
 
+    /// Returns the faults that an explanation may name, and the trace records of the setups.
     fn circumstances(&self) -> Circumstances {
         let run = &self.inner.run;
         let mut preparations = Vec::new();
