@@ -71,6 +71,7 @@ pub(crate) fn restore(saved: &HomeFiles, files: &Files, starters: &BTreeMap<Stri
         // The journal still has the file if the workstation's disk is full.
         if write(files, &path, &bytes, now).is_ok() {
             let (user, group) = owner.unwrap_or_default();
+            // The content matters most, so the file is kept even without its mode and owner.
             let _ = files.set_mode(&path, *mode);
             let _ = files.set_owner(&path, Owner { user, group });
         }

@@ -9,6 +9,11 @@ use serde_json::Value;
 use crate::protocol::replies::Moved;
 use crate::session::snapshot::Snapshot;
 
+/// The fields of a lab file that do not affect grading. Saved work has a digest without them, so the list must not change.
+const UNGRADED_FIELDS: [&str; 8] = ["title", "hint", "minutes", "allowUndo", "puzzle", "hide", "en", "ko"];
+/// The fields whose texts may also have languages other than those two.
+const TRANSLATED_FIELDS: [&str; 3] = ["hints", "objectives", "explanation"];
+
 /// The state that a new world begins with.
 #[derive(Debug, Clone, Default)]
 pub struct Restart {
@@ -71,12 +76,9 @@ fn remove_languages(texts: &mut Value) {
 fn remove_prose(value: &mut Value) {
     match value {
         Value::Object(fields) => {
-            fields.retain(|name, _| {
-                !["title", "hint", "minutes", "allowUndo", "puzzle", "hide", "en", "ko"]
-                    .contains(&name.as_str())
-            });
+            fields.retain(|name, _| !UNGRADED_FIELDS.contains(&name.as_str()));
             for (name, value) in fields {
-                if ["hints", "objectives", "explanation"].contains(&name.as_str()) {
+                if TRANSLATED_FIELDS.contains(&name.as_str()) {
                     remove_languages(value);
                 }
                 remove_prose(value);

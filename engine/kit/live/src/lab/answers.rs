@@ -36,22 +36,22 @@ pub(super) fn questions(live: &LiveLab, current: usize, report: &Report) -> Vec<
     for (index, task) in live.session.lab().tasks.iter().enumerate().take(current + 1) {
         for check in &task.checks {
             let Some(answer) = &check.answer else { continue };
-            let judged = report.checks().find(|(id, judged)| *id == task.id && judged.id == check.id);
-            let judged = judged.map(|(_, judged)| judged);
+            let result = report.checks().find(|(id, result)| *id == task.id && result.id == check.id);
+            let result = result.map(|(_, result)| result);
             let given = report.tables.answers.get(&answer.id).cloned();
             let limit = task.answer_limit(&answer.id);
             let wrong = live.session.wrong_answers(&answer.id);
-            let waits = match judged {
-                Some(judged) if given.is_some() && judged.verdict == Verdict::Skipped => {
-                    Some(judged.actual_text())
+            let waits = match result {
+                Some(result) if given.is_some() && result.verdict == Verdict::Skipped => {
+                    Some(result.actual_text())
                 }
                 _ => None,
             };
             questions.push(Question {
                 id: answer.id.clone(),
                 title: check.title.clone(),
-                is_right: judged.is_some_and(|judged| judged.verdict.is_good()),
-                is_wrong: given.is_some() && judged.is_some_and(|judged| judged.verdict == Verdict::Failed),
+                is_right: result.is_some_and(|result| result.verdict.is_good()),
+                is_wrong: given.is_some() && result.is_some_and(|result| result.verdict == Verdict::Failed),
                 waits,
                 is_over: index < current,
                 answer: given,

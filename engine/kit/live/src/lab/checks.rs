@@ -3,24 +3,17 @@
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use labkit_checks::{Check, Task};
 use labkit_course::drills;
-use labkit_reports::finding::Finding;
-use labkit_reports::report::{CheckReport, Verdict};
+use labkit_reports::report::Verdict;
 use labkit_screen::Failure;
 use labkit_screen::layout::millis;
 use labkit_text::{Text, text};
 
-use super::announcements::Position;
+use super::check_views::task_view;
 use super::{LiveLab, answers, exam, tasks};
 use crate::host::BestScore;
-use crate::protocol::replies::{
-    CheckResults, CheckUpdate, CheckView, HintView, Hints, RealClusterView, SetbackView, ShownValues,
-    TaskView,
-};
-use crate::readme::{Folds, Part};
+use crate::protocol::replies::{CheckResults, CheckUpdate, HintView, Hints, RealClusterView, SetbackView};
 use crate::session::Setback;
-use crate::session::in_place::untried;
 
 /// Maximum time between two checks of a client that waits for changes.
 const CHECK_INTERVAL_MAX: Duration = Duration::from_secs(1);
@@ -36,6 +29,7 @@ pub(super) enum NewTask {
     NotShown,
 }
 
+/// Evaluates the lab, records its points, and returns the results as the student sees them.
 pub(super) fn check(live: &LiveLab, new_task: NewTask) -> BoxFuture<'_, CheckResults> {
     // Many requests check the lab, and each would have a copy of this future on the stack.
     Box::pin(results(live, new_task))
@@ -50,27 +44,22 @@ async fn results(live: &LiveLab, new_task: NewTask) -> CheckResults {
     let passes = report.bugs.is_empty() && report.checks().all(|(_, check)| check.verdict.is_good());
     let current = live.session.task_index();
     let pending = live.session.pending(&report.tasks[current].checks);
-    let complete = passes && lab.mode().shows_results() && pending.is_none();
-    let is_new_task = {
-        let mut state = live.state();
-        state.points = Some(report.points);
-        let is_new = state.shown_task != current;
-        if new_task == NewTask::Shown {
-            state.shown_task = current;
-            state.announced = Position::of(&live.session);
-        }
-        is_new
-    };
-    let mut tasks = Vec::new();
+    let is_complete = passes && lab.mode().shows_results() && pending.is_none();
+    live.state().points = Some(report.points);
+    let is_new_task = live.state().shown_task != current;
+    if new_task == NewTask::Shown {
+        tasks::mark_shown(live, current);
+    }
+    let mut task_views = Vec::new();
     for (index, (task, judged)) in lab.tasks.iter().zip(&report.tasks).enumerate() {
-        tasks.push(task_view(live, task, &judged.checks, index <= current));
+        task_views.push(task_view(live, task, &judged.checks, index <= current));
     }
     if pending.is_some() {
-        tasks[current].explanation = None;
+        task_views[current].explanation = None;
     }
     // The advice of a check assumes that the task has what it needs.
     if !missing_steps.is_empty() {
-        for check in &mut tasks[current].checks {
+        for check in &mut task_views[current].checks {
             check.hint = None;
         }
     }
@@ -91,8 +80,8 @@ async fn results(live: &LiveLab, new_task: NewTask) -> CheckResults {
         title: report.title,
         points: report.points,
         points_max: report.points_max,
-        tasks,
-        current_task: (!complete).then_some(current),
+        tasks: task_views,
+        current_task: (!is_complete).then_some(current),
         is_new_task,
         gave_up,
         is_attempted: live.session.was_attempted(),
@@ -118,6 +107,7 @@ fn undo_count(live: &LiveLab, at_ms: u64) -> Option<u32> {
     targets.find(|(_, reversal)| reversal.target.at_ms <= at_ms).map(|(count, _)| count)
 }
 
+/// Passes new points to the host, which keeps the best score.
 pub(super) fn record_score(live: &LiveLab, points: u32) {
     // With a score, a drill that was only opened would count as failed.
     if drills::is_drawn(live.options.lab.name()) && !live.session.was_attempted() {
@@ -172,7 +162,8 @@ pub(super) async fn points(live: &LiveLab) -> Option<u32> {
     check_briefly(live).await.map(|checked| checked.points).or_else(|| live.state().points)
 }
 
-/// Returns `None` if the conditions take too long. With a paused clock, one that reads the cluster never ends.
+/// Returns the missing steps of the current task, or `None` if its conditions take too long. With a paused clock, one
+/// that reads the cluster never ends, so the list is empty then.
 pub(super) async fn missing_steps_briefly(live: &LiveLab) -> Option<Vec<Text>> {
     tokio::select! {
         biased;
@@ -182,7 +173,7 @@ pub(super) async fn missing_steps_briefly(live: &LiveLab) -> Option<Vec<Text>> {
     }
 }
 
-/// Returns `None` if the check takes too long, or the cluster fails.
+/// Checks the lab with a short timeout. Returns `None` if the check takes too long, or the cluster fails.
 async fn check_briefly(live: &LiveLab) -> Option<CheckResults> {
     let time_max = if live.session.is_simulated() { POINTS_TIMEOUT } else { REAL_POINTS_TIMEOUT };
     let timeout = async {
@@ -196,107 +187,6 @@ async fn check_briefly(live: &LiveLab) -> Option<CheckResults> {
         biased;
         checked = live.session.unless_cluster_fails(check(live, NewTask::NotShown)) => checked.ok(),
         () = timeout => None,
-    }
-}
-
-fn task_view(live: &LiveLab, task: &Task, checks: &[CheckReport], begun: bool) -> TaskView {
-    let judged = || task.checks.iter().zip(checks);
-    let has_open_question =
-        judged().any(|(check, report)| check.answer.is_some() && !report.verdict.is_good());
-    // Advice is about a mistake, and there is none before the first attempt.
-    let gives_advice = task.id != live.session.task().id || live.session.has_changed_something();
-    let hides_goals = !gives_advice && live.session.lab().is_puzzle(task);
-    let view = |(check, report): (&Check, &CheckReport)| {
-        let view = if hides_goals && check.answer.is_none() {
-            check_view(check, &without_goals(report), has_open_question)
-        } else {
-            check_view(check, report, has_open_question)
-        };
-        let tries_left = |id: &str| task.answer_limit(id)?.tries_left(live.session.wrong_answers(id));
-        let has_tries = view.question.as_deref().and_then(tries_left) != Some(0);
-        let hint = if gives_advice { view.hint } else { advice_after_reading_ahead(live, check, report) };
-        let is_untried = report.finding.as_ref().is_some_and(|finding| finding.notes.contains(&untried()));
-        CheckView {
-            hint: if has_tries && !is_untried { hint } else { None },
-            is_trial: view.is_trial && live.session.is_simulated(),
-            can_still_pass: view.can_still_pass && has_tries,
-            ..view
-        }
-    };
-    let is_solved = checks.iter().all(|check| check.verdict.is_good());
-    TaskView {
-        id: task.id.clone(),
-        title: task.title.clone(),
-        text: tasks::from_page(live, Folds::Closed, Part::Task(&task.id)),
-        begun,
-        explanation: if is_solved { task.explanation.clone() } else { None },
-        checks: judged().map(view).collect(),
-    }
-}
-
-/// In a puzzle, the wanted values are a part of the solution.
-fn without_goals(report: &CheckReport) -> CheckReport {
-    let Some(finding) = report.finding.clone() else { return report.clone() };
-    let finding = finding.without_goals().finished();
-    if report.error.is_some() {
-        return CheckReport { finding: Some(finding), ..report.clone() };
-    }
-    let values = report.clone().with_values(&Text::default(), &finding.summary(), None);
-    CheckReport { finding: Some(finding), ..values }
-}
-
-/// A student who has read ahead may have run the commands before they counted.
-fn advice_after_reading_ahead(live: &LiveLab, check: &Check, report: &CheckReport) -> Option<Text> {
-    let task = live.session.task();
-    let first = task.checks.iter().find(|check| check.requires_action())?;
-    let could_have = live.session.task_index() > 0 && task.setup.is_empty() && task.faults.is_empty();
-    (could_have && first.id == check.id && !report.verdict.is_good())
-        .then(|| text!("This counts from the start of the task. If you did it earlier, do it again."))
-}
-
-pub(super) fn check_view(check: &Check, report: &CheckReport, has_open_question: bool) -> CheckView {
-    // The value that a check has found may be the answer, such as the length of an outage.
-    let hides_value = has_open_question
-        && check.answer.is_none()
-        && !matches!(report.verdict, Verdict::Failed | Verdict::NotYet | Verdict::Skipped);
-    // So may the messages that a check looks for. A hint or the author's sentence takes their place.
-    let hides_messages =
-        has_open_question && check.expects_messages() && (report.hint.is_some() || !check.says.is_empty());
-    let says = report.finding.as_ref().and_then(|finding| finding.says.as_ref());
-    let shows = ShownValues {
-        expected: !check.expects_code()
-            && !report.expects_code
-            && !hides_messages
-            && report.verdict != Verdict::Skipped,
-        actual: !hides_messages || says.is_some() || report.verdict == Verdict::Skipped,
-    };
-    let mut report = report.clone();
-    if hides_messages && let Some(finding) = report.finding.take() {
-        let finding = Finding { says: finding.says, ..Finding::default() };
-        let report_of_sentence = report.with_values(&Text::default(), &finding.summary(), None);
-        report = CheckReport { finding: Some(finding), ..report_of_sentence };
-    }
-    let question = check.answer.as_ref().map(|answer| answer.id.clone());
-    CheckView {
-        id: report.id.clone(),
-        title: report.title.clone(),
-        points: report.points,
-        points_max: report.points_max,
-        instructor_points: report.instructor_points,
-        verdict: report.verdict,
-        unanswered: if report.verdict == Verdict::NotYet { question.clone() } else { None },
-        can_still_pass: report.verdict == Verdict::Failed && check.can_still_pass(),
-        expected: report.expected.clone(),
-        expects_expression: check.expects_code(),
-        expects_messages: check.expects_messages(),
-        actual: if hides_value { String::new() } else { report.actual.clone() },
-        translations: if hides_value { Default::default() } else { report.translations.clone() },
-        finding: report.finding.clone(),
-        error: report.error.clone(),
-        hint: report.hint.clone(),
-        question,
-        shows: Some(shows),
-        is_trial: check.has_trial(),
     }
 }
 
@@ -339,6 +229,7 @@ pub(super) async fn give_up(live: &LiveLab) -> Result<Text, Failure> {
     Ok(explanation)
 }
 
+/// Gives the next hint, and returns all hints of the current task so far.
 pub(super) async fn hint(live: &LiveLab) -> Hints {
     let mut checked = None;
     // The next hint depends on what the student has done since the last check.

@@ -94,6 +94,7 @@ pub(super) fn new_disallowed_verbs(live: &LiveLab) -> Option<Text> {
     let mut left_out = live.session.left_out();
     let omissions = live.session.omissions();
     let mut state = live.state();
+    // The times of the steps include fast-forwards, and omissions get a warning of their own.
     left_out.retain(|verb, _| {
         verb != "fastForward"
             && !state.reported_verbs.contains(verb)

@@ -13,48 +13,59 @@ use serde_json::Value;
 use super::{LiveLab, targets};
 use crate::protocol::replies::{AffectedTargets, ComponentState, ComponentView, FaultView};
 
+/// The id of a student's fault is this prefix and a number.
+const ID_PREFIX: &str = "fault-";
+
 /// Injects a fault in the form of a lab file, with a generated id.
 pub(super) async fn inject(live: &LiveLab, mut fault: Value) -> Result<AffectedTargets, Failure> {
     targets::find_in_fault(live.session.cluster(), &mut fault)?;
-    let mut injected = live.faults_injected.lock().await;
-    let id = format!("fault-{}", *injected + 1);
+    let mut injected_count = live.faults_injected.lock().await;
+    let id = format!("{ID_PREFIX}{}", *injected_count + 1);
     if let Some(fields) = fault.as_object_mut() {
         fields.insert("id".to_owned(), Value::from(id.clone()));
     }
     let spec: FaultSpec =
         serde_json::from_value(fault).map_err(|error| Failure::usage(text!("invalid fault: {error}")))?;
     live.session.fault(spec).await.map_err(|error| fault_failure(live, error))?;
-    *injected += 1;
+    *injected_count += 1;
     let injected = faults(live).into_iter().find(|fault| fault.id == id);
     Ok(AffectedTargets { targets: injected.map(|fault| fault.target).into_iter().collect(), id: Some(id) })
 }
 
 /// Returns the highest number in the ids of the student's faults. It is not 0 if the session was restored.
 pub(super) fn last_number(session: &crate::session::Session) -> u32 {
-    let snapshot = session.snapshot(0);
+    let snapshot = session.snapshot_without_digest();
     let steps = snapshot.steps().into_iter().chain(snapshot.later_steps());
     let faults = steps.filter_map(|step| step.fault.as_ref());
-    faults.filter_map(|fault| fault.id.strip_prefix("fault-")?.parse().ok()).max().unwrap_or(0)
+    faults.filter_map(|fault| fault.id.strip_prefix(ID_PREFIX)?.parse().ok()).max().unwrap_or(0)
 }
 
 /// Heals the fault with this id or number, the faults of this component, or all faults.
 pub(super) async fn heal(live: &LiveLab, wanted: Option<&str>) -> Result<AffectedTargets, Failure> {
     let Some(wanted) = wanted else { return heal_each(live, active(live), None).await };
-    let is_wanted = |fault: &FaultView| fault.id == wanted || fault.id.strip_prefix("fault-") == Some(wanted);
+    let is_wanted =
+        |fault: &FaultView| fault.id == wanted || fault.id.strip_prefix(ID_PREFIX) == Some(wanted);
     if let Some(fault) = faults(live).into_iter().find(is_wanted) {
         let id = fault.id.clone();
         return heal_each(live, vec![fault], Some(id)).await;
     }
+    heal_target(live, wanted).await
+}
+
+/// Heals the faults of a component or a node. If it has none but is stopped, starts it.
+async fn heal_target(live: &LiveLab, wanted: &str) -> Result<AffectedTargets, Failure> {
     let cluster = live.session.cluster();
+    // An unknown name is reported below, as an unknown fault.
     let names = targets::candidates(cluster, wanted).unwrap_or_default();
-    let named: Vec<Target> = names.iter().filter_map(|name| cluster.resolve(name).ok()).collect();
-    let is_named = |name: &str| {
+    let wanted_targets: Vec<Target> = names.iter().filter_map(|name| cluster.resolve(name).ok()).collect();
+    let is_wanted = |name: &str| {
         let Ok(target) = cluster.resolve(name) else { return names.iter().any(|known| known == name) };
-        named.contains(&target)
-            || cluster.node_of(&target).is_some_and(|node| named.contains(&Target::Node(node)))
+        let node = cluster.node_of(&target).map(Target::Node);
+        wanted_targets.contains(&target) || node.is_some_and(|node| wanted_targets.contains(&node))
     };
     let mut affecting = active(live);
-    affecting.retain(|fault| fault.target.split(['|', ',']).map(str::trim).any(is_named));
+    // The target of a partition has the form `a | b, c`.
+    affecting.retain(|fault| fault.target.split(['|', ',']).map(str::trim).any(is_wanted));
     if !affecting.is_empty() {
         return heal_each(live, affecting, None).await;
     }
@@ -62,7 +73,7 @@ pub(super) async fn heal(live: &LiveLab, wanted: Option<&str>) -> Result<Affecte
     let mut stopped = components(live);
     stopped.retain(|component| {
         component.state == ComponentState::Down
-            && named.iter().any(|target| target.to_string() == component.target)
+            && wanted_targets.iter().any(|target| target.to_string() == component.target)
     });
     if let [only] = stopped.as_slice() {
         return start(live, &only.target).await;
@@ -92,7 +103,7 @@ pub(super) async fn stop(live: &LiveLab, name: &str) -> Result<AffectedTargets, 
     } else {
         targets::find(live.session.cluster(), name)?
     };
-    match hidden_repetition(live, &target, Power::Off) {
+    match success_without_change(live, &target, Power::Off) {
         Some(affected) => Ok(affected),
         None => affected(live, live.session.stop(&target).await),
     }
@@ -112,7 +123,7 @@ pub(super) async fn start(live: &LiveLab, name: &str) -> Result<AffectedTargets,
     if is_paused && !pauses.is_empty() {
         return heal_each(live, pauses, None).await;
     }
-    match hidden_repetition(live, &target, Power::On) {
+    match success_without_change(live, &target, Power::On) {
         Some(affected) => Ok(affected),
         None => affected(live, live.session.start_component(&target).await),
     }
@@ -124,9 +135,9 @@ enum Power {
     Off,
 }
 
-/// If the lab hides its faults, an error for a component that already is in the wanted state would give them away. So
-/// that succeeds, as it does with `systemctl`.
-fn hidden_repetition(live: &LiveLab, target: &str, wanted: Power) -> Option<AffectedTargets> {
+/// Returns a success for a component that already is in the wanted state, if the lab hides its faults. An error would
+/// give them away, and `systemctl` succeeds, too.
+fn success_without_change(live: &LiveLab, target: &str, wanted: Power) -> Option<AffectedTargets> {
     if !live.session.lab().hides_faults {
         return None;
     }
@@ -137,6 +148,7 @@ fn hidden_repetition(live: &LiveLab, target: &str, wanted: Power) -> Option<Affe
     (power == wanted).then(|| AffectedTargets { id: None, targets: vec![target.to_string()] })
 }
 
+/// Converts the output of a step that has stopped or started a component to a reply.
 fn affected(live: &LiveLab, outcome: Result<String, Text>) -> Result<AffectedTargets, Failure> {
     let printed = outcome.map_err(|error| fault_failure(live, error))?;
     // The session returns a text such as `stopped scheduler/0`.

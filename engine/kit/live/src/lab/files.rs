@@ -39,24 +39,14 @@ pub(super) fn write(lab: &LiveLab, name: &str, text: &str) -> Result<(), Failure
 pub(super) fn upload(lab: &LiveLab, name: &str, base64: &str) -> Result<Vec<u8>, Failure> {
     let bytes =
         STANDARD.decode(base64).map_err(|error| Failure::usage(text!("cannot read {name}: {error}")))?;
-    if bytes.len() > FILE_MIB_MAX << 20 {
-        return Err(Failure::usage(text!(
-            "{name} exceeds the limit of {limit} MiB per file",
-            limit = FILE_MIB_MAX
-        )));
-    }
+    limit_transfer(name, &bytes, FILE_MIB_MAX)?;
     home::write(lab.files(), &absolute(HOME, name), &bytes, lab.clock().now())?;
     Ok(bytes)
 }
 
 pub(super) fn download(lab: &LiveLab, name: &str) -> Result<String, Failure> {
     let bytes = lab.files().read(&absolute(HOME, name)).map_err(|error| home::cannot_read(name, error))?;
-    if bytes.len() > DOWNLOAD_MIB_MAX << 20 {
-        return Err(Failure::usage(text!(
-            "{name} exceeds the limit of {limit} MiB per file",
-            limit = DOWNLOAD_MIB_MAX
-        )));
-    }
+    limit_transfer(name, &bytes, DOWNLOAD_MIB_MAX)?;
     Ok(STANDARD.encode(bytes))
 }
 
@@ -82,6 +72,15 @@ pub(super) fn delete(lab: &LiveLab, name: &str) -> Result<(), Failure> {
     removed.map_err(|error| Failure::failed(text!("cannot delete {name}: {error}")))
 }
 
+/// Fails if an upload or a download has more than `limit` MiB.
+fn limit_transfer(name: &str, bytes: &[u8], limit: usize) -> Result<(), Failure> {
+    if bytes.len() > limit << 20 {
+        return Err(Failure::usage(text!("{name} exceeds the limit of {limit} MiB per file")));
+    }
+    Ok(())
+}
+
+/// Fails if a file is too large for the editor.
 fn limit_size(name: &str, bytes: usize) -> Result<(), Failure> {
     if bytes > FILE_MIB_MAX << 20 {
         return Err(Failure::usage(text!("{name} exceeds the editor's limit of {FILE_MIB_MAX} MiB")));

@@ -46,19 +46,21 @@ pub(super) async fn view(live: &LiveLab) -> HistoryView {
     describe(&open.work, live.session.lab(), open.cursor.entry(), open.stopped)
 }
 
+/// Describes the history as seen from the entry `at`. `stopped` is the version at which the student last stopped the
+/// lab.
 fn describe(work: &Work, lab: &Lab, at: Option<EntryId>, stopped: Option<Version>) -> HistoryView {
     let history = History::of(work, at);
-    let shown = |points: u32| lab.mode().shows_results().then_some(points);
-    let known =
-        |version: Version, points: u32| if has_points(work, version.entry) { shown(points) } else { None };
+    let shows_points = lab.mode().shows_results();
+    let points_of =
+        |version: Version, points: u32| (shows_points && has_points(work, version.entry)).then_some(points);
     let previous = history.previous(stopped);
-    let entry = |action: &Action| EntryView {
+    let entry_view = |action: &Action| EntryView {
         id: action.id.to_string(),
         at: action.date,
         at_ms: action.result.at_ms,
         kind: kind(&action.cause),
         label: label(&action.cause),
-        points: known(action.result, action.points),
+        points: points_of(action.result, action.points),
         is_current: history.current == Some(action.id),
         counts: history.best == Some(action.id),
         is_undone: action.is_undone,
@@ -66,10 +68,10 @@ fn describe(work: &Work, lab: &Lab, at: Option<EntryId>, stopped: Option<Version
     let attempts = history.attempts.iter().zip(1..).map(|(attempt, number)| AttemptView {
         number,
         name: previous.iter().find(|(_, version)| *version == attempt.end).map(|(name, _)| name.clone()),
-        points: known(attempt.end, attempt.points_best),
-        entries: attempt.actions.iter().map(entry).collect(),
+        points: points_of(attempt.end, attempt.points_best),
+        entries: attempt.actions.iter().map(entry_view).collect(),
     });
-    let named = |name: &str, version: Version| {
+    let named_state = |name: &str, version: Version| {
         let entry = work.entry(version.entry)?;
         let last = work.last_moment(version.entry)?;
         let moment = if version.at_ms < last.at_ms { &entry.moment } else { last };
@@ -77,20 +79,24 @@ fn describe(work: &Work, lab: &Lab, at: Option<EntryId>, stopped: Option<Version
             name: name.to_owned(),
             at_ms: version.at_ms,
             steps: entry.steps,
-            points: known(version, moment.points),
+            points: points_of(version, moment.points),
         })
     };
     let from = if lab.allows_undo() { at } else { None };
-    let reversed = |reversal: Reversal| label_of_entry(work, reversal.action);
+    let reversal_label = |reversal: Reversal| label_of_entry(work, reversal.action);
     HistoryView {
         lab: work.lab().to_owned(),
-        points_max: shown(lab.points_max()),
+        points_max: shows_points.then(|| lab.points_max()),
         can_return: lab.allows_undo(),
-        undo: from.and_then(|from| work.undo_target(from)).map(reversed),
-        redo: from.and_then(|from| work.redo_target(from)).map(reversed),
+        undo: from.and_then(|from| work.undo_target(from)).map(reversal_label),
+        redo: from.and_then(|from| work.redo_target(from)).map(reversal_label),
         attempts: attempts.collect(),
-        snapshots: work.snapshots().into_iter().filter_map(|(name, version)| named(name, version)).collect(),
-        previous: previous.iter().filter_map(|(name, version)| named(name, *version)).collect(),
+        snapshots: work
+            .snapshots()
+            .into_iter()
+            .filter_map(|(name, version)| named_state(name, version))
+            .collect(),
+        previous: previous.iter().filter_map(|(name, version)| named_state(name, *version)).collect(),
     }
 }
 
@@ -129,9 +135,10 @@ fn not_found(lab: &str, name: &str, named: &[(String, Version)]) -> Failure {
 impl History<'_> {
     fn of(work: &Work, at: Option<EntryId>) -> History<'_> {
         let mut attempts = work.history();
-        let ids: BTreeSet<EntryId> =
+        let action_ids: BTreeSet<EntryId> =
             attempts.iter().flat_map(|attempt| &attempt.actions).map(|action| action.id).collect();
-        let action_of = |entry: EntryId| work.ancestry(entry).map(|(id, _)| id).find(|id| ids.contains(id));
+        let action_of =
+            |entry: EntryId| work.ancestry(entry).map(|(id, _)| id).find(|id| action_ids.contains(id));
         let current = at.and_then(action_of);
         let points = at.and_then(|entry| work.last_moment(entry)).map_or(0, |moment| moment.points);
         let candidate = work.best().filter(|candidate| candidate.claimed > points);
@@ -142,7 +149,8 @@ impl History<'_> {
         };
         // Points can fall without a command. The student must be able to return to the moment that counts.
         let mut actions = attempts.iter_mut().flat_map(|attempt| &mut attempt.actions);
-        if let Some((action, candidate)) = actions.find(|action| Some(action.id) == best).zip(candidate)
+        if let Some(candidate) = candidate
+            && let Some(action) = actions.find(|action| Some(action.id) == best)
             && candidate.claimed > action.points
         {
             action.result = candidate.version;
@@ -174,7 +182,8 @@ impl History<'_> {
     }
 }
 
-/// Work that was saved without a history does not tell the points of its unfinished task.
+/// Whether the points of an entry are known. Work that was saved without a history does not tell the points of its
+/// unfinished task.
 pub(super) fn has_points(work: &Work, id: EntryId) -> bool {
     work.entry(id).is_some_and(|entry| entry.cause != Cause::Import)
 }

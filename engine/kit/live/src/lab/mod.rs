@@ -2,6 +2,7 @@
 
 mod announcements;
 mod answers;
+mod check_views;
 mod checks;
 mod dashboard;
 mod exam;
@@ -64,7 +65,7 @@ pub struct LiveLab {
     state: Mutex<State>,
     /// Held while the host stores records.
     storing: tokio::sync::Mutex<()>,
-    /// It starts when somebody opens it.
+    /// The simulated computer of the student. It starts when somebody opens it.
     workstation: OnceLock<Workstation>,
     /// The workstation's files, and their changes since the work was last recorded.
     files: Files,
@@ -101,6 +102,7 @@ struct State {
     reported_omissions: usize,
     /// In an exam, the verbs that the lab does not allow and that the student has been warned about.
     reported_verbs: Vec<String>,
+    /// In an exam, whether the student has been warned about a command that names a revision of etcd.
     has_reported_revision: bool,
 }
 

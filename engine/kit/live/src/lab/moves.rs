@@ -41,7 +41,9 @@ struct Destination {
     kind: MoveKind,
 }
 
-/// The label of a command is stored when it begins, so its later objects are only in its steps.
+/// Returns the label of a command with all objects that it has changed up to the entry `end`. The label of a command
+/// is stored when it begins, so its later objects are only in its steps. Returns `None` if the stored label has to
+/// do.
 fn label_with_all_objects(work: &Work, action: EntryId, end: EntryId) -> Option<String> {
     let entry = work.entry(action)?;
     let Cause::Command(label) = &entry.cause else { return None };
@@ -120,6 +122,7 @@ impl LiveOptions {
         self.move_to(Destination { journal, entry: None, cause, kind }, now)
     }
 
+    /// Moves to the state in a file, and takes over its history and its home folder.
     fn import(&self, name: &str, bytes: &[u8], now: Timestamp) -> Result<Restart, Failure> {
         let invalid = |error| Failure::of_work(Text::plain(name), error);
         let parsed = Work::parse(bytes).map_err(invalid)?;
@@ -157,6 +160,7 @@ impl LiveOptions {
         self.move_to(Destination { journal, entry: Some(version.entry), cause, kind }, now)
     }
 
+    /// Records a move with the student's current files and effort, and returns the state for the next world.
     fn move_to(&self, destination: Destination, now: Timestamp) -> Result<Restart, Failure> {
         let Destination { mut journal, entry, cause, kind } = destination;
         let tries_before = journal.snapshot.tries_used();
@@ -164,6 +168,7 @@ impl LiveOptions {
         let keeps_tries = journal.snapshot.tries_used() > tries_before;
         let restart = Restart::of(self.lab.name(), journal.clone(), &self.lab)?;
         journal.header = JournalHeader { grading_digest: journal.header.grading_digest, ..self.header(now) };
+        // Each save warns about a file that is left out.
         let (files, _) = home::copy(&self.disk.files(now), &starter_files(&self.lab));
         journal.files = files;
 
@@ -188,20 +193,22 @@ impl LiveOptions {
     fn keep_effort_in(&self, journal: &mut Journal<Snapshot>) {
         let open = self.work.lock();
         // The student must be able to leave a state that cannot be read.
-        let read = |entry: Option<EntryId>| {
-            Some(open.work.journal::<Snapshot>(open.work.last_version(entry?)?).ok()?.snapshot)
+        let snapshot_at = |entry: Option<EntryId>| {
+            let version = open.work.last_version(entry?)?;
+            let journal = open.work.journal::<Snapshot>(version).ok()?;
+            Some(journal.snapshot)
         };
         let snapshot = &mut journal.snapshot;
         for (_, entry) in open.work.entries() {
             if entry.cause == Cause::Reset
                 && entry.moment.date >= journal.header.at
-                && let Some(left) = read(entry.left)
-                && left.is_same_run(snapshot)
+                && let Some(before_reset) = snapshot_at(entry.left)
+                && before_reset.is_same_run(snapshot)
             {
-                snapshot.keep_effort_of(&left);
+                snapshot.keep_effort_of(&before_reset);
             }
         }
-        if let Some(current) = read(open.cursor.entry()) {
+        if let Some(current) = snapshot_at(open.cursor.entry()) {
             snapshot.keep_effort_of(&current);
         }
     }

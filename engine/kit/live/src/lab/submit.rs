@@ -13,22 +13,31 @@ use crate::protocol::replies::ExportedSubmission;
 use crate::restart::grading_digest;
 
 /// A version of the work as a submission.
-struct Graded {
+struct GradedVersion {
     replay: Replay,
     variant_seed: u64,
     left_out: BTreeMap<String, usize>,
 }
 
-pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure> {
-    let (chosen, earlier_work) = work_that_counts(live).await?;
-    Ok(describe(live, chosen, earlier_work))
+/// The version that is submitted.
+struct Selection {
+    version: GradedVersion,
+    /// Set if that is not the current state, or if the history promises more points.
+    note: Option<Text>,
 }
 
+/// Creates a submission from the work that counts.
+pub(super) async fn submit(live: &LiveLab) -> Result<ExportedSubmission, Failure> {
+    let Selection { version, note } = work_that_counts(live).await?;
+    Ok(describe(live, version, note))
+}
+
+/// Creates a submission from the current state, even if earlier work is better.
 pub(super) async fn submit_current(live: &LiveLab) -> Result<ExportedSubmission, Failure> {
     Ok(describe(live, grade_current(live).await?, None))
 }
 
-fn describe(live: &LiveLab, chosen: Graded, earlier_work: Option<Text>) -> ExportedSubmission {
+fn describe(live: &LiveLab, chosen: GradedVersion, earlier_work: Option<Text>) -> ExportedSubmission {
     let Replay { submission, text, graded, lost } = chosen.replay;
     let lab = &live.options.lab;
     let student = live.options.student();
@@ -67,8 +76,9 @@ fn describe(live: &LiveLab, chosen: Graded, earlier_work: Option<Text>) -> Expor
     }
 }
 
-/// Also returns a note if that is not the current state, or if the history promises more points.
-async fn work_that_counts(live: &LiveLab) -> Result<(Graded, Option<Text>), Failure> {
+/// Selects the version that counts. Saved points are only claims, so earlier versions are graded until the choice is
+/// certain.
+async fn work_that_counts(live: &LiveLab) -> Result<Selection, Failure> {
     let lab = live.session.lab();
     checks::points(live).await;
     let version = live.record_version()?;
@@ -77,30 +87,33 @@ async fn work_that_counts(live: &LiveLab) -> Result<(Graded, Option<Text>), Fail
     let current = grade_current(live).await?;
     let now = current.replay.graded.points;
     let mut points = BTreeMap::from([(version, labkit_work::Replay::Points(now))]);
-    let mut others = BTreeMap::new();
+    let mut earlier_versions = BTreeMap::new();
     let Decision { counted, unconfirmed, .. } = loop {
         let choice = choose(&candidates, &policy(lab), &points);
         match choice {
             Choice::Decided(decision) => break decision,
             Choice::Replay(candidate) | Choice::Open(candidate) => {
                 let other = grade_version(live, candidate.version).await;
+                // A version that cannot be graded earns nothing. The note below reports its error.
                 let earned = other.as_ref().map_or(0, |other| other.replay.graded.points);
                 points.insert(candidate.version, labkit_work::Replay::Points(earned));
-                others.insert(candidate.version, other);
+                earlier_versions.insert(candidate.version, other);
             }
         }
     };
-    if let Some(Ok(other)) = counted.and_then(|counted| others.remove(&counted.candidate.version))
+    if let Some(Ok(other)) = counted.and_then(|counted| earlier_versions.remove(&counted.candidate.version))
         && let Some(note) = reason_to_prefer(lab, &other.replay, &current.replay)
     {
-        return Ok((other, Some(note)));
+        return Ok(Selection { version: other, note: Some(note) });
     }
     let note = match unconfirmed {
-        Some(earlier) if let Some(Err(failure)) = others.remove(&earlier.candidate.version) => Some(text!(
-            "The submission contains your current work, because your earlier work with a score of {claimed} could not be graded: {error}",
-            claimed = earlier.candidate.claimed,
-            error = failure.message
-        )),
+        Some(earlier) if let Some(Err(failure)) = earlier_versions.remove(&earlier.candidate.version) => {
+            Some(text!(
+                "The submission contains your current work, because your earlier work with a score of {claimed} could not be graded: {error}",
+                claimed = earlier.candidate.claimed,
+                error = failure.message
+            ))
+        }
         Some(earlier) if current.replay.lost.is_empty() => Some(text!(
             "Your earlier work showed a score of {claimed}, but gets {points} when it is graded. The submission contains your current work.",
             claimed = earlier.candidate.claimed,
@@ -108,7 +121,7 @@ async fn work_that_counts(live: &LiveLab) -> Result<(Graded, Option<Text>), Fail
         )),
         _ => None,
     };
-    Ok((current, note))
+    Ok(Selection { version: current, note })
 }
 
 fn policy(lab: &Lab) -> Policy<'static> {
@@ -117,7 +130,8 @@ fn policy(lab: &Lab) -> Policy<'static> {
     Policy::without_deadline(is_exam, if is_exam { 0 } else { lab.points_max() })
 }
 
-/// Returns `None` if the current work is just as good, because students expect to submit what they see.
+/// Explains why an earlier version is submitted. Returns `None` if the current work is just as good, because students
+/// expect to submit what they see.
 fn reason_to_prefer(lab: &Lab, chosen: &Replay, current: &Replay) -> Option<Text> {
     let written = |replay: &Replay| {
         replay.submission.answers.keys().filter(|id| lab.written_question(id).is_some()).count()
@@ -141,15 +155,15 @@ fn reason_to_prefer(lab: &Lab, chosen: &Replay, current: &Replay) -> Option<Text
     }
 }
 
-async fn grade_current(live: &LiveLab) -> Result<Graded, Failure> {
+async fn grade_current(live: &LiveLab) -> Result<GradedVersion, Failure> {
     let replay = replay(live).await?;
     if live.state().points.is_some_and(|shown| shown < replay.graded.points) {
         checks::record_score(live, replay.graded.points);
     }
-    Ok(Graded { replay, variant_seed: live.session.variant_seed(), left_out: live.session.left_out() })
+    Ok(GradedVersion { replay, variant_seed: live.session.variant_seed(), left_out: live.session.left_out() })
 }
 
-async fn grade_version(live: &LiveLab, version: Version) -> Result<Graded, Failure> {
+async fn grade_version(live: &LiveLab, version: Version) -> Result<GradedVersion, Failure> {
     let lab = &live.options.lab;
     let journal = live.options.journal_of(version)?;
     let variant_seed = journal.snapshot.seed;
@@ -158,5 +172,5 @@ async fn grade_version(live: &LiveLab, version: Version) -> Result<Graded, Failu
     let text = Release::current().to_yaml_comment() + &submission.to_yaml();
     let graded = grade_text(live, &text, variant_seed).await?;
     let replay = Replay { submission, text, graded, lost: Vec::new() };
-    Ok(Graded { replay, variant_seed, left_out: BTreeMap::new() })
+    Ok(GradedVersion { replay, variant_seed, left_out: BTreeMap::new() })
 }

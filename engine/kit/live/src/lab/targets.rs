@@ -11,15 +11,15 @@ use serde_json::Value;
 /// A message lists at most this many targets.
 const LISTED_MAX: usize = 30;
 
-/// A target or a role, with its other names in the form of [`key`].
-struct Known {
+/// A target or a role, with its other names in the form of [`normalize`].
+struct KnownTarget {
     target: String,
     keys: Vec<String>,
 }
 
-impl Known {
+impl KnownTarget {
     /// `apiServer/0` on `master` is also `kube-apiserver`, `kube-apiserver/0` and, like its pod, `kube-apiserver-master`.
-    fn new(target: String, node: Option<&str>) -> Known {
+    fn new(target: String, node: Option<&str>) -> KnownTarget {
         let (kind, instance) = target.split_once('/').unwrap_or((&target, ""));
         let program = match kind {
             "apiServer" | "controllerManager" | "scheduler" => format!("kube-{kind}"),
@@ -35,27 +35,28 @@ impl Known {
         let mut keys = Vec::new();
         // These instances have names of their own, such as `etcd1` and `worker1`.
         if matches!(kind, "etcd" | "node" | "program") || instance == "leader" {
-            keys.push(key(instance));
+            keys.push(normalize(instance));
         }
         for suffix in suffixes {
-            keys.push(key(&format!("{kind}{suffix}")));
-            keys.push(key(&format!("{program}{suffix}")));
+            keys.push(normalize(&format!("{kind}{suffix}")));
+            keys.push(normalize(&format!("{program}{suffix}")));
         }
-        Known { target, keys }
+        KnownTarget { target, keys }
     }
 }
 
 /// Removes the differences between spellings: letter case, punctuation, and what kubectl and systemctl add to a name.
-fn key(name: &str) -> String {
+fn normalize(name: &str) -> String {
     let name = name.to_lowercase();
     let name = ["pod/", "pods/"].iter().find_map(|kind| name.strip_prefix(kind)).unwrap_or(&name);
     name.trim_end_matches(".service").chars().filter(|c| c.is_alphanumeric()).collect()
 }
 
-fn known(cluster: &Cluster) -> Vec<Known> {
-    let mut known: Vec<Known> = cluster.roles().into_iter().map(|role| Known::new(role, None)).collect();
+fn known_targets(cluster: &Cluster) -> Vec<KnownTarget> {
+    let mut known: Vec<KnownTarget> =
+        cluster.roles().into_iter().map(|role| KnownTarget::new(role, None)).collect();
     for target in cluster.targets() {
-        known.push(Known::new(target.to_string(), cluster.node_of(&target).as_deref()));
+        known.push(KnownTarget::new(target.to_string(), cluster.node_of(&target).as_deref()));
     }
     known
 }
@@ -72,7 +73,7 @@ pub(super) fn candidates(cluster: &Cluster, name: &str) -> Result<Vec<String>, F
         return Err(failure.next(format!("labkit load {name}.js")));
     }
     match cluster.resolve(name) {
-        Err(FaultError::UnknownTarget { .. }) => look_up(name, &known(cluster)),
+        Err(FaultError::UnknownTarget { .. }) => look_up(name, &known_targets(cluster)),
         _ => Ok(vec![name.to_owned()]),
     }
 }
@@ -96,8 +97,8 @@ pub(super) fn find(cluster: &Cluster, name: &str) -> Result<String, Failure> {
     Ok(found.remove(0))
 }
 
-fn look_up(name: &str, known: &[Known]) -> Result<Vec<String>, Failure> {
-    let typed = key(name);
+fn look_up(name: &str, known: &[KnownTarget]) -> Result<Vec<String>, Failure> {
+    let typed = normalize(name);
     let found = targets_with_key(known, &typed);
     if !found.is_empty() {
         return Ok(found);
@@ -106,12 +107,12 @@ fn look_up(name: &str, known: &[Known]) -> Result<Vec<String>, Failure> {
     Err(failure.next(advice_for_unknown(name, known)))
 }
 
-fn targets_with_key(known: &[Known], wanted: &str) -> Vec<String> {
+fn targets_with_key(known: &[KnownTarget], wanted: &str) -> Vec<String> {
     let matching = known.iter().filter(|known| known.keys.iter().any(|key| key == wanted));
     matching.map(|known| known.target.clone()).collect()
 }
 
-fn advice_for_unknown(name: &str, known: &[Known]) -> Text {
+fn advice_for_unknown(name: &str, known: &[KnownTarget]) -> Text {
     let is_etcd_member = name.rsplit_once("etcd").is_some_and(|(_, number)| number.parse::<u8>().is_ok());
     if is_etcd_member {
         return text!(
@@ -119,7 +120,7 @@ fn advice_for_unknown(name: &str, known: &[Known]) -> Text {
         );
     }
     let keys = known.iter().flat_map(|known| &known.keys).map(String::as_str);
-    if let Some(nearest) = did_you_mean(&key(name), keys) {
+    if let Some(nearest) = did_you_mean(&normalize(name), keys) {
         let similar = targets_with_key(known, nearest);
         if similar.len() <= LISTED_MAX {
             return text!(
@@ -144,6 +145,7 @@ fn choose_from(targets: &[String]) -> Text {
 pub(super) fn find_in_fault(cluster: &Cluster, fault: &mut Value) -> Result<(), Failure> {
     for (field, value) in fault.as_object_mut().into_iter().flatten() {
         match (field.as_str(), value) {
+            // These fields name no target.
             ("id" | "by" | "effect" | "resource" | "at" | "when" | "for" | "healAt", _) => {}
             ("partition" | "link", Value::String(link)) => *link = find_in_link(cluster, link)?,
             ("expireCertificate" | "swapAuthority" | "wrongNames", Value::String(name)) => {
@@ -194,7 +196,7 @@ mod tests {
             ("kubelet/worker1", Some("worker1")),
             ("kubeProxy/worker1", Some("worker1")),
         ];
-        match look_up(name, &known.map(|(target, node)| Known::new(target.to_owned(), node))) {
+        match look_up(name, &known.map(|(target, node)| KnownTarget::new(target.to_owned(), node))) {
             Ok(found) => assert_eq!(found.join(" "), expected),
             Err(failure) => {
                 let next = failure.next.unwrap().en;

@@ -41,8 +41,7 @@ pub(super) async fn text(live: &LiveLab, request: &requests::Task) -> Result<Tas
     let tasks = &live.session.lab().tasks;
     let task = &tasks[index];
     if index == current && !request.title_only {
-        live.state().shown_task = current;
-        live.state().announced = Position::of(&live.session);
+        mark_shown(live, current);
     }
     let missing_steps = checks::missing_steps_briefly(live).await.unwrap_or_default();
     let answered_quizzes = live.state().answered_quizzes.iter().copied().collect();
@@ -61,6 +60,13 @@ pub(super) async fn text(live: &LiveLab, request: &requests::Task) -> Result<Tas
     })
 }
 
+/// Notes that the student has seen the text of the current task, so that it is not announced again.
+pub(super) fn mark_shown(live: &LiveLab, task_index: usize) {
+    let mut state = live.state();
+    state.shown_task = task_index;
+    state.announced = Position::of(&live.session);
+}
+
 pub(super) fn runbook(live: &LiveLab) -> Result<Text, Failure> {
     let runbook = from_page(live, Folds::Closed, Part::Runbook);
     if runbook == Text::default() {
@@ -71,7 +77,8 @@ pub(super) fn runbook(live: &LiveLab) -> Result<Text, Failure> {
     Ok(runbook)
 }
 
-/// Leaves out the variants that the page does not show, and those whose placeholder is also a word of its text.
+/// Returns the student's value for each placeholder in the page. Leaves out the variants that the page does not show,
+/// and those whose placeholder is also a word of its text.
 pub(super) fn placeholders(live: &LiveLab) -> BTreeMap<String, String> {
     let lab = &live.options.lab;
     let is_in_page = |word: &str| lab.readme.values().any(|page| page.contains(word));
@@ -123,6 +130,7 @@ fn record_prediction(live: &LiveLab, position: usize, is_right: bool) {
     }
 }
 
+/// Returns the closing section of the page. Unless the student wants it `now`, the last task must be solved.
 pub(super) async fn lesson(live: &LiveLab, now: bool) -> Result<Lesson, Failure> {
     let text = from_page(live, Folds::Open, Part::Lesson);
     if now || text == Text::default() {

@@ -94,6 +94,7 @@ impl LiveLab {
         Ok(restart)
     }
 
+    /// Records the move that a request asks for, and returns the state for the next world.
     fn record_move(&self, request: &Request, read: ReadFile<'_>) -> Result<Restart, Failure> {
         let options = &self.options;
         let now = self.date();
@@ -122,6 +123,7 @@ impl LiveLab {
         }
     }
 
+    /// Updates the points of the state that the student is about to leave.
     async fn check_before_move(&self) {
         if !self.session.mode().shows_results() || self.session.cluster().holds_messages() {
             return;
@@ -134,6 +136,7 @@ impl LiveLab {
             .await;
     }
 
+    /// Saves the work. If that fails, the host decides whether the world may end anyway.
     async fn save_before_end(&self, end: Option<EndReason>) -> Result<(), Failure> {
         if self.has_unsaved_work() && self.save(end).await.is_err() {
             return self.host.permit_loss();

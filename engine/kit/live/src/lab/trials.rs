@@ -8,19 +8,20 @@ use labkit_text::{Text, text};
 use serde_json::json;
 
 use super::checks::NewTask;
-use super::{LiveLab, checks};
+use super::{LiveLab, check_views, checks};
 use crate::protocol::replies::{CheckView, TaskView, TrialView, Trials};
 use crate::protocol::requests;
 use crate::session::OpenedTrial;
 
 /// A trial of a task that has begun.
-struct Found<'a> {
+struct ListedTrial<'a> {
     task: &'a TaskView,
     view: &'a CheckView,
     check: &'a Check,
     trial: &'a TrialCheck,
 }
 
+/// Lists the trials, and opens the one that the request selects.
 pub(super) async fn open(live: &LiveLab, request: &requests::Trial) -> Result<Trials, Failure> {
     let lab = live.session.lab();
     if lab.tasks.iter().flat_map(|task| &task.checks).all(|check| !check.has_trial()) {
@@ -29,31 +30,36 @@ pub(super) async fn open(live: &LiveLab, request: &requests::Trial) -> Result<Tr
         );
     }
     let checked = live.with_host_timeout(checks::check(live, NewTask::NotShown)).await?;
-    let mut all: Vec<Found<'_>> = Vec::new();
-    for (written, task) in lab.tasks.iter().zip(&checked.tasks).filter(|(_, task)| task.begun) {
-        for (check, view) in written.checks.iter().zip(&task.checks) {
-            all.extend(live.session.trial_of(check).map(|trial| Found { task, view, check, trial }));
+    let mut all: Vec<ListedTrial<'_>> = Vec::new();
+    for (definition, task) in lab.tasks.iter().zip(&checked.tasks).filter(|(_, task)| task.begun) {
+        for (check, view) in definition.checks.iter().zip(&task.checks) {
+            all.extend(live.session.trial_of(check).map(|trial| ListedTrial { task, view, check, trial }));
         }
     }
     let current = checked.current_task.map(|index| &checked.tasks[index].id);
     let selected = match &request.id {
         // Two tasks may use the same id.
-        Some(id) => Some(all.iter().rfind(|found| found.view.id == *id).ok_or_else(|| {
+        Some(id) => Some(all.iter().rfind(|listed| listed.view.id == *id).ok_or_else(|| {
             Failure::usage(text!("the tasks that you have begun have no trial `{id}`"))
                 .next(text!("labkit trial --list lists the trials"))
         })?),
         None if request.list => None,
-        None => all.iter().find(|found| Some(&found.task.id) == current && found.view.is_failed_trial()),
+        None => all.iter().find(|listed| Some(&listed.task.id) == current && listed.view.is_failed_trial()),
     };
     let opened = match selected {
-        Some(found) => Some(repeat(live, found, request).await?),
+        Some(listed) => Some(repeat(live, listed, request).await?),
         None => None,
     };
-    Ok(Trials { trials: all.iter().map(|found| found.view.clone()).collect(), opened })
+    Ok(Trials { trials: all.iter().map(|listed| listed.view.clone()).collect(), opened })
 }
 
-async fn repeat(live: &LiveLab, found: &Found<'_>, request: &requests::Trial) -> Result<TrialView, Failure> {
-    let Found { task, view, check, trial } = *found;
+/// Runs a trial again, and describes that run.
+async fn repeat(
+    live: &LiveLab,
+    listed: &ListedTrial<'_>,
+    request: &requests::Trial,
+) -> Result<TrialView, Failure> {
+    let ListedTrial { task, view, check, trial } = *listed;
     let is_program = trial.program.is_some();
     if request.seed.is_some() && !is_program {
         let failure =
@@ -90,7 +96,7 @@ pub fn trial_view(
 ) -> TrialView {
     let OpenedTrial { report, problem, does, .. } = opened;
     let final_view = |(check, report): (&Check, &CheckReport)| {
-        let view = checks::check_view(check, report, has_open_question);
+        let view = check_views::check_view(check, report, has_open_question);
         // A command would look at the student's cluster, and not at that of the trial.
         let finding = view.finding.map(|finding| Finding { command: None, ..finding });
         CheckView { can_still_pass: false, finding, ..view }

@@ -12,6 +12,7 @@ const CODE_INDENT: &str = "    ";
 /// A wider table becomes a list, because the rows of a table cannot be wrapped.
 const TABLE_COLUMNS_MAX: usize = 80 - CODE_INDENT.len();
 
+/// Collects the paragraphs of a text, and the links in them.
 pub(super) struct Writer {
     language: Language,
     /// Blank lines separate them in the text.
@@ -25,6 +26,7 @@ impl Writer {
         Writer { language, paragraphs: Vec::new(), links: Vec::new() }
     }
 
+    /// Returns the text, followed by its footnotes.
     pub fn finish(mut self) -> String {
         let footnote = |(target, number): (&String, usize)| {
             let path = target.trim_start_matches("../");
@@ -37,6 +39,7 @@ impl Writer {
         self.paragraphs.join("\n\n")
     }
 
+    /// Adds a paragraph for each block, or for each run of lines of prose.
     pub fn blocks(&mut self, blocks: &[Block<'_>], objectives: &[Text], folds: Folds) {
         let is_line = |block: &Block<'_>| matches!(block.kind, Kind::Prose | Kind::Quote);
         let mut open_question = None;
@@ -109,6 +112,7 @@ impl Writer {
         self.blocks(&Page::parse(&quiz.outcome).blocks, &[], Folds::Open);
     }
 
+    /// Labels the options of a quiz with the letters a to z, and any further ones with their numbers.
     fn options(&mut self, quiz: &Quiz) -> Vec<QuizOptionView> {
         let letters = ('a'..='z').map(String::from).chain((27..).map(|number: usize| number.to_string()));
         let mut options = Vec::new();
@@ -126,6 +130,7 @@ impl Writer {
         self.paragraphs.split_off(start)
     }
 
+    /// Removes the markup of a line. Each link to another page becomes the number of a footnote.
     fn inline(&mut self, line: &str) -> String {
         without_markup(line, |target| {
             if target.is_empty() || target.starts_with('#') {
@@ -138,20 +143,28 @@ impl Writer {
 
     /// Joins the lines of a paragraph, or of each item of a list.
     fn prose(&mut self, blocks: &[Block<'_>]) -> String {
-        let mut lines: Vec<(String, String)> = Vec::new();
+        /// A paragraph or an item of a list, with its lines joined.
+        struct Item {
+            /// The indent and the marker. Empty for a paragraph.
+            prefix: String,
+            markdown: String,
+        }
+
+        let mut items: Vec<Item> = Vec::new();
         for block in blocks {
             let line = block.source.trim();
-            match (list_marker(line), lines.last_mut()) {
-                (Some(marker), _) => {
-                    let indent = if block.source.starts_with([' ', '\t']) { "  " } else { "" };
-                    let head = format!("{indent}{}", marker.replace(['*', '+'], "-"));
-                    lines.push((head, line[marker.len()..].to_owned()));
-                }
-                (None, Some((_, last))) => last.extend([" ", line]),
-                (None, None) => lines.push((String::new(), line.to_owned())),
+            if let Some(marker) = list_marker(line) {
+                let indent = if block.source.starts_with([' ', '\t']) { "  " } else { "" };
+                let prefix = format!("{indent}{}", marker.replace(['*', '+'], "-"));
+                items.push(Item { prefix, markdown: line[marker.len()..].to_owned() });
+            } else if let Some(item) = items.last_mut() {
+                item.markdown.extend([" ", line]);
+            } else {
+                items.push(Item { prefix: String::new(), markdown: line.to_owned() });
             }
         }
-        let lines: Vec<String> = lines.into_iter().map(|(head, line)| head + &self.inline(&line)).collect();
+        let lines: Vec<String> =
+            items.into_iter().map(|item| item.prefix + &self.inline(&item.markdown)).collect();
         lines.join("\n")
     }
 
@@ -169,7 +182,7 @@ impl Writer {
         text.lines().map(quoted).collect::<Vec<_>>().join("\n")
     }
 
-    /// A table of two columns reads well as a list. A wider one keeps its columns if they fit.
+    /// Formats a table. A table of two columns reads well as a list. A wider one keeps its columns if they fit.
     fn table(&mut self, rows: &[Vec<&str>]) -> String {
         let mut cells = Vec::new();
         for row in rows {
