@@ -2,7 +2,8 @@
 //!
 //! - [`page`]: the messages of a page, and the lab in a web worker that answers them.
 //! - `workstation`: the `labkit` program of the simulated workstation, which runs in the page's terminals.
-//! - [`paste()`]: the points that a page gives away, for `labkit lint`. [`follow_text`]: whether its tasks end with their texts.
+//! - [`paste()`]: for `labkit lint`, measures the points that a student gets by only pasting the commands of a page.
+//! - [`follow_text`]: for `labkit lint`, finds the tasks that count as done before their instructions end.
 //!
 //! Invariant: this crate does no I/O, so the same code answers a page in a web worker and behind `labkit book serve`.
 

@@ -26,9 +26,9 @@ use crate::workstation;
 /// The pause after each block.
 pub(crate) const READING_TIME: Duration = Duration::from_secs(3);
 /// The student waits this long for a block, such as a watch, and then continues in another terminal.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(30);
+pub(crate) const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 /// The same for a block that advances the lab's clock.
-const PATIENCE_WITH_CLOCK: Duration = Duration::from_secs(2 * 3600);
+const FAST_FORWARD_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 
 /// What a student gets who pastes a page's commands.
 #[derive(Debug)]
@@ -38,7 +38,8 @@ pub struct PasteResult {
     pub unexplained_gaps: Vec<Text>,
 }
 
-/// The world must run in virtual time. Returns `None` if the lab's cluster does not boot.
+/// Pastes the commands of the lab's English page, and returns the points that this earns. The world must run in
+/// virtual time. Returns `None` if the lab's cluster does not boot.
 pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>> {
     Box::pin(async move {
         let page = lab.readme_in(Language::En)?;
@@ -47,17 +48,17 @@ pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>
         let gaps = Gaps::silent();
         let page = session.fill_in_variants(page);
         let blocks = Page::parse(&page).blocks_for(Reader::Terminal { commands: false });
-        let mut number = 0;
+        let mut task_number = 0;
         for (task, blocks) in by_task(&blocks).collect::<Vec<_>>() {
-            number += usize::from(task.is_some());
+            task_number += usize::from(task.is_some());
             session.wait_for_setup().await;
-            while live.task_number() < number && session.next().await.is_ok() {}
+            while live.task_number() < task_number && session.next().await.is_ok() {}
             for script in blocks.iter().filter_map(script) {
                 run(&live, script, &gaps).await;
                 tokio::time::sleep(READING_TIME).await;
             }
         }
-        tokio::time::sleep(PATIENCE).await;
+        tokio::time::sleep(COMMAND_TIMEOUT).await;
         let Report { points, points_max, .. } = session.check().await;
         let prose = page.split_whitespace().collect::<Vec<_>>().join(" ");
         let mut unexplained_gaps: Vec<_> = gaps.met().iter().map(Gap::text).collect();
@@ -66,7 +67,7 @@ pub fn paste(world: World, lab: &LabFolder) -> BoxFuture<'_, Option<PasteResult>
     })
 }
 
-/// Returns `None` if the lab's cluster does not boot.
+/// Starts a lab that saves nothing. Returns `None` if the lab's cluster does not boot.
 pub(crate) async fn start(world: &World, lab: &LabFolder, pace: TaskPace) -> Option<Arc<LiveLab>> {
     let mut options = LiveOptions::new(lab.clone(), None, Language::En);
     options.pace = pace;
@@ -75,8 +76,9 @@ pub(crate) async fn start(world: &World, lab: &LabFolder, pace: TaskPace) -> Opt
     Some(Arc::new(LiveLab::new(session, options, HostWithoutStorage)))
 }
 
+/// Runs a script on the workstation, and discards its output.
 pub(crate) async fn run(live: &Arc<LiveLab>, script: String, gaps: &Arc<Gaps>) {
-    let patience = if script.contains("labkit clock") { PATIENCE_WITH_CLOCK } else { PATIENCE };
+    let time_max = if script.contains("labkit clock") { FAST_FORWARD_TIMEOUT } else { COMMAND_TIMEOUT };
     let command = match &live.session().lab().terminal {
         Some(node) => ["labkit", "node", node, "--", &script].map(str::to_owned).to_vec(),
         None => vec![script],
@@ -84,10 +86,12 @@ pub(crate) async fn run(live: &Arc<LiveLab>, script: String, gaps: &Arc<Gaps>) {
     let options = SessionOptions { gaps: Some(gaps.clone()), ..SessionOptions::on_machine(command, false) };
     let Session { input, mut output } = workstation::open(live, Language::En, None).open_session(options);
     let ended = labkit_sim::spawn(async move {
+        // The script may have ended already.
         let _ = input.send(Input::StdinEnd).await;
         while !matches!(output.recv().await, None | Some(Output::End(_))) {}
     });
-    let _ = tokio::time::timeout(patience, ended).await;
+    // After the timeout, the script keeps running, as it would in the student's other terminal.
+    let _ = tokio::time::timeout(time_max, ended).await;
 }
 
 /// Returns the commands of a code block that the book lets a reader click, or the command for a question.

@@ -12,7 +12,7 @@ use labkit_live::session::{Session, TaskPace};
 use labkit_sim::World;
 use labkit_text::{Language, Text, text};
 
-use crate::paste::{PATIENCE, READING_TIME, run, script, start};
+use crate::paste::{COMMAND_TIMEOUT, READING_TIME, run, script, start};
 
 /// The words with which a line continues a compound command.
 const CONTINUING_WORDS: [&str; 7] = ["do", "done", "then", "elif", "else", "fi", "esac"];
@@ -65,7 +65,7 @@ pub fn follow_text(world: World, lab: &LabFolder) -> BoxFuture<'_, Vec<Text>> {
     })
 }
 
-/// Returns the first problem of the current task.
+/// Enters the commands of the current task, and returns the first problem.
 async fn follow_task(live: &Arc<LiveLab>, commands: &[String]) -> Option<Problem> {
     let session = live.session();
     let mut problem = false_alarm(session).await;
@@ -93,6 +93,7 @@ async fn follow_task(live: &Arc<LiveLab>, commands: &[String]) -> Option<Problem
     problem
 }
 
+/// Returns the first step that labkit reports as missing, although the student has followed the text.
 async fn false_alarm(session: &Session) -> Option<Problem> {
     let step = session.missing_steps().await.into_iter().next()?;
     Some(Problem::FalseAlarm { step })
@@ -122,7 +123,7 @@ async fn finish(session: &Session) {
     if session.has_task_ended() {
         return;
     }
-    tokio::time::sleep(PATIENCE).await;
+    tokio::time::sleep(COMMAND_TIMEOUT).await;
     let questions: Vec<String> = session.task().answer_checks().map(|check| check.id.clone()).collect();
     for question in &questions {
         answer(session, question).await;
@@ -149,6 +150,7 @@ fn split_commands(script: &str) -> Vec<String> {
     commands
 }
 
+/// Whether a line belongs to the command before it.
 fn continues(command: &str, line: &str) -> bool {
     let first_word = line.split(|letter: char| !letter.is_alphanumeric()).next().unwrap_or_default();
     ["\\", "|", "&&"].iter().any(|end| command.trim_end().ends_with(end))

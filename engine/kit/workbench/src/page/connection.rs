@@ -15,8 +15,8 @@ use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
 use super::Channel;
 use super::editor::Edits;
 use super::messages::{FromPage, Outbox, ToPage, malformed};
-use super::terminal::{self, Event};
-use crate::workstation;
+use super::terminal::{self, Event, Size};
+use crate::workstation::{self, OfferedFile};
 
 const TERMINALS_MAX: usize = 16;
 
@@ -38,20 +38,19 @@ pub fn serve<'a>(
         loop {
             tokio::select! {
                 biased;
+                // If the page has gone, the last branch ends the loop.
                 Some(message) = outgoing.recv() => drop(channel.to_page.send(message)),
-                Ok(()) = student.changed() => if let Some(id) = connection.lab.options().student() {
-                    connection.outbox.send(&ToPage::Student { id });
-                },
-                message = channel.from_page.recv() => match message.as_deref().map(FromPage::parse) {
-                    Some(Ok(message)) => connection.receive(message),
-                    Some(Err(failure)) => connection.outbox.warn(&failure.message),
-                    None => return,
-                },
+                Ok(()) = student.changed() => connection.send_student(),
+                message = channel.from_page.recv() => {
+                    let Some(message) = message else { return };
+                    connection.receive(&message);
+                }
             }
         }
     })
 }
 
+/// Returns the first message for a page, which describes the lab.
 fn started(lab: &LiveLab, language: Language, notes: &[Text], moved: Option<Moved>) -> ToPage {
     let localize = |notes: &[Text]| -> Vec<String> {
         notes.iter().map(|note| note.for_language(language).to_owned()).collect()
@@ -76,20 +75,32 @@ struct Connection {
 }
 
 impl Connection {
-    fn receive(&mut self, message: FromPage) {
+    /// Tells the page the student's ID, which it remembers for other labs.
+    fn send_student(&self) {
+        if let Some(id) = self.lab.options().student() {
+            self.outbox.send(&ToPage::Student { id });
+        }
+    }
+
+    /// Acts on a message of the page. An invalid one gets a warning.
+    fn receive(&mut self, json: &str) {
+        let message = match FromPage::parse(json) {
+            Ok(message) => message,
+            Err(failure) => return self.outbox.warn(&failure.message),
+        };
         match message {
             FromPage::Start(_) => self.outbox.warn(&malformed("the lab has already started").message),
             // A request continues if the page disconnects, because the lab records it only at its end.
             FromPage::Request { id, request } => {
                 labkit_sim::spawn(answer(self.lab.clone(), self.outbox.clone(), id, request));
             }
-            FromPage::Open { terminal, columns, rows } => self.open(terminal, (columns, rows)),
+            FromPage::Open { terminal, columns, rows } => self.open(terminal, Size { columns, rows }),
             FromPage::Input { terminal, text } => {
                 self.lab.session().note_activity();
                 self.pass_on(terminal, Event::Input(text));
             }
             FromPage::Resize { terminal, columns, rows } => {
-                self.pass_on(terminal, Event::Resize((columns, rows)));
+                self.pass_on(terminal, Event::Resize(Size { columns, rows }));
             }
             FromPage::Ack { terminal } => self.pass_on(terminal, Event::Ack),
             FromPage::Close { terminal } => drop(self.terminals.remove(&terminal)),
@@ -97,7 +108,8 @@ impl Connection {
         }
     }
 
-    fn open(&mut self, number: u32, size: (u16, u16)) {
+    /// Opens the terminal with this number. It replaces an earlier one with the same number.
+    fn open(&mut self, number: u32, size: Size) {
         if let Some(cluster) = self.lab.session().real_cluster() {
             let notice = text!(
                 "This lab runs on the cluster {cluster}. To work in it, run labkit shell in a terminal on your computer."
@@ -111,7 +123,7 @@ impl Connection {
             return self.outbox.send(&ToPage::Exited { terminal: number, code: 1 });
         }
         let outbox = self.outbox.clone();
-        let download = move |name, text| outbox.send(&ToPage::Download { name, text });
+        let download = move |OfferedFile { name, text }| outbox.send(&ToPage::Download { name, text });
         let workstation = workstation::open(&self.lab, self.outbox.language, Some(Arc::new(download)));
         let editor = self.edits.editor(number, self.outbox.clone());
         let node = self.lab.session().lab().terminal.clone();
@@ -119,7 +131,7 @@ impl Connection {
         self.terminals.insert(number, events);
     }
 
-    /// The terminal may have closed while the message was on its way.
+    /// Passes an event to a terminal. It is dropped if the terminal has closed while the message was on its way.
     fn pass_on(&self, terminal: u32, event: Event) {
         if let Some(events) = self.terminals.get(&terminal) {
             let _ = events.send(event);
@@ -134,6 +146,7 @@ enum Answer {
     Ends(Termination),
 }
 
+/// Executes a request, and sends its warnings and its reply to the page.
 async fn answer(lab: Arc<LiveLab>, outbox: Outbox, id: u64, request: Value) {
     lab.note_request();
     let reply = |reply| outbox.send(&ToPage::Reply { id, reply });

@@ -27,7 +27,8 @@ impl Edits {
         Arc::new(PageEditor { terminal, outbox, edits: self.clone(), last: Mutex::default() })
     }
 
-    /// If the program has ended meanwhile, the page gets `editCancelled` and keeps its text.
+    /// Passes the edited text to the program that waits for it. If the program has ended meanwhile, the page gets
+    /// `editCancelled` and keeps its text.
     pub fn answer(&self, id: u64, text: Option<String>) {
         if let Some(answer) = self.0.lock().answers.remove(&id) {
             let _ = answer.send(text);

@@ -139,7 +139,8 @@ pub fn answer_practice_exam(
     serde_json::to_string(&reply).expect("a reply is plain data")
 }
 
-/// The page may not have added its own results to the record yet.
+/// Returns the latest score of each question, from the record's `lines` and from the results that the page has not
+/// added to it yet.
 fn scores(lines: &str, seen: BTreeMap<String, Seen>) -> BestScores {
     let score = |seen: Seen| BestScore {
         gave_up: seen.gave_up,

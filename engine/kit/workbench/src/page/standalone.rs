@@ -45,8 +45,8 @@ pub struct Standalone {
 }
 
 impl Standalone {
-    /// Returns `None` if the lab cannot start. The page has got the reason then. `secret` is a random number, which is used
-    /// unless the work has one.
+    /// Loads the page's work into a lab. If the lab cannot start, sends the reason to the page and returns `None`.
+    /// `secret` is a random number, which is used unless the work has one.
     pub fn new(
         start: &Start,
         lab: LabFolder,
@@ -77,6 +77,7 @@ impl Standalone {
         }
     }
 
+    /// Loads the work that the page has sent, and selects the state that the first world begins with.
     fn open_work(&mut self, start: &Start) -> Result<(), Failure> {
         let options = &self.host.options;
         let now = self.host.machine.calendar()();
@@ -86,20 +87,21 @@ impl Standalone {
         // A class can use one lab for practice and as an exam, and the page stores both under one key.
         let work = work.part(options.lab.lab.mode().has_time_limit());
         let is_other_student = start.student.is_some() && start.student.as_deref() != work.student();
-        let starts_over = start.starts_over || is_released_playground(&work);
-        let lab_argument = options.lab.name().to_owned();
-        options.open_work(
-            work,
-            Computer { id: start.computer.clone(), secret: Some(self.secret), lab_argument },
-            now,
-        );
+        let starts_over = start.starts_over || is_legacy_playground(&work);
+        let computer = Computer {
+            id: start.computer.clone(),
+            secret: Some(self.secret),
+            lab_argument: options.lab.name().to_owned(),
+        };
+        options.open_work(work, computer, now);
+
         if starts_over {
-            self.exam =
-                options.with_work(|work| work.journal::<Snapshot>(work.latest()?).ok()?.snapshot.exam);
+            self.exam = options.with_work(latest_exam_attempt);
             self.restart = Restart { moved: None, ..options.begin(StartPoint::Fresh, now)? };
         } else {
             self.restart = options.begin(StartPoint::Latest, now)?;
         }
+
         if lost > 0 {
             self.notes.push(damaged_records(lost));
         }
@@ -108,11 +110,9 @@ impl Standalone {
                 self.notes.push(text!("Resuming where you left off."));
             }
             if is_other_student {
-                self.notes.extend(LiveOptions::student_advice(
-                    &options.lab,
-                    start.student.as_deref(),
-                    snapshot.seed,
-                ));
+                let advice =
+                    LiveOptions::student_advice(&options.lab, start.student.as_deref(), snapshot.seed);
+                self.notes.extend(advice);
             }
         }
         if !converted.is_empty() {
@@ -146,14 +146,15 @@ impl Standalone {
             self.host.outbox.send(&ToPage::Replaying { done: 0, total });
         }
         match self.start_session(world).await {
-            Ok((session, trouble)) => {
-                self.notes.extend(trouble.iter().map(|step| LiveLab::different_result(step)));
+            Ok((session, differing_steps)) => {
+                self.notes.extend(differing_steps.iter().map(|step| LiveLab::different_result(step)));
                 Some(self.open(session))
             }
             Err(failure) => self.stop(Some(&failure)),
         }
     }
 
+    /// Boots the cluster and replays the work. Also returns the steps that had another result this time.
     async fn start_session(&self, world: &World) -> Result<(Session, Vec<String>), Failure> {
         let lab = &self.host.options.lab.lab;
         let snapshot = self.restart.snapshot.as_ref();
@@ -175,7 +176,7 @@ impl Standalone {
     /// Starts the lab from a session that is at an earlier position of the work. Returns `None` if that fails.
     pub(super) async fn catch_up(&mut self, session: &Session) -> Option<Arc<LiveLab>> {
         let snapshot = self.restart.snapshot.as_ref()?;
-        let from_ms = session.snapshot(0).at_ms;
+        let from_ms = session.snapshot_without_digest().at_ms;
         let has_arrived = tokio::select! {
             biased;
             has_arrived = session.catch_up(snapshot) => has_arrived,
@@ -200,6 +201,7 @@ impl Standalone {
         }
     }
 
+    /// Wraps a session whose replay has ended in a lab, and starts the time limit of an exam.
     fn open(&mut self, session: Session) -> Arc<LiveLab> {
         let snapshot = self.restart.snapshot.take();
         self.exam =
@@ -235,6 +237,7 @@ impl Standalone {
         Some(Standalone { restart: *restart, ..self })
     }
 
+    /// Tells the page that the lab has stopped. Always returns `None`, for the caller to return.
     fn stop<T>(&self, failure: Option<&Failure>) -> Option<T> {
         let error = failure.map(|failure| ErrorReply::of(failure, self.host.outbox.language));
         self.host.outbox.send(&ToPage::Stopped { error, work_rejected: false });
@@ -242,8 +245,14 @@ impl Standalone {
     }
 }
 
-/// Earlier releases recorded no requests in the playground, so only the files of such work can be used.
-fn is_released_playground(work: &Work) -> bool {
+/// Returns the exam attempt of the latest work. Work that cannot be read has none, so the student can still start over.
+fn latest_exam_attempt(work: &Work) -> Option<ExamAttempt> {
+    let journal = work.journal::<Snapshot>(work.latest()?).ok()?;
+    journal.snapshot.exam
+}
+
+/// Whether the work is from the playground of an earlier release. That recorded no requests, so only its files can be used.
+fn is_legacy_playground(work: &Work) -> bool {
     work.latest().and_then(|latest| work.entry(latest.entry)).is_some_and(|entry| entry.tasks == 0)
 }
 
@@ -267,7 +276,8 @@ async fn save_changes(lab: &LiveLab, host: &PageStorage) -> Termination {
     }
 }
 
-/// A lab reports this limit with its checks, but the playground has none.
+/// Returns a warning if the recording of a playground is full. A lab reports this limit with its checks, but the
+/// playground has none.
 fn playground_limit(session: &Session) -> Option<Text> {
     let is_full = session.omissions().iter().any(|omission| omission.is_too_large);
     (is_full && session.mode() == Mode::Playground).then(|| {

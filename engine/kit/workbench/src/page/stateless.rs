@@ -138,7 +138,7 @@ fn answer_one(question: &WorkQuestion) -> Result<WorkAnswer, WorkError> {
     Ok(WorkAnswer::Done { summary, changes, text, lost })
 }
 
-/// Also returns the number of lines that could not be read.
+/// Merges copies of the same work. Also returns the number of lines that could not be read.
 fn union(copies: &[String]) -> Result<(Work, usize), WorkError> {
     let Some((first, others)) = copies.split_first() else {
         return Err(WorkError::Malformed(de::Error::missing_field("copies")));

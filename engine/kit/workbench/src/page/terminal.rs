@@ -22,20 +22,30 @@ const TYPED_MIB_MAX: usize = 4;
 /// With this many unread bytes, a shell's terminal takes no more keys, including Ctrl-C.
 const UNREAD_MAX: usize = 1 << 20;
 
+/// The exit code of a shell that could not start, or that has ended without one.
+const EXIT_FAILURE: i32 = 1;
+/// Ctrl-C.
 const INTERRUPT: &str = "\u{3}";
 
 /// A message of the page for one terminal.
 pub(super) enum Event {
     Input(String),
-    /// Columns and rows.
-    Resize((u16, u16)),
+    Resize(Size),
+    /// The page has displayed one `output` message.
     Ack,
+}
+
+/// The size of a terminal, in characters.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Size {
+    pub columns: u16,
+    pub rows: u16,
 }
 
 /// Starts a shell, which first logs in to `node` if there is one. It ends when the returned sender is dropped.
 pub(super) fn open(
     number: u32,
-    size: (u16, u16),
+    size: Size,
     workstation: Workstation,
     node: Option<String>,
     editor: Arc<dyn Editor>,
@@ -57,7 +67,7 @@ pub(super) fn open(
 
 struct Terminal {
     number: u32,
-    size: (u16, u16),
+    size: Size,
     workstation: Workstation,
     options: SessionOptions,
     outbox: Outbox,
@@ -67,26 +77,28 @@ struct Terminal {
 
 struct Shell {
     session: Session,
-    /// Input that the shell has not taken yet, and the size of all input that it has taken.
-    typed: Vec<u8>,
+    /// Input that the shell has not taken yet.
+    pending_input: Vec<u8>,
+    /// The size of all input that it has taken.
     taken_bytes: usize,
     /// Output that the page has not got yet.
-    printed: Vec<u8>,
+    pending_output: Vec<u8>,
     exit_code: Option<i32>,
 }
 
 impl Terminal {
+    /// Passes input and output on, until the shell exits or the page closes the terminal.
     async fn run(mut self, mut events: UnboundedReceiver<Event>) {
         loop {
             self.send_output();
             let shell = &mut self.shell;
-            if shell.printed.is_empty()
+            if shell.pending_output.is_empty()
                 && let Some(code) = shell.exit_code
             {
                 return self.outbox.send(&ToPage::Exited { terminal: self.number, code });
             }
             let input = shell.session.input.clone();
-            let has_room = shell.printed.len() < OUTPUT_MAX;
+            let has_room = shell.pending_output.len() < OUTPUT_MAX;
             tokio::select! {
                 biased;
                 event = events.recv() => match event {
@@ -94,9 +106,9 @@ impl Terminal {
                     None => return,
                 },
                 // Input waits here until the channel is empty, so that it has room for changes of the size.
-                Ok(mut permits) = input.reserve_many(input.max_capacity()), if !shell.typed.is_empty() => {
-                    shell.taken_bytes = shell.taken_bytes.saturating_add(shell.typed.len());
-                    let keys = Input::Stdin(std::mem::take(&mut shell.typed).into());
+                Ok(mut permits) = input.reserve_many(input.max_capacity()), if !shell.pending_input.is_empty() => {
+                    shell.taken_bytes = shell.taken_bytes.saturating_add(shell.pending_input.len());
+                    let keys = Input::Stdin(std::mem::take(&mut shell.pending_input).into());
                     permits.next().expect("the channel has a capacity").send(keys);
                 }
                 output = shell.session.output.recv(), if has_room && shell.exit_code.is_none() => {
@@ -109,12 +121,12 @@ impl Terminal {
     fn receive(&mut self, event: Event) {
         match event {
             Event::Input(text) if text == INTERRUPT => self.interrupt(),
-            Event::Input(text) if self.shell.typed.len() + text.len() > TYPED_MIB_MAX << 20 => {
+            Event::Input(text) if self.shell.pending_input.len() + text.len() > TYPED_MIB_MAX << 20 => {
                 self.outbox.warn(&text!(
                     "the input was discarded, because a terminal accepts at most {TYPED_MIB_MAX} MiB at once"
                 ));
             }
-            Event::Input(text) => self.shell.typed.extend_from_slice(text.as_bytes()),
+            Event::Input(text) => self.shell.pending_input.extend_from_slice(text.as_bytes()),
             Event::Resize(size) => {
                 self.size = size;
                 self.shell.resize(size);
@@ -125,27 +137,28 @@ impl Terminal {
 
     /// Like a tty, discards the output that is piling up. If a large paste blocks the keys, replaces the shell.
     fn interrupt(&mut self) {
-        let Shell { session, typed, taken_bytes, printed, .. } = &mut self.shell;
+        let Shell { session, pending_input, taken_bytes, pending_output, .. } = &mut self.shell;
         if *taken_bytes >= UNREAD_MAX && session.input.capacity() < session.input.max_capacity() {
             self.shell = Shell::start(self.workstation.open_session(self.options.clone()), self.size);
-            return self.shell.printed.extend_from_slice(b"^C\r\n");
+            return self.shell.pending_output.extend_from_slice(b"^C\r\n");
         }
-        if printed.len() > OUTPUT_MAX {
-            printed.clear();
+        if pending_output.len() > OUTPUT_MAX {
+            pending_output.clear();
         }
-        typed.extend_from_slice(INTERRUPT.as_bytes());
+        pending_input.extend_from_slice(INTERRUPT.as_bytes());
     }
 
+    /// Sends the pending output, until the page has too many messages to acknowledge.
     fn send_output(&mut self) {
-        let Shell { printed, exit_code, .. } = &mut self.shell;
+        let Shell { pending_output, exit_code, .. } = &mut self.shell;
         while self.unacknowledged < UNACKNOWLEDGED_MAX {
-            let is_last = exit_code.is_some() && printed.len() <= OUTPUT_MAX;
-            let length = if is_last { printed.len() } else { complete_length(printed) };
+            let is_last = exit_code.is_some() && pending_output.len() <= OUTPUT_MAX;
+            let length = if is_last { pending_output.len() } else { complete_length(pending_output) };
             if length == 0 {
                 return;
             }
-            let text = String::from_utf8_lossy(&printed[..length]).into_owned();
-            printed.drain(..length);
+            let text = String::from_utf8_lossy(&pending_output[..length]).into_owned();
+            pending_output.drain(..length);
             self.unacknowledged += 1;
             self.outbox.send(&ToPage::Output { terminal: self.number, text });
         }
@@ -153,38 +166,50 @@ impl Terminal {
 }
 
 impl Shell {
-    fn start(session: Session, size: (u16, u16)) -> Shell {
-        let shell =
-            Shell { session, typed: Vec::new(), taken_bytes: 0, printed: Vec::new(), exit_code: None };
+    fn start(session: Session, size: Size) -> Shell {
+        let shell = Shell {
+            session,
+            pending_input: Vec::new(),
+            taken_bytes: 0,
+            pending_output: Vec::new(),
+            exit_code: None,
+        };
         shell.resize(size);
         shell
     }
 
-    fn resize(&self, (width, height): (u16, u16)) {
+    fn resize(&self, size: Size) {
         // The channel is full only while the shell reads no input.
-        let _ = self.session.input.try_send(Input::Resize { width, height });
+        let _ = self.session.input.try_send(Input::Resize { width: size.columns, height: size.rows });
     }
 
-    /// Stores a message of the session, and those that follow it immediately.
+    /// Stores a message of the session, and those that follow it immediately. `None` means that the session has
+    /// closed.
     fn collect(&mut self, first: Option<Output>) {
-        let mut next = Some(first.unwrap_or(Output::End(Ok(1))));
+        let mut next = Some(first.unwrap_or(Output::End(Ok(EXIT_FAILURE))));
         while let Some(output) = next {
             match output {
-                Output::Stdout(bytes) | Output::Stderr(bytes) => self.printed.extend_from_slice(&bytes),
+                Output::Stdout(bytes) | Output::Stderr(bytes) => {
+                    self.pending_output.extend_from_slice(&bytes)
+                }
                 Output::End(Ok(code)) => self.exit_code = Some(code),
                 Output::End(Err(why)) => {
-                    self.printed.extend_from_slice(format!("{why}\r\n").as_bytes());
-                    self.exit_code = Some(1);
+                    self.pending_output.extend_from_slice(format!("{why}\r\n").as_bytes());
+                    self.exit_code = Some(EXIT_FAILURE);
                 }
             }
-            next = if self.printed.len() < OUTPUT_MAX { self.session.output.try_recv().ok() } else { None };
+            next = if self.pending_output.len() < OUTPUT_MAX {
+                self.session.output.try_recv().ok()
+            } else {
+                None
+            };
         }
     }
 }
 
 /// Returns the length of the next message, which must not end inside a character.
-fn complete_length(printed: &[u8]) -> usize {
-    let head = &printed[..printed.len().min(OUTPUT_MAX)];
+fn complete_length(pending_output: &[u8]) -> usize {
+    let head = &pending_output[..pending_output.len().min(OUTPUT_MAX)];
     let rest = head.utf8_chunks().last().map_or(&[][..], |chunk| chunk.invalid());
     let is_incomplete = str::from_utf8(rest).is_err_and(|error| error.error_len().is_none());
     head.len() - if is_incomplete { rest.len() } else { 0 }

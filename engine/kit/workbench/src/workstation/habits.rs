@@ -11,6 +11,10 @@ use labkit_commands::keyboard_advice;
 use labkit_notation::document::did_you_mean;
 use labkit_text::{Language, text};
 
+/// The exit code of a shell for an unknown command.
+const EXIT_NOT_FOUND: i32 = 127;
+
+/// Adds these commands to a workstation.
 pub(super) fn install(workstation: &mut Workstation, language: Language) {
     let habits: Arc<dyn Program> = Arc::new(Habits { language });
     workstation.programs.extend(["help", "ssh"].map(|name| (name, habits.clone())));
@@ -18,6 +22,7 @@ pub(super) fn install(workstation: &mut Workstation, language: Language) {
     workstation.fallback = Some(habits);
 }
 
+/// Runs `help` and `ssh`, and answers each command that the workstation does not have.
 struct Habits {
     language: Language,
 }
@@ -39,14 +44,14 @@ impl Program for Habits {
                 ("crictl" | "journalctl" | "systemctl", _) => {
                     text!("this program is only on the nodes. Run it there: labkit node NODE -- {name}")
                 }
-                _ => return call.fail(127, not_found(call, self.language)).await,
+                _ => return call.fail(EXIT_NOT_FOUND, not_found(call, self.language)).await,
             };
             call.print_error(message.for_language(self.language)).await
         })
     }
 }
 
-/// `k`
+/// `k`, the usual alias of kubectl.
 struct ShortKubectl;
 
 impl Program for ShortKubectl {
@@ -64,6 +69,8 @@ impl Program for ShortKubectl {
     }
 }
 
+/// Returns the shell's message for an unknown command, with advice. Reports the program as missing unless it is a
+/// typo.
 fn not_found(call: &Call<'_>, language: Language) -> String {
     let name = call.name();
     let similar = did_you_mean(name, ["kubectl", "etcdctl", "labkit"]);

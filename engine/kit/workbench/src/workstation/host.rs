@@ -8,12 +8,12 @@ use labkit_cluster::shell::{Call, FileError};
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::{CommandHost, Store, confirmation};
 use labkit_live::protocol::{Client, Reply, Request};
-use labkit_live::{Termination, home};
+use labkit_live::{Restart, Termination, home};
 use labkit_screen::{Failure, Screen};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
-use super::Labkit;
+use super::{Labkit, OfferedFile};
 
 /// One run of the workstation's `labkit`.
 #[derive(Clone, Copy)]
@@ -102,12 +102,13 @@ impl Store for Invocation<'_> {
     fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure> {
         self.write_private(file, text)?;
         if let (Some(download), Some(name)) = (&self.program.download, file.file_name()) {
-            download(name.to_string_lossy().into_owned(), text.to_owned());
+            download(OfferedFile { name: name.to_string_lossy().into_owned(), text: text.to_owned() });
         }
         Ok(())
     }
 }
 
+/// The client for the workstation's lab. If the command has named another lab, each request fails with that error.
 struct OwnLab<'a>(Result<Invocation<'a>, Failure>);
 
 #[async_trait]
@@ -120,13 +121,7 @@ impl Client for OwnLab<'_> {
         let read = |file: &str| call.files().read(file).map_err(|error| home::cannot_read(file, error));
         if let Some(termination) = lab.plan_termination(&request, &read).await? {
             if let Termination::Restart(restart) = &termination {
-                // A page shows the notes itself, after the restart.
-                if let (Some(moved), None) = (&restart.moved, &program.download) {
-                    for note in &moved.notes() {
-                        screen.print_error(note);
-                    }
-                }
-                screen.print_error(text!("Restarting the lab and the workstation. Your files are kept."));
+                announce_restart(program, &screen, restart);
             }
             lab.end(termination);
             return Ok(Value::Null);
@@ -142,4 +137,16 @@ impl Client for OwnLab<'_> {
         });
         executing.await.map_err(|error| Failure::bug(error.to_string()))?
     }
+}
+
+/// Tells the user why the terminal is about to close.
+fn announce_restart(program: &Labkit, screen: &Screen, restart: &Restart) {
+    // A page shows the notes itself, after the restart.
+    let is_in_page = program.download.is_some();
+    if !is_in_page && let Some(moved) = &restart.moved {
+        for note in &moved.notes() {
+            screen.print_error(note);
+        }
+    }
+    screen.print_error(text!("Restarting the lab and the workstation. Your files are kept."));
 }

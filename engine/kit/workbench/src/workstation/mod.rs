@@ -1,5 +1,7 @@
-//! `labkit` as a program of the workstation. It passes its requests directly to the lab.
+//! The `labkit` program on the workstation, the simulated computer that a page's terminals run on. It passes its
+//! requests directly to the lab, without a socket.
 
+mod completion;
 mod habits;
 mod host;
 mod node;
@@ -14,10 +16,10 @@ use labkit_cluster::node::{SessionOptions, WORKSTATION, Workstation};
 use labkit_cluster::shell::{Call, CommandResult, Editor, ProcessContext, Program, Sink, StreamError};
 use labkit_commands::arguments::{LabSelector, OutputOptions};
 use labkit_commands::help::{self, EarlyOptions};
-use labkit_commands::{CommandHost, HostCommand, LabCommand, answer, check, timeline};
+use labkit_commands::{CommandHost, HostCommand, LabCommand, check, timeline};
 use labkit_live::LiveLab;
 use labkit_live::protocol::requests;
-use labkit_screen::{Exit, Failure, Outcome, Screen, Terminal};
+use labkit_screen::{Exit, Failure, Screen, Terminal};
 use labkit_text::{Language, text};
 use tokio::sync::mpsc;
 
@@ -43,8 +45,19 @@ enum Command {
     Stop(LabSelector),
 }
 
-/// Offers a file, given by its name and its text, to the user of a page.
-type Download = Arc<dyn Fn(String, String) + Send + Sync>;
+/// A narrower terminal gets text that is wrapped to this many columns.
+const WIDTH_MIN: usize = 24;
+/// The columns and rows that are assumed if stdin is not a terminal.
+const DEFAULT_SIZE: (u16, u16) = (80, 24);
+
+/// A file that the user of a page can save on their own computer.
+pub(crate) struct OfferedFile {
+    pub name: String,
+    pub text: String,
+}
+
+/// Offers a file to the user of a page.
+type Download = Arc<dyn Fn(OfferedFile) + Send + Sync>;
 
 /// Returns the lab's workstation, with a `labkit` that speaks this language.
 pub(crate) fn open(lab: &Arc<LiveLab>, language: Language, download: Option<Download>) -> Workstation {
@@ -74,6 +87,7 @@ pub fn open_session(
     Ok(open(lab, language, None).open_session(options))
 }
 
+/// The program. `download` is set only in the terminals of a page.
 struct Labkit {
     lab: Arc<LiveLab>,
     language: Language,
@@ -91,13 +105,20 @@ struct Printed {
 #[derive(Debug)]
 struct ChannelTerminal(mpsc::UnboundedSender<Printed>);
 
+impl ChannelTerminal {
+    fn send(&self, printed: Printed) {
+        // The receiver ends if the command's output is closed, as in `labkit task | head`.
+        let _ = self.0.send(printed);
+    }
+}
+
 impl Terminal for ChannelTerminal {
     fn write_output(&self, text: &str) {
-        let _ = self.0.send(Printed { text: text.to_owned(), is_error: false });
+        self.send(Printed { text: text.to_owned(), is_error: false });
     }
 
     fn write_error(&self, text: &str) {
-        let _ = self.0.send(Printed { text: text.to_owned(), is_error: true });
+        self.send(Printed { text: text.to_owned(), is_error: true });
     }
 }
 
@@ -121,9 +142,9 @@ impl Program for Labkit {
     fn before_prompt(&self, context: &ProcessContext, columns: u16) -> BoxFuture<'_, String> {
         let (sender, mut texts) = mpsc::unbounded_channel();
         let screen = Screen {
-            width: usize::from(columns).max(24),
+            width: usize::from(columns).max(WIDTH_MIN),
             is_terminal: true,
-            color_errors: context.variable("NO_COLOR").is_none_or(str::is_empty),
+            color_errors: allows_color(context),
             ..Screen::new(Arc::new(ChannelTerminal(sender)), self.language)
         };
         Box::pin(async move {
@@ -133,36 +154,7 @@ impl Program for Labkit {
     }
 
     fn complete<'a>(&'a self, arguments: &'a [String], _: &'a ProcessContext) -> BoxFuture<'a, Vec<String>> {
-        let root = Arguments::command();
-        let before = arguments.split_last().map_or(arguments, |(_, before)| before);
-        let command =
-            before.iter().fold(&root, |command, word| command.find_subcommand(word).unwrap_or(command));
-        let subcommands = command.get_subcommands().filter(|command| !command.is_hide_set());
-        let mut words: Vec<String> = subcommands.map(|command| command.get_name().to_owned()).collect();
-        let cluster = self.lab.session().cluster();
-        match (command.get_name(), before.len()) {
-            _ if arguments.last().is_some_and(|partial| partial.starts_with('-')) => {
-                let flags = command.get_arguments().filter_map(clap::Arg::get_long);
-                words.extend(flags.map(|flag| format!("--{flag}")));
-            }
-            ("answer", _) => {
-                words.extend(answer::completions(&self.lab.question_outlines(), &arguments[1..]));
-            }
-            ("node", 1) => words.extend(cluster.node_names().into_iter().map(str::to_owned)),
-            ("logs" | "skeleton", 1) => {
-                words.extend(cluster.spec().programs.keys().cloned().chain(cluster.programs().names()));
-                words.sort();
-                words.dedup();
-            }
-            ("api", 2) => {
-                let effects = command.get_positionals().flat_map(|argument| argument.get_possible_values());
-                words.extend(effects.map(|effect| effect.get_name().to_owned()));
-            }
-            ("api", 3) | (_, 2) if before[0] == "fault" => {
-                words.extend(cluster.targets().iter().map(ToString::to_string))
-            }
-            _ => {}
-        }
+        let words = completion::candidates(&self.lab, &Arguments::command(), arguments);
         Box::pin(async { words })
     }
 }
@@ -170,16 +162,16 @@ impl Program for Labkit {
 impl Labkit {
     fn screen(&self, printed: mpsc::UnboundedSender<Printed>, call: &Call<'_>) -> Screen {
         let is_terminal = |sink: &Sink| matches!(sink, Sink::Session { is_terminal: true, .. });
-        let has_color = call.context.variable("NO_COLOR").is_none_or(str::is_empty);
-        let (width, height) = call.io.stdin.size().unwrap_or((80, 24));
+
+        let (width, height) = call.io.stdin.size().unwrap_or(DEFAULT_SIZE);
         let early = EarlyOptions::of(&words_of(call));
-        let has_color = has_color && !early.no_color;
+        let has_color = allows_color(call.context) && !early.no_color;
         let language = early.language.map_or(self.language, |tag| Language::of_tag(&tag));
         Screen {
             json: early.json,
             is_workstation: true,
             is_in_class: self.lab.options().is_in_class,
-            width: usize::from(width).max(24),
+            width: usize::from(width).max(WIDTH_MIN),
             height: height.into(),
             is_terminal: is_terminal(&call.io.stdout),
             color: has_color && is_terminal(&call.io.stdout),
@@ -188,23 +180,27 @@ impl Labkit {
         }
     }
 
+    /// Runs the command line of a call, and returns its exit code.
     async fn execute(&self, screen: Screen, call: &Call<'_>) -> CommandResult {
-        let host = Invocation { program: self, screen: &screen, call };
         let name = call.arguments().first().map_or("", String::as_str);
-        let outcome = match name {
-            "kubectl" | "helm" | "etcd" | "etcdctl" => return habits::run(call, &[], call.arguments()).await,
-            // The labs' pages ask for this command in each terminal.
-            "shell" if call.arguments()[1..].iter().all(|word| self.is_own_lab(word)) => {
-                screen.print(text!("This terminal is already connected to the lab."));
-                Ok(Exit::Passed)
+        // These are programs of their own on the workstation.
+        if matches!(name, "kubectl" | "helm" | "etcd" | "etcdctl") {
+            return habits::run(call, &[], call.arguments()).await;
+        }
+        // The labs' pages ask for this command in each terminal.
+        if name == "shell" && call.arguments()[1..].iter().all(|word| self.is_own_lab(word)) {
+            screen.print(text!("This terminal is already connected to the lab."));
+            return Ok(Exit::Passed as i32);
+        }
+        if help::is_command(name) && !Command::has_subcommand(name) {
+            return Ok(report(&screen, &not_available(name)));
+        }
+        match help::parse::<Arguments>(&screen, &words_of(call), localized_parser) {
+            Ok(arguments) => {
+                dispatch(Invocation { program: self, screen: &screen, call }, arguments.command).await
             }
-            _ if help::is_command(name) && !Command::has_subcommand(name) => Err(not_available(name)),
-            _ => match help::parse::<Arguments>(&screen, &words_of(call), command) {
-                Ok(arguments) => return dispatch(host, arguments.command).await,
-                Err(exit) => Ok(exit),
-            },
-        };
-        Ok(exit_code(&screen, outcome))
+            Err(exit) => Ok(exit as i32),
+        }
     }
 
     /// Whether a word is the name or the number of this lab.
@@ -229,23 +225,26 @@ async fn dispatch(host: Invocation<'_>, command: Option<Command>) -> CommandResu
         Some(Command::Host(HostCommand::Timeline(arguments))) => {
             timeline::run(screen, &*host.lab(&arguments.selector), &arguments).await
         }
-        Some(Command::Host(HostCommand::Node(arguments))) => match node::open(host, &arguments) {
-            Ok(opened) => return node::connect(screen, &arguments.node_command, opened, host.call).await,
-            Err(failure) => Err(failure),
-        },
+        // Its exit code is that of the command on the node, and not one of labkit's.
+        Some(Command::Host(HostCommand::Node(arguments))) => return node::run(host, &arguments).await,
     };
-    Ok(exit_code(screen, outcome))
+    Ok(match outcome {
+        Ok(exit) => exit as i32,
+        Err(failure) => report(screen, &failure),
+    })
 }
 
 fn words_of(call: &Call<'_>) -> Vec<OsString> {
     call.words.iter().map(OsString::from).collect()
 }
 
-fn command(screen: &Screen) -> clap::Command {
+/// Returns the parser of the command line, with its help in the screen's language and width.
+fn localized_parser(screen: &Screen) -> clap::Command {
     let footer = text!("Run `labkit help COMMAND` for details.");
     help::command(screen, Arguments::command(), &footer).term_width(screen.prose_width())
 }
 
+/// Returns the error for a command that only the installed labkit has, with the nearest alternative.
 fn not_available(command: &str) -> Failure {
     let failure = Failure::usage(text!("labkit {command} is not available on the workstation"));
     failure.next(match command {
@@ -256,10 +255,13 @@ fn not_available(command: &str) -> Failure {
     })
 }
 
-fn exit_code(screen: &Screen, outcome: Outcome) -> i32 {
-    let exit = outcome.unwrap_or_else(|failure| {
-        failure.report(screen);
-        failure.exit
-    });
-    exit as i32
+/// Prints an error, and returns its exit code.
+fn report(screen: &Screen, failure: &Failure) -> i32 {
+    failure.report(screen);
+    failure.exit as i32
+}
+
+/// Whether the environment allows colours, by the convention of <https://no-color.org>.
+fn allows_color(context: &ProcessContext) -> bool {
+    context.variable("NO_COLOR").is_none_or(str::is_empty)
 }

@@ -46,7 +46,9 @@ fn a_lab_is_completed_submitted_and_continued_from_its_journal() {
 
         student.put("a", b"b").await;
         student.check(clock::run(screen, lab, Some("+1m")), Passed, &["1m0"]).await;
-        student.check(timeline::print_revision(screen, lab, 0, Some("key/a")), Passed, &["version 1 b"]).await;
+        student
+            .check(timeline::print_revision(screen, lab, 0, Some("key/a")), Passed, &["version 1 b"])
+            .await;
         student.check(student.answer("first", "etcd1"), Passed, &["the task is done"]).await;
         student.check(status::run(screen, lab, |_| None), Passed, &["6 of 6 points", "leader"]).await;
         let submitted = student.send(requests::Submit {}).await;

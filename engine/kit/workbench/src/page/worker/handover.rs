@@ -1,5 +1,5 @@
-//! The state that outlives a lab's worlds, on its way to a checkpoint. With it, a move keeps the same things whether it
-//! replays or not.
+//! The state that an undo or a restore passes to a checkpoint: the work, the files and the exam's attempt. With it,
+//! the result is the same whether the lab continues from a checkpoint or replays from the start.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use jiff::Timestamp;

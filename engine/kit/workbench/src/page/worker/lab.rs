@@ -35,6 +35,13 @@ const PAUSE_MAX: Duration = Duration::from_millis(500);
 /// Real time after which a fast-forward lets the worker receive messages.
 const BUSY_MAX: Duration = Duration::from_millis(50);
 
+/// Whether a lab needs its next turn at once.
+enum Activity {
+    Busy,
+    Idle,
+}
+
+/// A lab that runs only while its worker calls [`WorkerLab::turn`].
 pub struct WorkerLab {
     /// The page's first message, without its work.
     start: Start,
@@ -44,19 +51,19 @@ pub struct WorkerLab {
     saves: watch::Receiver<u64>,
     world: Option<LabWorld>,
     /// The lab for which the next turn starts a new world.
-    next: Option<Standalone>,
+    next_lab: Option<Standalone>,
     schedule: Schedule,
     /// Set while the worker takes a checkpoint, with the messages that wait for it.
-    held: Option<Vec<String>>,
+    held_messages: Option<Vec<String>>,
     /// The uptime up to which the lab has advanced.
-    advanced: Duration,
+    advanced_until: Duration,
     /// The uptime at the page's last message.
     last_message: Duration,
 }
 
 impl WorkerLab {
-    /// `output` gets the messages for the page and for the worker. Returns `None` if the lab cannot start. The page has got
-    /// the reason then.
+    /// Creates the lab. `output` gets the messages for the page and for the worker. If the lab cannot start, sends
+    /// the reason to the page and returns `None`.
     pub fn new(
         start: Start,
         folder: LabFolder,
@@ -76,10 +83,10 @@ impl WorkerLab {
             to_lab,
             saves: lab.host.saves.subscribe(),
             world: None,
-            next: Some(lab),
+            next_lab: Some(lab),
             schedule: Schedule::default(),
-            held: None,
-            advanced: now,
+            held_messages: None,
+            advanced_until: now,
             last_message: now,
         })
     }
@@ -100,7 +107,7 @@ impl WorkerLab {
             return None;
         }
         let mut resumed = WorkerLab::new(start, self.folder, self.machine.platform.clone(), output)?;
-        let mut lab = resumed.next.take()?;
+        let mut lab = resumed.next_lab.take()?;
         match handover {
             Some(handover) => handover.apply(&mut lab).ok()?,
             None => resumed.schedule = self.schedule.after_reload(),
@@ -115,7 +122,7 @@ impl WorkerLab {
 
     /// After a move, selects the checkpoint that is closest to its destination, if any leads there.
     pub fn hand_over(&self, checkpoints: &[WorkPosition]) {
-        let Some(lab) = &self.next else { return };
+        let Some(lab) = &self.next_lab else { return };
         let Some(snapshot) = &lab.restart.snapshot else { return };
         // At the time of the destination itself, the command that is undone may already have been under way.
         let leads_there =
@@ -127,30 +134,37 @@ impl WorkerLab {
         }
     }
 
-    /// Returns the time until the next turn is due, or `None` if the lab has ended.
+    /// Delivers the page's messages and advances the lab. Returns the time until the next turn is due, or `None` if
+    /// the lab has ended.
     pub fn turn(&mut self, mut messages: Vec<String>) -> Option<Duration> {
         let began = self.machine.uptime();
-        if let Some(lab) = self.next.take() {
+        if let Some(lab) = self.next_lab.take() {
             // The old world is freed first, because the memory of a module never shrinks.
             self.world = None;
             self.world = Some(LabWorld::new(lab, self.machine.platform.random()));
         }
-        if let Some(held) = self.held.take() {
+        if let Some(held) = self.held_messages.take() {
             // A step with the time of the checkpoint could have been under way in it.
             self.world.as_ref()?.step(STEP_MIN);
             messages.splice(0..0, held);
-        } else if messages.iter().any(|message| is_command(message)) && self.keep_checkpoint() {
-            self.held = Some(messages);
-            return Some(Duration::ZERO);
+        } else if messages.iter().any(|message| is_command(message)) {
+            // An undo returns to the state before a command, so the command waits for the checkpoint.
+            let is_requested = self.request_checkpoint();
+            if is_requested {
+                self.held_messages = Some(messages);
+                return Some(Duration::ZERO);
+            }
         }
         for message in messages {
             self.last_message = began;
             self.deliver(message);
         }
-        let is_busy = self.advance(began)?;
-        if is_busy {
-            self.advanced = self.machine.uptime();
-            return Some(Duration::ZERO);
+        match self.advance(began)? {
+            Activity::Busy => {
+                self.advanced_until = self.machine.uptime();
+                return Some(Duration::ZERO);
+            }
+            Activity::Idle => {}
         }
         self.store_checkpoint(began);
         let pause = ((began - self.last_message) / 2).clamp(PAUSE_MIN, PAUSE_MAX);
@@ -165,10 +179,10 @@ impl WorkerLab {
         }
     }
 
-    /// Returns whether the lab has more work at once, or `None` if it has ended.
-    fn advance(&mut self, began: Duration) -> Option<bool> {
-        let due = Duration::from_millis(millis(began - self.advanced));
-        self.advanced += due;
+    /// Runs the world for the real time since the last turn. Returns `None` if the lab has ended.
+    fn advance(&mut self, began: Duration) -> Option<Activity> {
+        let due = Duration::from_millis(millis(began - self.advanced_until));
+        self.advanced_until += due;
         let mut by = due.min(STEP_MAX);
         let world = self.world.as_mut()?;
         let next = loop {
@@ -176,7 +190,8 @@ impl WorkerLab {
             let is_busy = world.step(std::mem::take(&mut by));
             match world.take_end() {
                 None if is_busy && self.machine.uptime() - began < BUSY_MAX => {}
-                None => return Some(is_busy),
+                None if is_busy => return Some(Activity::Busy),
+                None => return Some(Activity::Idle),
                 Some(End::Stopped) => return None,
                 Some(End::Diverged(lab)) => break lab,
                 Some(End::Moved(lab)) => {
@@ -185,32 +200,39 @@ impl WorkerLab {
                 }
             }
         };
-        self.next = Some(*next);
+        self.next_lab = Some(*next);
         self.schedule = Schedule::default();
-        Some(true)
+        Some(Activity::Busy)
     }
 
-    /// Returns whether the worker has been asked for a checkpoint.
-    fn keep_checkpoint(&mut self) -> bool {
+    /// Asks the worker to keep a checkpoint in memory, unless it has a recent one. Returns whether it has asked.
+    fn request_checkpoint(&mut self) -> bool {
         let Some(position) = self.world.as_ref().and_then(LabWorld::position) else { return false };
-        if !self.schedule.keep(&position) {
+        if !self.schedule.needs_kept(&position) {
             return false;
         }
+        self.schedule.note_kept(&position);
         ToWorker::Keep { position }.send(&self.machine.output);
         true
     }
 
+    /// Asks the worker to store a checkpoint for a reload, if one is due and the stored one is out of date.
     fn store_checkpoint(&mut self, now: Duration) {
-        let saves = *self.saves.borrow();
-        if self.start.storage_key.is_some()
-            && self.schedule.is_store_due(saves, now)
-            && let Some(world) = &self.world
-            && let Some(position) = world.position()
-            && self.schedule.store(&position, now)
-        {
-            world.save();
-            ToWorker::Store { position }.send(&self.machine.output);
-            self.held = Some(Vec::new());
+        if self.start.storage_key.is_none() {
+            return;
         }
+        self.schedule.note_saves(*self.saves.borrow(), now);
+        if self.schedule.take_due_store(now).is_none() {
+            return;
+        }
+        let Some(world) = &self.world else { return };
+        let Some(position) = world.position() else { return };
+        if !self.schedule.needs_stored(&position) {
+            return;
+        }
+        self.schedule.note_stored(&position, now);
+        world.save();
+        ToWorker::Store { position }.send(&self.machine.output);
+        self.held_messages = Some(Vec::new());
     }
 }

@@ -54,7 +54,7 @@ impl WorkerMachine {
         sleepers.iter().map(|(due, _)| *due - now).min().unwrap_or(Duration::MAX)
     }
 
-    /// The request may have ended with its world.
+    /// Passes a result to the request that waits for it, unless that request has ended with its world.
     pub fn finish_grading(&self, graded: Graded) {
         if let Some(task) = self.waiting.lock().gradings.remove(&graded.id) {
             let _ = task.send(graded);
@@ -102,6 +102,7 @@ impl Machine for WorkerMachine {
     async fn sleep(&self, duration: Duration) {
         let (sender, woken) = oneshot::channel();
         self.waiting.lock().sleepers.push((self.uptime().saturating_add(duration), sender));
+        // Nothing is ever sent: dropping the sender wakes this task.
         let _ = woken.await;
     }
 

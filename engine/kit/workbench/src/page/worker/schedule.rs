@@ -18,6 +18,7 @@ const STORE_DELAY: Duration = Duration::from_secs(1);
 /// Real time between two stored checkpoints.
 const STORE_INTERVAL: Duration = Duration::from_secs(10);
 
+/// The positions of the latest checkpoint in memory (`kept`) and in the browser's storage (`stored`).
 #[derive(Debug, Default)]
 pub(super) struct Schedule {
     kept: Option<WorkPosition>,
@@ -35,39 +36,46 @@ impl Schedule {
         Schedule { stored: self.stored.clone(), ..Schedule::default() }
     }
 
-    /// Returns whether a command at this position needs a new checkpoint, which then counts as taken.
-    pub fn keep(&mut self, position: &WorkPosition) -> bool {
-        renew(&mut self.kept, position, KEPT_AGE_MS_MAX)
+    /// Whether a command at this position needs a new checkpoint in memory.
+    pub fn needs_kept(&self, position: &WorkPosition) -> bool {
+        !is_recent(self.kept.as_ref(), position, KEPT_AGE_MS_MAX)
     }
 
-    /// Whether it is time to call [`Schedule::store`].
-    pub fn is_store_due(&mut self, saves: u64, now: Duration) -> bool {
+    pub fn note_kept(&mut self, position: &WorkPosition) {
+        self.kept = Some(position.clone());
+    }
+
+    /// Schedules a comparison of the stored checkpoint with the lab, if the number of saves has changed.
+    pub fn note_saves(&mut self, saves: u64, now: Duration) {
         if saves != self.saves {
             self.saves = saves;
             self.due.get_or_insert(self.earliest.max(now + STORE_DELAY));
         }
-        self.due.take_if(|due| *due <= now).is_some()
     }
 
-    /// Returns whether the stored checkpoint has to be replaced, which then counts as done.
-    pub fn store(&mut self, position: &WorkPosition, now: Duration) -> bool {
-        if !renew(&mut self.stored, position, STORED_AGE_MS_MAX) {
-            return false;
-        }
-        self.kept = Some(position.clone());
+    /// Removes the scheduled comparison if its time has come, and returns that time.
+    pub fn take_due_store(&mut self, now: Duration) -> Option<Duration> {
+        self.due.take_if(|due| *due <= now)
+    }
+
+    /// Whether the stored checkpoint has to be replaced.
+    pub fn needs_stored(&self, position: &WorkPosition) -> bool {
+        !is_recent(self.stored.as_ref(), position, STORED_AGE_MS_MAX)
+    }
+
+    /// Notes a stored checkpoint. The worker keeps it in memory, too.
+    pub fn note_stored(&mut self, position: &WorkPosition, now: Duration) {
+        self.stored = Some(position.clone());
+        self.note_kept(position);
         self.earliest = now + STORE_INTERVAL;
-        true
     }
 }
 
-fn renew(last: &mut Option<WorkPosition>, position: &WorkPosition, age_ms_max: u64) -> bool {
-    let is_current = last.as_ref().is_some_and(|last| {
-        last.state == position.state && (last.at_ms..last.at_ms + age_ms_max).contains(&position.at_ms)
-    });
-    if !is_current {
-        *last = Some(position.clone());
-    }
-    !is_current
+/// Whether a checkpoint has the same work as `position`, and is less than `age_ms_max` behind it.
+fn is_recent(checkpoint: Option<&WorkPosition>, position: &WorkPosition, age_ms_max: u64) -> bool {
+    let Some(checkpoint) = checkpoint else { return false };
+    let recent_times = checkpoint.at_ms..checkpoint.at_ms + age_ms_max;
+    checkpoint.state == position.state && recent_times.contains(&position.at_ms)
 }
 
 /// Whether a message of the page may begin something that the student can undo.
@@ -76,13 +84,13 @@ pub(super) fn is_command(message: &str) -> bool {
         Ok(FromPage::Input { text, .. }) => text.contains(['\r', '\n']),
         Ok(FromPage::Edited { text, .. }) => text.is_some(),
         Ok(FromPage::Request { request, .. }) => {
-            serde_json::from_value(request).is_ok_and(|request| acts(&request))
+            serde_json::from_value(request).is_ok_and(|request| may_change_work(&request))
         }
         _ => false,
     }
 }
 
-fn acts(request: &Request) -> bool {
+fn may_change_work(request: &Request) -> bool {
     match request {
         Request::Clock(clock) => clock.forward_ms > 0,
         Request::Raft(raft) => raft.raft.is_some(),

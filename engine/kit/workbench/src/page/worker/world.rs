@@ -34,6 +34,7 @@ enum Control {
     Detach(oneshot::Receiver<Successor>),
 }
 
+/// The lab of the page that takes over a world.
 struct Successor {
     lab: Standalone,
     /// Dropped if the work does not fit the world.
@@ -82,11 +83,13 @@ impl LabWorld {
         let (accepted, mut acceptance) = oneshot::channel();
         // The old shells end in a step of their own, because closing a `kubectl exec` changes the work.
         self.control(Control::Detach(successor));
+        // A world that has ended drops the successor, and so does not accept it.
         let _ = sender.send(Successor { lab, accepted });
         self.step(Duration::ZERO);
         acceptance.try_recv().is_ok()
     }
 
+    /// Runs an operation inside the world. Returns whether the world has more work at once.
     fn control(&self, control: Control) -> bool {
         // A world that has ended gives no answer.
         let _ = self.controls.send(control);
@@ -94,6 +97,7 @@ impl LabWorld {
     }
 }
 
+/// Boots the lab, and serves one page after the other.
 async fn run(mut lab: Standalone, world: World, mut controls: UnboundedReceiver<Control>) -> End {
     let Some(mut live) = lab.boot(&world).await else { return End::Stopped };
     loop {
@@ -107,6 +111,7 @@ async fn run(mut lab: Standalone, world: World, mut controls: UnboundedReceiver<
         if !fits(&live, &lab, &successor.lab) {
             return End::Stopped;
         }
+        // `resume` holds the receiver during this step.
         let _ = successor.accepted.send(());
         lab = successor.lab;
         let Some(continued) = lab.catch_up(live.session()).await else { return End::Diverged(Box::new(lab)) };
@@ -114,7 +119,7 @@ async fn run(mut lab: Standalone, world: World, mut controls: UnboundedReceiver<
     }
 }
 
-/// Returns when the page has to be disconnected.
+/// Executes operations until the page has to be disconnected. Returns the receiver of the next page's lab.
 async fn serve_controls(
     live: &LiveLab,
     controls: &mut UnboundedReceiver<Control>,
@@ -129,6 +134,7 @@ async fn serve_controls(
     }
 }
 
+/// Whether a running lab, which has served `old`, can catch up with the work of `new`.
 fn fits(live: &LiveLab, old: &Standalone, new: &Standalone) -> bool {
     let Some(snapshot) = &new.restart.snapshot else { return false };
     old.host.options.student() == new.host.options.student()
