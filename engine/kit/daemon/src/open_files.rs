@@ -13,8 +13,16 @@ const LIMIT_MACOS: u64 = 10_240;
 /// Raises the soft limit as far as the system allows, and returns it.
 pub fn raise_limit() -> Option<u64> {
     let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).ok()?;
-    let is_set = |limit: &u64| *limit > soft && setrlimit(Resource::RLIMIT_NOFILE, *limit, hard).is_ok();
-    Some([hard, LIMIT_MIN, LIMIT_MACOS].into_iter().find(is_set).unwrap_or(soft))
+    for limit in [hard, LIMIT_MIN, LIMIT_MACOS] {
+        if limit <= soft {
+            continue;
+        }
+        // If the system refuses a limit, it may accept the next one.
+        if setrlimit(Resource::RLIMIT_NOFILE, limit, hard).is_ok() {
+            return Some(limit);
+        }
+    }
+    Some(soft)
 }
 
 /// Raises the limit, and prints advice if it is still low for a cluster with many clients.

@@ -30,8 +30,9 @@ pub async fn serve(
     let session = match labkit_workbench::open_session(lab, request, editor.clone()) {
         Ok(session) => session,
         Err(failure) => {
-            let _ = send(&mut output, &NodeOutput::Failed(ErrorReply::of(&failure, lab.options().language)))
-                .await;
+            let error = ErrorReply::of(&failure, lab.options().language);
+            // If the client has gone, nobody needs the error.
+            let _ = send(&mut output, &NodeOutput::Failed(error)).await;
             return;
         }
     };

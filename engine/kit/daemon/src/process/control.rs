@@ -3,6 +3,7 @@
 use std::convert::Infallible;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use labkit_live::protocol::requests::Page;
 use labkit_live::protocol::{Reply, Request};
@@ -23,6 +24,7 @@ use crate::socket::json_line;
 
 /// Maximum size of a request, in bytes.
 const REQUEST_MAX: u64 = 1024 * 1024;
+const ACCEPT_RETRY_PAUSE: Duration = Duration::from_millis(100);
 
 type RequestLines = Lines<BufReader<Take<OwnedReadHalf>>>;
 
@@ -81,40 +83,40 @@ async fn next_connection(listener: &UnixListener) -> UnixStream {
         match listener.accept().await {
             Ok((stream, _)) => return stream,
             // The process may be out of file descriptors. Other connections may close and free some.
-            Err(_) => tokio::time::sleep(std::time::Duration::from_millis(100)).await,
+            Err(_) => tokio::time::sleep(ACCEPT_RETRY_PAUSE).await,
         }
     }
 }
 
+/// Answers the requests on one connection, until it closes or a request takes it over.
 async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
     let (read, mut write) = stream.into_split();
     let mut lines = BufReader::new(read.take(REQUEST_MAX)).lines();
+    let language = daemon.lab.options().language;
     while let Ok(Some(line)) = lines.next_line().await {
         daemon.lab.note_request();
-        let planned = plan(&daemon.lab, &line).await;
-        let stops = matches!(planned, Ok((_, Some(Termination::Stop))));
-        let result = match planned {
-            Ok((_, Some(termination @ Termination::Restart(_)))) => {
-                return restart(&daemon, termination, lines, write);
-            }
-            Ok((Request::Node(request), _)) => {
+        let plan = plan(&daemon.lab, &line).await;
+        let stops_lab = matches!(plan, Ok(Plan::Stop(_)));
+        let result = match plan {
+            Ok(Plan::Restart(termination)) => return restart(&daemon, termination, lines, write),
+            Ok(Plan::Execute(Request::Node(request))) => {
                 return node_session::server::serve(&daemon.lab, request, without_limit(lines), write).await;
             }
-            Ok((Request::Page(Page { language, notes }), _)) => {
+            Ok(Plan::Execute(Request::Page(Page { language, notes }))) => {
                 return page::serve(&daemon, language, notes, without_limit(lines), write).await;
             }
-            Ok((request @ Request::CheckOnChange(_), _)) => tokio::select! {
+            Ok(Plan::Execute(request @ Request::CheckOnChange(_))) => tokio::select! {
                 biased;
                 // A client sends nothing while it waits for a change, so a finished read means that it has
                 // disconnected.
                 _ = lines.next_line() => return,
                 result = execute(&daemon, request, &mut write) => result,
             },
-            Ok((request, _)) => execute(&daemon, request, &mut write).await,
+            Ok(Plan::Execute(request) | Plan::Stop(request)) => execute(&daemon, request, &mut write).await,
             Err(failure) => Err(failure),
         };
-        let sent = write.write_all(&json_line(&Reply::of(result, daemon.lab.options().language))).await;
-        if stops {
+        let sent = write.write_all(&json_line(&Reply::of(result, language))).await;
+        if stops_lab {
             daemon.lab.end(Termination::Stop);
         }
         if sent.is_err() {
@@ -123,8 +125,17 @@ async fn serve_connection(daemon: Arc<Daemon>, stream: UnixStream) {
     }
 }
 
-/// Parses a request. If it ends the lab's world, also returns how the lab continues.
-async fn plan(lab: &LiveLab, line: &str) -> Result<(Request, Option<Termination>), Failure> {
+/// How the daemon handles a request.
+enum Plan {
+    Execute(Request),
+    /// Execute the request, reply, and then stop the lab.
+    Stop(Request),
+    /// Restart the lab, which then replies.
+    Restart(Termination),
+}
+
+/// Parses a request. If it stops or restarts the lab, saves the work first.
+async fn plan(lab: &LiveLab, line: &str) -> Result<Plan, Failure> {
     let request = serde_json::from_str(line).map_err(|error| {
         Failure::usage(text!("the running lab does not support this request: {error}")).next(text!(
             "the lab was started by another version of labkit; run labkit stop, then start it again"
@@ -132,9 +143,14 @@ async fn plan(lab: &LiveLab, line: &str) -> Result<(Request, Option<Termination>
     })?;
     let read = |file: &str| std::fs::read(file).map_err(|error| cannot_read(Path::new(file), &error));
     let termination = lab.plan_termination(&request, &read).await?;
-    Ok((request, termination))
+    Ok(match termination {
+        None => Plan::Execute(request),
+        Some(Termination::Stop) => Plan::Stop(request),
+        Some(restart @ Termination::Restart(_)) => Plan::Restart(restart),
+    })
 }
 
+/// Lifts [`REQUEST_MAX`], for a connection that carries a stream from now on.
 fn without_limit(lines: RequestLines) -> impl AsyncBufRead + Unpin {
     let mut input = lines.into_inner();
     input.get_mut().set_limit(u64::MAX);
@@ -160,6 +176,7 @@ async fn execute(
 /// Restarts the lab and passes the connection on to the new one, which replies once it is ready.
 fn restart(daemon: &Daemon, termination: Termination, lines: RequestLines, write: OwnedWriteHalf) {
     let stream = lines.into_inner().into_inner().into_inner().reunite(write);
+    // If the connection cannot be kept, the lab still restarts, and the client sees it close.
     *daemon.reset_for.lock() = stream.ok().and_then(|stream| stream.into_std().ok());
     daemon.lab.end(termination);
 }

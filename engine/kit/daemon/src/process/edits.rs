@@ -27,7 +27,8 @@ pub(super) struct Edit {
 }
 
 impl Source {
-    /// Polls on a thread of its own, because a blocking task would keep the lab's clock from jumping.
+    /// Starts to watch a folder. It polls on a thread of its own, because a blocking task would keep the lab's clock
+    /// from jumping.
     pub fn watch(folder: PathBuf) -> Arc<Source> {
         let source =
             Arc::new(Source { stamp: Mutex::new(Stamp::of(&folder)), folder, changed: Notify::new() });
@@ -82,7 +83,7 @@ impl Source {
     }
 }
 
-/// A page shows a warning as prose, in which a caret would not line up.
+/// Formats a problem as one line. A page shows a warning as prose, in which a caret would not line up.
 fn as_line(problem: &Diagnostic) -> Text {
     let line = problem.message.map(|message| format!("{}:{}: {message}", problem.file, problem.line));
     Text::joined([&line].into_iter().chain(&problem.help), "; ")

@@ -47,14 +47,14 @@ impl Activity {
 /// Returns when the lab has not been used for [`IDLE_MAX`].
 pub(super) async fn wait_until_idle(world: &World, activity: &Activity) {
     let mut since = real_time::now();
-    let mut requests = 0;
-    let mut record = 0;
+    let mut last_request_count = 0;
+    let mut last_record = 0;
     loop {
         tokio::time::sleep(CHECK_INTERVAL).await;
-        let now = activity.requests().count;
-        let was_used = now != requests || used_since(world, record);
-        requests = now;
-        record = world.trace().last_id();
+        let request_count = activity.requests().count;
+        let was_used = request_count != last_request_count || used_since(world, last_record);
+        last_request_count = request_count;
+        last_record = world.trace().last_id();
         if was_used {
             since = real_time::now();
         } else if real_time::now().duration_since(since) > IDLE_MAX {
@@ -66,7 +66,6 @@ pub(super) async fn wait_until_idle(world: &World, activity: &Activity) {
 /// Whether a client outside the lab has sent a message since the given record.
 fn used_since(world: &World, record: RecordId) -> bool {
     let records = world.trace().since(record);
-    let mut senders = BTreeSet::new();
-    // Each sender is looked up only once.
-    records.iter().any(|record| senders.insert(&record.from) && world.find(&record.from).is_none())
+    let senders: BTreeSet<_> = records.iter().map(|record| &record.from).collect();
+    senders.into_iter().any(|sender| world.find(sender).is_none())
 }

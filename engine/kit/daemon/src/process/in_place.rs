@@ -54,7 +54,7 @@ pub fn run_in_place(
     let place = running.lab();
     let record = &options.record;
     let failure = |error| cluster_failure(&record.context, &error);
-    labkit_sim::run(Pace::Wall, super::random_seeds().0, async |world| {
+    labkit_sim::run(Pace::Wall, super::random_seed(), async |world| {
         let mut shutdown = ShutdownSignals::listen(options.foreground)?;
         let practice = tokio::select! {
             biased;
@@ -85,6 +85,7 @@ pub fn clean_up(record: &ClusterRecord) -> Result<(), ClusterError> {
     })
 }
 
+/// Sets the lab up on the cluster, and serves terminals until one of them stops it.
 async fn serve(
     world: &World,
     options: &InPlaceOptions,

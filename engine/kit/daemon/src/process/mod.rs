@@ -66,7 +66,7 @@ pub struct DaemonOptions {
 struct Daemon {
     lab: Arc<LiveLab>,
     /// Steps of a restored snapshot that had another result this time.
-    trouble: Vec<String>,
+    differing_steps: Vec<String>,
     /// The move in the history that has led to this world, until a page has reported it.
     moved: Mutex<Option<Moved>>,
     /// The connection that asked for a reset or a restore, and waits for its reply.
@@ -81,9 +81,10 @@ pub fn run(
     announce: impl FnOnce(&Ready) -> std::io::Result<()>,
 ) -> Outcome {
     open_files::raise_limit();
-    let (seed, secret) = random_seeds();
-    // Released work has not recorded its secret. A new attempt reuses it, so the student's certificates stay valid.
-    let secret = options.saved.load_value("secret").unwrap_or(secret);
+    let new_seed = random_seed();
+    // Work of earlier releases has not recorded its secret. A new attempt reuses it, so the student's certificates stay
+    // valid.
+    let secret = options.saved.load_value("secret").unwrap_or_else(random_number);
     options.saved.store_value("secret", &secret);
     let mut announce = Some(announce);
     let language = options.live.language;
@@ -105,22 +106,23 @@ pub fn run(
             }
             (None, None) => Ok(()),
         };
-        let mut carried = before.take();
-        if let Some(carried) = &mut carried {
-            options.snapshot = carried.restart.snapshot.take();
-            if let Some(lab) = carried.edited.take() {
+        let mut reset_state = before.take();
+        if let Some(state) = &mut reset_state {
+            options.snapshot = state.restart.snapshot.take();
+            if let Some(lab) = state.edited.take() {
                 options.live.change_lab(lab);
             }
         }
-        let seed = options.snapshot.as_ref().and_then(|snapshot| snapshot.chance).unwrap_or(seed);
+        let seed = options.snapshot.as_ref().and_then(|snapshot| snapshot.chance).unwrap_or(new_seed);
         let ended = labkit_sim::run_with_secret(Pace::Wall, seed, secret, |world| {
-            world::run(world, options.clone(), &services, carried, on_ready)
+            world::run(world, options.clone(), &services, reset_state, on_ready)
         });
         match ended {
             Ok(WorldEnd::Exited(exit)) => break Ok(exit),
             Ok(WorldEnd::Reset(state)) => before = Some(*state),
             Err(failure) => {
                 if let Some(caller) = caller {
+                    // The failure is also the result of the process, so it is not lost if the caller has gone.
                     let _ = reply(&caller, &Reply::of(Err(failure.clone()), language));
                 }
                 break Err(failure);
@@ -133,11 +135,15 @@ pub fn run(
     outcome
 }
 
-/// Returns a seed and a secret for a world.
-fn random_seeds() -> (u64, u64) {
-    let random = || RandomState::new().hash_one(std::process::id());
+fn random_number() -> u64 {
+    RandomState::new().hash_one(std::process::id())
+}
+
+/// Returns the seed for a new world.
+fn random_seed() -> u64 {
     // Two students never draw the same 52 bits, and every JSON parser reads the number exactly.
-    (random() >> 12, random())
+    const SEED_BITS: u32 = 52;
+    random_number() >> (u64::BITS - SEED_BITS)
 }
 
 fn reply(mut caller: &UnixStream, reply: &Reply) -> std::io::Result<()> {
@@ -163,10 +169,10 @@ pub fn components(cluster: &Cluster, includes_stopped: bool) -> Vec<String> {
 }
 
 impl Daemon {
-    fn new(lab: LiveLab, trouble: Vec<String>, moved: Option<Moved>) -> Arc<Daemon> {
+    fn new(lab: LiveLab, differing_steps: Vec<String>, moved: Option<Moved>) -> Arc<Daemon> {
         Arc::new(Daemon {
             lab: Arc::new(lab),
-            trouble,
+            differing_steps,
             moved: Mutex::new(moved),
             reset_for: Mutex::default(),
         })

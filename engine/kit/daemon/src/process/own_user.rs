@@ -20,7 +20,8 @@ const READS_MAX: usize = 3;
 /// The path on macOS.
 const LSOF: &str = "/usr/sbin/lsof";
 
-/// Fails on a system that does not report the owners of sockets, where the ports would refuse the student, too.
+/// Makes the world's ports refuse other users. Fails on a system that does not report the owners of sockets, where
+/// the ports would refuse the student, too.
 pub(super) fn restrict_ports(world: &World) -> Result<(), Failure> {
     world.set_connection_filter(is_admitted);
     match admits_this_process() {
@@ -42,7 +43,7 @@ fn admits_this_process() -> io::Result<bool> {
     Ok(is_admitted(stream.local_addr()?, server))
 }
 
-/// Root is admitted, because it can use the lab's control socket anyway.
+/// Whether a connection is from this process's user, or from root, who can use the lab's control socket anyway.
 fn is_admitted(client: SocketAddr, server: SocketAddr) -> bool {
     let owner = if cfg!(target_os = "linux") {
         (0..READS_MAX).flat_map(|_| TABLES).find_map(|table| owner_in_table(table, client, server))
@@ -57,7 +58,7 @@ fn owner_in_table(table: &str, client: SocketAddr, server: SocketAddr) -> Option
     rows.map_while(Result::ok).find_map(|row| owner_in_row(&row, client, server))
 }
 
-/// Returns `None` unless the row is the client's end of the connection.
+/// Returns the user in a row of `/proc/net/tcp`, if the row is the client's end of the connection.
 fn owner_in_row(row: &str, client: SocketAddr, server: SocketAddr) -> Option<Uid> {
     let columns: Vec<&str> = row.split_whitespace().collect();
     let [_, local, remote, _, _, _, _, user, _, inode, ..] = columns[..] else { return None };
@@ -82,7 +83,7 @@ fn parse_address(text: &str) -> Option<SocketAddr> {
     Some(SocketAddr::new(address.to_canonical(), u16::from_str_radix(port, 16).ok()?))
 }
 
-/// Without privileges, lsof finds only the sockets of its own user.
+/// Asks lsof for the user of a connection. Without privileges, lsof finds only the sockets of its own user.
 fn owner_from_lsof(client: SocketAddr, server: SocketAddr) -> Option<Uid> {
     let selection = format!("-iTCP:{}", client.port());
     let output = Command::new(LSOF).args(["-bnPw", "-Fun", &selection]).output().ok()?;

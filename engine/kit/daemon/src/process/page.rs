@@ -18,7 +18,7 @@ pub(super) async fn serve(
     mut output: OwnedWriteHalf,
 ) {
     let moved = daemon.moved.lock().take();
-    notes.extend(daemon.trouble.iter().map(|step| LiveLab::different_result(step)));
+    notes.extend(daemon.differing_steps.iter().map(|step| LiveLab::different_result(step)));
     let (mut channel, to_lab, mut from_lab) = Channel::open();
     let receiving = async {
         let mut lines = input.lines();
@@ -49,10 +49,10 @@ pub fn run_playground(start: page::Start, channel: Channel) {
 /// Runs a lab on this thread until its page disconnects. It opens no ports, and the page stores its work.
 pub(super) fn run_standalone(start: &page::Start, lab: LabFolder, channel: Channel) {
     let machine = std::sync::Arc::new(super::host::ThisMachine::new());
-    let (_, secret) = super::random_seeds();
+    let secret = super::random_number();
     let mut next = page::Standalone::new(start, lab, machine, channel, secret);
     while let Some(lab) = next {
-        let seed = lab.seed().unwrap_or_else(|| super::random_seeds().0);
+        let seed = lab.seed().unwrap_or_else(super::random_seed);
         let secret = lab.secret();
         next = labkit_sim::run_with_secret(labkit_sim::Pace::Wall, seed, secret, |world| lab.run(world));
     }

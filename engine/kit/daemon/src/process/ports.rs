@@ -16,7 +16,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{DaemonOptions, own_user};
 
-/// The name of the value with the saved kubeconfig.
+/// The names of the values that are saved with the work.
+const PORTS: &str = "ports";
 const KUBECONFIG: &str = "kubeconfig";
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -36,11 +37,12 @@ impl Ports {
     }
 
     pub fn last_used(saved: &SavedWork) -> Ports {
-        saved.load_value("ports").unwrap_or_default()
+        saved.load_value(PORTS).unwrap_or_default()
     }
 }
 
-/// Opens the ports and writes the kubeconfig, the certificates and the env file.
+/// Opens the ports and writes the kubeconfig, the certificates and the env file. Returns the endpoints, and the
+/// variables that the env file exports.
 pub(super) async fn serve(
     cluster: &Cluster,
     options: &DaemonOptions,
@@ -58,7 +60,7 @@ pub(super) async fn serve(
     let served = cluster.serve(&serve_options).await;
     let mut served =
         served.map_err(|error| Failure::failed(text!("cannot open the lab's ports: {error}")))?;
-    options.saved.store_value("ports", &Ports::of(&served));
+    options.saved.store_value(PORTS, &Ports::of(&served));
     if options.snapshot.is_some()
         && let Some(earlier) = read_kubeconfig(place).or_else(|| options.saved.load_value(KUBECONFIG))
     {
@@ -85,32 +87,63 @@ pub(super) fn write_files(
     live: &LiveOptions,
     served: &ServedEndpoints,
 ) -> Result<Vec<(String, String)>, Failure> {
-    let shown = |path: &Path| path.display().to_string();
     let mut env = labkit_variables(place, live);
-    let mut set = |name: &str, value: String| env.push((name.to_owned(), value));
     if let Some(kubeconfig) = &served.kubeconfig {
-        LabState::write_private(&place.kubeconfig(), kubeconfig)?;
-        set("KUBECONFIG", shown(&place.kubeconfig()));
+        write_file_for_variable(&mut env, "KUBECONFIG", &place.kubeconfig(), kubeconfig)?;
     }
-    let (endpoints, pems) = match live.lab.lab.cluster.etcd.as_ref().and_then(|etcd| etcd.external.as_ref()) {
-        Some(external) => {
-            (external.endpoints.clone(), [&external.ca, &external.cert, &external.key].map(Option::as_ref))
-        }
-        None => (
-            served.etcd_endpoints.iter().map(|(_, url)| url.clone()).collect(),
-            [&served.etcd_ca_pem, &served.etcd_cert_pem, &served.etcd_key_pem].map(Some),
-        ),
-    };
-    set("ETCDCTL_API", "3".to_owned());
-    set("ETCDCTL_ENDPOINTS", endpoints.join(","));
-    let files = [("ETCDCTL_CACERT", "ca.crt"), ("ETCDCTL_CERT", "client.crt"), ("ETCDCTL_KEY", "client.key")];
-    for ((name, file), pem) in files.into_iter().zip(pems) {
-        let Some(pem) = pem else { continue };
-        let path = place.etcd().join(file);
-        LabState::write_private(&path, pem)?;
-        set(name, shown(&path));
+
+    let etcd = EtcdAccess::of(live, served);
+    env.push(("ETCDCTL_API".to_owned(), "3".to_owned()));
+    env.push(("ETCDCTL_ENDPOINTS".to_owned(), etcd.endpoints.join(",")));
+    if let Some(pem) = etcd.ca {
+        write_file_for_variable(&mut env, "ETCDCTL_CACERT", &place.etcd().join("ca.crt"), pem)?;
+    }
+    if let Some(pem) = etcd.certificate {
+        write_file_for_variable(&mut env, "ETCDCTL_CERT", &place.etcd().join("client.crt"), pem)?;
+    }
+    if let Some(pem) = etcd.key {
+        write_file_for_variable(&mut env, "ETCDCTL_KEY", &place.etcd().join("client.key"), pem)?;
     }
     write_env_file(place, live, env)
+}
+
+/// The addresses of the lab's etcd, and the credentials for it in PEM. An external etcd may need none.
+struct EtcdAccess<'a> {
+    endpoints: Vec<String>,
+    ca: Option<&'a str>,
+    certificate: Option<&'a str>,
+    key: Option<&'a str>,
+}
+
+impl<'a> EtcdAccess<'a> {
+    fn of(live: &'a LiveOptions, served: &'a ServedEndpoints) -> EtcdAccess<'a> {
+        match live.lab.lab.cluster.etcd.as_ref().and_then(|etcd| etcd.external.as_ref()) {
+            Some(external) => EtcdAccess {
+                endpoints: external.endpoints.clone(),
+                ca: external.ca.as_deref(),
+                certificate: external.cert.as_deref(),
+                key: external.key.as_deref(),
+            },
+            None => EtcdAccess {
+                endpoints: served.etcd_endpoints.iter().map(|(_, url)| url.clone()).collect(),
+                ca: Some(&served.etcd_ca_pem),
+                certificate: Some(&served.etcd_cert_pem),
+                key: Some(&served.etcd_key_pem),
+            },
+        }
+    }
+}
+
+/// Writes a file that only the user can read, and adds a variable with its path to `env`.
+fn write_file_for_variable(
+    env: &mut Vec<(String, String)>,
+    variable: &str,
+    path: &Path,
+    content: &str,
+) -> Result<(), Failure> {
+    LabState::write_private(path, content)?;
+    env.push((variable.to_owned(), path.display().to_string()));
+    Ok(())
 }
 
 /// Like [`write_files`], for a cluster that has only a kubeconfig.
@@ -119,9 +152,8 @@ pub(super) fn write_files_for_real_cluster(
     live: &LiveOptions,
     kubeconfig: &str,
 ) -> Result<Vec<(String, String)>, Failure> {
-    LabState::write_private(&place.kubeconfig(), kubeconfig)?;
     let mut env = labkit_variables(place, live);
-    env.push(("KUBECONFIG".to_owned(), place.kubeconfig().display().to_string()));
+    write_file_for_variable(&mut env, "KUBECONFIG", &place.kubeconfig(), kubeconfig)?;
     write_env_file(place, live, env)
 }
 
@@ -136,6 +168,7 @@ fn labkit_variables(place: &LabState, live: &LiveOptions) -> Vec<(String, String
     env
 }
 
+/// Writes the script that exports the variables. Returns them.
 fn write_env_file(
     place: &LabState,
     live: &LiveOptions,

@@ -18,7 +18,7 @@ pub fn serve_practice_exam(kind: ExamMessage, message: &str, course: Option<&Pat
     let files = files.as_ref();
     let reply = match kind {
         ExamMessage::DrawOrScore => {
-            let (_, random) = super::random_seeds();
+            let random = super::random_number();
             page::answer_practice_exam(message, || drills(files), real_time::date(), random)
         }
         ExamMessage::Question => page::grade_question(message, |name| load(files, name, None)),

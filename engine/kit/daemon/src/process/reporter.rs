@@ -23,80 +23,92 @@ const INTERVAL: Duration = Duration::from_secs(5);
 /// In the last seconds of an exam, work is sent more often.
 const INTERVAL_AT_CLOSING: Duration = Duration::from_secs(1);
 const CLOSING_SECONDS: u32 = 15;
+/// An older deadline no longer shortens the interval, because the server has stopped answering.
+const DEADLINE_AGE_MAX: Duration = INTERVAL.saturating_mul(4);
 
-/// The thread ends when this is dropped.
+/// The handle of the reporting thread, which ends when this is dropped.
 pub(super) struct Reporter {
-    news: Arc<News>,
+    inbox: Arc<Inbox>,
     _is_running: Sender<Infallible>,
 }
 
+/// The messages from the reporting thread to the lab.
 #[derive(Default)]
-struct News {
+struct Inbox {
     pending: Mutex<Pending>,
     arrived: Notify,
 }
 
 #[derive(Default)]
 struct Pending {
-    /// Each is shown once.
+    /// Messages that are shown once.
     notes: Vec<Text>,
-    /// It is shown by every command while it lasts.
-    trouble: Option<Text>,
+    /// A problem with sending the work. Every command shows it while it lasts.
+    lasting_warning: Option<Text>,
     /// An exam's time limit, and when it was received.
     deadline: Option<(Deadline, Instant)>,
 }
 
 /// The state of the thread that talks to the server.
-struct Reports {
-    news: Arc<News>,
+struct ServerLink {
+    inbox: Arc<Inbox>,
     lab: String,
     owner: Owner,
     saved: SavedWork,
-    /// `None` until the lab has found its class.
+    /// The ids of the announcements that the student has got. `None` until the lab has found its class.
     announced: Option<BTreeSet<u64>>,
-    /// `None` before the first report.
-    is_online: Option<bool>,
+    /// The result of the last report.
+    connection: Connection,
     /// The edition of the course that the server had at the last report.
     edition: Option<String>,
 }
 
+#[derive(PartialEq, Eq)]
+enum Connection {
+    /// No report was sent yet, or the student is in no class.
+    None,
+    Online,
+    Offline,
+}
+
 impl Reporter {
-    /// An exam waits for the first pulse, so that it begins with the server's clock.
+    /// Starts the thread. An exam waits for the first report, so that it begins with the server's clock.
     pub fn start(options: &DaemonOptions) -> Reporter {
-        let news = Arc::new(News::default());
+        let inbox = Arc::new(Inbox::default());
         let (is_running, ended) = channel();
         let lab = options.place.name.clone();
         let saved = options.saved.clone();
         if let Some(owner) = options.place.occupant().map(|occupant| occupant.owner) {
-            let mut reports = Reports {
-                news: news.clone(),
+            let mut link = ServerLink {
+                inbox: inbox.clone(),
                 lab,
                 owner,
                 saved,
                 announced: None,
-                is_online: None,
+                connection: Connection::None,
                 edition: None,
             };
-            let mut pause = if reports.owner.mode == Mode::Exam { reports.report() } else { Duration::ZERO };
+            let mut pause = if link.owner.mode == Mode::Exam { link.report() } else { Duration::ZERO };
             #[expect(
                 clippy::disallowed_methods,
                 reason = "a blocking task of Tokio would delay a fast-forward"
             )]
             std::thread::spawn(move || {
                 while matches!(ended.recv_timeout(pause), Err(RecvTimeoutError::Timeout)) {
-                    pause = reports.report();
+                    pause = link.report();
                 }
             });
         }
-        Reporter { news, _is_running: is_running }
+        Reporter { inbox, _is_running: is_running }
     }
 
     /// Gives the lab an exam's latest time limit.
     pub async fn set_deadline(&self, lab: &LiveLab) {
-        let deadline = self.news.pending().deadline.clone();
+        let deadline = self.inbox.pending().deadline.clone();
         if let Some((Deadline { seconds_left, minutes }, received)) = deadline {
             let passed = u32::try_from(received.elapsed().as_secs()).unwrap_or(u32::MAX);
             let request = Deadline { seconds_left: seconds_left.saturating_sub(passed), minutes };
+            // An exam always accepts this request.
             let _ = lab.execute(request.into(), &|_| {}).await;
         }
     }
@@ -105,70 +117,76 @@ impl Reporter {
     pub async fn inform(&self, lab: &LiveLab) -> Infallible {
         let mut shown: Option<Text> = None;
         loop {
-            let (notes, trouble) = {
-                let mut pending = self.news.pending();
-                (std::mem::take(&mut pending.notes), pending.trouble.clone())
+            let (notes, lasting_warning) = {
+                let mut pending = self.inbox.pending();
+                (std::mem::take(&mut pending.notes), pending.lasting_warning.clone())
             };
             // Trouble that is over before the next command is not reported.
-            let earlier = std::mem::replace(&mut shown, trouble.clone());
+            let earlier = std::mem::replace(&mut shown, lasting_warning.clone());
             let mut warnings = lab.session().take_warnings();
             warnings.retain(|warning| Some(warning) != earlier.as_ref());
-            for warning in warnings.into_iter().chain(notes).chain(trouble) {
+            for warning in warnings.into_iter().chain(notes).chain(lasting_warning) {
                 lab.session().warn(warning);
             }
-            self.news.arrived.notified().await;
+            self.inbox.arrived.notified().await;
             self.set_deadline(lab).await;
         }
     }
 }
 
-impl News {
+impl Inbox {
     fn pending(&self) -> MutexGuard<'_, Pending> {
         self.pending.lock()
     }
 }
 
-impl Reports {
-    /// Returns the time until the next report. The student may join or leave a class while the lab runs.
+impl ServerLink {
+    /// Sends one report, and returns the time until the next. The student may join or leave a class while the lab
+    /// runs.
     fn report(&mut self) -> Duration {
         let class = Membership::of(&self.owner.course).filter(|class| class.owns(&self.saved));
         let outcome = class.as_ref().map(|class| self.exchange(class));
-        self.is_online = outcome.as_ref().map(Result::is_ok);
-        let mut pending = self.news.pending();
-        if class.is_some() || pending.trouble.is_some() {
-            self.news.arrived.notify_one();
+        self.connection = match &outcome {
+            None => Connection::None,
+            Some(Ok(_)) => Connection::Online,
+            Some(Err(_)) => Connection::Offline,
+        };
+        let mut pending = self.inbox.pending();
+        if class.is_some() || pending.lasting_warning.is_some() {
+            self.inbox.arrived.notify_one();
         }
-        pending.trouble = outcome.and_then(|outcome| match outcome {
+        pending.lasting_warning = outcome.and_then(|outcome| match outcome {
             Ok(standing) => standing.warning(&self.lab),
             Err(Failure { message, .. }) => {
                 Some(text!("your work is saved on this computer, and will be sent later: {message}"))
             }
         });
         let is_closing = pending.deadline.as_ref().is_some_and(|(deadline, received)| {
-            (1..=CLOSING_SECONDS).contains(&deadline.seconds_left) && received.elapsed() < 4 * INTERVAL
+            (1..=CLOSING_SECONDS).contains(&deadline.seconds_left) && received.elapsed() < DEADLINE_AGE_MAX
         });
         if is_closing { INTERVAL_AT_CLOSING } else { INTERVAL }
     }
 
+    /// Fetches the state of the class, and sends the work. After an outage, also sends that of the other labs.
     fn exchange(&mut self, class: &Membership) -> Result<Standing, Failure> {
         // Students leave earlier labs running. The wall shows the one that was started last.
         let latest = State::open()?.running().into_iter().max_by_key(LabState::started_at);
         let is_latest = latest.is_none_or(|latest| latest.name == self.lab);
         let pulse = class.server.pulse(is_latest.then_some(self.lab.as_str()), None)?;
         let is_exam = self.owner.mode == Mode::Exam;
-        self.collect_news(class, &pulse);
+        self.fill_inbox(class, &pulse);
         class.note_pulse(&pulse);
         let standing = LabWork { class, is_exam, saved: self.saved.clone() }.send(&pulse)?;
-        if self.is_online == Some(false) {
+        if self.connection == Connection::Offline {
             class.send_all(&pulse)?;
         }
         Ok(standing)
     }
 
     /// Keeps the new announcements, a change of the course and the exam's deadline for the lab.
-    fn collect_news(&mut self, class: &Membership, pulse: &Pulse) {
+    fn fill_inbox(&mut self, class: &Membership, pulse: &Pulse) {
         let is_exam = self.owner.mode == Mode::Exam;
-        let mut pending = self.news.pending();
+        let mut pending = self.inbox.pending();
         let announced = self.announced.get_or_insert_with(|| class.announced.clone());
         for announcement in &pulse.announcements {
             if announced.insert(announcement.id) {
@@ -178,9 +196,8 @@ impl Reports {
         }
         let earlier = std::mem::replace(&mut self.edition, pulse.edition.clone());
         if earlier.is_some() && earlier != pulse.edition && class.edition != pulse.edition {
-            pending
-                .notes
-                .push(text!("The course has new or changed labs. To fetch them, run labkit join --update."));
+            let note = text!("The course has new or changed labs. To fetch them, run labkit join --update.");
+            pending.notes.push(note);
         }
         let exam = pulse.exam(&self.lab).filter(|exam| is_exam && exam.state != ExamState::Scheduled);
         let deadline = exam.map(|exam| Deadline { seconds_left: exam.seconds_left, minutes: exam.minutes });

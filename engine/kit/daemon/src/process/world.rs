@@ -3,6 +3,7 @@
 use std::io::Write;
 use std::os::unix::net::{UnixListener, UnixStream};
 use std::sync::Arc;
+use std::time::Duration;
 
 use labkit_cluster::{Cluster, ServedEndpoints};
 use labkit_course::LabFolder;
@@ -57,7 +58,7 @@ pub(super) struct ResetState {
 }
 
 /// A lab whose cluster runs, and whose saved work is replayed.
-struct Booted {
+struct BootedLab {
     cluster: Cluster,
     served: ServedEndpoints,
     /// The variables of the lab's env file.
@@ -66,7 +67,7 @@ struct Booted {
     boot_ms: u64,
     session: Session,
     /// Steps of a restored snapshot that had another result this time.
-    trouble: Vec<String>,
+    differing_steps: Vec<String>,
 }
 
 /// Runs the lab in this world. `before` is what the previous world has left.
@@ -90,7 +91,7 @@ pub(super) async fn run(
     limit_time(&booted.session, &options);
     if let Some(warning) = warning {
         booted.session.warn(warning);
-        for step in &booted.trouble {
+        for step in &booted.differing_steps {
             booted.session.warn(LiveLab::different_result(step));
         }
     }
@@ -101,7 +102,7 @@ pub(super) async fn run(
     let host =
         MachineHost::new(&booted.served, booted.env.clone(), node_ports, activity.clone(), Some(storage));
     let lab = LiveLab::new(booted.session.clone(), options.live.clone(), host);
-    let daemon = Daemon::new(lab, booted.trouble.clone(), moved.clone());
+    let daemon = Daemon::new(lab, booted.differing_steps.clone(), moved.clone());
     services.reporter.set_deadline(&daemon.lab).await;
     let ready = Ready { moved, ..booted.ready(&options, &daemon.lab, variant_seed) };
     // Save at once, so that an interrupted lab is always found. The first request reports an error.
@@ -111,44 +112,96 @@ pub(super) async fn run(
     }
 
     let source = services.source.as_deref();
-    let (reason, termination) = tokio::select! {
+    let cause = tokio::select! {
         biased;
-        signal = shutdown.first() => {
-            let is_ctrl_c = signal == SignalKind::interrupt();
-            (if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal }, Termination::Stop)
-        }
-        suspended = interruptions::wait_for_suspension(world.clock()) => {
-            let mut snapshot = daemon.lab.session().snapshot(options.live.lab.digest());
-            snapshot.at_ms = snapshot.at_ms.saturating_sub(millis(suspended));
-            let warning = Some(interruptions::suspension_warning(suspended));
-            let restart = Restart { snapshot: Some(snapshot), is_from_other_version: false, moved: None };
-            let state = booted.into_reset_state(&daemon, restart)?;
-            return Ok(WorldEnd::Reset(Box::new(ResetState { warning, ..state })));
-        }
-        termination = daemon.lab.termination() => (EndReason::Stopped, termination),
-        () = idle::wait_until_idle(&world, &activity) => (EndReason::Idle, Termination::Stop),
+        signal = shutdown.first() => EndCause::of_signal(signal),
+        suspended = interruptions::wait_for_suspension(world.clock()) => EndCause::Suspension(suspended),
+        termination = daemon.lab.termination() => EndCause::of_request(termination),
+        () = idle::wait_until_idle(&world, &activity) => EndCause::Stop(EndReason::Idle),
         (edit, waiting) = control::accept_until_edit(&daemon, &booted.listener, source, waiting) => {
-            let Edit { lab, restart, notice } = edit;
-            let state = booted.into_reset_state(&daemon, restart)?;
-            let state = ResetState { warning: Some(notice), edited: Some(lab), waiting, ..state };
-            return Ok(WorldEnd::Reset(Box::new(state)));
+            EndCause::Edit { edit: Box::new(edit), waiting }
         }
         never = services.writer.save_changes(&daemon.lab) => match never {},
         never = services.reporter.inform(&daemon.lab) => match never {},
     };
-    if matches!(termination, Termination::Stop) {
-        save_at_end(&daemon.lab, reason, &options).await;
+    end(&world, &daemon, booted, &options, cause).await
+}
+
+/// Why a world ends.
+enum EndCause {
+    Stop(EndReason),
+    /// A request has asked for a reset, a restore, an undo or a redo.
+    Move(Box<Restart>),
+    /// The process was suspended for this long.
+    Suspension(Duration),
+    /// The lab's files have changed. `waiting` is a connection that was accepted after that.
+    Edit {
+        edit: Box<Edit>,
+        waiting: Option<UnixStream>,
+    },
+}
+
+impl EndCause {
+    fn of_signal(signal: SignalKind) -> EndCause {
+        let is_ctrl_c = signal == SignalKind::interrupt();
+        EndCause::Stop(if is_ctrl_c { EndReason::Stopped } else { EndReason::Signal })
     }
-    let history = daemon.lab.session().history().await;
-    last_run::store(&daemon.lab.session().timeline_report(&Query::default()), history.as_ref());
-    if let Termination::Restart(restart) = termination {
-        return Ok(WorldEnd::Reset(Box::new(booted.into_reset_state(&daemon, *restart)?)));
+
+    fn of_request(termination: Termination) -> EndCause {
+        match termination {
+            Termination::Stop => EndCause::Stop(EndReason::Stopped),
+            Termination::Restart(restart) => EndCause::Move(restart),
+        }
     }
-    Ok(WorldEnd::Exited(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }))
+}
+
+/// Saves a lab that stops, or collects the state for the next world.
+async fn end(
+    world: &World,
+    daemon: &Daemon,
+    booted: BootedLab,
+    options: &DaemonOptions,
+    cause: EndCause,
+) -> Result<WorldEnd, Failure> {
+    let session = daemon.lab.session();
+    let state = match cause {
+        EndCause::Stop(reason) => {
+            save_at_end(&daemon.lab, reason, options).await;
+            store_last_run(session).await;
+            return Ok(WorldEnd::Exited(if world.bugs().is_empty() { Exit::Passed } else { Exit::Bug }));
+        }
+        EndCause::Move(restart) => {
+            store_last_run(session).await;
+            booted.into_reset_state(daemon, *restart)?
+        }
+        EndCause::Suspension(suspended) => {
+            let mut snapshot = session.snapshot(options.live.lab.digest());
+            snapshot.at_ms = snapshot.at_ms.saturating_sub(millis(suspended));
+            let restart = Restart { snapshot: Some(snapshot), ..Restart::default() };
+            let warning = Some(interruptions::suspension_warning(suspended));
+            ResetState { warning, ..booted.into_reset_state(daemon, restart)? }
+        }
+        EndCause::Edit { edit, waiting } => {
+            let Edit { lab, restart, notice } = *edit;
+            let state = booted.into_reset_state(daemon, restart)?;
+            ResetState { warning: Some(notice), edited: Some(lab), waiting, ..state }
+        }
+    };
+    Ok(WorldEnd::Reset(Box::new(state)))
+}
+
+/// Stores the run for `labkit timeline --last`.
+async fn store_last_run(session: &Session) {
+    let history = session.history().await;
+    last_run::store(&session.timeline_report(&Query::default()), history.as_ref());
 }
 
 /// Boots the cluster with the ports and the socket that the lab had before, and replays the saved work.
-async fn boot(world: &World, options: &DaemonOptions, before: Option<ResetState>) -> Result<Booted, Failure> {
+async fn boot(
+    world: &World,
+    options: &DaemonOptions,
+    before: Option<ResetState>,
+) -> Result<BootedLab, Failure> {
     let began = real_time::now();
     let cluster = options.live.boot_cluster(world, options.snapshot.as_ref()).await?;
     let ports = match &before {
@@ -158,8 +211,9 @@ async fn boot(world: &World, options: &DaemonOptions, before: Option<ResetState>
     let (served, env) = ports::serve(&cluster, options, ports).await?;
     let listener = control::listen(&options.place, before.map(|before| before.listener))?;
     let boot_ms = millis(real_time::now() - began);
-    let (session, trouble) = options.live.start_session(cluster.clone(), options.snapshot.as_ref()).await;
-    Ok(Booted { cluster, served, env, listener, boot_ms, session, trouble })
+    let (session, differing_steps) =
+        options.live.start_session(cluster.clone(), options.snapshot.as_ref()).await;
+    Ok(BootedLab { cluster, served, env, listener, boot_ms, session, differing_steps })
 }
 
 /// Starts or continues the time limit of an exam. The attempt is stored, so that its time keeps running while the lab is
@@ -181,7 +235,7 @@ async fn save_at_end(lab: &LiveLab, reason: EndReason, options: &DaemonOptions) 
     }
 }
 
-impl Booted {
+impl BootedLab {
     fn ready(&self, options: &DaemonOptions, live: &LiveLab, variant_seed: u64) -> Ready {
         let lab = &options.live.lab.lab;
         Ready {
@@ -193,7 +247,7 @@ impl Booted {
             components: components(&self.cluster, lab.hides_faults),
             env: self.env.clone(),
             env_file: options.place.env().display().to_string(),
-            trouble: self.trouble.clone(),
+            trouble: self.differing_steps.clone(),
             resumed: None,
             moved: None,
             exam: ExamView::of(&self.session),

@@ -57,7 +57,7 @@ enum Message {
 }
 
 impl WorkWriter {
-    /// `work` is what the lab begins with.
+    /// Starts the writing thread. `work` is what the lab begins with.
     pub fn start(saved: SavedWork, work: Work) -> WorkWriter {
         let (messages, received) = channel();
         let shared = Arc::new(Shared::default());
@@ -107,6 +107,7 @@ impl WorkWriter {
     }
 }
 
+/// The loop of the writing thread. It wakes the lab when the pause after a write has passed.
 fn write_all(mut copies: Copies, reserve: &Reserve, messages: &Receiver<Message>, shared: &Shared) {
     let mut pause = None;
     loop {
@@ -129,6 +130,7 @@ fn write_all(mut copies: Copies, reserve: &Reserve, messages: &Receiver<Message>
     }
 }
 
+/// Stores changes and updates `status`. If the disk is full, frees the reserve and tries again.
 fn write(
     copies: &mut Copies,
     reserve: &Reserve,
@@ -138,7 +140,7 @@ fn write(
     let is_disk_full =
         |outcome: &Result<(), StoreError>| outcome.as_ref().is_err_and(|error| error.is_disk_full);
     let mut outcome = copies.store(changes);
-    let uses_reserve = is_disk_full(&outcome) && reserve.release();
+    let uses_reserve = if is_disk_full(&outcome) { reserve.release() } else { false };
     if uses_reserve {
         outcome = copies.synchronize();
     }
