@@ -14,6 +14,17 @@ use crate::arguments::EtcdArguments;
 
 const PREFIX: &str = "ETCD_";
 
+/// The long flags of a command, by name.
+type Flags = BTreeMap<String, FlagKind>;
+/// The arguments for clap, by the name of their flag. A switch that is set to false has none.
+type GivenFlags = BTreeMap<String, Option<OsString>>;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum FlagKind {
+    Switch,
+    WithValue,
+}
+
 /// The translated command line.
 #[derive(Debug)]
 pub struct EtcdCommandLine {
@@ -37,7 +48,7 @@ pub fn translate(
         return Ok(EtcdCommandLine { arguments, unknown: Vec::new() });
     };
     let mut rewritten = arguments[..begin].to_vec();
-    let mut given = BTreeMap::new();
+    let mut given = GivenFlags::new();
     let mut wants_help = false;
     let mut lexer = Lexer::new(Syntax::Go, &words[begin..]);
     while let Some((index, token)) = lexer.next() {
@@ -52,15 +63,17 @@ pub fn translate(
                 continue;
             }
         };
-        let takes_value = etcd_flags.get(name).or(global.get(name));
-        let flag = match (takes_value, value) {
-            (Some(true), None) if lexer.take_value().is_some() => {
-                Some(format_flag(name, Some(arguments[begin + index + 1].clone())))
+        let kind = etcd_flags.get(name).or(global.get(name));
+        let argument = match (kind, value) {
+            (Some(FlagKind::WithValue), None) => {
+                // The value is the next word. If there is none, clap reports that.
+                let value = lexer.take_value().map(|_| arguments[begin + index + 1].clone());
+                Some(format_flag(name, value))
             }
-            (Some(false), Some(value)) => parse_bool(name, &value)?.then(|| format_flag(name, None)),
+            (Some(FlagKind::Switch), Some(value)) => format_switch(name, &value)?,
             (_, value) => Some(format_flag(name, value)),
         };
-        given.insert(name.to_owned(), flag);
+        given.insert(name.to_owned(), argument);
     }
     let unknown = add_variables(&etcd_flags, &mut given, variables, wants_help)?;
     rewritten.splice(begin..begin, given.into_values().flatten());
@@ -69,8 +82,8 @@ pub fn translate(
 
 /// Adds a flag for each variable. Returns the variables that match no flag.
 fn add_variables(
-    etcd_flags: &BTreeMap<String, bool>,
-    given: &mut BTreeMap<String, Option<OsString>>,
+    etcd_flags: &Flags,
+    given: &mut GivenFlags,
     variables: impl IntoIterator<Item = (OsString, OsString)>,
     wants_help: bool,
 ) -> Result<Vec<String>, Failure> {
@@ -78,7 +91,7 @@ fn add_variables(
     for (variable, value) in variables {
         let Some(variable) = variable.to_str().filter(|name| name.starts_with(PREFIX)) else { continue };
         let name = variable[PREFIX.len()..].to_lowercase().replace('_', "-");
-        let Some(takes_value) = etcd_flags.get(&name) else {
+        let Some(kind) = etcd_flags.get(&name) else {
             unknown.insert(variable.to_owned());
             continue;
         };
@@ -90,30 +103,32 @@ fn add_variables(
                 "{variable} conflicts with --{name}: unset the variable or omit the flag"
             )));
         }
-        let word = if *takes_value {
-            Some(format_flag(&name, Some(value)))
-        } else {
-            parse_bool(&name, &value)?.then(|| format_flag(&name, None))
+        let argument = match kind {
+            FlagKind::WithValue => Some(format_flag(&name, Some(value))),
+            FlagKind::Switch => format_switch(&name, &value)?,
         };
-        given.insert(name, word);
+        given.insert(name, argument);
     }
     Ok(unknown.into_iter().collect())
 }
 
-/// Returns the long flags of a command, and whether each takes a value.
-fn flags(command: Command) -> BTreeMap<String, bool> {
-    let flag =
-        |argument: &clap::Arg| Some((argument.get_long()?.to_owned(), argument.get_action().takes_values()));
-    command.get_arguments().filter_map(flag).collect()
+fn flags(command: Command) -> Flags {
+    let mut flags = Flags::new();
+    for argument in command.get_arguments() {
+        let Some(name) = argument.get_long() else { continue };
+        let kind = if argument.get_action().takes_values() { FlagKind::WithValue } else { FlagKind::Switch };
+        flags.insert(name.to_owned(), kind);
+    }
+    flags
 }
 
 /// Returns the index of the first argument after `etcd`, if that is the command.
-fn index_after_etcd(words: &[String], global: &BTreeMap<String, bool>) -> Option<usize> {
+fn index_after_etcd(words: &[String], global: &Flags) -> Option<usize> {
     let mut lexer = Lexer::new(Syntax::Pflag, words);
     let _program = lexer.take_value();
     while let Some((index, token)) = lexer.next() {
         match token {
-            Token::Named { name, value: None } if global.get(name) == Some(&true) => {
+            Token::Named { name, value: None } if global.get(name) == Some(&FlagKind::WithValue) => {
                 lexer.take_value();
             }
             Token::Named { .. } => {}
@@ -130,6 +145,12 @@ fn format_flag(name: &str, value: Option<OsString>) -> OsString {
         word.push(value);
     }
     word
+}
+
+/// Converts `--name=true` to `--name`, and `--name=false` to nothing, because clap's switches take no value.
+fn format_switch(name: &str, value: &OsStr) -> Result<Option<OsString>, Failure> {
+    let is_set = parse_bool(name, value)?;
+    Ok(is_set.then(|| format_flag(name, None)))
 }
 
 fn parse_bool(name: &str, value: &OsStr) -> Result<bool, Failure> {

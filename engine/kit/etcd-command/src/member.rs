@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use labkit_cluster::etcd::process::tls::TlsFiles;
@@ -17,24 +17,27 @@ use labkit_notation::duration::LabDuration;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_sim::{Pace, World};
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
 use tokio::net::TcpListener;
 
 use crate::arguments::{ClusterState, CompactionMode, EtcdArguments};
 
-/// Maximum election timeout and default client URL, as in etcd.
+/// The longest election timeout in milliseconds, and the fewest heartbeats within one, as in etcd.
 const ELECTION_TIMEOUT_MAX: u64 = 50_000;
+const HEARTBEATS_PER_ELECTION_MIN: u64 = 5;
+/// etcd's default for both flags with client URLs.
 const CLIENT_URLS: &str = "http://localhost:2379";
 
+/// Runs `labkit etcd`.
 pub fn run(screen: &Screen, arguments: &EtcdArguments) -> Outcome {
     let config = config(arguments)?;
     let listen = ListenAddresses::of(arguments)?;
     // Request ids and tokens are derived from the seed, so it must not be predictable.
     let seed = RandomState::new().hash_one(std::process::id());
-    labkit_sim::run(Pace::Wall, seed, |world| member(screen, world, config, listen))
+    labkit_sim::run(Pace::Wall, seed, |world| run_member(screen, world, config, listen))
 }
 
-async fn member(screen: &Screen, world: World, config: MemberConfig, listen: ListenAddresses) -> Outcome {
+async fn run_member(screen: &Screen, world: World, config: MemberConfig, listen: ListenAddresses) -> Outcome {
     let mut shutdown = ShutdownSignals::listen_in_foreground()?;
     let name = config.name.clone();
     let data_dir = config.data_dir.clone();
@@ -51,28 +54,63 @@ async fn member(screen: &Screen, world: World, config: MemberConfig, listen: Lis
     print_listening(screen, &process, &MemberSummary { name, data_dir, peers, clients });
     let mut is_ready = false;
     let mut leader = std::pin::pin!(process.wait_ready());
-    let mut warned = false;
+    let mut has_warned = false;
     let mut foreign = std::pin::pin!(process.wait_foreign_peer());
     loop {
         tokio::select! {
             biased;
             () = shutdown.wait() => return Ok(Exit::Passed),
-            ended = process.stopped() => return ended_by_itself(screen, &ended),
-            peer = &mut foreign, if !warned => {
-                warned = true;
+            ended = process.stopped() => return report_stop(screen, &ended),
+            peer = &mut foreign, if !has_warned => {
+                has_warned = true;
                 warn_foreign_peer(screen, &peer, &cluster);
             }
             leader = &mut leader, if !is_ready => {
                 is_ready = true;
                 let leader = format!("{leader:x}");
                 if screen.json {
-                    screen.print_json_line(&json!({"ready": {"leader": leader}}));
+                    screen.print_json_line(&Event::Ready { leader: &leader });
                 } else {
                     screen.print(text!("Ready: the leader is {leader}."));
                 }
             }
         }
     }
+}
+
+/// A line of the output with `--json`. The ids are hexadecimal, as etcdctl prints them.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+enum Event<'a> {
+    Listening {
+        name: &'a str,
+        member_id: &'a str,
+        cluster_id: &'a str,
+        #[serde(rename = "peerURLs")]
+        peer_urls: &'a str,
+        #[serde(rename = "clientURLs")]
+        client_urls: &'a str,
+        data_dir: &'a Path,
+        /// The folder with etcd's original files, if the data was imported from `etcdctl snapshot restore`.
+        restored: Option<&'a Path>,
+        repaired: Option<Repair<'a>>,
+    },
+    Ready {
+        leader: &'a str,
+    },
+    ClusterIdMismatch {
+        #[serde(rename = "peerURLs")]
+        peer_urls: &'a str,
+        cluster_id: &'a str,
+    },
+}
+
+/// An incomplete record that was removed from the end of the log.
+#[derive(Serialize)]
+struct Repair<'a> {
+    file: &'a str,
+    offset: u64,
+    bytes: u64,
 }
 
 /// The settings that a member prints when it starts.
@@ -88,20 +126,17 @@ fn print_listening(screen: &Screen, process: &Process, summary: &MemberSummary) 
     let member = format!("{:x}", process.member_id());
     let cluster = format!("{:x}", process.cluster_id());
     if screen.json {
-        let repaired = process
-            .repaired
-            .as_ref()
-            .map(|(file, offset, bytes)| json!({"file": file, "offset": offset, "bytes": bytes}));
-        return screen.print_json_line(&json!({"listening": {
-            "name": name,
-            "memberId": member,
-            "clusterId": cluster,
-            "peerURLs": peers,
-            "clientURLs": clients,
-            "dataDir": data_dir,
-            "restored": process.restored,
-            "repaired": repaired,
-        }}));
+        let repaired = process.repaired.as_ref();
+        return screen.print_json_line(&Event::Listening {
+            name,
+            member_id: &member,
+            cluster_id: &cluster,
+            peer_urls: peers,
+            client_urls: clients,
+            data_dir,
+            restored: process.restored.as_deref(),
+            repaired: repaired.map(|(file, offset, bytes)| Repair { file, offset: *offset, bytes: *bytes }),
+        });
     }
     if let Some(kept) = &process.restored {
         let kept = kept.display();
@@ -120,13 +155,14 @@ fn warn_foreign_peer(screen: &Screen, peer: &ForeignPeer, own: &str) {
     let url = &peer.url;
     let cluster = format!("{:x}", peer.cluster_id);
     if screen.json {
-        screen.print_json_line(&json!({"clusterIdMismatch": {"peerURLs": url, "clusterId": cluster}}));
+        screen.print_json_line(&Event::ClusterIdMismatch { peer_urls: url, cluster_id: &cluster });
         return;
     }
     screen.print(text!("Cluster ID mismatch: the member at {url} belongs to cluster {cluster}, but this member belongs to cluster {own}. They cannot elect a leader together. The members of a new cluster need the same --initial-cluster and --initial-cluster-token; a member that is added to a cluster must start with an empty data directory and --initial-cluster-state existing."));
 }
 
-fn ended_by_itself(screen: &Screen, ended: &StopReason) -> Outcome {
+/// Reports why the member has stopped without a signal.
+fn report_stop(screen: &Screen, ended: &StopReason) -> Outcome {
     match ended {
         StopReason::Removed => {
             screen
@@ -137,6 +173,7 @@ fn ended_by_itself(screen: &Screen, ended: &StopReason) -> Outcome {
     }
 }
 
+/// Converts an error at the start of the member, and adds the next step if one is known.
 fn failure_with_advice(error: ProcessError) -> Failure {
     let failure = match &error {
         ProcessError::Wal(_) | ProcessError::Restored(_) | ProcessError::Raft(_) => {
@@ -213,10 +250,11 @@ fn url_strings(flag: &str, text: &str) -> Result<Vec<String>, Failure> {
     Ok(urls(flag, text)?.iter().map(Url::to_string).collect())
 }
 
-fn config(arguments: &EtcdArguments) -> Result<MemberConfig, Failure> {
+/// Checks the heartbeat interval and the election timeout, with etcd's messages.
+fn check_timeouts(arguments: &EtcdArguments) -> Result<(), Failure> {
     let heartbeat = arguments.heartbeat_interval;
     let election = arguments.election_timeout;
-    if heartbeat == 0 || election < 5 * heartbeat {
+    if heartbeat == 0 || election < HEARTBEATS_PER_ELECTION_MIN * heartbeat {
         return Err(Failure::usage(format!(
             "--election-timeout[{election}ms] should be at least as 5 times as --heartbeat-interval[{heartbeat}ms]"
         )));
@@ -226,6 +264,12 @@ fn config(arguments: &EtcdArguments) -> Result<MemberConfig, Failure> {
             "--election-timeout[{election}ms] is too long, and should be set less than {ELECTION_TIMEOUT_MAX}ms"
         )));
     }
+    Ok(())
+}
+
+/// Checks the flags, and converts them to the settings of the member.
+fn config(arguments: &EtcdArguments) -> Result<MemberConfig, Failure> {
+    check_timeouts(arguments)?;
     let name = arguments.name.clone();
     let peer_urls = url_strings("--initial-advertise-peer-urls", &arguments.initial_advertise_peer_urls)?;
     let initial_cluster = match &arguments.initial_cluster {
@@ -251,8 +295,8 @@ fn config(arguments: &EtcdArguments) -> Result<MemberConfig, Failure> {
         initial_cluster_token: arguments.initial_cluster_token.clone(),
         joins: arguments.initial_cluster_state == ClusterState::Existing,
         etcd: EtcdConfig {
-            heartbeat_interval: Duration::from_millis(heartbeat),
-            election_timeout: Duration::from_millis(election),
+            heartbeat_interval: Duration::from_millis(arguments.heartbeat_interval),
+            election_timeout: Duration::from_millis(arguments.election_timeout),
             snapshot_count: arguments.snapshot_count,
             auto_compaction: auto_compaction(arguments)?,
             quota_backend_bytes: if quota == 0 { default.quota_backend_bytes } else { quota },
