@@ -5,14 +5,12 @@ use labkit_notation::diagnostic::Diagnostic;
 use labkit_text::{Text, text};
 use labkit_work::{NewerRelease, WorkError};
 use schemars::JsonSchema;
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use crate::screen::{Screen, Style};
 
 /// The documented exit codes.
-#[derive(
-    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize, JsonSchema,
-)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, serde::Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum Exit {
     /// 0: everything passed.
@@ -90,14 +88,25 @@ impl Failure {
 
     /// Prints the error on the screen's error stream.
     pub fn report(&self, screen: &Screen) {
+        if screen.json {
+            self.report_as_json(screen);
+        } else {
+            self.report_as_text(screen);
+        }
+    }
+
+    fn report_as_json(&self, screen: &Screen) {
+        let error = ErrorJson {
+            message: screen.localize(&self.message),
+            next: self.next.as_ref().map(|next| screen.localize(next)),
+            diagnostics: self.diagnostics.iter().map(|problem| DiagnosticJson::of(problem, screen)).collect(),
+        };
+        screen.print_error(serde_json::to_string(&FailureJson { error }).expect("an error is plain data"));
+    }
+
+    fn report_as_text(&self, screen: &Screen) {
         let message = screen.localize(&self.message);
         let next = self.next.as_ref().map(|next| screen.localize(next));
-        if screen.json {
-            let diagnostics: Vec<Value> =
-                self.diagnostics.iter().map(|problem| diagnostic_json(screen, problem)).collect();
-            let error = json!({"message": message, "next": next, "diagnostics": diagnostics});
-            return screen.print_error(json!({ "error": error }).to_string());
-        }
         for diagnostic in &self.diagnostics {
             screen.print_error(if screen.color_errors {
                 diagnostic.render_fancy(screen.language)
@@ -115,12 +124,36 @@ impl Failure {
     }
 }
 
-fn diagnostic_json(screen: &Screen, problem: &Diagnostic) -> Value {
-    json!({
-        "file": problem.file,
-        "line": problem.line,
-        "column": problem.column,
-        "message": screen.localize(&problem.message),
-        "help": problem.help.as_ref().map(|help| screen.localize(help)),
-    })
+/// A [`Failure`] as `--json` prints it.
+#[derive(Serialize)]
+struct FailureJson<'a> {
+    error: ErrorJson<'a>,
+}
+
+#[derive(Serialize)]
+struct ErrorJson<'a> {
+    message: String,
+    next: Option<String>,
+    diagnostics: Vec<DiagnosticJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct DiagnosticJson<'a> {
+    file: &'a str,
+    line: usize,
+    column: usize,
+    message: String,
+    help: Option<String>,
+}
+
+impl<'a> DiagnosticJson<'a> {
+    fn of(problem: &'a Diagnostic, screen: &Screen) -> DiagnosticJson<'a> {
+        DiagnosticJson {
+            file: &problem.file,
+            line: problem.line,
+            column: problem.column,
+            message: screen.localize(&problem.message),
+            help: problem.help.as_ref().map(|help| screen.localize(help)),
+        }
+    }
 }

@@ -8,6 +8,8 @@ pub use textwrap::core::display_width as columns;
 /// A non-breaking space. It is printed as an ordinary space.
 pub const NO_BREAK: &str = "\u{a0}";
 
+/// Text is wrapped to at least this many columns, however deep its indent is.
+const TEXT_WIDTH_MIN: usize = 10;
 /// The words with which a command begins in a message. `.` is the shell's command that reads a file.
 const PROGRAMS: [&str; 6] = ["labkit", "kubectl", "etcdctl", "export", "cd", "."];
 
@@ -17,30 +19,35 @@ const AFTER_COMMAND: [&str; 21] = [
     "the", "to", "was", "when", "which", "with",
 ];
 
-/// Wraps paragraphs at blanks to lines of `width` columns, including `indent`. Lines that begin with a blank are code and
-/// stay as they are, apart from the items of a nested list. Commands and paths are never wrapped, even if they are wider, so that they can be copied.
+/// Wraps paragraphs at blanks to lines of `width` columns, including `indent`.
+///
+/// Lines that begin with a blank are code and stay as they are, apart from the items of a nested list. Commands and
+/// paths are never wrapped, even if they are wider, so that they can be copied.
 pub fn wrap(text: &str, width: usize, indent: &str) -> Vec<String> {
-    let room = width.saturating_sub(columns(indent)).max(10);
-    let mut lines = Vec::new();
-    for line in text.lines() {
-        let item = line.strip_prefix("  ").unwrap_or(line);
-        let marker = list_marker(item).map(|marker| line.len() - item.len() + marker.len());
-        if (line.starts_with(' ') && marker.is_none()) || columns(line) <= room {
-            lines.push(line.to_owned());
-            continue;
-        }
-        let hanging = if line.starts_with("> ") { "> ".to_owned() } else { " ".repeat(marker.unwrap_or(0)) };
-        let options = Options::new(room)
-            .subsequent_indent(&hanging)
-            .break_words(false)
-            .word_separator(WordSeparator::AsciiSpace)
-            .word_splitter(WordSplitter::NoHyphenation)
-            .wrap_algorithm(WrapAlgorithm::FirstFit);
-        lines.extend(textwrap::wrap(&protect_commands(line), options).into_iter().map(String::from));
-    }
+    let text_width = width.saturating_sub(columns(indent)).max(TEXT_WIDTH_MIN);
+    let lines = text.lines().flat_map(|line| wrap_line(line, text_width));
     let indented =
         |line: String| if line.is_empty() { line } else { format!("{indent}{line}").replace(NO_BREAK, " ") };
-    lines.into_iter().map(indented).collect()
+    lines.map(indented).collect()
+}
+
+/// Wraps one paragraph. The further lines of a quotation repeat its `>`, and those of an item align with its text.
+fn wrap_line(line: &str, width: usize) -> Vec<String> {
+    let item = line.strip_prefix("  ").unwrap_or(line);
+    let nesting = line.len() - item.len();
+    let item_indent = list_marker(item).map(|marker| nesting + marker.len());
+    let is_code = line.starts_with(' ') && item_indent.is_none();
+    if is_code || columns(line) <= width {
+        return vec![line.to_owned()];
+    }
+    let hanging = if line.starts_with("> ") { "> ".to_owned() } else { " ".repeat(item_indent.unwrap_or(0)) };
+    let options = Options::new(width)
+        .subsequent_indent(&hanging)
+        .break_words(false)
+        .word_separator(WordSeparator::AsciiSpace)
+        .word_splitter(WordSplitter::NoHyphenation)
+        .wrap_algorithm(WrapAlgorithm::FirstFit);
+    textwrap::wrap(&protect_commands(line), options).into_iter().map(String::from).collect()
 }
 
 /// Returns the marker with which an item of a list begins, including its blank: `- `, `12. ` or `a) `.
@@ -64,13 +71,14 @@ pub fn protect_commands(text: &str) -> String {
         let word = without_style(word);
         let next = after.split(' ').next().unwrap_or_default();
         // Korean attaches the next part of the sentence to the last word of a command.
-        let is_last = word.ends_with(['.', ',', ';', ':', ')']) || !word.ends_with(|c: char| c.is_ascii());
+        let ends_clause =
+            word.ends_with(['.', ',', ';', ':', ')']) || !word.ends_with(|c: char| c.is_ascii());
         let is_argument =
             next.starts_with(|c: char| c.is_ascii() && c != '(') && !AFTER_COMMAND.contains(&next);
         let begins_command = PROGRAMS.contains(&word.trim_start_matches('('));
-        let continues_command = in_command && !is_last;
+        let continues_command = in_command && !ends_clause;
         in_command = (begins_command || continues_command) && is_argument;
-        let in_path = word.contains('/') && !is_last && next.find('/').is_some_and(|at| at > 0);
+        let in_path = word.contains('/') && !ends_clause && next.find('/').is_some_and(|at| at > 0);
         protected += if in_command || in_path { NO_BREAK } else { " " };
         rest = after;
     }
@@ -130,13 +138,13 @@ pub fn truncate(text: &str, width: usize) -> String {
     kept + "…"
 }
 
-/// `a or b`
+/// Joins names as in `a or b`.
 pub fn alternatives(names: &[impl AsRef<str>]) -> Text {
     let names: Vec<Text> = names.iter().map(|name| Text::plain(name.as_ref())).collect();
     Text::joined(&names, text!(" or ", context = "between suggestions"))
 }
 
-/// `3 steps, 1 answer`
+/// Describes the size of a student's work, as in `3 steps, 1 answer`.
 pub fn steps_and_answers(steps: usize, answers: usize) -> Text {
     Text::joined(
         &[
