@@ -25,29 +25,29 @@ impl Report {
                 cut(&mut values.actual);
                 values.error.iter_mut().for_each(cut);
             }
-            cut_all(&mut check.evidence);
+            cut_json(&mut check.evidence);
         }
         for step in &mut self.steps {
             cut(&mut step.command);
             cut(&mut step.output);
             step.error.iter_mut().for_each(cut);
-            step.localized_error.iter_mut().for_each(cut_languages);
+            step.localized_error.iter_mut().for_each(cut_translations);
         }
         for fault in &mut self.faults {
             cut(&mut fault.target);
             fault.error.iter_mut().for_each(cut);
-            fault.localized_error.iter_mut().for_each(cut_languages);
+            fault.localized_error.iter_mut().for_each(cut_translations);
         }
         if let Some(divergence) = &mut self.divergence {
             cut(&mut divergence.command);
-            divergence.error.iter_mut().for_each(cut_languages);
+            divergence.error.iter_mut().for_each(cut_translations);
         }
         self.bugs.iter_mut().for_each(cut);
-        self.warnings.iter_mut().for_each(cut_languages);
-        cut_all(&mut self.tables.answers);
+        self.warnings.iter_mut().for_each(cut_translations);
+        cut_json(&mut self.tables.answers);
         for entry in &mut self.timeline {
             cut(&mut entry.text);
-            cut_all(&mut entry.fields);
+            cut_json(&mut entry.fields);
         }
         self
     }
@@ -81,7 +81,7 @@ fn cut(text: &mut String) {
     cut_to(text, TEXT_MAX);
 }
 
-fn cut_languages(text: &mut Text) {
+fn cut_translations(text: &mut Text) {
     *text = text.map(|text| {
         let mut text = text.to_owned();
         cut(&mut text);
@@ -89,9 +89,10 @@ fn cut_languages(text: &mut Text) {
     });
 }
 
-fn cut_to(text: &mut String, longest: usize) {
-    if text.len() > longest {
-        let end = text.floor_char_boundary(longest);
+/// Truncates a text, and appends the number of bytes that were removed.
+fn cut_to(text: &mut String, bytes_max: usize) {
+    if text.len() > bytes_max {
+        let end = text.floor_char_boundary(bytes_max);
         let more = text.len() - end;
         text.truncate(end);
         text.push_str(&format!("… (+{more} bytes)"));
@@ -99,17 +100,18 @@ fn cut_to(text: &mut String, longest: usize) {
     }
 }
 
-fn cut_all(value: &mut Value) {
+/// Shortens all strings, lists and maps in a value.
+fn cut_json(value: &mut Value) {
     match value {
         Value::String(text) => cut(text),
         Value::Array(items) => {
             items.truncate(ITEMS_MAX);
-            items.iter_mut().for_each(cut_all);
+            items.iter_mut().for_each(cut_json);
         }
         Value::Object(fields) => {
             for (mut name, mut field) in std::mem::take(fields).into_iter().take(ITEMS_MAX) {
                 cut(&mut name);
-                cut_all(&mut field);
+                cut_json(&mut field);
                 fields.insert(name, field);
             }
         }
@@ -124,7 +126,7 @@ mod tests {
     #[test]
     fn long_texts_are_cut_at_a_character_boundary() {
         let mut value = json!({"a": ["가".repeat(1000), "short"], "b": vec![0; 1000]});
-        cut_all(&mut value);
+        cut_json(&mut value);
         assert_eq!(value["a"][0].as_str().unwrap(), format!("{}… (+954 bytes)", "가".repeat(682)));
         assert_eq!(value["a"][1], "short");
         assert_eq!(value["b"].as_array().unwrap().len(), ITEMS_MAX);

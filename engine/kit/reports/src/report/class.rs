@@ -1,7 +1,6 @@
 //! Results of a class: one row per student, and statistics for each check.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Write as _;
 
 use labkit_text::{Language, Text, text};
 use labkit_work::Release;
@@ -13,6 +12,7 @@ use super::source::Source;
 use super::types::{CheckReport, ClusterReport, GapReport, Report, TaskReport, Verdict};
 use super::work::Work;
 use crate::copies::{self, Evidence, Finding};
+use crate::groups::{CheckGroups, DifferenceGroup};
 use crate::markdown_text::{code, escaped};
 use crate::report::Divergence;
 
@@ -150,29 +150,33 @@ impl CheckStatistics {
     /// Counts the verdicts of each check. Grades from another version of the lab may add checks.
     pub fn of<'a>(submissions: impl Iterator<Item = &'a GradedSubmission>) -> Vec<CheckStatistics> {
         let mut rows: Vec<CheckStatistics> = Vec::new();
-        let checks = submissions.flat_map(|graded| graded.checks().map(|check| (graded.outcome, check)));
-        for (outcome, (task, check)) in checks {
-            let id = format!("{task}/{}", check.id);
-            let index = rows.iter().position(|row| row.check == id).unwrap_or_else(|| {
-                let title = check.title.clone();
-                rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
-                rows.len() - 1
-            });
-            if outcome.is_pending() {
-                continue;
-            }
-            // A title with one student's variant would be wrong for the others.
-            if rows[index].title != check.title {
-                rows[index].title = Text::plain(&rows[index].check);
-            }
-            match check.verdict {
-                Verdict::Passed => rows[index].passed += 1,
-                Verdict::Failed => rows[index].failed += 1,
-                Verdict::Skipped => rows[index].skipped += 1,
-                Verdict::NotYet | Verdict::SoFar => {}
+        for graded in submissions {
+            for (task, check) in graded.checks() {
+                let id = check.qualified_id(task);
+                let index = rows.iter().position(|row| row.check == id).unwrap_or(rows.len());
+                if index == rows.len() {
+                    let title = check.title.clone();
+                    rows.push(CheckStatistics { check: id, title, passed: 0, failed: 0, skipped: 0 });
+                }
+                if !graded.outcome.is_pending() {
+                    rows[index].count(check);
+                }
             }
         }
         rows
+    }
+
+    fn count(&mut self, check: &CheckReport) {
+        // A title with one student's variant would be wrong for the others.
+        if self.title != check.title {
+            self.title = Text::plain(&self.check);
+        }
+        match check.verdict {
+            Verdict::Passed => self.passed += 1,
+            Verdict::Failed => self.failed += 1,
+            Verdict::Skipped => self.skipped += 1,
+            Verdict::NotYet | Verdict::SoFar => {}
+        }
     }
 }
 
@@ -287,13 +291,12 @@ impl GradedSubmission {
         };
         if self.outcome == Outcome::Graded {
             for problem in &self.problems {
-                let _ =
-                    writeln!(out, "\n> {}: {}", text!("warning").for_language(language), escaped(problem));
+                out += &format!("\n> {}: {}\n", text!("warning").for_language(language), escaped(problem));
             }
         } else {
-            let _ = writeln!(out, "\n## {}\n", self.outcome.word(language));
+            out += &format!("\n## {}\n\n", self.outcome.word(language));
             for problem in &self.problems {
-                let _ = writeln!(out, "```text\n{}\n```", problem.replace("```", "'''"));
+                out += &format!("```text\n{}\n```\n", problem.replace("```", "'''"));
             }
         }
         out
@@ -354,26 +357,41 @@ impl Outcome {
     }
 }
 
+/// The JSON of a class: the stored report, followed by everything that is computed from it.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct AnalyzedClass {
+    #[serde(flatten)]
+    report: Value,
+    made_with: Release,
+    statistics: Vec<CheckStatistics>,
+    copies: Vec<Finding>,
+    findings: Vec<CheckGroups>,
+    differences: Vec<DifferenceGroup>,
+}
+
 impl ClassReport {
     /// Formats the results of the class as JSON.
     pub fn to_json(&self) -> String {
-        let mut value = serde_json::to_value(self).expect("a report is plain data");
+        let mut json = serde_json::to_value(self).expect("a report is plain data");
         for (index, graded) in self.submissions.iter().enumerate() {
-            let row = &mut value["submissions"][index];
+            let row = &mut json["submissions"][index];
             // JavaScript and jq round integers above 2^53.
             row["seedText"] = graded.seed.to_string().into();
             if graded.outcome.is_pending() {
                 row["isPending"] = true.into();
             }
         }
-        value["madeWith"] = serde_json::to_value(Release::current()).expect("a release is plain data");
-        value["statistics"] = serde_json::to_value(self.statistics()).expect("counts are plain data");
-        value["copies"] = serde_json::to_value(self.copies()).expect("findings are plain data");
-        value["findings"] = serde_json::to_value(self.findings()).expect("groups are plain data");
-        value["differences"] = serde_json::to_value(self.differences()).expect("groups are plain data");
-        let mut text = serde_json::to_string_pretty(&value).expect("a report is plain data");
-        text.push('\n');
-        text
+        let analyzed = AnalyzedClass {
+            report: json,
+            made_with: Release::current(),
+            statistics: self.statistics(),
+            copies: self.copies(),
+            findings: self.findings(),
+            differences: self.differences(),
+        };
+        let json = serde_json::to_value(analyzed).expect("a report is plain data");
+        format!("{json:#}\n")
     }
 
     /// Statistics of each check, in the order of the lab.
@@ -390,15 +408,15 @@ impl ClassReport {
 
     /// Finds the submissions that may be copies. Those of one student or one group may share a run.
     pub fn copies(&self) -> Vec<Finding> {
-        let mut prints = Vec::new();
+        let mut fingerprints = Vec::new();
         let mut authors = BTreeMap::new();
         for graded in &self.submissions {
             authors.insert(graded.student.as_str(), graded.author());
             if let Some(work) = &graded.work {
-                prints.push((graded.student.as_str(), &work.fingerprint));
+                fingerprints.push((graded.student.as_str(), &work.fingerprint));
             }
         }
-        let mut findings = copies::find(&prints);
+        let mut findings = copies::find(&fingerprints);
         for Finding { students, evidence } in &mut findings {
             let first_author = authors[students[0].as_str()];
             if students.iter().all(|student| authors[student.as_str()] == first_author) {
@@ -418,41 +436,54 @@ impl ClassReport {
 
     /// Formats the results as Markdown, with a table of students and a table of checks.
     pub fn to_markdown(&self, language: Language) -> String {
-        let [student, points, result, check] =
-            [text!("Student"), text!("points", context = "column"), text!("Result"), text!("Check")]
-                .map(|word| word.in_language(language));
-        let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
-        let _ = writeln!(out, "| {student} | {points} | {result} | |\n|---|---:|---|---|");
+        let title = escaped(self.title.for_language(language));
+        let students = self.markdown_of_students(language);
+        let checks = self.markdown_of_checks(language);
+        let release = Release::current();
+        let clusters: String = self.clusters().iter().map(|name| format!(" · {}", escaped(name))).collect();
+        let copies = self.markdown_of_copies(language);
+        format!("# {title}\n\n{students}\n{checks}\nlabkit {release}{clusters}\n{copies}")
+    }
+
+    fn markdown_of_students(&self, language: Language) -> String {
+        let student = text!("Student").in_language(language);
+        let points = text!("points", context = "column").in_language(language);
+        let result = text!("Result").in_language(language);
+        let mut table = format!("| {student} | {points} | {result} | |\n|---|---:|---|---|\n");
         for graded in &self.submissions {
-            let _ = writeln!(
-                out,
-                "| {} | {}/{} | {} | {} |",
-                escaped(&graded.student),
-                graded.points_or_dash(),
-                graded.points_max,
-                graded.outcome.word(language),
-                remarks(graded, language)
-            );
+            let name = escaped(&graded.student);
+            let score = format!("{}/{}", graded.points_or_dash(), graded.points_max);
+            let outcome = graded.outcome.word(language);
+            table += &format!("| {name} | {score} | {outcome} | {} |\n", remarks(graded, language));
         }
-        let [passed, failed, skipped] =
+        table
+    }
+
+    fn markdown_of_checks(&self, language: Language) -> String {
+        let check = text!("Check").in_language(language);
+        let verdicts =
             [Verdict::Passed, Verdict::Failed, Verdict::Skipped].map(|verdict| verdict.word(language));
-        let _ = writeln!(out, "\n| {check} | {passed} | {failed} | {skipped} |\n|---|---:|---:|---:|");
+        let mut table = format!("| {check} | {} |\n|---|---:|---:|---:|\n", verdicts.join(" | "));
         for row in self.statistics() {
             let title = escaped(row.title.for_language(language));
-            let _ = writeln!(out, "| {title} | {} | {} | {} |", row.passed, row.failed, row.skipped);
+            table += &format!("| {title} | {} | {} | {} |\n", row.passed, row.failed, row.skipped);
         }
-        let clusters: String = self.clusters().iter().map(|name| format!(" · {}", escaped(name))).collect();
-        let _ = writeln!(out, "\nlabkit {}{clusters}", Release::current());
+        table
+    }
+
+    /// Formats the section about possible copies. It is empty if there are none.
+    fn markdown_of_copies(&self, language: Language) -> String {
         let findings = self.copies();
-        if !findings.is_empty() {
-            let _ = writeln!(out, "\n## {}\n", text!("Possible copies").in_language(language));
+        if findings.is_empty() {
+            return String::new();
         }
+        let mut section = format!("\n## {}\n\n", text!("Possible copies").in_language(language));
         for Finding { students, evidence } in findings {
             let evidence: Vec<Text> = evidence.iter().map(Evidence::text).collect();
             let evidence = Text::joined(&evidence, "; ");
-            let _ = writeln!(out, "- {}: {}", escaped(&students.join(", ")), evidence.for_language(language));
+            section += &format!("- {}: {}\n", escaped(&students.join(", ")), evidence.for_language(language));
         }
-        out
+        section
     }
 }
 
@@ -461,7 +492,7 @@ impl ClassReport {
 fn remarks(graded: &GradedSubmission, language: Language) -> String {
     let reason = if graded.outcome == Outcome::Graded {
         let failed = graded.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
-        let ids: Vec<String> = failed.map(|(task, check)| format!("{task}/{}", check.id)).collect();
+        let ids: Vec<String> = failed.map(|(task, check)| check.qualified_id(task)).collect();
         escaped(&ids.join(", "))
     } else {
         // A code span does not escape `|`, which would end the table cell.

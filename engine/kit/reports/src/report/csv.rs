@@ -1,34 +1,46 @@
 //! Results of a class as CSV (RFC 4180), for spreadsheets and learning management systems.
 
-use std::collections::BTreeMap;
-
 use labkit_text::Language;
 
 use super::class::{ClassReport, GradedSubmission, Outcome};
 use super::types::Verdict;
 
-/// The program that reads a table.
+/// The program that the CSV file is for.
 #[derive(Clone, Copy)]
-enum Reader {
+enum Consumer {
     /// It takes each cell as it is.
     Importer,
     /// It converts the cells that look like numbers or dates.
     Spreadsheet,
 }
 
-impl Reader {
-    fn id_cell(self, id: &str) -> String {
+impl Consumer {
+    fn format_id(self, id: &str) -> String {
         match self {
-            Reader::Importer => id.to_owned(),
-            Reader::Spreadsheet => id_cell(id),
+            Consumer::Importer => id.to_owned(),
+            Consumer::Spreadsheet => id_cell(id),
         }
     }
 
-    fn seed_cell(self, seed: u64) -> String {
+    fn format_seed(self, seed: u64) -> String {
         match self {
-            Reader::Importer => seed.to_string(),
-            Reader::Spreadsheet => as_text(&seed.to_string()),
+            Consumer::Importer => seed.to_string(),
+            Consumer::Spreadsheet => as_text(&seed.to_string()),
         }
+    }
+}
+
+/// Formats the cell of a submission. `None` leaves it empty.
+type CellFormat = dyn Fn(&GradedSubmission) -> Option<String>;
+
+struct Column {
+    header: String,
+    cell: Box<CellFormat>,
+}
+
+impl Column {
+    fn new(header: &str, cell: impl Fn(&GradedSubmission) -> Option<String> + 'static) -> Column {
+        Column { header: header.to_owned(), cell: Box::new(cell) }
     }
 }
 
@@ -36,74 +48,87 @@ impl ClassReport {
     /// Formats the results as CSV with one row per student and one column per check. Skipped checks and pending grades have
     /// empty cells.
     pub fn to_csv(&self) -> String {
-        self.table(Reader::Importer)
+        self.table(Consumer::Importer)
     }
 
     /// Formats the results as CSV for Excel, which needs a byte order mark to recognize UTF-8.
     pub fn to_spreadsheet(&self) -> String {
-        format!("\u{feff}{}", self.table(Reader::Spreadsheet))
+        format!("\u{feff}{}", self.table(Consumer::Spreadsheet))
     }
 
-    fn table(&self, reader: Reader) -> String {
-        let checks: Vec<String> = self.statistics().into_iter().map(|row| row.check).collect();
-        let has_sources = self.submissions.iter().any(|graded| graded.source.is_some());
-        let first_columns =
-            ["student", "points", "points_max", "percent", "outcome", "self_reported", "seed"];
-        let mut head = first_columns.map(str::to_owned).to_vec();
-        head.extend_from_slice(&checks);
-        head.push("problem".to_owned());
-        if has_sources {
-            head.extend(["platform_name", "platform_id", "late", "submitted"].map(str::to_owned));
-        }
-        let has_clusters = self.submissions.iter().any(|graded| graded.cluster.is_some());
-        if has_clusters {
-            head.extend(["cluster", "cluster_version"].map(str::to_owned));
-        }
-        let mut out = line(&head);
+    fn table(&self, consumer: Consumer) -> String {
+        let columns = self.columns(consumer);
+        let header: Vec<String> = columns.iter().map(|column| column.header.clone()).collect();
+        let mut table = line(&header);
         for graded in &self.submissions {
-            let mut row = row(graded, &checks, reader);
-            if has_sources {
-                let source = graded.source.clone().unwrap_or_default();
-                let late = if source.late { "yes" } else { "" };
-                row.extend([
-                    source.name,
-                    reader.id_cell(&source.number.unwrap_or_default()),
-                    late.to_owned(),
-                    source.submitted.unwrap_or_default(),
-                ]);
-            }
-            if has_clusters {
-                let cluster = graded.cluster.clone();
-                row.extend(cluster.map(|cluster| [cluster.context, cluster.version]).unwrap_or_default());
-            }
-            out.push_str(&line(&row));
+            let cells: Vec<String> =
+                columns.iter().map(|column| (column.cell)(graded).unwrap_or_default()).collect();
+            table.push_str(&line(&cells));
         }
-        out
+        table
+    }
+
+    /// Returns the columns in order. Those about platforms and real clusters appear only if a submission needs them.
+    fn columns(&self, consumer: Consumer) -> Vec<Column> {
+        let mut columns = vec![
+            Column::new("student", move |graded| Some(consumer.format_id(&graded.student))),
+            Column::new("points", |graded| Some(graded.earned_points()?.to_string())),
+            Column::new("points_max", |graded| Some(graded.points_max.to_string())),
+            Column::new("percent", percent_cell),
+            Column::new("outcome", |graded| Some(graded.outcome.word(Language::En))),
+            Column::new("self_reported", |graded| {
+                (!graded.outcome.is_pending()).then(|| graded.self_reported.to_string())
+            }),
+            Column::new("seed", move |graded| Some(consumer.format_seed(graded.seed))),
+        ];
+        for statistics in self.statistics() {
+            let id = statistics.check.clone();
+            columns.push(Column::new(&statistics.check, move |graded| check_cell(graded, &id)));
+        }
+        columns.push(Column::new("problem", |graded| Some(problem_cell(graded))));
+        if self.submissions.iter().any(|graded| graded.source.is_some()) {
+            columns.extend([
+                Column::new("platform_name", |graded| Some(graded.source.as_ref()?.name.clone())),
+                Column::new("platform_id", move |graded| {
+                    Some(consumer.format_id(graded.source.as_ref()?.number.as_ref()?))
+                }),
+                Column::new("late", |graded| graded.is_marked_late().then(|| "yes".to_owned())),
+                Column::new("submitted", |graded| graded.source.as_ref()?.submitted.clone()),
+            ]);
+        }
+        if self.submissions.iter().any(|graded| graded.cluster.is_some()) {
+            columns.extend([
+                Column::new("cluster", |graded| Some(graded.cluster.as_ref()?.context.clone())),
+                Column::new("cluster_version", |graded| Some(graded.cluster.as_ref()?.version.clone())),
+            ]);
+        }
+        columns
     }
 }
 
-fn row(graded: &GradedSubmission, checks: &[String], reader: Reader) -> Vec<String> {
-    let earned = graded.earned_points();
-    let percent = earned.map(|points| 100.0 * f64::from(points) / f64::from(graded.points_max.max(1)));
-    let mut row = vec![
-        reader.id_cell(&graded.student),
-        earned.map(|points| points.to_string()).unwrap_or_default(),
-        graded.points_max.to_string(),
-        percent.map(|percent| format!("{percent:.1}")).unwrap_or_default(),
-        graded.outcome.word(Language::En),
-        if earned.is_some() { graded.self_reported.to_string() } else { String::new() },
-        reader.seed_cell(graded.seed),
-    ];
-    let evaluated =
-        graded.checks().filter(|(_, check)| earned.is_some() && check.verdict != Verdict::Skipped);
-    let points: BTreeMap<String, u32> =
-        evaluated.map(|(task, check)| (format!("{task}/{}", check.id), check.points)).collect();
-    row.extend(checks.iter().map(|check| points.get(check).map(u32::to_string).unwrap_or_default()));
-    let problem = if graded.outcome == Outcome::Graded { None } else { graded.problems.first() };
-    let notes = problem.map(String::as_str).into_iter().chain(graded.notes(Language::En));
-    let notes = notes.filter_map(|text| text.lines().next()).collect::<Vec<_>>();
-    row.push(notes.join("; "));
-    row
+fn percent_cell(graded: &GradedSubmission) -> Option<String> {
+    let percent = 100.0 * f64::from(graded.earned_points()?) / f64::from(graded.points_max.max(1));
+    Some(format!("{percent:.1}"))
+}
+
+/// Formats the points for the check with the id `task/check`, if it was evaluated.
+fn check_cell(graded: &GradedSubmission, id: &str) -> Option<String> {
+    if graded.outcome.is_pending() {
+        return None;
+    }
+    let (_, check) = graded.checks().find(|(task, check)| check.qualified_id(task) == id)?;
+    (check.verdict != Verdict::Skipped).then(|| check.points.to_string())
+}
+
+/// Joins the first lines of the reason why there is no grade, and of the notes.
+fn problem_cell(graded: &GradedSubmission) -> String {
+    let mut texts: Vec<&str> = Vec::new();
+    if graded.outcome != Outcome::Graded {
+        texts.extend(graded.problems.first().map(String::as_str));
+    }
+    texts.extend(graded.notes(Language::En));
+    let first_lines: Vec<&str> = texts.into_iter().filter_map(|text| text.lines().next()).collect();
+    first_lines.join("; ")
 }
 
 /// Returns a cell that a spreadsheet shows as this id, not as a number or a date.
@@ -137,7 +162,7 @@ fn would_be_converted(id: &str) -> bool {
     is_long || is_padded || is_power || is_date || is_day
 }
 
-/// Formats a row. No cell can become a formula.
+/// Formats a row as one line of CSV, with its line break. No cell can become a formula.
 pub fn line(cells: &[String]) -> String {
     let cells: Vec<String> = cells.iter().map(|cell| quoted(cell)).collect();
     format!("{}\r\n", cells.join(","))
@@ -147,11 +172,9 @@ pub fn line(cells: &[String]) -> String {
 ///
 /// Unlike the `csv` crate, this also quotes the tab of [`as_text`], which an import could take for a separator.
 fn quoted(cell: &str) -> String {
-    let cell = if cell != "-" && cell.trim_start().starts_with(['=', '+', '-', '@']) {
-        format!("'{cell}")
-    } else {
-        cell.to_owned()
-    };
+    // A lone dash is the placeholder for a missing value, and no formula.
+    let is_formula = cell != "-" && cell.trim_start().starts_with(['=', '+', '-', '@']);
+    let cell = if is_formula { format!("'{cell}") } else { cell.to_owned() };
     if cell.contains([',', '"', '\t', '\n', '\r']) {
         format!("\"{}\"", cell.replace('"', "\"\""))
     } else {

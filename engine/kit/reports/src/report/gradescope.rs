@@ -1,11 +1,18 @@
 //! Results for Gradescope. Its autograder reads them from /autograder/results/results.json.
 
 use labkit_text::{Language, text};
+use labkit_work::Release;
 use serde::Serialize;
-use serde_json::{Map, Value, json};
+use serde_json::{Map, Value};
 
 use super::class::{ClassReport, GradedSubmission, Outcome, pending_notice};
 use super::types::{CheckReport, Verdict};
+
+/// The width at which the finding of a check is wrapped.
+const OUTPUT_COLUMNS: usize = 100;
+
+/// Gradescope shows output in this format without interpreting it.
+const PLAIN_TEXT: &str = "text";
 
 /// When Gradescope shows the results to the student.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -17,71 +24,140 @@ pub enum Visibility {
     Hidden,
 }
 
+/// The content of `results.json`.
+#[derive(Serialize)]
+struct Results<'a> {
+    output: &'a str,
+    output_format: &'static str,
+    visibility: Visibility,
+    stdout_visibility: Visibility,
+    extra_data: ExtraData<'a>,
+    /// Without a score, the tests are left out too, because Gradescope would take their sum as the score.
+    #[serde(flatten)]
+    grade: Option<Grade>,
+}
+
+#[derive(Serialize)]
+struct Grade {
+    score: u32,
+    tests: Vec<Test>,
+}
+
+/// Data that Gradescope stores, but does not show.
+#[derive(Serialize)]
+struct ExtraData<'a> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    student: Option<&'a str>,
+    #[serde(flatten)]
+    replay: Option<ReplayData<'a>>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ReplayData<'a> {
+    seed: u64,
+    /// JavaScript and jq round integers above 2^53.
+    seed_text: String,
+    self_reported: u32,
+    made_with: &'a Release,
+}
+
+/// The result of one check.
+#[derive(Serialize)]
+struct Test {
+    number: String,
+    name: String,
+    score: u32,
+    max_score: u32,
+    status: Status,
+    output: String,
+    output_format: &'static str,
+    visibility: Visibility,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum Status {
+    Passed,
+    Failed,
+}
+
+impl Results<'_> {
+    fn to_value(&self) -> Value {
+        serde_json::to_value(self).expect("results are plain data")
+    }
+}
+
 impl GradedSubmission {
     /// Formats the result with one test per check. Failed tests include the expected and the actual value. The
     /// reason why a submission has no grade is always visible, so that the student can submit again.
     pub fn to_gradescope(&self, language: Language, visibility: Visibility) -> Value {
-        let tests: Vec<Value> = self
-            .checks()
-            .enumerate()
-            .map(|(index, (task, check))| test(index, task, check, language, visibility))
-            .collect();
-        let mut output: Vec<String> = self.problems.clone();
-        if self.outcome != Outcome::Graded {
-            output.insert(0, self.outcome.word(language));
+        let mut tests = Vec::new();
+        for (index, (task, check)) in self.checks().enumerate() {
+            tests.push(Test {
+                number: (index + 1).to_string(),
+                name: format!("{}: {}", check.qualified_id(task), check.title.for_language(language)),
+                score: check.points,
+                max_score: check.points_max,
+                status: if check.verdict == Verdict::Passed { Status::Passed } else { Status::Failed },
+                output: test_output(check, language),
+                output_format: PLAIN_TEXT,
+                visibility,
+            });
         }
+        let replay = ReplayData {
+            seed: self.seed,
+            seed_text: self.seed.to_string(),
+            self_reported: self.self_reported,
+            made_with: &self.made_with,
+        };
+        let results = Results {
+            output: &self.gradescope_output(language),
+            output_format: PLAIN_TEXT,
+            visibility: if self.outcome == Outcome::Graded { visibility } else { Visibility::Visible },
+            stdout_visibility: Visibility::Hidden,
+            extra_data: ExtraData { student: Some(&self.student), replay: Some(replay) },
+            grade: self.earned_points().map(|score| Grade { score, tests }),
+        };
+        results.to_value()
+    }
+
+    /// Returns the text above the tests: why there is no grade, and the warnings.
+    fn gradescope_output(&self, language: Language) -> String {
+        let mut lines = Vec::new();
         if self.outcome.is_pending() {
-            output.insert(0, pending_notice().in_language(language));
+            lines.push(pending_notice().in_language(language));
         }
-        let word = text!("warning").in_language(language);
-        let warnings = self.warnings.iter().map(|warning| warning.for_language(language));
-        output.extend(warnings.map(|warning| format!("{word}: {warning}")));
-        output.extend(self.divergence.iter().map(|divergence| divergence.message().in_language(language)));
+        if self.outcome != Outcome::Graded {
+            lines.push(self.outcome.word(language));
+        }
+        lines.extend_from_slice(&self.problems);
+        for warning in &self.warnings {
+            let label = text!("warning").in_language(language);
+            lines.push(format!("{label}: {}", warning.for_language(language)));
+        }
+        if let Some(divergence) = &self.divergence {
+            lines.push(divergence.message().in_language(language));
+        }
         if let Some(failure) = &self.failed_replay {
-            output.push(format!(
-                "{}: {}",
-                text!("a replay has failed").for_language(language),
-                failure.problem
-            ));
+            let label = text!("a replay has failed").in_language(language);
+            lines.push(format!("{label}: {}", failure.problem));
         }
-        let about = json!({
-            "student": self.student,
-            "seed": self.seed,
-            "seedText": self.seed.to_string(),
-            "selfReported": self.self_reported,
-            "madeWith": self.made_with,
-        });
-        let visibility = if self.outcome == Outcome::Graded { visibility } else { Visibility::Visible };
-        results(self.earned_points(), &output.join("\n"), &tests, &about, visibility)
+        lines.join("\n")
     }
 }
 
-/// Results that only explain why nothing was replayed. `points` is `None` unless the student is at fault.
+/// Returns results that only explain why nothing was replayed. `points` is `None` unless the student is at fault.
 pub fn gradescope_without_replay(student: Option<&str>, points: Option<u32>, why: &str) -> Value {
-    let about = student.map_or_else(|| json!({}), |student| json!({"student": student}));
-    results(points, why, &[], &about, Visibility::Visible)
-}
-
-/// Without points, the tests are left out too, because Gradescope would take their sum as the score.
-fn results(
-    points: Option<u32>,
-    output: &str,
-    tests: &[Value],
-    about: &Value,
-    visibility: Visibility,
-) -> Value {
-    let mut results = json!({
-        "output": output,
-        "output_format": "text",
-        "visibility": visibility,
-        "stdout_visibility": "hidden",
-        "extra_data": about,
-    });
-    if let Some(points) = points {
-        results["score"] = points.into();
-        results["tests"] = tests.into();
-    }
-    results
+    let results = Results {
+        output: why,
+        output_format: PLAIN_TEXT,
+        visibility: Visibility::Visible,
+        stdout_visibility: Visibility::Hidden,
+        extra_data: ExtraData { student, replay: None },
+        grade: points.map(|score| Grade { score, tests: Vec::new() }),
+    };
+    results.to_value()
 }
 
 impl ClassReport {
@@ -99,48 +175,41 @@ impl ClassReport {
 
     /// Results by student id, including students whose submission was not graded because of an interruption.
     pub fn gradescope_by_student(&self, language: Language, visibility: Visibility) -> Map<String, Value> {
-        let graded = self
-            .submissions
-            .iter()
-            .map(|graded| (graded.student.clone(), graded.to_gradescope(language, visibility)));
+        let mut results = Map::new();
         let why =
             text!("This submission has no score because grading was interrupted.").in_language(language);
-        let others = self.not_reached.iter();
-        let others =
-            others.map(|student| (student.clone(), gradescope_without_replay(Some(student), None, &why)));
+        for student in &self.not_reached {
+            results.insert(student.clone(), gradescope_without_replay(Some(student), None, &why));
+        }
         // A grade from an earlier run takes precedence.
-        others.chain(graded).collect()
+        for graded in &self.submissions {
+            results.insert(graded.student.clone(), graded.to_gradescope(language, visibility));
+        }
+        results
     }
 }
 
-const OUTPUT_COLUMNS: usize = 100;
-
-fn test(index: usize, task: &str, check: &CheckReport, language: Language, visibility: Visibility) -> Value {
-    let passed = check.verdict == Verdict::Passed;
-    let mut output = vec![check.verdict.word(language)];
-    if !passed {
-        let lines = check.finding.iter().flat_map(|finding| finding.lines(language, OUTPUT_COLUMNS));
-        output.extend(lines.map(|line| line.text()));
-        output.extend(check.details(language).map(|(label, value)| format!("{label}: {value}")));
-        let hint = check.hint.as_ref().map(|hint| hint.for_language(language));
-        output.extend(hint.map(|hint| format!("{}: {hint}", text!("hint").for_language(language))));
+/// Returns the verdict of a check and, unless it has passed, the explanation and the hint.
+fn test_output(check: &CheckReport, language: Language) -> String {
+    let mut lines = vec![check.verdict.word(language)];
+    if check.verdict != Verdict::Passed {
+        if let Some(finding) = &check.finding {
+            lines.extend(finding.lines(language, OUTPUT_COLUMNS).iter().map(|line| line.text()));
+        }
+        lines.extend(check.details(language).map(|(label, value)| format!("{label}: {value}")));
+        if let Some(hint) = &check.hint {
+            let label = text!("hint").in_language(language);
+            lines.push(format!("{label}: {}", hint.for_language(language)));
+        }
     }
-    json!({
-        "number": format!("{}", index + 1),
-        "name": format!("{task}/{}: {}", check.id, check.title.for_language(language)),
-        "score": check.points,
-        "max_score": check.points_max,
-        "status": if passed { "passed" } else { "failed" },
-        "output": output.join("\n"),
-        "output_format": "text",
-        "visibility": visibility,
-    })
+    lines.join("\n")
 }
 
 #[cfg(test)]
 mod tests {
     use super::super::class::tests::class;
     use super::*;
+    use serde_json::json;
 
     #[test]
     fn several_submissions_are_grouped_by_student() {

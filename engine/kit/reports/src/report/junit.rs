@@ -3,13 +3,13 @@
 //! The `quick-junit` crate does not fit. It cannot write `<testsuite>` as the root, as a single report has it, and it
 //! would add an XML library, a second library for dates and one for UUIDs to the WebAssembly module.
 
-use std::fmt::Write as _;
-
 use labkit_text::Language;
 use labkit_work::Release;
 
-use super::class::{ClassReport, Outcome};
+use super::class::{ClassReport, GradedSubmission, Outcome};
 use super::types::{CheckReport, Report, Verdict};
+
+const XML_DECLARATION: &str = r#"<?xml version="1.0" encoding="UTF-8"?>"#;
 
 impl Report {
     /// Formats the report as one test suite with one test case per check.
@@ -18,17 +18,17 @@ impl Report {
         let failures = count(Verdict::Failed) + count(Verdict::NotYet);
         let skipped = count(Verdict::Skipped);
         let seconds = self.virtual_ms as f64 / 1000.0;
-        let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
-        let _ = writeln!(
-            out,
-            "<testsuite name=\"{}\" tests=\"{}\" failures=\"{failures}\" errors=\"{}\" skipped=\"{skipped}\" time=\"{seconds:.3}\">",
-            escaped(&format!("{}/{}", self.lab, self.submission)),
-            self.checks().count() + self.bugs.len(),
-            self.bugs.len(),
+        let name = escaped(&format!("{}/{}", self.lab, self.submission));
+        let errors = self.bugs.len();
+        let tests = self.checks().count() + errors;
+        let mut out = format!("{XML_DECLARATION}\n");
+        out += &format!(
+            "<testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\" errors=\"{errors}\" \
+             skipped=\"{skipped}\" time=\"{seconds:.3}\">\n"
         );
         out.push_str(&properties(&Release::current()));
         for (task, check) in self.checks() {
-            out.push_str(&case(&self.lab, task, check));
+            out.push_str(&check_case(&self.lab, task, check));
         }
         for bug in &self.bugs {
             out.push_str(&error_case(&self.lab, "engine", bug));
@@ -43,34 +43,35 @@ impl ClassReport {
     /// Formats the results with one test suite per student. The student's name is also in the class names, because few
     /// viewers show the suite. A submission without a grade is an error in its suite.
     pub fn to_junit(&self) -> String {
-        let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
-        for graded in &self.submissions {
-            let checks = if graded.outcome.is_pending() { Vec::new() } else { graded.checks().collect() };
-            let count = |wanted| checks.iter().filter(|(_, check)| check.verdict == wanted).count();
-            let errors = if graded.outcome == Outcome::Graded { &[] } else { graded.problems.as_slice() };
-            let _ = writeln!(
-                out,
-                "<testsuite name=\"{}\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">",
-                escaped(&format!("{}/{}", self.lab, graded.student)),
-                checks.len() + errors.len(),
-                count(Verdict::Failed),
-                errors.len(),
-                count(Verdict::Skipped),
-            );
-            out.push_str(&properties(&graded.made_with));
-            let class_name = format!("{}.{}", self.lab, graded.student);
-            for (task, check) in &checks {
-                out.push_str(&case(&class_name, task, check));
-            }
-            for error in errors {
-                out.push_str(&error_case(&class_name, &graded.outcome.word(Language::En), error));
-            }
-            out.push_str(&system_out(graded.notes(Language::En)));
-            out.push_str("</testsuite>\n");
-        }
-        out.push_str("</testsuites>\n");
-        out
+        let suites: String = self.submissions.iter().map(|graded| student_suite(&self.lab, graded)).collect();
+        format!("{XML_DECLARATION}\n<testsuites>\n{suites}</testsuites>\n")
     }
+}
+
+fn student_suite(lab: &str, graded: &GradedSubmission) -> String {
+    let checks = if graded.outcome.is_pending() { Vec::new() } else { graded.checks().collect() };
+    let problems = if graded.outcome == Outcome::Graded { &[] } else { graded.problems.as_slice() };
+    let count = |wanted| checks.iter().filter(|(_, check)| check.verdict == wanted).count();
+    let name = escaped(&format!("{lab}/{}", graded.student));
+    let errors = problems.len();
+    let tests = checks.len() + errors;
+    let failures = count(Verdict::Failed);
+    let skipped = count(Verdict::Skipped);
+    let mut out = format!(
+        "<testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\" errors=\"{errors}\" \
+         skipped=\"{skipped}\">\n"
+    );
+    out.push_str(&properties(&graded.made_with));
+    let class_name = format!("{lab}.{}", graded.student);
+    for (task, check) in &checks {
+        out.push_str(&check_case(&class_name, task, check));
+    }
+    for problem in problems {
+        out.push_str(&error_case(&class_name, &graded.outcome.word(Language::En), problem));
+    }
+    out.push_str(&system_out(graded.notes(Language::En)));
+    out.push_str("</testsuite>\n");
+    out
 }
 
 fn properties(release: &Release) -> String {
@@ -78,7 +79,7 @@ fn properties(release: &Release) -> String {
     format!("  <properties><property name=\"labkit\" value=\"{release}\"/></properties>\n")
 }
 
-fn case(class_name: &str, task: &str, check: &CheckReport) -> String {
+fn check_case(class_name: &str, task: &str, check: &CheckReport) -> String {
     let class_name = escaped(&format!("{class_name}.{task}"));
     let name = escaped(&format!("{}: {}", check.id, check.title.en));
     let head = format!("  <testcase classname=\"{class_name}\" name=\"{name}\"");

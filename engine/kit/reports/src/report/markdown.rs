@@ -1,8 +1,6 @@
 //! Reports as Markdown.
 
-use std::fmt::Write as _;
-
-use labkit_text::{Language, Text, text};
+use labkit_text::{Language, text};
 use labkit_work::Release;
 
 use super::text::{bugs_heading, duration, target_and_healing};
@@ -12,69 +10,90 @@ use crate::markdown_text::{code, escaped};
 impl Report {
     /// Formats the report with tables of checks and faults, and the details of each failed check.
     pub fn to_markdown(&self, language: Language) -> String {
-        let word = |word: Text| word.in_language(language);
-        let mut out = format!("# {}\n\n", escaped(self.title.for_language(language)));
-        let points = word(text!("points"));
-        let seed = word(text!("seed"));
-        let name = escaped(&self.submission);
-        let cluster = self.cluster.as_ref().map(|cluster| format!(" · {}", escaped(&cluster.to_string())));
-        let _ = writeln!(
-            out,
-            "**{}/{} {points}** · {name} · {seed} {} · labkit {}{}\n",
-            self.points,
-            self.points_max,
-            self.seed,
-            Release::current(),
-            cluster.unwrap_or_default()
-        );
+        let mut out = self.markdown_header(language);
+        out += &self.markdown_of_warnings(language);
+        out += &self.markdown_of_checks(language);
+        for (task, check) in self.checks().filter(|(_, check)| !check.verdict.is_good()) {
+            out += &markdown_of_failure(task, check, language);
+        }
+        out += &self.markdown_of_faults(language);
+        if !self.bugs.is_empty() {
+            out += &format!("\n## {}\n\n", bugs_heading().for_language(language));
+            out.extend(self.bugs.iter().map(|bug| format!("- {}\n", code(bug))));
+        }
+        if self.passed() {
+            out += &format!("\n{}\n", text!("All checks passed.").for_language(language));
+        }
+        out
+    }
+
+    /// Formats the title, and a line with the points and the facts about the run.
+    fn markdown_header(&self, language: Language) -> String {
+        let title = escaped(self.title.for_language(language));
+        let mut facts = vec![
+            format!("**{}/{} {}**", self.points, self.points_max, text!("points").for_language(language)),
+            escaped(&self.submission),
+            format!("{} {}", text!("seed").for_language(language), self.seed),
+            format!("labkit {}", Release::current()),
+        ];
+        if let Some(cluster) = &self.cluster {
+            facts.push(escaped(&cluster.to_string()));
+        }
+        format!("# {title}\n\n{}\n\n", facts.join(" · "))
+    }
+
+    fn markdown_of_warnings(&self, language: Language) -> String {
+        let label = text!("warning").in_language(language);
+        let mut quotes = String::new();
         for warning in self.all_warnings() {
             // The lines after the first quote the output of a program.
             let mut lines = warning.for_language(language).lines();
             let first = escaped(lines.next().unwrap_or_default());
-            let quoted: String = lines.map(|line| format!("\n>\n> {}", code(line))).collect();
-            let _ = writeln!(out, "> {}: {first}{quoted}\n", word(text!("warning")));
+            let output: String = lines.map(|line| format!("\n>\n> {}", code(line))).collect();
+            quotes += &format!("> {label}: {first}{output}\n\n");
         }
-        let columns = [text!("Check"), text!("Result"), text!("points", context = "column")].map(word);
-        let _ = writeln!(out, "| {} |\n|---|---|---:|", columns.join(" | "));
+        quotes
+    }
+
+    fn markdown_of_checks(&self, language: Language) -> String {
+        let headers = [text!("Check"), text!("Result"), text!("points", context = "column")];
+        let headers = headers.map(|header| header.in_language(language));
+        let mut table = format!("| {} |\n|---|---|---:|\n", headers.join(" | "));
         for (_, check) in self.checks() {
             let title = escaped(check.title.for_language(language));
             let mark = check.verdict.mark();
             let verdict = check.verdict.word(language);
-            let _ = writeln!(out, "| {title} | {mark} {verdict} | {} |", check.score(language));
+            table += &format!("| {title} | {mark} {verdict} | {} |\n", check.score(language));
         }
-        for (task, check) in self.checks().filter(|(_, check)| !check.verdict.is_good()) {
-            write_failure(&mut out, task, check, language);
+        table
+    }
+
+    fn markdown_of_faults(&self, language: Language) -> String {
+        if self.faults.is_empty() {
+            return String::new();
         }
-        if !self.faults.is_empty() {
-            let _ = writeln!(out, "\n## {}\n", word(text!("Faults")));
-            for fault in &self.faults {
-                let (target, healed) = target_and_healing(fault, language);
-                let _ =
-                    writeln!(out, "- {}: {} {}{healed}", duration(fault.at_ms), fault.verb, code(&target));
-            }
+        let mut section = format!("\n## {}\n\n", text!("Faults").for_language(language));
+        for fault in &self.faults {
+            let (target, healed) = target_and_healing(fault, language);
+            section += &format!("- {}: {} {}{healed}\n", duration(fault.at_ms), fault.verb, code(&target));
         }
-        if !self.bugs.is_empty() {
-            let _ = writeln!(out, "\n## {}\n", word(bugs_heading()));
-            out.extend(self.bugs.iter().map(|bug| format!("- {}\n", code(bug))));
-        }
-        if self.passed() {
-            let _ = writeln!(out, "\n{}", word(text!("All checks passed.")));
-        }
-        out
+        section
     }
 }
 
-/// Writes the title of a check that has not passed, its finding, its details and its hint.
-fn write_failure(out: &mut String, task: &str, check: &CheckReport, language: Language) {
-    let _ = writeln!(out, "\n**{task}/{}**: {}\n", check.id, escaped(check.title.for_language(language)));
+/// Formats the title of a check that has not passed, its finding, its details and its hint.
+fn markdown_of_failure(task: &str, check: &CheckReport, language: Language) -> String {
+    let title = escaped(check.title.for_language(language));
+    let mut out = format!("\n**{}**: {title}\n\n", check.qualified_id(task));
     if let Some(finding) = &check.finding {
-        out.push_str(&finding.to_markdown(language));
+        out += &finding.to_markdown(language);
     }
     for (label, value) in check.details(language) {
-        let _ = writeln!(out, "- {label}: {}", escaped(value));
+        out += &format!("- {label}: {}\n", escaped(value));
     }
     if let Some(hint) = &check.hint {
         let label = text!("hint").in_language(language);
-        let _ = writeln!(out, "- {label}: {}", escaped(hint.for_language(language)));
+        out += &format!("- {label}: {}\n", escaped(hint.for_language(language)));
     }
+    out
 }

@@ -7,56 +7,29 @@ use labkit_text::{Language, Text, text};
 use textwrap::{Options, WordSeparator, WordSplitter};
 use unicode_width::UnicodeWidthStr;
 
-use super::types::{CheckReport, FaultReport, Report};
+use super::types::{CheckReport, FaultReport, Report, StepReport};
 use crate::finding::label_columns;
+
+/// A report is never wrapped more narrowly than this, nor is the text after a label.
+const WIDTH_MIN: usize = 40;
+const TEXT_WIDTH_MIN: usize = 20;
+
+/// The columns of a check's line that its mark, its points and its verdict need.
+const BESIDE_TITLE_COLUMNS: usize = 26;
+
+/// The points of a check are right-aligned in this many columns.
+const POINTS_COLUMNS: usize = 5;
 
 impl Report {
     /// Formats the report as text. Lines are wrapped at `width` columns.
     pub fn to_text(&self, language: Language, width: usize) -> String {
-        let width = width.max(40);
-        let mut page = Page { text: String::new(), width, language };
-        page.line(0, &format!("{} ({})", self.title.for_language(language), self.lab));
-        let took = duration(self.virtual_ms);
-        let [seed, time, points] =
-            [text!("seed"), text!("virtual time"), text!("points")].map(|word| word.in_language(language));
-        let place = self.cluster.as_ref().map_or(time, |cluster| format!("{cluster} ·"));
-        page.line(0, &format!("{} · {seed} {} · {place} {took}", self.submission, self.seed));
-        for warning in self.all_warnings() {
-            page.continued(
-                format!("{}: ", text!("warning").for_language(language)),
-                warning.for_language(language),
-            );
-        }
-        let column =
-            self.checks().map(|(_, check)| check.title.for_language(language).width()).max().unwrap_or(0);
-        for task in &self.tasks {
-            page.heading(&task.title.clone().unwrap_or_else(|| Text::plain(&task.id)));
-            for check in &task.checks {
-                page.check(check, column.min(width - 26));
-            }
-        }
-        if !self.faults.is_empty() {
-            page.heading(&text!("Faults"));
-            for fault in &self.faults {
-                let (target, healed) = target_and_healing(fault, language);
-                let at = duration(fault.at_ms);
-                page.line(2, &format!("{at} {} {target} ({}){healed}", fault.verb, fault.id));
-            }
-        }
-        let failed: Vec<_> = self.steps.iter().filter(|step| step.error.is_some()).collect();
-        if !failed.is_empty() {
-            page.heading(&text!("Steps"));
-            for step in failed {
-                page.line(2, &format!("{} {}", duration(step.at_ms), step.command));
-                page.labelled(&text!("error"), step.error_text().unwrap_or_default().for_language(language));
-            }
-        }
-        if !self.bugs.is_empty() {
-            page.heading(&bugs_heading());
-            for bug in &self.bugs {
-                page.line(2, bug);
-            }
-        }
+        let mut page = Page { text: String::new(), width: width.max(WIDTH_MIN), language };
+        page.header(self);
+        page.tasks(self);
+        page.faults(&self.faults);
+        page.failed_steps(&self.steps);
+        page.bugs(&self.bugs);
+        let points = text!("points").in_language(language);
         page.line(0, "");
         page.line(0, &format!("{}/{} {points}", self.points, self.points_max));
         page.text
@@ -75,10 +48,11 @@ pub(super) fn target_and_healing(fault: &FaultReport, language: Language) -> (St
 }
 
 /// Formats the first line of a check. A long title continues on further lines.
-fn head(check: &CheckReport, language: Language, column: usize) -> Vec<String> {
+fn result_lines(check: &CheckReport, language: Language, column: usize) -> Vec<String> {
     let mut lines = wrapped(check.title.for_language(language), column);
     let points = check.score(language);
-    let blanks = " ".repeat(column.saturating_sub(lines[0].width()) + 5_usize.saturating_sub(points.width()));
+    let blanks =
+        " ".repeat(column.saturating_sub(lines[0].width()) + POINTS_COLUMNS.saturating_sub(points.width()));
     let mark = check.verdict.mark();
     let word = check.verdict.word(language);
     lines[0] = format!("{mark} {}{blanks}  {points}  {word}", lines[0]);
@@ -90,6 +64,7 @@ pub(super) fn duration(ms: u64) -> String {
     format_duration(Duration::from_millis(ms))
 }
 
+/// The text of a report while it is written.
 struct Page {
     text: String,
     width: usize,
@@ -97,6 +72,66 @@ struct Page {
 }
 
 impl Page {
+    /// Writes the title, the facts about the run, and the warnings.
+    fn header(&mut self, report: &Report) {
+        let language = self.language;
+        self.line(0, &format!("{} ({})", report.title.for_language(language), report.lab));
+        let seed = text!("seed").in_language(language);
+        let clock = match &report.cluster {
+            Some(cluster) => format!("{cluster} ·"),
+            None => text!("virtual time").in_language(language),
+        };
+        let elapsed = duration(report.virtual_ms);
+        self.line(0, &format!("{} · {seed} {} · {clock} {elapsed}", report.submission, report.seed));
+        for warning in report.all_warnings() {
+            let label = format!("{}: ", text!("warning").for_language(language));
+            self.write_after_label(label, warning.for_language(language));
+        }
+    }
+
+    fn tasks(&mut self, report: &Report) {
+        let widths = report.checks().map(|(_, check)| check.title.for_language(self.language).width());
+        let title_width = widths.max().unwrap_or(0).min(self.width - BESIDE_TITLE_COLUMNS);
+        for task in &report.tasks {
+            self.heading(&task.title.clone().unwrap_or_else(|| Text::plain(&task.id)));
+            for check in &task.checks {
+                self.check(check, title_width);
+            }
+        }
+    }
+
+    fn faults(&mut self, faults: &[FaultReport]) {
+        if !faults.is_empty() {
+            self.heading(&text!("Faults"));
+        }
+        for fault in faults {
+            let (target, healed) = target_and_healing(fault, self.language);
+            let at = duration(fault.at_ms);
+            self.line(2, &format!("{at} {} {target} ({}){healed}", fault.verb, fault.id));
+        }
+    }
+
+    fn failed_steps(&mut self, steps: &[StepReport]) {
+        let failed: Vec<&StepReport> = steps.iter().filter(|step| step.error.is_some()).collect();
+        if !failed.is_empty() {
+            self.heading(&text!("Steps"));
+        }
+        for step in failed {
+            let error = step.error_text().unwrap_or_default();
+            self.line(2, &format!("{} {}", duration(step.at_ms), step.command));
+            self.labelled(&text!("error"), error.for_language(self.language));
+        }
+    }
+
+    fn bugs(&mut self, bugs: &[String]) {
+        if !bugs.is_empty() {
+            self.heading(&bugs_heading());
+        }
+        for bug in bugs {
+            self.line(2, bug);
+        }
+    }
+
     fn line(&mut self, indent: usize, text: &str) {
         self.text.push_str(format!("{}{text}", " ".repeat(indent)).trim_end());
         self.text.push('\n');
@@ -110,7 +145,7 @@ impl Page {
     /// Writes the result of a check, and explains it unless the check has passed.
     fn check(&mut self, check: &CheckReport, title_width: usize) {
         let language = self.language;
-        for (index, line) in head(check, language, title_width).iter().enumerate() {
+        for (index, line) in result_lines(check, language, title_width).iter().enumerate() {
             self.line(if index == 0 { 2 } else { 4 }, line);
         }
         if check.verdict.is_good() {
@@ -133,14 +168,14 @@ impl Page {
     fn labelled(&mut self, label: &Text, text: &str) {
         let label = label.for_language(self.language);
         let blanks = " ".repeat(label_columns(self.language).saturating_sub(label.width()).max(1));
-        self.continued(format!("    {label}{blanks}"), text);
+        self.write_after_label(format!("    {label}{blanks}"), text);
     }
 
-    /// Wrapped lines are aligned with the text.
-    fn continued(&mut self, mut label: String, text: &str) {
+    /// Writes a label and a text. Wrapped lines are aligned with the start of the text.
+    fn write_after_label(&mut self, mut label: String, text: &str) {
         let indent = label.width();
         for line in text.lines() {
-            for part in wrapped(line, self.width.saturating_sub(indent).max(20)) {
+            for part in wrapped(line, self.width.saturating_sub(indent).max(TEXT_WIDTH_MIN)) {
                 self.line(0, &format!("{label}{part}"));
                 label = " ".repeat(indent);
             }

@@ -24,7 +24,7 @@ const NEAR_FAULT_MS: u64 = 15;
 const UNANSWERED_MAX: usize = 12;
 
 /// A write of a load generator, with the time of its response.
-struct Write {
+struct LoadWrite {
     root: RecordId,
     sent_ms: u64,
     answered_ms: Option<u64>,
@@ -46,31 +46,18 @@ pub fn timeline_excerpt(
     (timeline_of(kept), gaps)
 }
 
-/// Keeps at most `most` messages: first those near each event in `cues`, then one third of the rest from the start and
-/// two thirds from the end.
-fn shortened<'a>(records: Vec<&'a Record>, cues: &[u64], most: usize) -> (Vec<&'a Record>, Vec<TimelineGap>) {
-    if records.len() <= most {
+/// Keeps at most `messages_max` messages: first those near the times in `cues`, then one third of the rest from the
+/// start and two thirds from the end.
+fn shortened<'a>(
+    records: Vec<&'a Record>,
+    cues: &[u64],
+    messages_max: usize,
+) -> (Vec<&'a Record>, Vec<TimelineGap>) {
+    if records.len() <= messages_max {
         return (records, Vec::new());
     }
-    let mut keep = vec![false; records.len()];
-    let around = most * NEAR_CUES_MAX / MESSAGES_MAX / cues.len().max(1);
-    for cue in cues {
-        let at = records.partition_point(|record| millis(record.at) < *cue);
-        // Keep one quarter before the event and three quarters after it.
-        let near = at.saturating_sub(around / 4)..(at + around - around / 4).min(records.len());
-        keep[near].fill(true);
-    }
-    let mut left = most.saturating_sub(keep.iter().filter(|keep| **keep).count());
-    let head = left / 3;
-    for keep in keep.iter_mut().filter(|keep| !**keep).take(head) {
-        *keep = true;
-        left -= 1;
-    }
-    for keep in keep.iter_mut().rev().filter(|keep| !**keep).take(left) {
-        *keep = true;
-    }
-
-    let mut kept = Vec::with_capacity(most);
+    let keep = choose_messages(&records, cues, messages_max);
+    let mut kept = Vec::with_capacity(messages_max);
     let mut gaps = Vec::new();
     let mut last_kept = 0;
     for (record, keep) in records.into_iter().zip(keep) {
@@ -84,6 +71,29 @@ fn shortened<'a>(records: Vec<&'a Record>, cues: &[u64], most: usize) -> (Vec<&'
     (kept, gaps)
 }
 
+/// Returns for each record whether it is kept.
+fn choose_messages(records: &[&Record], cues: &[u64], messages_max: usize) -> Vec<bool> {
+    let mut keep = vec![false; records.len()];
+    let messages_per_cue = messages_max * NEAR_CUES_MAX / MESSAGES_MAX / cues.len().max(1);
+    for cue in cues {
+        let at = records.partition_point(|record| millis(record.at) < *cue);
+        // Keep one quarter before the event and three quarters after it.
+        let before = messages_per_cue / 4;
+        let end = (at + messages_per_cue - before).min(records.len());
+        keep[at.saturating_sub(before)..end].fill(true);
+    }
+    let mut room = messages_max.saturating_sub(keep.iter().filter(|keep| **keep).count());
+    let head = room / 3;
+    for keep in keep.iter_mut().filter(|keep| !**keep).take(head) {
+        *keep = true;
+        room -= 1;
+    }
+    for keep in keep.iter_mut().rev().filter(|keep| !**keep).take(room) {
+        *keep = true;
+    }
+    keep
+}
+
 /// Returns the relevant messages, without a limit on their number. Other messages are not rendered.
 pub(crate) fn relevant_messages(
     records: &[Record],
@@ -93,21 +103,22 @@ pub(crate) fn relevant_messages(
     timeline_of(relevant_records(records, loads, faults))
 }
 
+/// Leaves out heartbeats with their effects, the grader's requests, and most load writes.
 fn relevant_records<'a>(
     records: &'a [Record],
     loads: &BTreeSet<String>,
     faults: &[FaultReport],
 ) -> Vec<&'a Record> {
-    let mut groups = Groups::default();
+    let mut origins = Origins::default();
     for record in records {
-        groups.add(record, loads);
+        origins.add(record, loads);
     }
-    let selected = selected_writes(&groups.writes, faults);
+    let selected = selected_writes(&origins.writes, faults);
     // Sorted, because the records are.
     let mut hidden: Vec<RecordId> = Vec::new();
     let mut relevant = Vec::new();
     for record in records {
-        if let Some(root) = groups.roots.get(&record.id) {
+        if let Some(root) = origins.roots.get(&record.id) {
             if selected.contains(root) {
                 relevant.push(record);
             }
@@ -118,23 +129,23 @@ fn relevant_records<'a>(
             .is_some_and(|cause| hidden.last() == Some(&cause) || hidden.binary_search(&cause).is_ok());
         if has_hidden_cause || record.payload.is_routine() || is_commit_update(record) {
             hidden.push(record.id);
-        } else if !groups.graders.contains(&record.id) {
+        } else if !origins.of_grader.contains(&record.id) {
             relevant.push(record);
         }
     }
     relevant
 }
 
-/// Groups the records that belong to load writes or to the grader.
+/// Finds the records that load writes or the grader have caused.
 #[derive(Default)]
-struct Groups {
+struct Origins {
     /// For each record that a load write caused, the record of that write.
     roots: BTreeMap<RecordId, RecordId>,
-    writes: Vec<Write>,
-    graders: BTreeSet<RecordId>,
+    writes: Vec<LoadWrite>,
+    of_grader: BTreeSet<RecordId>,
 }
 
-impl Groups {
+impl Origins {
     fn add(&mut self, record: &Record, loads: &BTreeSet<String>) {
         let at_ms = millis(record.at);
         if let Some(root) = record.cause.and_then(|cause| self.roots.get(&cause).copied()) {
@@ -147,19 +158,19 @@ impl Groups {
             }
         } else if loads.contains(&*record.from) {
             self.roots.insert(record.id, record.id);
-            self.writes.push(Write { root: record.id, sent_ms: at_ms, answered_ms: None });
+            self.writes.push(LoadWrite { root: record.id, sent_ms: at_ms, answered_ms: None });
         } else if &*record.from == GRADER
             || &*record.to == GRADER
-            || record.cause.is_some_and(|cause| self.graders.contains(&cause))
+            || record.cause.is_some_and(|cause| self.of_grader.contains(&cause))
         {
-            self.graders.insert(record.id);
+            self.of_grader.insert(record.id);
         }
     }
 }
 
 /// Selects the load writes for the timeline: the first ones, those near a fault, unanswered ones, and the first
 /// successful one after each fault.
-fn selected_writes(writes: &[Write], faults: &[FaultReport]) -> BTreeSet<RecordId> {
+fn selected_writes(writes: &[LoadWrite], faults: &[FaultReport]) -> BTreeSet<RecordId> {
     let fault_times: Vec<u64> =
         faults.iter().filter(|fault| fault.error.is_none()).map(|fault| fault.at_ms).collect();
     let first = writes.iter().take(FIRST_WRITES);

@@ -27,6 +27,7 @@ pub struct Values {
 }
 
 impl Translations {
+    /// Collects the values in each language that any of the texts has.
     pub fn of(expected: &Text, actual: &Text, error: Option<&Text>) -> Translations {
         let values = |language| Values {
             expected: expected.in_language(language),
@@ -34,11 +35,13 @@ impl Translations {
             error: error.map(|error| error.in_language(language)),
         };
         let languages = [expected, actual].into_iter().chain(error).flat_map(Text::languages);
-        let mut all: BTreeMap<Language, Values> =
+        let mut by_language: BTreeMap<Language, Values> =
             languages.map(|language| (language, values(language))).collect();
-        Translations { in_korean: all.remove(&Language::Ko), in_other_languages: all }
+        let in_korean = by_language.remove(&Language::Ko);
+        Translations { in_korean, in_other_languages: by_language }
     }
 
+    /// Returns the values in the closest language. `None` means that English is the closest.
     pub fn get(&self, language: Language) -> Option<&Values> {
         match language.closest([Language::En].into_iter().chain(self.languages()))? {
             Language::Ko => self.in_korean.as_ref(),

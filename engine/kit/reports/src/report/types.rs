@@ -105,6 +105,7 @@ impl TimelineGap {
     }
 }
 
+/// The results of the checks of one task.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct TaskReport {
@@ -114,6 +115,7 @@ pub struct TaskReport {
     pub checks: Vec<CheckReport>,
 }
 
+/// The result of one check.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CheckReport {
@@ -148,6 +150,11 @@ pub struct CheckReport {
 }
 
 impl CheckReport {
+    /// Returns the id that is unique in the lab: `task/check`.
+    pub(crate) fn qualified_id(&self, task: &str) -> String {
+        format!("{task}/{}", self.id)
+    }
+
     /// Returns the expected value for a reader. It is empty if the title takes its place.
     pub fn expected_in(&self, language: Language) -> &str {
         if self.expects_code {
@@ -171,7 +178,7 @@ impl CheckReport {
         self.translations.error_in(language, self.error.as_deref())
     }
 
-    /// For example `2/5`. A check without points is a rule.
+    /// Formats the points, such as `2/5`. A check without points is shown as a rule.
     pub fn score(&self, language: Language) -> String {
         score(self.points, self.points_max, self.instructor_points).in_language(language)
     }
@@ -365,6 +372,7 @@ pub struct Tables {
     pub components: Vec<ComponentRow>,
 }
 
+/// A component and its state at the end of a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ComponentRow {
@@ -419,7 +427,7 @@ impl Report {
     /// Failed checks as `task/check`. Skipped checks are not included.
     pub fn failed(&self) -> Vec<String> {
         let failed = self.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
-        failed.map(|(task, check)| format!("{task}/{}", check.id)).collect()
+        failed.map(|(task, check)| check.qualified_id(task)).collect()
     }
 }
 

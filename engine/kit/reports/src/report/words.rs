@@ -5,18 +5,19 @@ use labkit_text::{Language, text};
 use super::types::Verdict;
 
 impl Verdict {
-    /// Label for users.
+    /// Returns the word that users see, such as `passed`.
     pub fn word(self, language: Language) -> String {
-        let word = match self {
+        let label = match self {
             Verdict::Passed => text!("passed"),
             Verdict::Failed => text!("failed"),
             Verdict::Skipped => text!("skipped"),
             Verdict::NotYet => text!("not yet"),
             Verdict::SoFar => text!("passing so far"),
         };
-        word.in_language(language)
+        label.in_language(language)
     }
 
+    /// Returns the symbol before the title of a check.
     pub(super) fn mark(self) -> char {
         match self {
             Verdict::Passed => '✓',
