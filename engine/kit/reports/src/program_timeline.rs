@@ -7,8 +7,10 @@ use labkit_cluster::TimelineEntry;
 use crate::message_fields::MessageFields;
 use crate::report::TimelineGap;
 
+/// Maximum number of lines in a timeline.
 const LINES_MAX: usize = 100;
 
+/// Maximum number of calls in a cycle that is folded.
 const CYCLE_CALLS_MAX: usize = 4;
 
 /// Fewer calls that succeed in the same way are not folded, because each may follow a step of its own.
@@ -17,6 +19,7 @@ const SUCCESSES_MIN: usize = 10;
 /// The first line of a replica after this long a silence matters as much as a fault, because it may have been paused.
 const SILENCE_MS: u64 = 8000;
 
+/// Selects and shortens the messages of a program. Also returns the gaps between them.
 pub fn program_timeline(mut messages: Vec<TimelineEntry>) -> (Vec<TimelineEntry>, Vec<TimelineGap>) {
     let calls: BTreeSet<u64> =
         messages.iter().filter(|message| message.kind == "Call").map(|call| call.id).collect();
@@ -37,6 +40,7 @@ fn is_error(message: &TimelineEntry) -> bool {
     message.fields.status_code().is_some_and(|code| code >= 400)
 }
 
+/// Whether a request asks for the API's groups or resources, as `/apis/apps/v1` does.
 fn is_discovery(message: &TimelineEntry) -> bool {
     message.fields.target().is_some_and(|path| path.starts_with("/apis") && path.matches('/').count() <= 3)
 }
@@ -48,9 +52,7 @@ fn fold_cycles(messages: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
     let mut lines = Vec::new();
     let mut rest = calls.as_slice();
     while !rest.is_empty() {
-        let mut cycles =
-            (1..=CYCLE_CALLS_MAX.min(rest.len())).filter_map(|length| Some((length, repeats(rest, length)?)));
-        let (length, count) = cycles.next().unwrap_or((1, 1));
+        let Cycle { length, count } = cycle_at_start(rest);
         for call in &rest[..length] {
             let first = lines.len();
             lines.extend_from_slice(call);
@@ -62,6 +64,22 @@ fn fold_cycles(messages: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
         rest = &rest[length * count..];
     }
     lines
+}
+
+/// A sequence of `length` calls that occurs `count` times in a row.
+struct Cycle {
+    length: usize,
+    count: usize,
+}
+
+/// Returns the shortest cycle that is worth folding, or else the first call alone.
+fn cycle_at_start(calls: &[&[TimelineEntry]]) -> Cycle {
+    for length in 1..=CYCLE_CALLS_MAX.min(calls.len()) {
+        if let Some(count) = repeats(calls, length) {
+            return Cycle { length, count };
+        }
+    }
+    Cycle { length: 1, count: 1 }
 }
 
 /// Returns how often the first `length` calls occur in a row, if that is often enough to fold them.

@@ -70,8 +70,8 @@ impl ObjectOrKey {
         let ObjectOrKey::Object { resource, name } = self else { return is_written };
         let is_watched = text("resource") == resource.qualified() && text("name") == name;
         let is_requested = self.is_target(text("target"));
-        let of_pod = text("pod").rsplit('/').next().unwrap_or_default();
-        is_written || is_watched || is_requested || (resource.gvk.kind == "Pod" && of_pod == name)
+        let pod_name = text("pod").rsplit('/').next().unwrap_or_default();
+        is_written || is_watched || is_requested || (resource.gvk.kind == "Pod" && pod_name == name)
     }
 
     /// Whether an etcd key belongs to this object.
@@ -92,10 +92,8 @@ impl ObjectOrKey {
             ObjectOrKey::Object { resource, .. } => {
                 let group = &resource.gvk.group;
                 let plural = &resource.plural;
-                match StoredKind::built_in()
-                    .iter()
-                    .find(|kind| kind.group == *group && kind.plural == *plural)
-                {
+                let mut built_in = StoredKind::built_in().iter();
+                match built_in.find(|kind| kind.group == *group && kind.plural == *plural) {
                     Some(kind) => kind.folder.clone(),
                     None => format!("/registry/{group}/{plural}/"),
                 }
@@ -103,6 +101,7 @@ impl ObjectOrKey {
         }
     }
 
+    /// Whether the path of a request names this object.
     fn is_target(&self, target: &str) -> bool {
         let ObjectOrKey::Object { resource, name } = self else { return false };
         let path: Vec<&str> = target.split('?').next().unwrap_or_default().split('/').collect();
@@ -163,9 +162,9 @@ impl Query {
 
     /// Filters recorded messages.
     pub fn filter(&self, mut entries: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
-        let about = self.object.as_ref().map(|wanted| related_messages(wanted, &entries));
+        let related = self.object.as_ref().map(|wanted| related_messages(wanted, &entries));
         entries.retain(|entry| {
-            let of_object = about.as_ref().is_none_or(|about| about.contains(&entry.id));
+            let of_object = related.as_ref().is_none_or(|related| related.contains(&entry.id));
             let of_component = self.component.as_ref().is_none_or(|name| {
                 matches_component(&entry.from, name) || matches_component(&entry.to, name)
             });
@@ -177,42 +176,41 @@ impl Query {
 
 /// Ids of the messages about an object, the requests that caused them, and the responses to these.
 fn related_messages(wanted: &ObjectOrKey, entries: &[TimelineEntry]) -> BTreeSet<u64> {
-    let mut about: BTreeSet<u64> =
+    let mut related: BTreeSet<u64> =
         entries.iter().filter(|entry| wanted.matches_entry(entry)).map(|entry| entry.id).collect();
     for entry in entries {
         let is_answer = entry.kind.ends_with("Response") || entry.fields.get("code").is_some();
-        if is_answer && entry.cause.is_some_and(|cause| about.contains(&cause)) {
-            about.insert(entry.id);
+        if is_answer && entry.cause.is_some_and(|cause| related.contains(&cause)) {
+            related.insert(entry.id);
         }
     }
     // A cause always comes before its effects, so one pass in reverse order finds all causes.
     for entry in entries.iter().rev() {
         // The cause of a request is a watch event, which also causes requests about other objects. It is not included.
         let is_request = entry.fields.get("target").is_some() || entry.fields.get("request").is_some();
-        if is_request || !about.contains(&entry.id) {
+        if is_request || !related.contains(&entry.id) {
             continue;
         }
         if let Some(cause) = entry.cause
             && let Ok(index) = entries.binary_search_by_key(&cause, |entry| entry.id)
             && entries[index].fields.get("target").is_some()
         {
-            about.insert(cause);
+            related.insert(cause);
         }
     }
-    about
+    related
 }
 
+/// Removes the grader's messages, and those that they have caused.
 fn without_grader(mut entries: Vec<TimelineEntry>) -> Vec<TimelineEntry> {
-    let mut removed = BTreeSet::new();
-    entries.retain(|entry| {
-        let is_of_grader = entry.from == GRADER
-            || entry.to == GRADER
-            || entry.cause.is_some_and(|cause| removed.contains(&cause));
-        if is_of_grader {
-            removed.insert(entry.id);
+    let mut of_grader = BTreeSet::new();
+    for entry in &entries {
+        let is_effect = entry.cause.is_some_and(|cause| of_grader.contains(&cause));
+        if entry.from == GRADER || entry.to == GRADER || is_effect {
+            of_grader.insert(entry.id);
         }
-        !is_of_grader
-    });
+    }
+    entries.retain(|entry| !of_grader.contains(&entry.id));
     entries
 }
 

@@ -17,6 +17,7 @@ pub const VERBS: &[&str] =
 /// HTTP methods that the trace records.
 pub const METHODS: &[&str] = &["GET", "POST", "PUT", "PATCH", "DELETE"];
 
+/// The verb and the resource of an API request, as authorization sees them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RequestInfo<'a> {
     pub verb: &'static str,
@@ -49,8 +50,8 @@ impl<'a> RequestInfo<'a> {
 
     /// Whether a permission for `target` covers this request. A permission for `pods` does not cover their
     /// subresources.
-    pub fn matches(&self, named: RbacTarget<'_>) -> bool {
-        match named {
+    pub fn matches(&self, target: RbacTarget<'_>) -> bool {
+        match target {
             RbacTarget::Path(path) => match path.strip_suffix('*') {
                 Some(beginning) => self.path.starts_with(beginning),
                 None => self.path == path,

@@ -6,6 +6,7 @@ use labkit_text::{Text, text};
 /// The name of each stage, with its results.
 pub type RequestStages = [(Text, Vec<Text>); 7];
 
+/// Describes each stage of a request, in the order in which the API server runs them.
 pub fn request_stages(report: &RequestReport) -> RequestStages {
     [
         (text!("authentication"), vec![user(report)]),
@@ -31,7 +32,7 @@ fn user(report: &RequestReport) -> Text {
 }
 
 fn flow_control(report: &RequestReport) -> Text {
-    let Some(result) = &report.flow_control else { return none() };
+    let Some(result) = &report.flow_control else { return not_reached() };
     let schema = &result.flow_schema;
     let level = &result.priority_level;
     let waited = result.waited_milliseconds;
@@ -46,7 +47,7 @@ fn flow_control(report: &RequestReport) -> Text {
 }
 
 fn authorization(report: &RequestReport) -> Text {
-    let Some(authorization) = &report.authorization else { return none() };
+    let Some(authorization) = &report.authorization else { return not_reached() };
     let decision = if authorization.allowed { text!("allowed") } else { text!("not allowed") };
     let reason = authorization.reason.replace('\n', "; ");
     if reason.is_empty() { decision } else { text!("{decision}: {reason}") }
@@ -54,7 +55,7 @@ fn authorization(report: &RequestReport) -> Text {
 
 fn mutation(report: &RequestReport) -> Vec<Text> {
     if report.mutation.is_empty() {
-        return vec![none()];
+        return vec![not_reached()];
     }
     let mut results = Vec::new();
     for result in report.mutation.iter().filter(|result| !result.changed.is_empty()) {
@@ -68,7 +69,7 @@ fn mutation(report: &RequestReport) -> Vec<Text> {
 
 fn validation(report: &RequestReport) -> Vec<Text> {
     if report.validation.is_empty() {
-        return vec![none()];
+        return vec![not_reached()];
     }
     let refusals: Vec<Text> = refusals(&report.validation).collect();
     if refusals.is_empty() { vec![text!("valid, and no plugin rejected it")] } else { refusals }
@@ -98,6 +99,7 @@ fn response(report: &RequestReport) -> Text {
     })
 }
 
-fn none() -> Text {
+/// The result of a stage that has recorded nothing.
+fn not_reached() -> Text {
     text!("none")
 }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::clients::GRADER;
-use crate::key_history::key_history;
+use crate::key_history::read_writes;
 use crate::query::ObjectOrKey;
 
 /// Maximum number of keys in a listing.
@@ -51,14 +51,15 @@ pub struct KeyAtRevision {
     pub value: Option<Value>,
 }
 
+/// Reads the content of a running cluster's etcd at a revision: all keys, or the wanted one with its value. Revision
+/// 0 is the latest.
 pub async fn read_revision(
     cluster: &Cluster,
     revision: i64,
     wanted: Option<&ObjectOrKey>,
 ) -> Result<StoreAtRevision, Text> {
     let client = cluster.etcd_client(GRADER);
-    let present = client.range(RangeRequest::key("\0")).await.map_err(|error| error.to_string())?;
-    let present = present.header.revision;
+    let present = current_revision(&client).await.map_err(|error| error.to_string())?;
     let at = if revision == 0 { present } else { revision };
     let request = match wanted {
         None => RangeRequest { keys_only: true, limit: KEYS_MAX, ..RangeRequest::prefix("") },
@@ -74,16 +75,14 @@ pub async fn read_revision(
     let mut keys: Vec<KeyAtRevision> =
         found.kvs.iter().map(|kv| Write::of(kv).as_key(wanted.is_some())).collect();
     let mut count = found.count;
+    let mut written_at = Vec::new();
     if let Some(wanted) = wanted {
         keys.retain(|key| wanted.is_key(&key.key));
         count = i64::try_from(keys.len()).unwrap_or(i64::MAX);
-    }
-    let mut written_at = Vec::new();
-    if let Some(wanted) = wanted {
         let key = keys.first().map_or_else(|| default_key(wanted), |first| first.key.clone());
-        let writes = key_history(cluster, &key).await.unwrap_or_default();
-        let revisions = writes.as_array().into_iter().flatten();
-        written_at.extend(revisions.filter_map(|write| write["revision"].as_i64()));
+        // After a compaction, the content is still shown, only without its earlier writes.
+        let writes = read_writes(cluster, &key).await.unwrap_or_default();
+        written_at.extend(writes.iter().map(|write| write.revision));
     }
     Ok(StoreAtRevision { revision: at, present, keys, count, written_at })
 }
@@ -112,6 +111,7 @@ struct Write {
 
 impl Write {
     fn of(kv: &KeyValue) -> Write {
+        // Nearly all values are valid UTF-8, for which the strict conversion is faster.
         let text = |bytes: &[u8]| {
             String::from_utf8(bytes.to_vec()).unwrap_or_else(|_| String::from_utf8_lossy(bytes).into_owned())
         };
@@ -145,7 +145,7 @@ pub async fn history(cluster: &Cluster) -> Option<StoreHistory> {
     history_since(cluster, 0, |_| true, READ_TIMEOUT).await
 }
 
-/// Reads the writes to some keys after a revision.
+/// Reads the writes to some keys after a revision. Returns `None` if etcd fails or does not answer in time.
 pub async fn history_since(
     cluster: &Cluster,
     revision: i64,
@@ -156,12 +156,13 @@ pub async fn history_since(
     tokio::time::timeout(timeout, read_history(&client, revision, is_wanted)).await.ok()?.ok()
 }
 
+/// Collects writes with a watch. If `after` has been compacted, it begins with the content at the compaction.
 async fn read_history(
     client: &Client,
     after: i64,
     is_wanted: fn(&[u8]) -> bool,
 ) -> Result<StoreHistory, EtcdError> {
-    let present = client.range(RangeRequest::key("\0")).await?.header.revision;
+    let present = current_revision(client).await?;
     let mut history = StoreHistory { oldest: 1, present, writes: Vec::new() };
     if present <= after.max(1) {
         return Ok(history);
@@ -202,7 +203,7 @@ impl StoreHistory {
         postcard::to_io(self, bytes).expect("a history is plain data")
     }
 
-    /// Also reads the JSON of earlier releases.
+    /// Decodes a history from a file, including the JSON of earlier releases.
     pub fn decode(bytes: &[u8]) -> std::io::Result<StoreHistory> {
         serde_json::from_slice(bytes).or_else(|_| postcard::from_bytes(bytes).map_err(std::io::Error::other))
     }
@@ -217,15 +218,15 @@ impl StoreHistory {
     /// Drops the oldest writes of a history that is too long. The state at the new oldest revision is kept.
     fn drop_oldest(&mut self) {
         let mut size: usize = self.writes.iter().map(Write::size).sum();
-        let mut forgotten = 0;
+        let mut dropped_count = 0;
         while size > HISTORY_MAX {
-            size -= self.writes[forgotten].size();
-            forgotten += 1;
+            size -= self.writes[dropped_count].size();
+            dropped_count += 1;
         }
-        if forgotten == 0 {
+        if dropped_count == 0 {
             return;
         }
-        let oldest = self.writes[forgotten - 1].mod_revision;
+        let oldest = self.writes[dropped_count - 1].mod_revision;
         let split = self.writes.partition_point(|write| write.mod_revision <= oldest);
         let kept = self.writes.split_off(split);
         let latest = std::mem::take(&mut self.writes).into_iter().map(|write| (write.key.clone(), write));
@@ -305,6 +306,11 @@ fn default_key(wanted: &ObjectOrKey) -> String {
             format!("{}{between}{name}", wanted.prefix())
         }
     }
+}
+
+/// Returns the latest revision of the store. The header of any response has it.
+async fn current_revision(client: &Client) -> Result<i64, EtcdError> {
+    Ok(client.range(RangeRequest::key("\0")).await?.header.revision)
 }
 
 #[cfg(test)]

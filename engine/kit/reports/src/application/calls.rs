@@ -39,7 +39,7 @@ pub enum Callee {
 }
 
 impl PodCall {
-    /// `now` is the time since the start of the simulation.
+    /// Describes a call by the result that its pod has seen. `now` is the time since the start of the simulation.
     pub fn new(pod: &Value, call: &Call, date: Timestamp, now: Duration) -> PodCall {
         let port = call.sent.port;
         let may_succeed = matches!(call.route.end, End::Arrived(_)) && now < call.at + ANSWER_TIME;
@@ -59,12 +59,14 @@ impl PodCall {
         PodCall { pod: ObjectKey::new(pod.namespace(), pod.name()), date, callee, problem }
     }
 
-    /// Addresses and names are reused, so a call says nothing about an object that was created later.
+    /// Whether the call was made before an object was created. Addresses and names are reused, so a call says nothing
+    /// about an object that was created later.
     fn precedes(&self, object: &Object) -> bool {
         object.metadata.creation_timestamp.is_some_and(|created| self.date < created)
     }
 }
 
+/// Adds a relation from each workload to each destination that its pods have called, with the latest result.
 pub(super) fn link(calls: &[PodCall], inventory: &Inventory<'_>, draft: &mut Draft) {
     let addresses = addresses(inventory);
     for calls in calls.chunk_by(|one, next| one.pod == next.pod) {
@@ -123,11 +125,11 @@ fn addresses<'a>(inventory: &Inventory<'a>) -> BTreeMap<Ipv4Addr, &'a Object> {
 fn unresolved_host<'a>(call: &'a PodCall, calls: &[PodCall]) -> Option<&'a str> {
     let Callee::Name(name) = &call.callee else { return None };
     let host = name.strip_suffix(&format!(".{}.svc.cluster.local", call.pod.namespace))?;
-    let tries =
+    let full_names =
         [name.clone(), format!("{host}.svc.cluster.local"), format!("{host}.cluster.local"), host.to_owned()]
             .map(Callee::Name);
     let mut answers = calls.iter().filter(|query| query.date >= call.date && query.problem.is_none());
-    let is_resolved = answers.any(|query| tries.contains(&query.callee));
+    let is_resolved = answers.any(|query| full_names.contains(&query.callee));
     (!is_resolved).then_some(host)
 }
 

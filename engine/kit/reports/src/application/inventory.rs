@@ -8,7 +8,7 @@ use crate::pod::Pod;
 /// Every namespace has this ConfigMap, and every pod mounts it.
 pub(super) const ROOT_CERTIFICATE: &str = "kube-root-ca.crt";
 
-/// Owners can form a circle.
+/// The most owners that are followed from an object. Owners can form a circle.
 const OWNERS_MAX: usize = 4;
 
 pub(super) struct Inventory<'a> {

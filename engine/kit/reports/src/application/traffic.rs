@@ -54,6 +54,7 @@ fn missing_service_port(service: &ServiceSpec, wanted: &BackendPort) -> Option<B
     }
 }
 
+/// Links a Service to each workload whose pods or template it selects, or else to a card for the missing pods.
 fn link_service(
     service: &Object,
     spec: &ServiceSpec,
@@ -88,7 +89,8 @@ fn link_service(
     }
 }
 
-/// A container can listen on a port that it does not declare, so only a named port is known to be missing.
+/// Returns why a Service has no endpoints among these pods. A container can listen on a port that it does not
+/// declare, so only a named port is known to be missing.
 fn missing_endpoints(service: &ServiceSpec, pods: &[&Pod]) -> Option<Breakage> {
     if pods.is_empty() {
         return Some(Breakage::NoPod);

@@ -16,6 +16,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 
+/// The threshold of shared randomness allows one coincidence in this many classes.
+const CLASSES_PER_COINCIDENCE: f64 = 10_000.0;
+/// The threshold in a small class, in bits.
+const BITS_FLOOR: f64 = 22.0;
+/// Maximum number of runs in which a generated ID can work. One that works in more may come from a tutorial.
+const RUNS_PER_ID_MAX: usize = 2;
+
 pub use sources::Passages;
 pub use times::{StepTime, Times};
 
@@ -89,27 +96,30 @@ struct Link {
 
 /// Compares the submissions of different students for one lab.
 pub fn find(class: &[(&str, &Fingerprint)]) -> Vec<Finding> {
-    let prints: Vec<&Fingerprint> = class.iter().map(|(_, print)| *print).collect();
-    let bits_min = bits_min(prints.len());
-    let mut found: BTreeMap<Vec<usize>, Vec<Evidence>> = BTreeMap::new();
+    let fingerprints: Vec<&Fingerprint> = class.iter().map(|(_, fingerprint)| *fingerprint).collect();
+    let bits_min = bits_min(fingerprints.len());
+    let mut evidence_by_group: BTreeMap<Vec<usize>, Vec<Evidence>> = BTreeMap::new();
     for links in [
-        same_seed(&prints),
-        times::links(&prints, bits_min),
-        same_ids(&prints, bits_min),
-        sources::links(&prints),
+        same_seed(&fingerprints),
+        times::links(&fingerprints, bits_min),
+        same_ids(&fingerprints, bits_min),
+        sources::links(&fingerprints),
     ] {
-        for (members, evidence) in groups(prints.len(), links) {
-            found.entry(members).or_default().push(evidence);
+        for (members, evidence) in groups(fingerprints.len(), links) {
+            evidence_by_group.entry(members).or_default().push(evidence);
         }
     }
-    found.entry(indexes_where(&prints, |print| print.is_solution)).or_default().push(Evidence::Solution);
-    found
-        .entry(indexes_where(&prints, |print| print.is_seed_removed))
+    evidence_by_group
+        .entry(indexes_where(&fingerprints, |fingerprint| fingerprint.is_solution))
+        .or_default()
+        .push(Evidence::Solution);
+    evidence_by_group
+        .entry(indexes_where(&fingerprints, |fingerprint| fingerprint.is_seed_removed))
         .or_default()
         .push(Evidence::SeedRemoved);
 
     let mut findings = Vec::new();
-    for (members, evidence) in found {
+    for (members, evidence) in evidence_by_group {
         if !members.is_empty() {
             let students = members.into_iter().map(|index| class[index].0.to_owned()).collect();
             findings.push(Finding { students, evidence });
@@ -118,28 +128,29 @@ pub fn find(class: &[(&str, &Fingerprint)]) -> Vec<Finding> {
     findings
 }
 
-fn indexes_where(prints: &[&Fingerprint], is_wanted: fn(&Fingerprint) -> bool) -> Vec<usize> {
-    (0..prints.len()).filter(|index| is_wanted(prints[*index])).collect()
+fn indexes_where(fingerprints: &[&Fingerprint], is_wanted: fn(&Fingerprint) -> bool) -> Vec<usize> {
+    (0..fingerprints.len()).filter(|index| is_wanted(fingerprints[*index])).collect()
 }
 
-/// Returns how much randomness two submissions must share. Then about one in 10,000 classes has a coincidence.
+/// Returns how many bits of randomness two submissions must share to count as copies.
 fn bits_min(students: usize) -> f64 {
     let pairs = (students as f64).powi(2) / 2.0;
-    (pairs * 10_000.0).log2().max(22.0)
+    (pairs * CLASSES_PER_COINCIDENCE).log2().max(BITS_FLOOR)
 }
 
-fn same_seed(prints: &[&Fingerprint]) -> Vec<Link> {
+/// Links the submissions that have the seed of another one, in their run or in an earlier attempt.
+fn same_seed(fingerprints: &[&Fingerprint]) -> Vec<Link> {
     let mut first_with = BTreeMap::new();
     let mut links = Vec::new();
-    for (index, print) in prints.iter().enumerate() {
-        let Some(seed) = print.seed else { continue };
+    for (index, fingerprint) in fingerprints.iter().enumerate() {
+        let Some(seed) = fingerprint.seed else { continue };
         let first = *first_with.entry(seed).or_insert(index);
         if first != index {
             links.push(Link { one: first, other: index, evidence: Evidence::SameSeed { seed } });
         }
     }
-    for (index, print) in prints.iter().enumerate() {
-        for &seed in &print.attempt_seeds {
+    for (index, fingerprint) in fingerprints.iter().enumerate() {
+        for &seed in &fingerprint.attempt_seeds {
             if let Some(&first) = first_with.get(&seed)
                 && first != index
             {
@@ -150,19 +161,21 @@ fn same_seed(prints: &[&Fingerprint]) -> Vec<Link> {
     links
 }
 
-fn same_ids(prints: &[&Fingerprint], bits_min: f64) -> Vec<Link> {
+/// Links the submissions that contain IDs which the run of another one has generated.
+fn same_ids(fingerprints: &[&Fingerprint], bits_min: f64) -> Vec<Link> {
     let mut holders: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    for (index, print) in prints.iter().enumerate() {
-        for id in print.ids.keys() {
+    for (index, fingerprint) in fingerprints.iter().enumerate() {
+        for id in fingerprint.ids.keys() {
             holders.entry(id).or_default().push(index);
         }
     }
     let mut shared: BTreeMap<(usize, usize), Vec<&str>> = BTreeMap::new();
     for (id, holders) in holders {
-        let owners: Vec<usize> = holders.iter().copied().filter(|index| prints[*index].ids[id]).collect();
-        // An ID that works in many runs was not generated by any of them. It may come from a tutorial.
-        let runs: BTreeSet<Option<u64>> = owners.iter().map(|index| prints[*index].seed).collect();
-        if runs.len() > 2 {
+        let owners: Vec<usize> =
+            holders.iter().copied().filter(|index| fingerprints[*index].ids[id]).collect();
+
+        let runs: BTreeSet<Option<u64>> = owners.iter().map(|index| fingerprints[*index].seed).collect();
+        if runs.len() > RUNS_PER_ID_MAX {
             continue;
         }
         let Some(&owner) = owners.first() else { continue };

@@ -53,6 +53,7 @@ impl Passages {
     }
 }
 
+/// Returns the hash of each passage in the sources.
 fn hashes(sources: &[&str]) -> BTreeSet<u32> {
     let mut hashes = BTreeSet::new();
     for source in sources {
@@ -98,13 +99,13 @@ struct SimilarPair {
 }
 
 /// Links the submissions with similar programs.
-pub(super) fn links(prints: &[&Fingerprint]) -> Vec<Link> {
+pub(super) fn links(fingerprints: &[&Fingerprint]) -> Vec<Link> {
     let mut pairs = Vec::new();
     // Equal programs count as one. Otherwise a program that many have copied would consist of idioms.
     let mut first_with = BTreeMap::new();
     let mut holders: BTreeMap<&[u8], Vec<usize>> = BTreeMap::new();
-    for (index, print) in prints.iter().enumerate() {
-        let passages = print.passages.0.as_bytes();
+    for (index, fingerprint) in fingerprints.iter().enumerate() {
+        let passages = fingerprint.passages.0.as_bytes();
         let first = *first_with.entry(passages).or_insert(index);
         if first == index {
             for passage in passages.chunks(DIGITS) {
@@ -114,7 +115,7 @@ pub(super) fn links(prints: &[&Fingerprint]) -> Vec<Link> {
             pairs.push(SimilarPair { percent: 100, one: first, other: index });
         }
     }
-    pairs.extend(similar_pairs(&holders, prints.len()));
+    pairs.extend(similar_pairs(&holders, fingerprints.len()));
     // A group is reported with its first link, so the weakest comes first.
     pairs.sort_unstable();
     let link = |SimilarPair { percent, one, other }| Link {
@@ -125,7 +126,8 @@ pub(super) fn links(prints: &[&Fingerprint]) -> Vec<Link> {
     pairs.into_iter().map(link).collect()
 }
 
-/// `holders` has the programs that contain each passage.
+/// Finds the pairs of programs that share enough passages other than idioms. `holders` has the programs that contain
+/// each passage.
 fn similar_pairs(holders: &BTreeMap<&[u8], Vec<usize>>, class_size: usize) -> Vec<SimilarPair> {
     let holders_max = (class_size / 10).clamp(IDIOM_THRESHOLD_MIN, IDIOM_THRESHOLD_MAX);
     let mut passage_counts = vec![0_usize; class_size];

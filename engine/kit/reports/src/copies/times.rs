@@ -31,6 +31,10 @@ const SKIP_BITS: f64 = 4.0;
 const START_BITS: f64 = 7.0;
 /// Minimum number of pauses in an alignment.
 const ALIGNED_MIN: usize = 4;
+/// Minimum number of different random intervals in two submissions whose times are all equal.
+const IDENTICAL_MIN: usize = 3;
+/// Pauses that differ by at most this much are no evidence of scaling, because two runs of a script differ as much.
+const SCALED_DIFFERENCE_MIN_MS: u64 = 6 * JITTER_MS;
 
 /// The time of a step, measured from the start of its task.
 #[derive(Clone, Copy)]
@@ -53,6 +57,7 @@ pub struct Times {
 }
 
 impl Times {
+    /// Computes the intervals between the first steps of a submission.
     pub fn of<'a>(steps: impl Iterator<Item = StepTime<'a>>) -> Times {
         let mut times = Times::default();
         let mut previous = None;
@@ -68,12 +73,18 @@ impl Times {
                 times.pauses.push(interval);
             }
         }
-        // A small class cannot reveal a script, but the lengths of its pauses do.
-        let is_sleep = |pause: &u64| pause % 1000 < COMMAND_MAX_MS;
-        if times.pauses.iter().filter(|pause| is_sleep(pause)).count() * 4 >= times.pauses.len() * 3 {
-            times.pauses.retain(|pause| !is_sleep(pause));
-        }
+        times.remove_sleeps();
         times
+    }
+
+    /// Removes the pauses of just over whole seconds, if they are at least three quarters of all. They come from a
+    /// script, which a class may be too small to reveal.
+    fn remove_sleeps(&mut self) {
+        let is_sleep = |pause: &u64| pause % 1000 < COMMAND_MAX_MS;
+        let sleeps = self.pauses.iter().filter(|pause| is_sleep(pause)).count();
+        if sleeps * 4 >= self.pauses.len() * 3 {
+            self.pauses.retain(|pause| !is_sleep(pause));
+        }
     }
 
     /// Whether the times come from a clock, and were not typed.
@@ -82,20 +93,22 @@ impl Times {
     }
 }
 
+/// Whether an interval looks typed, and not measured.
 fn is_round(interval: u64) -> bool {
     interval.is_multiple_of(50)
 }
 
+/// Whether two intervals differ by at most 2%.
 fn is_close(one: u64, other: u64) -> bool {
     one.abs_diff(other) * 50 <= one.max(other)
 }
 
 /// Returns the submissions whose times share at least `bits_min` of randomness.
-pub(super) fn links(prints: &[&Fingerprint], bits_min: f64) -> Vec<Link> {
-    let times: Vec<&Times> = prints.iter().map(|print| &print.times).collect();
+pub(super) fn links(fingerprints: &[&Fingerprint], bits_min: f64) -> Vec<Link> {
+    let times: Vec<&Times> = fingerprints.iter().map(|fingerprint| &fingerprint.times).collect();
     let pauses = personal_pauses(&times);
-    let mut links = identical(&times, &pauses, bits_min);
-    links.extend(aligned(&pauses, bits_min));
+    let mut links = link_identical(&times, &pauses, bits_min);
+    links.extend(link_aligned(&pauses, bits_min));
     links
 }
 
@@ -117,7 +130,8 @@ fn personal_pauses(class: &[&Times]) -> Vec<Vec<u64>> {
             let near = count(position, pause.saturating_sub(JITTER_MS), pause + JITTER_MS);
             // Equal pauses may be those of copies.
             let equal = count(position, pause, pause);
-            if near - equal < 2 + class.len() / 100 {
+            let is_common = near - equal >= 2 + class.len() / 100;
+            if !is_common {
                 pauses.push(pause);
             }
         }
@@ -132,7 +146,7 @@ fn pause_bits(pause: u64, window_ms: f64) -> f64 {
 }
 
 /// Finds submissions in which all intervals are equal.
-fn identical(class: &[&Times], pauses: &[Vec<u64>], bits_min: f64) -> Vec<Link> {
+fn link_identical(class: &[&Times], pauses: &[Vec<u64>], bits_min: f64) -> Vec<Link> {
     let mut order: Vec<usize> = (0..class.len()).collect();
     order.sort_by_key(|index| (&class[*index].intervals, &class[*index].starts));
     let mut links = Vec::new();
@@ -151,7 +165,7 @@ fn identical(class: &[&Times], pauses: &[Vec<u64>], bits_min: f64) -> Vec<Link> 
         let is_pause = |ms: &u64| pair.iter().all(|index| pauses[*index].contains(ms));
         let bits: f64 =
             random.iter().map(|ms| if is_pause(ms) { pause_bits(*ms, 1.0) } else { COMMAND_BITS }).sum();
-        if random.len() >= 3 && bits >= bits_min {
+        if random.len() >= IDENTICAL_MIN && bits >= bits_min {
             let evidence = Evidence::SameTimes { intervals: equal.len() };
             links.push(Link { one: pair[0], other: pair[1], evidence });
         }
@@ -169,7 +183,7 @@ struct Ratio {
 
 /// Finds submissions that share a sequence of pauses. Scaling does not change the ratio of two consecutive pauses, so
 /// sorting by this ratio brings a copy next to its original.
-fn aligned(class: &[Vec<u64>], bits_min: f64) -> Vec<Link> {
+fn link_aligned(class: &[Vec<u64>], bits_min: f64) -> Vec<Link> {
     let mut ratios = Vec::new();
     for (student, pauses) in class.iter().enumerate() {
         for (at, pair) in pauses.windows(2).enumerate() {
@@ -227,33 +241,49 @@ fn align(one: &[u64], other: &[u64], at: usize, other_at: usize) -> Option<Align
 
     let mut next = at + 2;
     let mut other_next = other_at + 2;
-    'pauses: loop {
-        for skipped in 0..=SKIPPED_MAX {
-            for other_skipped in 0..=SKIPPED_MAX {
-                let Some(bits) = bits_at(next + skipped, other_next + other_skipped) else { continue };
-                alignment.pauses += 1;
-                alignment.bits += if skipped + other_skipped == 0 { bits } else { bits - SKIP_BITS };
-                next += skipped + 1;
-                other_next += other_skipped + 1;
-                continue 'pauses;
-            }
-        }
-        break;
+    while let Some(found) =
+        next_match(|skipped, other_skipped| bits_at(next + skipped, other_next + other_skipped))
+    {
+        alignment.pauses += 1;
+        alignment.bits += found.bits;
+        next += found.skipped + 1;
+        other_next += found.other_skipped + 1;
     }
 
     // Two runs of one script have some equal pauses by chance. Unlike in a copy, the others are nearly equal.
     let before = at.min(other_at);
     let pairs = one[at - before..].iter().zip(&other[other_at - before..]);
-    let nearly_equal = pairs.filter(|(pause, theirs)| pause != theirs && is_close(**pause, **theirs)).count();
+    let nearly_equal =
+        pairs.filter(|(pause, other_pause)| pause != other_pause && is_close(**pause, **other_pause)).count();
     (nearly_equal * ALIGNED_MIN <= alignment.pauses).then_some(alignment)
+}
+
+/// The next two pauses that match, with the number of pauses before each that do not.
+struct Match {
+    skipped: usize,
+    other_skipped: usize,
+    bits: f64,
+}
+
+/// Finds the next match. `bits_after` compares the two pauses that follow the given numbers of skipped ones.
+fn next_match(bits_after: impl Fn(usize, usize) -> Option<f64>) -> Option<Match> {
+    for skipped in 0..=SKIPPED_MAX {
+        for other_skipped in 0..=SKIPPED_MAX {
+            let Some(bits) = bits_after(skipped, other_skipped) else { continue };
+            let bits = if skipped + other_skipped == 0 { bits } else { bits - SKIP_BITS };
+            return Some(Match { skipped, other_skipped, bits });
+        }
+    }
+    None
 }
 
 /// Returns the randomness that two pauses share, or `None` if they do not match. `span` is the time from which the scale
 /// was computed.
-fn match_bits(pause: u64, theirs: u64, scale: Option<f64>, span: f64) -> Option<f64> {
-    let Some(scale) = scale else { return (pause == theirs).then(|| pause_bits(pause, 1.0)) };
+fn match_bits(pause: u64, other_pause: u64, scale: Option<f64>, span: f64) -> Option<f64> {
+    let Some(scale) = scale else { return (pause == other_pause).then(|| pause_bits(pause, 1.0)) };
     // Scaled times were rounded to milliseconds, which also makes the scale inexact.
     let error_max = (1.0 + pause as f64 / span) * scale.max(1.0);
-    let fits = (pause as f64 * scale - theirs as f64).abs() <= error_max;
-    (fits && pause.abs_diff(theirs) > 6 * JITTER_MS).then(|| pause_bits(theirs, 2.0 * error_max))
+    let fits = (pause as f64 * scale - other_pause as f64).abs() <= error_max;
+    (fits && pause.abs_diff(other_pause) > SCALED_DIFFERENCE_MIN_MS)
+        .then(|| pause_bits(other_pause, 2.0 * error_max))
 }

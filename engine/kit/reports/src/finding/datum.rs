@@ -54,6 +54,7 @@ impl Datum {
         }
     }
 
+    /// Converts a raw value to the form that a report shows.
     fn finished(self) -> Datum {
         match self {
             Datum::Raw(Value::Null) => Datum::Nothing,
@@ -95,12 +96,13 @@ impl<T: Into<Datum>> From<Option<T>> for Datum {
 }
 
 impl Literal {
+    /// Formats a value, and shortens it if it is long.
     pub fn of(value: &Value) -> Literal {
         let text = match value {
-            Value::String(text) => format!("\"{}\"", escaped(&both_ends(text))),
+            Value::String(text) => format!("\"{}\"", escape(&elide_middle(text))),
             other => {
                 let mut room = LITERAL_MAX;
-                printable(&to_flow_yaml(&pruned(other, &mut room)), LITERAL_MAX, &[])
+                printable(&to_flow_yaml(&prune(other, &mut room)), LITERAL_MAX, &[])
             }
         };
         Literal { text, mark: None }
@@ -116,14 +118,14 @@ impl Literal {
     }
 
     /// Marks the part between a prefix and a suffix that the text shares with another one.
-    fn between(letters: &[char], same_start: usize, same_end: usize) -> Literal {
-        let (before, rest) = letters.split_at(same_start);
+    fn between(characters: &[char], same_start: usize, same_end: usize) -> Literal {
+        let (before, rest) = characters.split_at(same_start);
         let (marked, after) = rest.split_at(rest.len() - same_end);
         // The room that the suffix does not need is available to the prefix.
         let room = 2 * MARGIN_MAX - after.len().min(MARGIN_MAX);
-        let before = format!("\"{}", escaped(&ending(before, room)));
-        let marked = escaped(&beginning(marked, MARKED_MAX));
-        let after = escaped(&beginning(after, MARGIN_MAX));
+        let before = format!("\"{}", escape(&elide_start(before, room)));
+        let marked = escape(&elide_end(marked, MARKED_MAX));
+        let after = escape(&elide_end(after, MARGIN_MAX));
         let start = before.chars().count();
         let end = start + marked.chars().count();
         Literal { text: format!("{before}{marked}{after}\""), mark: (start < end).then_some([start, end]) }
@@ -133,14 +135,15 @@ impl Literal {
 /// Formats both values of a fact. If two texts are mostly the same, the part that differs is marked.
 pub(super) fn finished(found: Datum, wanted: Option<Datum>) -> (Datum, Option<Datum>) {
     if let (Datum::Raw(Value::String(found)), Some(Datum::Raw(Value::String(wanted)))) = (&found, &wanted)
-        && let Some([found, wanted]) = marked(found, wanted)
+        && let Some([found, wanted]) = mark_difference(found, wanted)
     {
         return (Datum::Literal(found), Some(Datum::Literal(wanted)));
     }
     (found.finished(), wanted.map(Datum::finished))
 }
 
-fn marked(found: &str, wanted: &str) -> Option<[Literal; 2]> {
+/// Marks the part in which two texts differ. Returns `None` if they are equal, or have too little in common.
+fn mark_difference(found: &str, wanted: &str) -> Option<[Literal; 2]> {
     let found: Vec<char> = found.chars().collect();
     let wanted: Vec<char> = wanted.chars().collect();
     let shorter = found.len().min(wanted.len());
@@ -155,22 +158,23 @@ fn marked(found: &str, wanted: &str) -> Option<[Literal; 2]> {
     Some([Literal::between(&found, same_start, same_end), Literal::between(&wanted, same_start, same_end)])
 }
 
-fn beginning(letters: &[char], length_max: usize) -> String {
+fn elide_end(characters: &[char], length_max: usize) -> String {
     // An ellipsis in place of a single letter would save nothing.
-    if letters.len() <= length_max + 1 {
-        return letters.iter().collect();
+    if characters.len() <= length_max + 1 {
+        return characters.iter().collect();
     }
-    letters[..length_max].iter().chain(&['…']).collect()
+    characters[..length_max].iter().chain(&['…']).collect()
 }
 
-fn ending(letters: &[char], length_max: usize) -> String {
-    if letters.len() <= length_max + 1 {
-        return letters.iter().collect();
+fn elide_start(characters: &[char], length_max: usize) -> String {
+    if characters.len() <= length_max + 1 {
+        return characters.iter().collect();
     }
-    ['…'].iter().chain(&letters[letters.len() - length_max..]).collect()
+    ['…'].iter().chain(&characters[characters.len() - length_max..]).collect()
 }
 
-fn both_ends(text: &str) -> String {
+/// Replaces the middle of a long text with an ellipsis.
+fn elide_middle(text: &str) -> String {
     let head = text.char_indices().nth(LITERAL_MAX / 2).map(|(end, _)| end);
     let tail = text.char_indices().nth_back(LITERAL_MAX / 4).map(|(start, _)| start);
     match head.zip(tail) {
@@ -179,23 +183,24 @@ fn both_ends(text: &str) -> String {
     }
 }
 
-fn escaped(text: &str) -> String {
+/// Escapes quotes and control characters, as in a Rust literal.
+fn escape(text: &str) -> String {
     let quoted = format!("{text:?}");
     quoted[1..quoted.len() - 1].to_owned()
 }
 
 /// Keeps only the first values, because formatting all would take long, and the rest would be cut off anyway.
-fn pruned(value: &Value, room: &mut usize) -> Value {
+fn prune(value: &Value, room: &mut usize) -> Value {
     let mut next = |item: &Value| {
         *room = room.checked_sub(1)?;
-        Some(pruned(item, room))
+        Some(prune(item, room))
     };
     match value {
         Value::Array(items) => items.iter().map_while(next).collect(),
         Value::Object(fields) => {
-            fields.iter().map_while(|(name, field)| Some((both_ends(name), next(field)?))).collect()
+            fields.iter().map_while(|(name, field)| Some((elide_middle(name), next(field)?))).collect()
         }
-        Value::String(text) => both_ends(text).into(),
+        Value::String(text) => elide_middle(text).into(),
         scalar => scalar.clone(),
     }
 }

@@ -7,7 +7,7 @@ use super::{Datum, Finding};
 use crate::markdown_text::{code, escaped};
 
 impl Finding {
-    /// Ends within a list, which the caller may continue.
+    /// Formats the finding. The result ends within a list, which the caller may continue.
     pub(crate) fn to_markdown(&self, language: Language) -> String {
         let prose = |text: &Text| escaped(text.for_language(language));
         let mut blocks: Vec<String> = self.says.iter().chain(&self.context).map(prose).collect();

@@ -1,5 +1,5 @@
-//! What a check has found, as data: the objects, their values beside the wanted ones, the cause, the student's own work, and where
-//! to look.
+//! The explanation of a failed check, as data: the values that were found and wanted, the cause, the student's own
+//! work, and a command that shows the failure.
 //!
 //! - `datum`: one value, and how it is shortened and marked.
 //! - `terminal`, `markdown`, `summary`: the renderers. That of a page is `book/theme/lab/finding.js`.
@@ -129,14 +129,17 @@ impl Fact {
         }
     }
 
+    /// Creates a fact whose label names a field or a variable.
     pub fn of_field(label: impl Into<Text>, found: impl Into<Datum>) -> Fact {
         Fact { label_kind: LabelKind::Field, ..Fact::new(label, found) }
     }
 
+    /// Adds a wanted value that is never hidden from the student.
     pub fn evidently_wanting(self, wanted: impl Into<Datum>) -> Fact {
         Fact { is_wanted_evident: true, ..self.wanting(wanted) }
     }
 
+    /// Adds the wanted value.
     pub fn wanting(self, wanted: impl Into<Datum>) -> Fact {
         Fact { wanted: Some(wanted.into()), ..self }
     }
@@ -148,6 +151,7 @@ impl Fact {
 }
 
 impl Finding {
+    /// Creates a finding with one subject.
     pub fn about(name: impl Into<Text>, facts: Vec<Fact>) -> Finding {
         Finding { subjects: vec![Subject::new(name, facts)], ..Finding::default() }
     }
@@ -249,10 +253,12 @@ impl Finding {
     }
 }
 
+/// Escapes and shortens a name or a label.
 fn one_line(text: &Text) -> Text {
     text.map(|text| printable(text, NAME_MAX, &[]))
 }
 
+/// Escapes and shortens a sentence, and keeps its line breaks.
 fn with_lines(text: &Text) -> Text {
     text.map(|text| printable(text, SENTENCE_MAX, &['\n']))
 }

@@ -17,6 +17,17 @@ use unicode_width::UnicodeWidthStr;
 
 use super::{Datum, Fact, Finding, Subject};
 
+/// The indentation of a fact's label, of the values below it, and of a value below a label in the student's work.
+const FACT_INDENT: usize = 2;
+const VALUE_INDENT: usize = 4;
+const WORK_VALUE_INDENT: usize = 6;
+
+/// The space between a label and its value.
+const GAP: usize = 2;
+
+/// Text is never wrapped more narrowly than this.
+const WIDTH_MIN: usize = 20;
+
 /// The indentation of a line that continues another.
 const HANGING: &str = "    ";
 
@@ -32,13 +43,14 @@ pub enum Role {
     Command,
 }
 
+/// A line of a terminal, as pieces of text with their roles.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Line(pub Vec<(Role, String)>);
 
 /// The width of the labels below a check, such as `cause` and `hint`, with the space after them.
 pub fn label_columns(language: Language) -> usize {
     let labels = [text!("wanted"), text!("found"), text!("error"), text!("hint"), cause(), file(), look()];
-    2 + labels.iter().map(|label| label.for_language(language).width()).max().unwrap_or(0)
+    GAP + labels.iter().map(|label| label.for_language(language).width()).max().unwrap_or(0)
 }
 
 pub(super) fn cause() -> Text {
@@ -96,7 +108,8 @@ struct Columns {
     found: usize,
 }
 
-struct Page {
+/// The lines of a finding while they are written.
+struct Layout {
     lines: Vec<Line>,
     language: Language,
     width: usize,
@@ -105,45 +118,46 @@ struct Page {
 impl Finding {
     /// Returns lines of at most `width` columns. Only a command and a marked value are never wrapped.
     pub fn lines(&self, language: Language, width: usize) -> Vec<Line> {
-        let mut page = Page { lines: Vec::new(), language, width };
+        let mut layout = Layout { lines: Vec::new(), language, width };
         for sentence in self.says.iter().chain(&self.context) {
-            page.wrap(Line::default(), Role::Plain, sentence);
+            layout.wrap(Line::default(), Role::Plain, sentence);
         }
         for subject in &self.subjects {
-            page.subject(subject);
+            layout.write_subject(subject);
         }
         if self.omitted > 0 {
-            page.wrap(Line::default(), Role::Label, &more(self.omitted));
+            layout.wrap(Line::default(), Role::Label, &more(self.omitted));
         }
         for note in &self.notes {
-            page.wrap(Line::default(), Role::Plain, note);
+            layout.wrap(Line::default(), Role::Plain, note);
         }
         if let Some(text) = &self.cause {
-            page.wrap(page.label(0, &cause()), Role::Plain, text);
+            layout.wrap(layout.label(0, &cause()), Role::Plain, text);
         }
         if !self.work.is_empty() {
-            page.wrap(Line::default(), Role::Label, &your_work());
+            layout.wrap(Line::default(), Role::Label, &your_work());
             for subject in &self.work {
-                page.work(subject);
+                layout.write_work(subject);
             }
         }
         if !self.places.is_empty() {
-            page.wrap(page.label(0, &file()), Role::Plain, &self.places.join(", ").into());
+            layout.wrap(layout.label(0, &file()), Role::Plain, &self.places.join(", ").into());
         }
         if let Some(command) = &self.command {
-            let mut line = page.label(0, &look());
+            let mut line = layout.label(0, &look());
             line.0.push((Role::Command, command.clone()));
-            page.lines.push(line);
+            layout.lines.push(line);
         }
-        page.lines
+        layout.lines
     }
 }
 
-impl Page {
-    fn subject(&mut self, Subject { name, facts, .. }: &Subject) {
+impl Layout {
+    /// Writes the name of a subject, and its facts below it.
+    fn write_subject(&mut self, Subject { name, facts, .. }: &Subject) {
         if name.en.is_empty() {
             for fact in facts {
-                self.stacked(0, fact);
+                self.write_stacked(0, fact);
             }
             return;
         }
@@ -153,7 +167,7 @@ impl Page {
             Some((whole, others)) if whole.label.en.is_empty() => {
                 // A fact without a label is about the subject as a whole, and shares its line.
                 let columns = Columns { label: head.width(), found: 0 };
-                self.fact(head, whole, columns, 2);
+                self.write_fact(head, whole, columns, FACT_INDENT);
                 facts = others;
             }
             _ if head.width() > self.width => self.wrap(Line::default(), Role::Name, name),
@@ -161,37 +175,38 @@ impl Page {
         }
         let columns = self.columns(facts);
         for fact in facts {
-            self.fact(self.head(fact), fact, columns, 4);
+            self.write_fact(self.head(fact), fact, columns, VALUE_INDENT);
         }
     }
 
-    /// A value that does not fit beside its label goes below it.
-    fn work(&mut self, subject: &Subject) {
-        self.hang(2, Role::Name, subject.name.for_language(self.language));
+    /// Writes an object or a step of the student's own work. A value that does not fit beside its label goes below
+    /// it.
+    fn write_work(&mut self, subject: &Subject) {
+        self.write_hanging(FACT_INDENT, Role::Name, subject.name.for_language(self.language));
         for fact in &subject.facts {
             let value = fact.found.text();
-            let mut line = Line::of(4, Role::Label, fact.label.for_language(self.language));
-            line.pad_to(line.width() + 2);
+            let mut line = Line::of(VALUE_INDENT, Role::Label, fact.label.for_language(self.language));
+            line.pad_to(line.width() + GAP);
             let is_short = line.width() + value.for_language(self.language).width() <= self.width;
             if is_short || line.width() <= self.width / 3 {
                 self.wrap(line, Role::Plain, &value);
             } else {
-                self.path(4, fact.label.for_language(self.language));
-                self.wrap(Line::of(6, Role::Plain, ""), Role::Plain, &value);
+                self.write_path(VALUE_INDENT, fact.label.for_language(self.language));
+                self.wrap(Line::of(WORK_VALUE_INDENT, Role::Plain, ""), Role::Plain, &value);
             }
         }
     }
 
     /// Writes a text whose further lines are indented more than its first.
-    fn hang(&mut self, indent: usize, role: Role, text: &str) {
+    fn write_hanging(&mut self, indent: usize, role: Role, text: &str) {
         let options = wrapping(self.width.saturating_sub(indent)).subsequent_indent(HANGING);
         for part in textwrap::wrap(text, options) {
             self.lines.push(Line::of(indent, role, &part));
         }
     }
 
-    /// A long path breaks after a dot.
-    fn path(&mut self, indent: usize, path: &str) {
+    /// Writes the path of a field. A long one breaks after a dot.
+    fn write_path(&mut self, indent: usize, path: &str) {
         let mut broken = String::new();
         let mut width = indent;
         for part in path.split_inclusive('.') {
@@ -202,11 +217,11 @@ impl Page {
             broken.push_str(part);
             width += part.width();
         }
-        self.hang(indent, Role::Label, &broken);
+        self.write_hanging(indent, Role::Label, &broken);
     }
 
     fn head(&self, fact: &Fact) -> Line {
-        Line::of(2, Role::Plain, fact.label.for_language(self.language))
+        Line::of(FACT_INDENT, Role::Plain, fact.label.for_language(self.language))
     }
 
     /// Aligns the facts that fit on a line, unless one of them would then be too wide.
@@ -223,14 +238,15 @@ impl Page {
         if short.iter().all(|fact| fits(fact, columns)) { columns } else { Columns::default() }
     }
 
-    fn fact(&mut self, mut head: Line, fact: &Fact, columns: Columns, indent: usize) {
+    /// Writes a fact on the line `head` if it fits, and otherwise below it.
+    fn write_fact(&mut self, mut head: Line, fact: &Fact, columns: Columns, indent: usize) {
         if let Some(line) = self.inline(head.clone(), fact, columns) {
             return self.lines.push(line);
         }
         if let Some((role, label)) = head.0.pop() {
             self.wrap(head, role, &label.into());
         }
-        self.stacked(indent, fact);
+        self.write_stacked(indent, fact);
     }
 
     /// Continues `line` with the values of a fact. Returns `None` if they do not fit.
@@ -250,14 +266,16 @@ impl Page {
         (line.width() <= self.width && !line.text().contains('\n')).then_some(line)
     }
 
-    fn stacked(&mut self, indent: usize, fact: &Fact) {
-        self.value(self.label(indent, &text!("found")), role_of_found(fact), &fact.found);
+    /// Writes the found and the wanted value on lines of their own.
+    fn write_stacked(&mut self, indent: usize, fact: &Fact) {
+        self.write_value(self.label(indent, &text!("found")), role_of_found(fact), &fact.found);
         if let Some(wanted) = &fact.wanted {
-            self.value(self.label(indent, &text!("wanted")), role_of_wanted(fact), wanted);
+            self.write_value(self.label(indent, &text!("wanted")), role_of_wanted(fact), wanted);
         }
     }
 
-    fn value(&mut self, mut line: Line, role: Role, datum: &Datum) {
+    /// Continues `line` with a value, and puts carets below its marked part.
+    fn write_value(&mut self, mut line: Line, role: Role, datum: &Datum) {
         let Datum::Literal(literal @ super::Literal { mark: Some(_), .. }) = datum else {
             return self.wrap(line, role, &datum.text());
         };
@@ -267,6 +285,7 @@ impl Page {
         self.lines.extend([line, carets]);
     }
 
+    /// Begins a line with a label that is padded to the common width.
     fn label(&self, indent: usize, label: &Text) -> Line {
         let mut line = Line::of(indent, Role::Label, label.for_language(self.language));
         line.pad_to(indent + label_columns(self.language));
@@ -285,14 +304,14 @@ impl Page {
 }
 
 fn wrapping(width: usize) -> Options<'static> {
-    Options::new(width.max(20))
+    Options::new(width.max(WIDTH_MIN))
         .word_separator(WordSeparator::AsciiSpace)
         .word_splitter(WordSplitter::NoHyphenation)
         .wrap_algorithm(WrapAlgorithm::FirstFit)
 }
 
 fn role_of_found(fact: &Fact) -> Role {
-    if fact.wanted.is_some() && !fact.is_same_but_for_other_mark(&fact.found) {
+    if fact.wanted.is_some() && !fact.is_unmarked_beside_marked(&fact.found) {
         Role::Found
     } else {
         Role::Plain
@@ -302,14 +321,14 @@ fn role_of_found(fact: &Fact) -> Role {
 fn role_of_wanted(fact: &Fact) -> Role {
     match &fact.wanted {
         Some(Datum::Hidden) => Role::Label,
-        Some(wanted) if !fact.is_same_but_for_other_mark(wanted) => Role::Wanted,
+        Some(wanted) if !fact.is_unmarked_beside_marked(wanted) => Role::Wanted,
         _ => Role::Plain,
     }
 }
 
 impl Fact {
     /// Whether only the other value has a marked part, as `"30s"` has beside `"30"`.
-    fn is_same_but_for_other_mark(&self, datum: &Datum) -> bool {
+    fn is_unmarked_beside_marked(&self, datum: &Datum) -> bool {
         let is_marked = |datum: &Datum| matches!(datum, Datum::Literal(literal) if literal.mark.is_some());
         !is_marked(datum) && self.wanted.iter().chain([&self.found]).any(is_marked)
     }

@@ -39,6 +39,7 @@ pub struct FindingGroup {
     pub first_cause: Option<Text>,
 }
 
+/// A fact that all members of a group have.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct GroupedFact {
     pub subject: Text,
@@ -72,7 +73,7 @@ impl ClassReport {
         for graded in self.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded) {
             for (task, check) in graded.checks().filter(|(_, check)| has_failed(check)) {
                 let failure = Failure { student: &graded.student, check, variants: variants_of(graded) };
-                failures.entry(format!("{task}/{}", check.id)).or_default().push(failure);
+                failures.entry(check.qualified_id(task)).or_default().push(failure);
             }
         }
         let mut checks = Vec::new();
@@ -83,7 +84,7 @@ impl ClassReport {
                     check: row.check,
                     title: row.title,
                     failed,
-                    groups: grouped(failures),
+                    groups: group_by_finding(failures),
                 });
             }
         }
@@ -92,7 +93,8 @@ impl ClassReport {
     }
 }
 
-/// A check in a task that the student has not reached was never evaluated, and says nothing about the lab.
+/// Whether a check was evaluated and has failed. A check in a task that the student has not reached was never
+/// evaluated, and says nothing about the lab.
 fn has_failed(check: &CheckReport) -> bool {
     check.verdict == Verdict::Failed && (check.finding.is_some() || check.at_ms > 0)
 }
@@ -102,7 +104,8 @@ fn variants_of(graded: &GradedSubmission) -> &BTreeMap<String, String> {
     graded.work.as_ref().map_or(&NONE, |work| &work.variants)
 }
 
-fn grouped(failures: Vec<Failure<'_>>) -> Vec<FindingGroup> {
+/// Groups the failures of one check, the largest group first.
+fn group_by_finding(failures: Vec<Failure<'_>>) -> Vec<FindingGroup> {
     let mut by_keys: BTreeMap<BTreeSet<FactKey>, Vec<Failure<'_>>> = BTreeMap::new();
     for failure in failures {
         by_keys.entry(failure.keys()).or_default().push(failure);
@@ -142,15 +145,17 @@ impl<'a> Failure<'a> {
         self.check.finding.as_ref()?.cause.clone()
     }
 
-    fn masked(&self, text: &str) -> String {
+    /// Removes this student's names and variants from a text.
+    fn mask(&self, text: &str) -> String {
         without_names(&without_variants(text, self.variants))
     }
 
+    /// Returns the keys that decide the group of this failure.
     fn keys(&self) -> BTreeSet<FactKey> {
         let facts = self.facts();
         if facts.is_empty() {
             return BTreeSet::from([FactKey {
-                found: self.masked(&self.sentences().en),
+                found: self.mask(&self.sentences().en),
                 ..FactKey::default()
             }]);
         }
@@ -163,16 +168,16 @@ impl<'a> Failure<'a> {
         let subject = if is_absent && fact.label.en.is_empty() {
             without_variants(&subject.en, self.variants)
         } else {
-            self.masked(&subject.en)
+            self.mask(&subject.en)
         };
         let is_chosen = is_chosen_field(&fact.label.en);
-        let found = if is_chosen && !is_absent { String::new() } else { self.masked(&fact.found.text().en) };
+        let found = if is_chosen && !is_absent { String::new() } else { self.mask(&fact.found.text().en) };
         // A wanted value can be computed from the variants, or be the student's name for another object.
         let wanted = match &fact.wanted {
-            Some(wanted) if self.variants.is_empty() && !is_chosen => self.masked(&wanted.text().en),
+            Some(wanted) if self.variants.is_empty() && !is_chosen => self.mask(&wanted.text().en),
             _ => String::new(),
         };
-        FactKey { subject, label: self.masked(&fact.label.en), found, wanted }
+        FactKey { subject, label: self.mask(&fact.label.en), found, wanted }
     }
 }
 
@@ -189,7 +194,7 @@ impl FindingGroup {
             }
         }
         let summary = if facts.is_empty() {
-            shared(members.iter().map(Failure::sentences), first)
+            shared_text(members.iter().map(Failure::sentences), first)
         } else {
             summarize(&facts, members)
         };
@@ -221,14 +226,15 @@ impl GroupedFact {
     fn of(key: &FactKey, members: &[Failure<'_>]) -> GroupedFact {
         let mut facts: Vec<(&Text, &Fact)> = Vec::new();
         for member in members {
-            facts
-                .extend(member.facts().into_iter().find(|(subject, fact)| member.key(subject, fact) == *key));
+            let same_fact =
+                member.facts().into_iter().find(|(subject, fact)| member.key(subject, fact) == *key);
+            facts.extend(same_fact);
         }
         let wanted: Vec<Text> =
             facts.iter().filter_map(|(_, fact)| fact.wanted.as_ref()).map(Datum::text).collect();
         GroupedFact {
-            subject: shared(facts.iter().map(|(subject, _)| (*subject).clone()), &members[0]),
-            label: shared(facts.iter().map(|(_, fact)| fact.label.clone()), &members[0]),
+            subject: shared_text(facts.iter().map(|(subject, _)| (*subject).clone()), &members[0]),
+            label: shared_text(facts.iter().map(|(_, fact)| fact.label.clone()), &members[0]),
             found: commonest(facts.iter().map(|(_, fact)| fact.found.text())),
             wanted: (!wanted.is_empty()).then(|| commonest(wanted)),
         }
@@ -275,7 +281,7 @@ fn details(members: &[Failure<'_>]) -> Vec<Text> {
 }
 
 /// Returns the text that all members have, or else that of the first one, without its names and variants.
-fn shared(mut texts: impl Iterator<Item = Text>, first_member: &Failure<'_>) -> Text {
+fn shared_text(mut texts: impl Iterator<Item = Text>, first_member: &Failure<'_>) -> Text {
     let first = texts.next().unwrap_or_default();
-    if texts.all(|text| text.en == first.en) { first } else { first.map(|text| first_member.masked(text)) }
+    if texts.all(|text| text.en == first.en) { first } else { first.map(|text| first_member.mask(text)) }
 }

@@ -12,6 +12,9 @@ use labkit_cluster::TimelineEntry;
 use super::label::label;
 use super::summary::{MessageGroup, kind_of};
 
+/// The characters after which a text is split into parts.
+const SEPARATORS: [char; 3] = [' ', '/', '='];
+
 /// Maximum number of messages in a round.
 const ROUND_MAX: usize = 16;
 
@@ -28,13 +31,13 @@ struct Key<'a> {
     changes_before: usize,
 }
 
+/// Groups the repeated messages. `change_times` has the sorted times of faults and steps.
 pub(super) fn collapse<'a>(messages: &[&'a TimelineEntry], change_times: &[u64]) -> Vec<MessageGroup<'a>> {
     let keys: Vec<Key<'a>> = messages.iter().map(|message| key(message, change_times)).collect();
     let mut groups = Vec::new();
     let mut at = 0;
     while at < messages.len() {
-        let (round, rounds) = longest_run(&keys[at..], &messages[at..]);
-        let run = at..at + round * rounds;
+        let run = at..at + longest_repetition(&keys[at..], &messages[at..]);
         groups.extend(group_rounds(&messages[run.clone()], &keys[run.clone()]));
         at = run.end;
     }
@@ -51,27 +54,38 @@ fn key<'a>(message: &'a TimelineEntry, change_times: &[u64]) -> Key<'a> {
     }
 }
 
-/// Finds the round that covers the most messages from here on. Returns its length and the number of repetitions.
-fn longest_run(keys: &[Key<'_>], messages: &[&TimelineEntry]) -> (usize, usize) {
-    let mut best = (1, 1);
-    for round in 1..=ROUND_MAX.min(keys.len() / 2) {
-        let mut pattern: Vec<&Key<'_>> = keys[..round].iter().collect();
-        pattern.sort();
-        let is_next = |index: &usize| {
-            let begin = index * round;
-            let Some(next) = keys.get(begin..begin + round) else { return false };
-            let mut next: Vec<&Key<'_>> = next.iter().collect();
-            next.sort();
-            keys[begin] == keys[0]
-                && next == pattern
-                && messages[begin].at_ms <= messages[begin - 1].at_ms + WAIT_MS
-        };
-        let rounds = 1 + (1..).take_while(is_next).count();
-        if rounds > 1 && round * rounds > best.0 * best.1 {
-            best = (round, rounds);
+/// Returns how many messages at the start belong to the round whose repetitions cover the most. That is 1 if no round
+/// repeats.
+fn longest_repetition(keys: &[Key<'_>], messages: &[&TimelineEntry]) -> usize {
+    let mut longest = 1;
+    for round_length in 1..=ROUND_MAX.min(keys.len() / 2) {
+        let rounds = count_rounds(keys, messages, round_length);
+        if rounds > 1 {
+            longest = longest.max(round_length * rounds);
         }
     }
-    best
+    longest
+}
+
+/// Returns how often the first `round_length` messages occur in a row.
+fn count_rounds(keys: &[Key<'_>], messages: &[&TimelineEntry], round_length: usize) -> usize {
+    let first_round = sorted(&keys[..round_length]);
+    let mut count = 1;
+    for round in keys.chunks_exact(round_length).skip(1) {
+        let start = count * round_length;
+        let follows_soon = messages[start].at_ms <= messages[start - 1].at_ms + WAIT_MS;
+        if !follows_soon || round[0] != keys[0] || sorted(round) != first_round {
+            break;
+        }
+        count += 1;
+    }
+    count
+}
+
+fn sorted<'a>(keys: &'a [Key<'a>]) -> Vec<&'a Key<'a>> {
+    let mut sorted: Vec<&Key<'_>> = keys.iter().collect();
+    sorted.sort();
+    sorted
 }
 
 /// Groups the messages of several rounds, in the order of the first round.
@@ -92,6 +106,7 @@ fn group_rounds<'a>(messages: &[&'a TimelineEntry], keys: &[Key<'a>]) -> Vec<Mes
     groups
 }
 
+/// Returns a group of one message.
 pub(super) fn single(message: &TimelineEntry) -> MessageGroup<'_> {
     MessageGroup {
         first: message,
@@ -104,7 +119,7 @@ pub(super) fn single(message: &TimelineEntry) -> MessageGroup<'_> {
 
 /// Splits a text after spaces, `/` and `=`.
 fn parts(text: &str) -> impl Iterator<Item = &str> {
-    text.split_inclusive([' ', '/', '='])
+    text.split_inclusive(SEPARATORS)
 }
 
 /// Replaces all parts with digits: `put seq/17` and `put seq/18` have the same shape.
@@ -120,7 +135,7 @@ fn common(one: &str, other: &str) -> String {
             common.push_str(part);
         } else {
             common.push('…');
-            let separator = part.chars().next_back().filter(|last| [' ', '/', '='].contains(last));
+            let separator = part.chars().next_back().filter(|last| SEPARATORS.contains(last));
             common.extend(separator);
         }
     }

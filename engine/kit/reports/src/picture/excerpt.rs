@@ -16,6 +16,9 @@ use crate::clients::GRADER;
 use crate::report::{FaultReport, Report, StepKind, StepReport};
 use crate::store_history::StoreHistory;
 
+/// A live lab shows one write of a load generator in this time.
+const LIVE_LOAD_INTERVAL_MS: u64 = 5_000;
+
 /// Maximum number of messages in an excerpt. The latest are kept.
 const MESSAGES_MAX: usize = 20_000;
 
@@ -89,12 +92,18 @@ pub struct Extractor {
     has_api: bool,
     /// Records that are left out with all their effects.
     hidden: BTreeSet<RecordId>,
-    /// The faults that were extracted, each with whether it was healed.
-    faults: BTreeSet<(String, bool)>,
+    faults: ExtractedFaults,
     /// A load writes many times a second. Its first write after a fault or an election is shown, and further ones at
     /// this interval.
     load_interval_ms: Option<u64>,
     next_load_ms: u64,
+}
+
+/// The ids of the faults that already have frames.
+#[derive(Debug, Default)]
+struct ExtractedFaults {
+    injected: BTreeSet<String>,
+    healed: BTreeSet<String>,
 }
 
 /// Whether a picture shows the states of the components. They would give away a hidden fault.
@@ -107,7 +116,8 @@ pub enum ComponentStates {
 impl Extractor {
     /// Creates the extractor of a live lab.
     pub fn live(states: ComponentStates) -> Extractor {
-        let mut extractor = Extractor { load_interval_ms: Some(5_000), ..Extractor::default() };
+        let mut extractor =
+            Extractor { load_interval_ms: Some(LIVE_LOAD_INTERVAL_MS), ..Extractor::default() };
         extractor.scene.hides_states = states == ComponentStates::Hidden;
         extractor
     }
@@ -124,7 +134,7 @@ impl Extractor {
         let required = matched.values().flatten().copied().collect();
         let mut excerpt = Extractor::default().read(sources, &required);
         excerpt.events.extend(commands(report));
-        excerpt.events.sort_by_key(|(position, frame)| (*position, frame.at_ms));
+        sort_events(&mut excerpt.events);
         for (task, &(before_setup, after_setup)) in report.tasks.iter().zip(task_setups) {
             excerpt.tasks.push(TaskStart { id: task.id.clone(), before_setup, after_setup });
         }
@@ -150,15 +160,21 @@ impl Extractor {
             if faults.contains(&(record.id - 1)) || record.payload.kind() == "BecomeLeader" {
                 self.next_load_ms = 0;
             }
-            if record.id > sources.start
-                && (self.is_shown(record, sources.loads) || required.contains(&record.id))
-                && !sources.hidden.contains(&record.id)
-            {
+            if record.id <= sources.start {
+                continue;
+            }
+            let is_noise = self.is_noise(record, sources.loads);
+            if is_noise {
+                self.hide(record.id);
+            } else if sources.loads.contains(&*record.from) {
+                self.postpone_load_writes(millis(record.at));
+            }
+            if (!is_noise || required.contains(&record.id)) && !sources.hidden.contains(&record.id) {
                 messages.push(record);
             }
         }
         events.extend(states.into_iter().filter_map(|change| self.change_state(change)));
-        events.sort_by_key(|(position, frame)| (*position, frame.at_ms));
+        sort_events(&mut events);
         let omitted = messages.len().saturating_sub(MESSAGES_MAX);
         let messages = timeline_of(messages.drain(omitted..));
         Excerpt {
@@ -178,6 +194,7 @@ impl Extractor {
         self.take_changes((change.after, stage), millis(change.at))
     }
 
+    /// Returns a frame with the changes of the scene since the last call, if there are any.
     fn take_changes(&mut self, position: Position, at_ms: u64) -> Option<(Position, Frame)> {
         if self.scene.changed.is_empty() {
             return None;
@@ -185,37 +202,37 @@ impl Extractor {
         Some((position, Frame { at_ms, set: std::mem::take(&mut self.scene.changed), ..Frame::default() }))
     }
 
-    fn is_shown(&mut self, record: &Record, loads: &BTreeSet<String>) -> bool {
-        let is_hidden = record.payload.is_routine()
+    /// Whether a record is left out: a heartbeat, a message of the grader, a surplus load write, or an effect of these.
+    fn is_noise(&self, record: &Record, loads: &BTreeSet<String>) -> bool {
+        let has_hidden_cause = || record.cause.is_some_and(|cause| self.hidden.contains(&cause));
+        record.payload.is_routine()
             || &*record.from == GRADER
             || &*record.to == GRADER
-            || record.cause.is_some_and(|cause| self.hidden.contains(&cause)) && !is_notable(record)
+            || (has_hidden_cause() && !is_notable(record))
             || is_commit_update(record)
-            || loads.contains(&*record.from) && !self.takes_load_write(millis(record.at));
-        if is_hidden {
-            self.hidden.insert(record.id);
-            if self.hidden.first().is_some_and(|oldest| oldest + HIDDEN_MAX < record.id) {
-                self.hidden.pop_first();
-            }
-        }
-        !is_hidden
+            || (loads.contains(&*record.from) && millis(record.at) < self.next_load_ms)
     }
 
-    fn takes_load_write(&mut self, at_ms: u64) -> bool {
-        let is_due = at_ms >= self.next_load_ms;
-        if is_due {
-            self.next_load_ms = self.load_interval_ms.map_or(u64::MAX, |interval| at_ms + interval);
+    /// Remembers a record so that its effects are left out too, and forgets one that is too old to have any.
+    fn hide(&mut self, id: RecordId) {
+        self.hidden.insert(id);
+        if self.hidden.first().is_some_and(|oldest| oldest + HIDDEN_MAX < id) {
+            self.hidden.pop_first();
         }
-        is_due
+    }
+
+    /// Notes that a load write was shown at this time.
+    fn postpone_load_writes(&mut self, at_ms: u64) {
+        self.next_load_ms = self.load_interval_ms.map_or(u64::MAX, |interval| at_ms + interval);
     }
 }
 
 impl Excerpt {
     /// Returns the messages, faults and commands of a report. It has no scene.
     pub fn of_report(report: &Report) -> Excerpt {
-        let mut events = fault_frames(&report.faults, &mut BTreeSet::new());
+        let mut events = fault_frames(&report.faults, &mut ExtractedFaults::default());
         events.extend(commands(report));
-        events.sort_by_key(|(position, frame)| (*position, frame.at_ms));
+        sort_events(&mut events);
         let messages: Vec<TimelineEntry> =
             report.timeline.iter().filter(|entry| !entry.noise).cloned().collect();
         let first_request = messages.iter().find(|message| super::tier::is_client(&message.from));
@@ -242,16 +259,16 @@ fn is_notable(record: &Record) -> bool {
 }
 
 /// Returns a frame for each injection and each healing that is not in `known`, and adds them to it.
-fn fault_frames(faults: &[FaultReport], known: &mut BTreeSet<(String, bool)>) -> Vec<(Position, Frame)> {
+fn fault_frames(faults: &[FaultReport], known: &mut ExtractedFaults) -> Vec<(Position, Frame)> {
     let mut frames = Vec::new();
     for fault in faults.iter().filter(|fault| fault.error.is_none()) {
-        if known.insert((fault.id.clone(), false)) {
+        if known.injected.insert(fault.id.clone()) {
             let active = Part { status: fault.verb.clone(), on: fault.target.clone(), ..Part::default() };
             let frame = fault_frame(fault, FrameKind::Fault, fault.at_ms, Some(active));
             frames.push(((fault.after, Stage::Step), frame));
         }
         if let Some(healed_ms) = fault.healed_ms
-            && known.insert((fault.id.clone(), true))
+            && known.healed.insert(fault.id.clone())
         {
             let frame = fault_frame(fault, FrameKind::Healed, healed_ms, None);
             frames.push(((fault.healed_after, Stage::Step), frame));
@@ -285,4 +302,8 @@ fn commands(report: &Report) -> impl Iterator<Item = (Position, Frame)> {
         let stage = if step.kind == StepKind::ClockJump { Stage::State } else { Stage::Step };
         ((step.after, stage), frame)
     })
+}
+
+fn sort_events(events: &mut [(Position, Frame)]) {
+    events.sort_by_key(|(position, frame)| (*position, frame.at_ms));
 }

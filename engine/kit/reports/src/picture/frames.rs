@@ -11,7 +11,8 @@ use super::excerpt::{Excerpt, Position, Stage};
 use super::label::cut;
 use super::selection::{Selection, is_named};
 use super::summary::{MessageGroup, Summary, summarize};
-use super::{Frame, FrameKind, Picture, apply, collapse, tier};
+use super::tier::Tier;
+use super::{Frame, FrameKind, Picture, apply, collapse};
 use crate::message_fields::MessageFields;
 
 /// A change belongs to the frame before it if it follows within this time.
@@ -23,22 +24,25 @@ impl Excerpt {
         self.validate(selection)?;
         let matched = selection.check.as_ref().and_then(|check| self.matched.get(check));
         let (start, end) = self.range(selection, matched);
-        let within =
+        let in_range =
             self.messages.iter().filter(|message| (start..end).contains(&(message.id, Stage::Message)));
-        let within: Vec<&TimelineEntry> = within.collect();
+        let in_range: Vec<&TimelineEntry> = in_range.collect();
         let is_selected = |message: &TimelineEntry| {
             selection.includes(&message.from)
                 && selection.includes(&message.to)
                 && matched.is_none_or(|ids| ids.contains(&message.id))
         };
         let groups = match matched {
-            Some(_) => {
-                within.iter().copied().filter(|message| is_selected(message)).map(collapse::single).collect()
-            }
-            None => summarize(self, &within, is_selected, messages_max, tier::PICTURED),
+            Some(_) => in_range
+                .iter()
+                .copied()
+                .filter(|message| is_selected(message))
+                .map(collapse::single)
+                .collect(),
+            None => summarize(self, &in_range, is_selected, messages_max, Tier::LAST_PICTURED),
         };
         let shown = groups.iter().map(|group| group.ids.len()).sum();
-        let mut picture = Picture { shown, messages: within.len() + self.omitted, ..Picture::default() };
+        let mut picture = Picture { shown, messages: in_range.len() + self.omitted, ..Picture::default() };
         let mut frames: Vec<(Position, Frame)> = groups.iter().map(message_frame).collect();
         for (position, frame) in self.events.iter().take_while(|(position, _)| *position < end) {
             if *position < start {
@@ -48,7 +52,7 @@ impl Excerpt {
             }
         }
         frames.sort_by_key(|(position, _)| *position);
-        picture.frames = bounded(frames.into_iter().map(|(_, frame)| frame).collect(), messages_max);
+        picture.frames = merge_changes(frames.into_iter().map(|(_, frame)| frame).collect(), messages_max);
         Ok(picture)
     }
 
@@ -57,19 +61,21 @@ impl Excerpt {
         let (_, (end, _)) = self.range(&Selection::default(), None);
         let messages: Vec<&TimelineEntry> =
             self.messages.iter().filter(|message| message.id <= end).collect();
-        let groups = summarize(self, &messages, |_| true, groups_max, tier::LAST);
+        let groups = summarize(self, &messages, |_| true, groups_max, Tier::Background);
         let shown = groups.iter().map(|group| group.ids.len()).sum();
         Summary { groups, shown, messages: messages.len() + self.omitted }
     }
 
+    /// Fails if the selection names a task, a check or a component that the run does not have.
     fn validate(&self, selection: &Selection) -> Result<(), Text> {
         let tasks: Vec<&str> = self.tasks.iter().map(|task| task.id.as_str()).collect();
         let checks: Vec<&str> = self.matched.keys().map(String::as_str).collect();
         selection.validate(&tasks, &checks)?;
-        let ends = || self.messages.iter().flat_map(|message| [message.from.as_str(), message.to.as_str()]);
+        let endpoints =
+            || self.messages.iter().flat_map(|message| [message.from.as_str(), message.to.as_str()]);
         for name in &selection.components {
-            if !ends().any(|end| is_named(end, name)) {
-                let known = list_of(ends().collect::<BTreeSet<_>>());
+            if !endpoints().any(|end| is_named(end, name)) {
+                let known = list_of(endpoints().collect::<BTreeSet<_>>());
                 return Err(text!("the run has no messages of `{name}`; available: {known}"));
             }
         }
@@ -126,12 +132,14 @@ fn agent_of(message: &TimelineEntry) -> Option<&str> {
     message.fields.user_agent().filter(|agent| !agent.starts_with("controllerManager"))
 }
 
-/// Merges changes into the frames before them, until at most `most` frames without a message remain.
-fn bounded(mut frames: Vec<Frame>, most: usize) -> Vec<Frame> {
+/// Merges changes into the frames before them, until at most `others_max` frames without a message remain.
+fn merge_changes(mut frames: Vec<Frame>, others_max: usize) -> Vec<Frame> {
+    // Half of the frames may show faults and commands. Of the later ones, only the changes are kept.
     let steps = frames.iter_mut().filter(|frame| !frame.kind.is_message() && frame.kind != FrameKind::Change);
-    for frame in steps.skip(most / 2) {
+    for frame in steps.skip(others_max / 2) {
         *frame = Frame { at_ms: frame.at_ms, set: std::mem::take(&mut frame.set), ..Frame::default() };
     }
+    // The time within which changes are merged doubles until few enough frames are left.
     let mut within_ms = SAME_MOMENT_MS;
     loop {
         frames.dedup_by(|next, frame| {
@@ -142,7 +150,7 @@ fn bounded(mut frames: Vec<Frame>, most: usize) -> Vec<Frame> {
             }
             is_merged
         });
-        if frames.iter().filter(|frame| !frame.kind.is_message()).count() <= most.max(2) {
+        if frames.iter().filter(|frame| !frame.kind.is_message()).count() <= others_max.max(2) {
             return frames;
         }
         within_ms = within_ms.saturating_mul(2);

@@ -10,6 +10,9 @@ use serde_json::Value;
 
 use super::is_program;
 
+/// Only this much of a label is searched for pod names. The rest would be cut off anyway.
+const SEARCHED_BYTES_MAX: usize = 8 * TEXT_MAX;
+
 /// Maximum length of a text in a frame, in characters.
 const TEXT_MAX: usize = 120;
 
@@ -30,12 +33,13 @@ const DEBUG_FIELDS: [&str; 12] = [
 ];
 
 /// Matches the suffix of a pod name: the hash of the pod template and the pod's own suffix.
-static POD: LazyLock<Regex> =
+static POD_SUFFIX: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"-[a-z0-9]{8,10}-([a-z0-9]{5})(/|,|:| |$)").expect("the pattern is valid"));
 
+/// Returns the text on the arrow of a message.
 pub(super) fn label(message: &TimelineEntry) -> String {
     let label = long_label(message);
-    cut(&POD.replace_all(&label[..label.floor_char_boundary(8 * TEXT_MAX)], "-…-$1$2"))
+    cut(&POD_SUFFIX.replace_all(&label[..label.floor_char_boundary(SEARCHED_BYTES_MAX)], "-…-$1$2"))
 }
 
 /// Shortens a text to one line of limited length.
@@ -48,6 +52,7 @@ pub(super) fn cut(text: &str) -> String {
     line
 }
 
+/// Names the action and its target, from whichever fields the kind of message has.
 fn long_label(message: &TimelineEntry) -> String {
     let field = |name: &str| message.fields.get(name).and_then(Value::as_str).filter(|text| !text.is_empty());
     let list = |name: &str| message.fields.get(name).map_or(&[][..], Json::items);
@@ -92,15 +97,15 @@ fn long_label(message: &TimelineEntry) -> String {
 pub(super) fn short_path(target: &str) -> String {
     let path = target.split('?').next().unwrap_or(target);
     let mut parts: Vec<&str> = path.trim_start_matches('/').split('/').collect();
-    let prefix = match parts.first() {
+    let prefix_segments = match parts.first() {
         Some(&"api") => 2,
         Some(&"apis") => 3,
         _ => return path.to_owned(),
     };
-    if parts.len() <= prefix {
+    if parts.len() <= prefix_segments {
         return path.to_owned();
     }
-    parts.drain(..prefix);
+    parts.drain(..prefix_segments);
     if parts.len() > 2 && parts[0] == "namespaces" && parts[2] != "status" {
         parts.drain(..2);
     }

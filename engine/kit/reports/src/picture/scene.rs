@@ -29,6 +29,7 @@ pub fn is_pictured_key(key: &[u8]) -> bool {
     key.starts_with(PODS.as_bytes()) || key.starts_with(NODES.as_bytes())
 }
 
+/// The state of a cluster at the record that was read last.
 #[derive(Debug, Default)]
 pub(super) struct Scene {
     /// Whether the student must find out which components run.
@@ -62,6 +63,7 @@ struct StoredPart {
 }
 
 impl Scene {
+    /// Queues the writes to pods and nodes that are new in the history.
     pub fn add_history(&mut self, history: &StoreHistory) {
         for (revision, key, value) in history.writes().filter(|(revision, ..)| *revision > self.known_until) {
             let Some(id) = id_of(key) else { continue };
@@ -86,6 +88,7 @@ impl Scene {
         self.set_state(&change.component, state);
     }
 
+    /// Updates the scene with the next record of the trace.
     pub fn read(&mut self, record: &Record) {
         let from = &*record.from;
         let to = &*record.to;
@@ -103,6 +106,7 @@ impl Scene {
         }
     }
 
+    /// Derives the role and the term of an etcd member from a message that it has sent.
     fn read_raft(&mut self, record: &Record) {
         if self.hides_states {
             return;
@@ -143,7 +147,8 @@ impl Scene {
         });
     }
 
-    /// The replica that has renewed its Lease last is the leader.
+    /// Derives the leader of a scheduler or a controller manager. The replica that has renewed its Lease last is the
+    /// leader.
     fn read_lease_renewal(&mut self, record: &Record) {
         let Some((program @ ("controllerManager" | "scheduler"), _)) = record.to.split_once('/') else {
             return;
@@ -166,17 +171,18 @@ impl Scene {
             let pod_key = str::from_utf8(key).ok().filter(|key| key.starts_with(PODS));
             if !is_in_history && let Some(id) = pod_key.and_then(id_of) {
                 if kind == "DELETE" {
-                    self.store(id, None);
+                    self.apply_write(id, None);
                 } else {
                     self.begin_inferring(id);
                 }
             }
             while let Some(write) = self.writes.pop_front_if(|write| write.revision <= revision) {
-                self.store(write.id, write.part);
+                self.apply_write(write.id, write.part);
             }
         }
     }
 
+    /// Begins to follow a pod by the calls of its kubelet, because the history lacks its revision.
     fn begin_inferring(&mut self, id: String) {
         if !self.parts.contains_key(&id) {
             self.set(&id, Some(Part { status: "Pending".to_owned(), ..Part::default() }));
@@ -184,7 +190,8 @@ impl Scene {
         self.inferred.insert(id);
     }
 
-    fn store(&mut self, id: String, stored: Option<Part>) {
+    /// Shows a pod or a node as etcd has stored it. `None` is a deletion.
+    fn apply_write(&mut self, id: String, stored: Option<Part>) {
         self.inferred.remove(&id);
         if id.starts_with("pod/") {
             self.set(&id, stored);
@@ -193,6 +200,7 @@ impl Scene {
         }
     }
 
+    /// Derives the node and the status of a pod from a call to a container runtime.
     fn infer_pod(&mut self, record: &Record) {
         let fields = record.payload.fields();
         let status = match record.payload.kind() {
@@ -244,15 +252,21 @@ impl Scene {
     /// Adds, replaces or removes a part. A pod or a node that does not fit is counted instead.
     fn set(&mut self, id: &str, part: Option<Part>) {
         let (kind, name) = id.split_once('/').unwrap_or_default();
-        let fits = match (kind, &part) {
-            ("node" | "kubelet" | "kubeProxy", _) => self.admit_node(name),
-            _ if is_plugin(id) => self.admit_node(name),
-            ("pod", Some(pod)) => {
-                (pod.on.is_empty() || self.admit_node(&pod.on))
-                    && (self.pod_count < PODS_MAX || self.parts.contains_key(id))
-            }
-            _ => true,
+        let node = match (kind, &part) {
+            ("node" | "kubelet" | "kubeProxy", _) => Some(name),
+            ("pod", Some(pod)) if !pod.on.is_empty() => Some(pod.on.as_str()),
+            _ => is_plugin(id).then_some(name),
         };
+        if let Some(node) = node
+            && self.nodes.len() < NODES_MAX
+            && !self.nodes.contains(node)
+        {
+            self.nodes.insert(node.to_owned());
+        }
+        let is_new_pod = kind == "pod" && part.is_some() && !self.parts.contains_key(id);
+        let exceeds_pods = is_new_pod && self.pod_count >= PODS_MAX;
+        let fits = !exceeds_pods && node.is_none_or(|node| self.nodes.contains(node));
+
         let counted = match kind {
             "node" => Some(&mut self.counted_nodes),
             "pod" => Some(&mut self.counted_pods),
@@ -262,17 +276,14 @@ impl Scene {
             let is_changed = if fits { counted.remove(id) } else { counted.insert(id.to_owned()) };
             if is_changed {
                 let more = (!counted.is_empty()).then(|| Part { count: counted.len(), ..Part::default() });
-                self.replace(&format!("more/{kind}"), more);
+                self.record_part(&format!("more/{kind}"), more);
             }
         }
-        self.replace(id, if fits { part } else { None });
+        self.record_part(id, if fits { part } else { None });
     }
 
-    fn admit_node(&mut self, name: &str) -> bool {
-        self.nodes.contains(name) || (self.nodes.len() < NODES_MAX && self.nodes.insert(name.to_owned()))
-    }
-
-    fn replace(&mut self, id: &str, part: Option<Part>) {
+    /// Stores or removes a part, and notes the change for the next frame.
+    fn record_part(&mut self, id: &str, part: Option<Part>) {
         let before = match &part {
             Some(part) => self.parts.insert(id.to_owned(), part.clone()),
             None => self.parts.remove(id),
@@ -286,6 +297,7 @@ impl Scene {
     }
 }
 
+/// Returns the id of the part that shows the object with an etcd key.
 fn id_of(key: &str) -> Option<String> {
     let pod = key.strip_prefix(PODS).map(|name| format!("pod/{name}"));
     pod.or_else(|| key.strip_prefix(NODES).map(|name| format!("node/{name}")))
@@ -303,7 +315,7 @@ fn parse_part(key: &str, stored: &str) -> Part {
     }
 }
 
-/// The status is that of `kubectl get pods`, or `NotReady` for a running pod that is not ready.
+/// Returns the status as in `kubectl get pods`, or `NotReady` for a running pod that is not ready.
 pub fn pod_status(pod: &Value) -> String {
     status_label(&parse_or_empty(pod))
 }

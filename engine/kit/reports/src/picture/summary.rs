@@ -2,9 +2,10 @@
 
 use labkit_cluster::TimelineEntry;
 
+use super::FrameKind;
 use super::collapse::collapse;
 use super::excerpt::Excerpt;
-use super::{FrameKind, tier};
+use super::tier::{Tier, tiers};
 use crate::message_fields::MessageFields;
 
 /// Maximum number of messages that are grouped, for each group that fits.
@@ -41,28 +42,28 @@ pub(super) fn summarize<'a>(
     messages: &[&'a TimelineEntry],
     is_selected: impl Fn(&TimelineEntry) -> bool,
     groups_max: usize,
-    tier_max: u8,
+    tier_max: Tier,
 ) -> Vec<MessageGroup<'a>> {
     let steps = excerpt.events.iter().filter(|(_, frame)| frame.kind != FrameKind::Change);
     let step_times: Vec<u64> = steps.map(|(_, frame)| frame.at_ms).collect();
-    let tiers = tier::tiers(messages, excerpt.start, excerpt.has_api);
+    let tiers = tiers(messages, excerpt.start, excerpt.has_api);
     let messages_max = groups_max * MESSAGES_PER_GROUP_MAX;
     let mut groups: Vec<MessageGroup<'a>> = Vec::new();
-    for tier in 0..=tier_max {
+    for tier in Tier::ALL.into_iter().take_while(|tier| *tier <= tier_max) {
         let shown =
             messages.iter().copied().filter(|message| tiers[&message.id] <= tier && is_selected(message));
         let shown: Vec<&TimelineEntry> = shown.take(messages_max).collect();
-        let mut more = collapse(&shown, &step_times);
-        if more.len() > groups_max || shown.len() == messages_max {
-            if groups.is_empty() || (tier == 1 && groups.len() < groups_max / 3) {
+        let mut with_tier = collapse(&shown, &step_times);
+        if with_tier.len() > groups_max || shown.len() == messages_max {
+            if groups.is_empty() || (tier == Tier::Reaction && groups.len() < groups_max / 3) {
                 // The beginning of a tier is better than an almost empty diagram.
-                more.retain(|group| tiers[&group.first.id] == tier);
-                groups.extend(more.into_iter().take(groups_max - groups.len()));
+                with_tier.retain(|group| tiers[&group.first.id] == tier);
+                groups.extend(with_tier.into_iter().take(groups_max - groups.len()));
                 groups.sort_by_key(|group| group.first.id);
             }
             return groups;
         }
-        groups = more;
+        groups = with_tier;
     }
     groups
 }
