@@ -1,9 +1,11 @@
-//! Decides which version of the work counts.
+//! Decides which version of a student's work is graded.
 //!
 //! That is the version with the most points after penalties. In an exam, where the student sees no points, it is the last
 //! one that arrived in time, so that branching buys no extra guesses. An attempt that was only opened replaces nothing.
 //!
-//! Claims order the replays. After a lab was corrected they say nothing, so the work is replayed up to each command.
+//! Each version has a *claim*: the points that the student's own lab showed. Claims are not trusted, and only decide
+//! which versions the grader replays first. After a lab was corrected they say nothing, so the work is replayed up to
+//! each command.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -57,6 +59,7 @@ pub(crate) struct Merit {
     answers: usize,
 }
 
+/// The rules of a lab and its deadline that decide between versions.
 pub struct Policy<'a> {
     pub is_exam: bool,
     pub points_max: u32,
@@ -74,6 +77,7 @@ pub enum Replay {
     Failed,
 }
 
+/// The next step of choosing a version.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Choice {
     /// Replay this version, and choose again.
@@ -83,6 +87,7 @@ pub enum Choice {
     Decided(Decision),
 }
 
+/// The version that counts, and others that the instructor should know about.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Decision {
     /// `None` if there is no work, or if all of it arrived after an exam.
@@ -220,7 +225,8 @@ pub fn choose(candidates: &[Candidate], policy: &Policy<'_>, replays: &BTreeMap<
     }
 }
 
-/// Its methods return the [`Choice`] as an error if they cannot decide yet.
+/// One pass over the claims, with the replays that are known so far. Its methods return the [`Choice`] as an error if
+/// they cannot decide yet.
 struct Search<'a> {
     /// From the oldest to the latest.
     claims: &'a [Scored],
@@ -230,6 +236,7 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
+    /// Decides an exam: the accepted version counts, or else the last one that arrived in time.
     fn last_in_time(&mut self) -> Result<Decision, Choice> {
         let accepted = self.claims.iter().rfind(|claim| self.policy.accepts(&claim.candidate));
         let in_time = self.claims.iter().filter(|claim| claim.share >= 1.0);
@@ -237,7 +244,7 @@ impl Search<'_> {
         if let Some(last) = accepted.or_else(|| in_time.max_by_key(|claim| !claim.candidate.is_untouched)) {
             counted = Some(self.confirm(last)?.ok_or(Choice::Open(last.candidate))?);
         }
-        for claim in self.uncertain() {
+        for claim in self.uncertain_claims() {
             if self.confirmed.iter().all(|confirmed| confirmed.points < self.policy.points_max) {
                 self.confirm(&claim)?;
             }
@@ -248,7 +255,7 @@ impl Search<'_> {
     /// Replays the highest claims until none can beat the best result.
     fn confirm_promising(&mut self) -> Result<(), Choice> {
         let mut failed: Option<Scored> = None;
-        for claim in self.promising() {
+        for claim in self.promising_claims() {
             // After a failure, only an equal claim can still decide the grade.
             if !self.would_win(&claim) || failed.is_some_and(|failed| failed.value() > claim.value()) {
                 break;
@@ -263,33 +270,18 @@ impl Search<'_> {
         }
     }
 
+    /// Decides any other lab: the version with the most points after penalties counts.
     fn most_points(&mut self) -> Result<Decision, Choice> {
         self.confirm_promising()?;
         // The versions whose replay has failed, with the most points that they could have earned.
         let mut unknown = Vec::new();
-        for claim in self.uncertain() {
-            let at_best = Scored { points: self.policy.points_max, ..claim };
-            let may_be_better = self.winner().is_some_and(|winner| winner.points < at_best.points);
-            if (may_be_better || self.would_win(&at_best)) && self.confirm(&claim)?.is_none() {
-                unknown.push(at_best);
-            }
-        }
-        for at_best in self.left() {
+        self.confirm_uncertain(&mut unknown)?;
+        for at_best in self.abandoned_claims() {
             if self.would_win(&at_best) {
                 self.confirm(&at_best)?;
             }
         }
-        let mut unjudged = 0;
-        for (index, at_best) in self.outdated().into_iter().enumerate() {
-            if !self.would_win(&at_best) {
-                break;
-            }
-            if index >= OUTDATED_REPLAYS_MAX {
-                unjudged += 1;
-            } else if self.confirm(&at_best)?.is_none() {
-                unknown.push(at_best);
-            }
-        }
+        let unjudged = self.confirm_outdated(&mut unknown)?;
         let counted = self.winner();
         // An estimate says too little about its points, and a failure must never end in a zero.
         let is_zero = counted.is_some_and(|counted| counted.points == 0);
@@ -309,7 +301,39 @@ impl Search<'_> {
         })
     }
 
-    /// Returns `None` if the replay has failed.
+    /// Replays the versions that may earn more than they claim. Adds those whose replay has failed to `unknown`.
+    fn confirm_uncertain(&mut self, unknown: &mut Vec<Scored>) -> Result<(), Choice> {
+        for claim in self.uncertain_claims() {
+            let at_best = Scored { points: self.policy.points_max, ..claim };
+            let may_be_better = self.winner().is_some_and(|winner| winner.points < at_best.points);
+            if !may_be_better && !self.would_win(&at_best) {
+                continue;
+            }
+            if self.confirm(&claim)?.is_none() {
+                unknown.push(at_best);
+            }
+        }
+        Ok(())
+    }
+
+    /// Replays the versions from before a change of the lab. Adds those whose replay has failed to `unknown`, and
+    /// returns the number of those that might win, but exceed the limit of replays.
+    fn confirm_outdated(&mut self, unknown: &mut Vec<Scored>) -> Result<usize, Choice> {
+        let mut unjudged = 0;
+        for (index, at_best) in self.outdated_claims().into_iter().enumerate() {
+            if !self.would_win(&at_best) {
+                break;
+            }
+            if index >= OUTDATED_REPLAYS_MAX {
+                unjudged += 1;
+            } else if self.confirm(&at_best)?.is_none() {
+                unknown.push(at_best);
+            }
+        }
+        Ok(unjudged)
+    }
+
+    /// Looks up the replay of a version, and records its points. Returns `None` if the replay has failed.
     fn confirm(&mut self, claim: &Scored) -> Result<Option<Confirmed>, Choice> {
         let replay = self.replays.get(&claim.candidate.version).ok_or(Choice::Replay(claim.candidate))?;
         let Replay::Points(points) = *replay else { return Ok(None) };
@@ -318,6 +342,7 @@ impl Search<'_> {
         Ok(Some(confirmed))
     }
 
+    /// Returns the best version that has been replayed so far.
     fn winner(&self) -> Option<Confirmed> {
         self.confirmed.iter().copied().max_by(Confirmed::compare)
     }
@@ -326,6 +351,7 @@ impl Search<'_> {
         self.winner().is_none_or(|winner| claim.value() > winner.value())
     }
 
+    /// Returns the replayed version with the most points before penalties, if it has more than the counted one.
     fn better_than(&self, counted: Option<Confirmed>) -> Option<Confirmed> {
         let most =
             self.confirmed.iter().max_by_key(|confirmed| (confirmed.points, confirmed.candidate.recency))?;
@@ -334,7 +360,7 @@ impl Search<'_> {
 
     /// Returns the highest claims first. Of the versions of one attempt with the same claim, it takes only the last and the
     /// first. Other attempts keep their turn, however many claims one attempt has that do not replay.
-    fn promising(&self) -> Vec<Scored> {
+    fn promising_claims(&self) -> Vec<Scored> {
         let mut groups: BTreeMap<_, (Scored, Scored)> = BTreeMap::new();
         for claim in self.claims {
             let group =
@@ -348,19 +374,22 @@ impl Search<'_> {
             other.compare_values(one).then(by_checks).then_with(|| other.compare(one))
         });
         claims.dedup();
-        let mut taken = BTreeMap::new();
-        claims.retain(|claim| {
-            let count = taken.entry((claim.candidate.attempt, claim.share.to_bits())).or_insert(0);
+        let mut counts = BTreeMap::new();
+        let mut promising = Vec::new();
+        for claim in claims {
+            let count = counts.entry((claim.candidate.attempt, claim.share.to_bits())).or_insert(0);
             *count += 1;
-            *count <= REPLAYS_MAX
-        });
-        claims.truncate(2 * REPLAYS_MAX);
-        claims
+            if *count <= REPLAYS_MAX {
+                promising.push(claim);
+            }
+        }
+        promising.truncate(2 * REPLAYS_MAX);
+        promising
     }
 
     /// Returns the best and latest states that the student has left, with all points. They claim what had passed by then,
     /// which is too little during a rollout.
-    fn left(&self) -> Vec<Scored> {
+    fn abandoned_claims(&self) -> Vec<Scored> {
         let mut ends = BTreeMap::new();
         for claim in self.claims {
             if claim.candidate.was_left && !claim.candidate.is_untouched {
@@ -375,7 +404,7 @@ impl Search<'_> {
 
     /// Returns the last version of each action that has an outdated claim and no replay yet, with all points. Those with the
     /// lowest penalty come first, and among them the latest.
-    fn outdated(&self) -> Vec<Scored> {
+    fn outdated_claims(&self) -> Vec<Scored> {
         let mut ends = BTreeMap::new();
         for claim in self.claims {
             if claim.candidate.is_outdated && !claim.candidate.is_untouched {
@@ -393,7 +422,7 @@ impl Search<'_> {
 
     /// Returns the versions that may earn more than they claim, or that the instructor may want to accept: the latest, the
     /// latest on time, the highest claim, and the end of each attempt whose points are an estimate.
-    fn uncertain(&self) -> Vec<Scored> {
+    fn uncertain_claims(&self) -> Vec<Scored> {
         let latest = self.claims.last();
         let on_time = self.claims.iter().max_by(|one, other| one.share.total_cmp(&other.share));
         let highest = self.claims.iter().max_by_key(|claim| claim.candidate.merit());

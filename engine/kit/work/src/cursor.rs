@@ -104,13 +104,14 @@ impl Work {
         self.save(cursor, Some(target), journal, Draft::of(journal, points)?, cause)
     }
 
-    /// Changes the [`Computer`] of a lab that does not run.
+    /// Updates the record of a [`Computer`] while its lab does not run.
     pub fn record_computer(&mut self, id: &str, header: &JournalHeader) -> Changes {
         let mut changes = Changes::default();
         self.save_computer(id, header, &mut changes);
         changes
     }
 
+    /// Stores the files, and either a new entry below `parent` or only the time that has passed in it.
     fn save<S>(
         &mut self,
         cursor: &mut Cursor,
@@ -157,11 +158,13 @@ impl Work {
         })
     }
 
+    /// Returns an order above that of all entries, even if the computer's clock is behind.
     pub(crate) fn next_order(&self, draft: &Draft<'_>) -> i64 {
         let last = self.entries().map(|(_, entry)| entry.order).max().unwrap_or(0);
         draft.moment.date.as_millisecond().max(last.saturating_add(1))
     }
 
+    /// Adds an entry with the difference between the draft and its parent.
     pub(crate) fn add_entry(&mut self, draft: &Draft<'_>, link: Link<'_>, changes: &mut Changes) -> EntryId {
         let (parent, parent_state) = link.parent.unzip();
         let content = Entry {
@@ -185,6 +188,7 @@ impl Work {
         id
     }
 
+    /// Stores the last moment of an entry, unless only its date has changed.
     pub(crate) fn save_tail(&mut self, entry: EntryId, mut moment: Moment, changes: &mut Changes) {
         let last = self.last_moment(entry).expect("the entry is in the work");
         if *last != (Moment { date: last.date, ..moment.clone() }) {
@@ -193,6 +197,7 @@ impl Work {
         }
     }
 
+    /// Stores the parts of a header that belong to one computer, if they have changed.
     pub(crate) fn save_computer(&mut self, id: &str, header: &JournalHeader, changes: &mut Changes) {
         let old = self.computer(id);
         let new = Computer {

@@ -16,6 +16,9 @@ use crate::release::Release;
 use crate::state::{Json, State};
 use crate::work::{Work, parse_lines};
 
+/// The order of an entry that never becomes the latest. Those of all others are not negative.
+const ORDER_ASIDE: i64 = -1;
+
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
 /// The content of a file.
@@ -37,6 +40,7 @@ pub struct Origin<'a> {
     pub receipt: Option<Receipt>,
 }
 
+/// Whether an imported journal becomes the latest version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Placement {
     /// The student continues with the journal.
@@ -60,6 +64,7 @@ struct Envelope {
     history: String,
 }
 
+/// The part of a check's result that gives an imported journal its points.
 #[derive(Deserialize)]
 struct Check {
     points: u32,
@@ -89,7 +94,8 @@ impl Work {
         Ok(parsed)
     }
 
-    /// `lab` stands in for a damaged line with the name of the lab.
+    /// Reads a file of lines. Returns `None` if it has no entry. `lab` is used if the line that names the lab is
+    /// damaged.
     fn parse_history(lines: &[u8], lab: Option<&str>) -> Result<Option<Parsed>, WorkError> {
         let (mut records, damaged) = parse_lines(lines);
         let mut work = lab.map(Work::new);
@@ -105,6 +111,7 @@ impl Work {
         Ok(work.latest().map(|version| Parsed { work, version, lost }))
     }
 
+    /// Reads a journal, and adds it to the lines of its history.
     fn parse_journal(journal: &Journal, history: &str) -> Result<Parsed, WorkError> {
         let draft = Draft::of(journal, 0)?;
         let lab: String = draft.state.require("lab")?;
@@ -137,9 +144,11 @@ impl Work {
                 id
             }
         };
-        let own_files = || self.file_versions().filter(|version| version.computer == origin.computer);
-        if journal.files != self.files() && own_files().all(|version| version.changed < journal.header.at) {
-            let mut view = HomeView::of(own_files());
+        let files_of_origin = || self.file_versions().filter(|version| version.computer == origin.computer);
+        if journal.files != self.files()
+            && files_of_origin().all(|version| version.changed < journal.header.at)
+        {
+            let mut view = HomeView::of(files_of_origin());
             changes.extend(self.save_files(&mut view, origin.computer, &journal.files, journal.header.at));
         }
         self.finish(&mut changes);
@@ -159,6 +168,7 @@ impl Work {
         Some(id)
     }
 
+    /// Adds the entry of a journal, or only advances the latest entry if that has the same state.
     fn add_imported(
         &mut self,
         draft: Draft<'_>,
@@ -182,7 +192,7 @@ impl Work {
         }
         let order = match origin.placement {
             Placement::Latest => self.next_order(&draft),
-            Placement::Aside => -1,
+            Placement::Aside => ORDER_ASIDE,
         };
         let parent = parent.as_ref().map(|(id, state)| (*id, state));
         let link = Link { parent, cause: Cause::Import, left: None, order, receipt: origin.receipt };

@@ -53,7 +53,7 @@ impl Work {
         };
         attempts
             .filter(|entries| entries.iter().any(is_listed))
-            .filter_map(|entries| self.describe(&entries))
+            .filter_map(|entries| self.summarize_attempt(&entries))
             .collect()
     }
 
@@ -70,7 +70,13 @@ impl Work {
                 Cause::Goto(_) => entry.left,
                 _ if entry.cause.begins_attempt() => None,
                 // Only the first child continues its parent's attempt. Any other one comes from a second computer.
-                _ => entry.parent.filter(|parent| continued.insert(*parent)),
+                _ => match entry.parent {
+                    Some(parent) if !continued.contains(&parent) => {
+                        continued.insert(parent);
+                        Some(parent)
+                    }
+                    _ => None,
+                },
             };
             let index =
                 previous.and_then(|previous| attempt_of.get(&previous).copied()).unwrap_or(attempts.len());
@@ -83,7 +89,8 @@ impl Work {
         attempts
     }
 
-    fn describe(&self, entries: &[(EntryId, &Entry)]) -> Option<Attempt> {
+    /// Merges the entries of one attempt into actions, and marks those that were undone.
+    fn summarize_attempt(&self, entries: &[(EntryId, &Entry)]) -> Option<Attempt> {
         let (last, _) = *entries.last()?;
         let members: BTreeMap<_, _> = entries.iter().copied().collect();
         let before = |id: &EntryId| match members.get(id)? {

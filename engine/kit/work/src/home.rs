@@ -71,6 +71,7 @@ impl HomeFiles {
 }
 
 impl HomeView {
+    /// Merges the versions of all files. Of conflicting contents, the latest wins and the others become copies.
     pub fn of<'a>(versions: impl Iterator<Item = &'a FileVersion>) -> HomeView {
         let mut view = HomeView::default();
         let mut by_path: BTreeMap<&str, Vec<&FileVersion>> = BTreeMap::new();
@@ -95,6 +96,7 @@ impl HomeView {
         view
     }
 
+    /// Adds the contents that have lost a conflict as `PATH.restored`, `PATH.restored-2` and so on.
     fn add_copies(&mut self, path: &str, contents: &[&HomeFile]) {
         let numbered = (2..).map(|number: u32| format!("{path}.restored-{number}"));
         let mut names = std::iter::once(format!("{path}.restored")).chain(numbered);

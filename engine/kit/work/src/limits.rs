@@ -43,6 +43,7 @@ impl Work {
         self.bytes() > BYTES_MAX || self.records().len() > RECORDS_MAX
     }
 
+    /// Removes entries from the ends of branches until the work is within its limits.
     pub(crate) fn prune(&mut self, changes: &mut Changes) {
         let mut children: BTreeMap<EntryId, usize> = BTreeMap::new();
         for parent in self.entries().filter_map(|(_, entry)| entry.parent) {
@@ -54,10 +55,10 @@ impl Work {
             return;
         }
         let protected = self.protected();
-        let named: BTreeSet<_> = self.snapshots().values().map(|version| version.entry).collect();
+        let snapshot_entries: BTreeSet<_> = self.snapshots().values().map(|version| version.entry).collect();
         let leaf_of = |work: &Work, id: EntryId| Leaf {
             is_protected: protected.contains(&id),
-            has_snapshot: named.contains(&id),
+            has_snapshot: snapshot_entries.contains(&id),
             receipt: work.receipt(id),
             recency: work.entry(id).map(|entry| entry.recency()),
             id,
@@ -82,6 +83,7 @@ impl Work {
         }
     }
 
+    /// Returns the entries that may decide a grade, which are never pruned.
     fn protected(&self) -> BTreeSet<EntryId> {
         let mut candidates = self.candidates();
         let last_of_exam = candidates.iter().rfind(|candidate| {

@@ -35,7 +35,7 @@ pub enum NewerRelease {
     Edition(Edition),
 }
 
-/// The parts of a JSON file that can hold its stamp. A journal has that of its snapshot.
+/// The parts of a JSON file that can hold its stamp. In a journal, the stamp is inside `snapshot`.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct StampedFile {
@@ -45,19 +45,20 @@ struct StampedFile {
 }
 
 impl StampedFile {
-    fn check(&self) -> Result<(), NewerRelease> {
+    fn check_stamps(&self) -> Result<(), NewerRelease> {
         if let Some(release) = &self.made_with {
-            release.check()?;
+            release.check_not_newer()?;
         }
         if let Some(edition) = self.edition {
             NewerRelease::check_edition(edition)?;
         }
-        self.snapshot.as_ref().map_or(Ok(()), |snapshot| snapshot.check())
+        self.snapshot.as_ref().map_or(Ok(()), |snapshot| snapshot.check_stamps())
     }
 }
 
 impl Release {
-    /// Sets the build of this process. The host calls this first. As a constant, it would rebuild this crate after every edit.
+    /// Sets the build of this process. The host calls this once, before anything reads the release; later calls are
+    /// ignored. As a constant, the build would recompile this crate after every edit.
     pub fn set_build(build: &'static str) {
         BUILD.get_or_init(|| build);
     }
@@ -93,8 +94,8 @@ impl Release {
     /// Fails if a JSON file or a submission is from a newer release. A damaged file passes, and its reader reports it.
     pub fn check_file(content: &[u8]) -> Result<(), NewerRelease> {
         match serde_json::from_slice::<StampedFile>(content) {
-            Ok(file) => file.check(),
-            Err(_) => Release::of_comment(content).map_or(Ok(()), |release| release.check()),
+            Ok(file) => file.check_stamps(),
+            Err(_) => Release::of_comment(content).map_or(Ok(()), |release| release.check_not_newer()),
         }
     }
 
@@ -102,7 +103,8 @@ impl Release {
         Release { build: None, ..self }
     }
 
-    pub(crate) fn check(&self) -> Result<(), NewerRelease> {
+    /// Fails if this release has a higher major or minor version than the running one.
+    pub(crate) fn check_not_newer(&self) -> Result<(), NewerRelease> {
         let version = &self.version;
         let current = Release::current().version;
         if (version.major, version.minor) > (current.major, current.minor) {
@@ -175,16 +177,19 @@ mod tests {
     use super::*;
 
     #[track_caller]
-    fn check(content: &str, newer: Option<&str>) {
+    fn check_not_newer(content: &str, newer: Option<&str>) {
         let found = Release::check_file(content.as_bytes()).err();
         assert_eq!(found, newer.map(|version| NewerRelease::Version(version.parse().unwrap())));
     }
 
     #[test]
     fn a_newer_file_is_recognized_whatever_else_it_contains() {
-        check(r#"{"madeWith": {"labkit": "99.0.0", "more": 1}, "steps": 7}"#, Some("99.0.0"));
-        check(r#"{"snapshot": {"madeWith": {"labkit": "0.100.0"}}}"#, Some("0.100.0"));
-        check("# mine\r\n# madeWith: {\"labkit\": \"99.0.0-rc.1\"}\r\nmore: [", Some("99.0.0-rc.1"));
+        check_not_newer(r#"{"madeWith": {"labkit": "99.0.0", "more": 1}, "steps": 7}"#, Some("99.0.0"));
+        check_not_newer(r#"{"snapshot": {"madeWith": {"labkit": "0.100.0"}}}"#, Some("0.100.0"));
+        check_not_newer(
+            "# mine\r\n# madeWith: {\"labkit\": \"99.0.0-rc.1\"}\r\nmore: [",
+            Some("99.0.0-rc.1"),
+        );
     }
 
     #[test]
@@ -195,17 +200,20 @@ mod tests {
             let newer = Release::check_file(content.as_bytes()).unwrap_err();
             assert!(newer.message("it").en.starts_with("it was recorded in edition 99 "));
         }
-        check(r#"{"edition": 1}"#, None);
+        check_not_newer(r#"{"edition": 1}"#, None);
     }
 
     #[test]
     fn older_files_patch_releases_other_builds_and_damaged_files_pass() {
         let mut patched = Release::current();
         patched.version.patch += 1;
-        check(&patched.to_yaml_comment(), None);
-        check(r#"{"madeWith": {"labkit": "0.1.0"}}"#, None);
-        check(&Release { build: Some("ffffffff".to_owned()), ..Release::current() }.to_yaml_comment(), None);
-        check("lab: a\n# madeWith: {\"labkit\": \"99.0.0\"}", None);
-        check(r#"{"madeWith": {"labkit": "#, None);
+        check_not_newer(&patched.to_yaml_comment(), None);
+        check_not_newer(r#"{"madeWith": {"labkit": "0.1.0"}}"#, None);
+        check_not_newer(
+            &Release { build: Some("ffffffff".to_owned()), ..Release::current() }.to_yaml_comment(),
+            None,
+        );
+        check_not_newer("lab: a\n# madeWith: {\"labkit\": \"99.0.0\"}", None);
+        check_not_newer(r#"{"madeWith": {"labkit": "#, None);
     }
 }

@@ -45,6 +45,7 @@ impl Work {
         Ok(Merged { damaged, ..self.merge_records(records)? })
     }
 
+    /// Adds the records of another copy, and returns the lines that have changed.
     pub fn merge(&mut self, other: &Work) -> Result<Changes, WorkError> {
         Ok(self.merge_records(other.records().cloned().collect())?.changes)
     }
@@ -69,10 +70,11 @@ impl Work {
         now.is_after_exam() && self.receipt(id).is_some_and(|receipt| !receipt.is_after_exam())
     }
 
+    /// Adds records in any order. Fails before any change if they are from another lab or a newer release.
     pub(crate) fn merge_records(&mut self, mut records: Vec<Record>) -> Result<Merged, WorkError> {
         for record in &records {
             if let Record::About(About { made_with, lab }) = record {
-                made_with.check().map_err(WorkError::Newer)?;
+                made_with.check_not_newer().map_err(WorkError::Newer)?;
                 self.check_lab(lab)?;
             }
             if let Record::Entry(entry) = record
@@ -101,6 +103,7 @@ impl Work {
         Ok(())
     }
 
+    /// Whether the work has the entry that a record refers to, at the expected depth.
     fn has_parent_of(&self, record: &Record) -> bool {
         match record {
             Record::Entry(entry) => self.depth_below(entry.content.parent) == Some(entry.content.depth),
@@ -109,6 +112,7 @@ impl Work {
         }
     }
 
+    /// Returns the depth of a child of `parent`, or `None` if the parent is unknown.
     pub(crate) fn depth_below(&self, parent: Option<EntryId>) -> Option<u32> {
         match parent {
             Some(parent) => Some(self.entry(parent)?.depth + 1),
@@ -116,6 +120,7 @@ impl Work {
         }
     }
 
+    /// Adds a record, unless the work has a later one with its key.
     pub(crate) fn insert(&mut self, record: Record, changes: &mut Changes) {
         let key = record.key();
         if self.records.get(&key).is_some_and(|old| !record.replaces(old)) {
