@@ -8,6 +8,12 @@ use labkit_text::{Text, text};
 
 use crate::progress::StudentProgress;
 
+/// The columns of a row besides the name and the title: the mark and the number, a gap, and the points and minutes.
+const FIXED_COLUMNS: usize = 8 + 2 + 16;
+
+/// With less room than this, the title gets a line of its own.
+const TITLE_COLUMNS_MIN: usize = 20;
+
 /// Minimum width at which a lab takes one line.
 const WIDE_MIN: usize = 60;
 
@@ -35,7 +41,7 @@ pub fn sessions(screen: &Screen, course: &Outline, student: &StudentProgress) ->
     lines
 }
 
-/// A course that has only exams shows no points.
+/// Formats the sum of the points in all labs. A course that has only exams shows no points.
 pub(crate) fn total_points(course: &Outline, student: &StudentProgress) -> Option<Text> {
     if !course.labs().any(|(_, lab)| lab.lab.mode().shows_results()) {
         return None;
@@ -81,8 +87,8 @@ fn row(
     );
     let tail = format!("{points:>6}  {}", screen.localize(text!("{minutes} min")));
     let tail = screen.paint(Style::Dim, &tail);
-    let room = screen.prose_width().saturating_sub(8 + name_width + 2 + 16);
-    if screen.width >= WIDE_MIN && room >= 20 {
+    let room = screen.prose_width().saturating_sub(name_width + FIXED_COLUMNS);
+    if screen.width >= WIDE_MIN && room >= TITLE_COLUMNS_MIN {
         return vec![format!("{head}  {}  {tail}", pad(&truncate(title, room), room))];
     }
     [vec![head, format!("       {tail}")], screen.wrap("        ", title)].concat()

@@ -11,6 +11,9 @@ use crate::progress::{StudentProgress, open_lab};
 use crate::review::when;
 use crate::study::Study;
 
+/// The indentation of a row with three cells, and the two gaps between them, in columns.
+const SPACING_COLUMNS: usize = 6;
+
 /// Width of the bar of a topic, in columns.
 const BAR_COLUMNS: usize = 12;
 
@@ -55,6 +58,7 @@ fn title(screen: &Screen, study: &Study, student: &StudentProgress) -> Vec<Strin
     screen.wrap("", title)
 }
 
+/// Offers the lab that is running, or else the next one without full points.
 fn lab_offer(study: &Study, student: &StudentProgress) -> Offer {
     let course = &study.course;
     let next = student.current_lab(course).or_else(|| open_lab(course, student));
@@ -118,12 +122,13 @@ fn exam_offer(study: &Study, is_in_exam: bool) -> Option<Offer> {
     })
 }
 
+/// Formats the offers as a table of label, description and command.
 fn offer_rows(screen: &Screen, offers: &[Offer]) -> Vec<String> {
     let widest =
         |cell: &dyn Fn(&Offer) -> String| offers.iter().map(|offer| columns(&cell(offer))).max().unwrap_or(0);
     let label_columns = widest(&|offer| screen.localize(&offer.label));
     let command_columns = widest(&|offer| offer.command.clone().unwrap_or_default());
-    let room = screen.prose_width().saturating_sub(label_columns + command_columns + 6);
+    let room = screen.prose_width().saturating_sub(label_columns + command_columns + SPACING_COLUMNS);
     let description_columns = widest(&|offer| screen.localize(&offer.description)).min(room);
     let mut rows = Vec::new();
     for offer in offers {
@@ -147,12 +152,7 @@ fn offer_rows(screen: &Screen, offers: &[Offer]) -> Vec<String> {
 fn topic_rows(screen: &Screen, topics: &[Topic<'_>], rows_max: usize) -> Vec<String> {
     let mut shown: Vec<&Topic<'_>> = topics.iter().collect();
     while shown.len() > rows_max {
-        let least_urgent = (0..shown.len()).max_by_key(|index| match shown[*index].counts.state() {
-            TopicState::Weak => 0,
-            TopicState::Improving => 1,
-            TopicState::Good => 2,
-            TopicState::New => 3,
-        });
+        let least_urgent = (0..shown.len()).max_by_key(|index| drop_rank(shown[*index].counts.state()));
         shown.remove(least_urgent.expect("there are more topics than rows"));
     }
     let heading = if shown.len() == topics.len() {
@@ -160,9 +160,10 @@ fn topic_rows(screen: &Screen, topics: &[Topic<'_>], rows_max: usize) -> Vec<Str
     } else {
         text!("What you know ({shown} of {total} topics)", shown = shown.len(), total = topics.len())
     };
-    let states: Vec<String> = shown.iter().map(|topic| state(screen, topic.counts)).collect();
+    let states: Vec<String> = shown.iter().map(|topic| describe_state(screen, topic.counts)).collect();
     let state_columns = states.iter().map(|state| columns(state)).max().unwrap_or(0);
-    let room = screen.prose_width().saturating_sub(BAR_COLUMNS + state_columns + 6).max(BAR_COLUMNS);
+    let room =
+        screen.prose_width().saturating_sub(BAR_COLUMNS + state_columns + SPACING_COLUMNS).max(BAR_COLUMNS);
     let widest_title = shown.iter().map(|topic| columns(&screen.localize(&topic.title))).max().unwrap_or(0);
     let title_columns = widest_title.min(room);
     let mut rows = vec![screen.paint(Style::Bold, heading)];
@@ -173,7 +174,17 @@ fn topic_rows(screen: &Screen, topics: &[Topic<'_>], rows_max: usize) -> Vec<Str
     rows
 }
 
-fn state(screen: &Screen, counts: Counts) -> String {
+/// Topics with a higher rank are left out first on a small screen.
+fn drop_rank(state: TopicState) -> u8 {
+    match state {
+        TopicState::Weak => 0,
+        TopicState::Improving => 1,
+        TopicState::Good => 2,
+        TopicState::New => 3,
+    }
+}
+
+fn describe_state(screen: &Screen, counts: Counts) -> String {
     match counts.state() {
         TopicState::New => String::new(),
         TopicState::Weak => {
@@ -184,7 +195,7 @@ fn state(screen: &Screen, counts: Counts) -> String {
     }
 }
 
-/// A part that is not empty has at least one column.
+/// Draws the shares of known, improving, weak and unseen subjects. A share above zero gets at least one column.
 fn bar(screen: &Screen, counts: Counts) -> String {
     let parts = [
         (counts.known, "█", Style::Green),

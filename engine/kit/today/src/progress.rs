@@ -29,20 +29,13 @@ pub struct RunningLab {
 }
 
 impl StudentProgress {
+    /// Reads the student's scores, saved work and running labs from the disk.
     pub fn of(course: &Outline) -> Result<StudentProgress, Failure> {
         let state = State::open()?;
-        let owner = |name: &str| {
-            let mode = course.labs().find(|(_, lab)| lab.name() == name).map(|(_, lab)| lab.lab.mode());
-            Owner { course: course.key(), mode: mode.unwrap_or(Mode::Practice) }
-        };
-        let running = state.running().into_iter().filter(|lab| lab.mode().has_tasks());
-        let running = running.map(|lab| {
-            let is_of_course = lab.occupant().is_none_or(|occupant| occupant.owner.is(&owner(&lab.name)));
-            RunningLab { name: lab.name, is_of_course }
-        });
-        let all = SavedWork::all(&state);
+        let all_work = SavedWork::all(&state);
         let student = student_of(&course.key(), None);
-        let students_work = |name: &str| owner(name).saved_work(&all, name, &student);
+        let students_work = |name: &str| owner_of(course, name).saved_work(&all_work, name, &student);
+
         // A lab of another course can be continued from here only by its path.
         let can_continue = |saved: &SavedWork, latest: &Summary| {
             latest.lab_argument != saved.lab
@@ -56,28 +49,36 @@ impl StudentProgress {
         let mut best = progress::best_scores(&state, &course.key())?;
         let mut saves = Vec::new();
         for (_, lab) in course.labs().filter(|(_, lab)| lab.lab.mode().shows_results()) {
-            let saved = students_work(lab.name());
+            let name = lab.name();
+            let saved = students_work(name);
             // The record of best scores does not tell students apart.
-            if owner(lab.name()).folders(&all, lab.name()).len() > usize::from(saved.is_some()) {
-                best.remove(lab.name());
+            let has_other_students =
+                owner_of(course, name).folders(&all_work, name).len() > usize::from(saved.is_some());
+            if has_other_students {
+                best.remove(name);
             }
+            // Unreadable work must not hide the overview of all other labs.
             let Some(loaded) = saved.and_then(|saved| saved.read().ok()) else { continue };
             let reached = loaded.work.points_reached();
-            if reached > best.get(lab.name()).map_or(0, |score| score.points) {
-                best.insert(lab.name().to_owned(), BestScore::new(reached, lab.lab.points_max()));
+            if reached > best.get(name).map_or(0, |score| score.points) {
+                best.insert(name.to_owned(), BestScore::new(reached, lab.lab.points_max()));
             }
-            if best.contains_key(lab.name())
+            if best.contains_key(name)
                 && let Some(latest) = loaded.latest()
             {
-                saves.push((latest.at, lab.name()));
+                saves.push((latest.at, name));
             }
         }
         Ok(StudentProgress {
             best,
             latest_lab: saves.into_iter().max().map(|(_, name)| name.to_owned()),
-            running: running.collect(),
+            running: running_labs(&state, course),
             unfinished: unfinished.into_iter().map(|(saved, latest)| (saved.lab, latest)).collect(),
         })
+    }
+
+    fn lacks_points(&self, lab: &LabOutline) -> bool {
+        self.points(lab).is_none_or(|points| points < lab.lab.points_max())
     }
 
     /// Returns the best points, limited to what the lab is worth today.
@@ -87,8 +88,7 @@ impl StudentProgress {
 
     /// Returns a lab of the course that is running, and lacks points.
     pub(crate) fn current_lab(&self, course: &Outline) -> Option<String> {
-        let is_open = |lab: &LabOutline| self.points(lab).is_none_or(|points| points < lab.lab.points_max());
-        let (_, lab) = course.labs().find(|(_, lab)| self.is_running(lab) && is_open(lab))?;
+        let (_, lab) = course.labs().find(|(_, lab)| self.is_running(lab) && self.lacks_points(lab))?;
         Some(lab.name().to_owned())
     }
 
@@ -116,7 +116,7 @@ pub fn open_lab(course: &Outline, student: &StudentProgress) -> Option<String> {
         None => student.points(lab).is_some(),
     };
     let mut labs = labs().skip_while(|lab| !is_start(lab)).chain(labs());
-    let open = labs.find(|lab| student.points(lab).is_none_or(|points| points < lab.lab.points_max()));
+    let open = labs.find(|lab| student.lacks_points(lab));
     open.map(|lab| lab.name().to_owned())
 }
 
@@ -126,4 +126,20 @@ pub fn next_lab(course: &Outline) -> Result<String, Failure> {
         Failure::usage(text!("you have completed every lab of this course"))
             .next(text!("to repeat one, run labkit shell LAB --fresh"))
     })
+}
+
+/// Returns the course and the mode under which the work in a lab is stored.
+fn owner_of(course: &Outline, name: &str) -> Owner {
+    let lab = course.labs().find(|(_, lab)| lab.name() == name);
+    Owner { course: course.key(), mode: lab.map_or(Mode::Practice, |(_, lab)| lab.lab.mode()) }
+}
+
+fn running_labs(state: &State, course: &Outline) -> Vec<RunningLab> {
+    let mut labs = Vec::new();
+    for lab in state.running().into_iter().filter(|lab| lab.mode().has_tasks()) {
+        let is_of_course =
+            lab.occupant().is_none_or(|occupant| occupant.owner.is(&owner_of(course, &lab.name)));
+        labs.push(RunningLab { name: lab.name, is_of_course });
+    }
+    labs
 }

@@ -33,11 +33,11 @@ enum Reply {
 pub fn ask(screen: &Screen, study: &mut Study, read_line: ReadLine<'_>) -> Result<Option<String>, Failure> {
     let review = study.today().review;
     if review.state == ReviewState::None {
-        screen.print_prose(describe_rest(&review));
+        screen.print_prose(describe_next_review(&review));
         return Ok(None);
     }
     if review.state == ReviewState::Ahead {
-        screen.print_prose(describe_rest(&review));
+        screen.print_prose(describe_next_review(&review));
         if !confirm(screen, &text!("Go over today's misses now?"), read_line) {
             return Ok(None);
         }
@@ -67,7 +67,7 @@ pub fn ask(screen: &Screen, study: &mut Study, read_line: ReadLine<'_>) -> Resul
     for event in events {
         study.record.add(event);
     }
-    screen.print_prose(describe_rest(&study.today().review));
+    screen.print_prose(describe_next_review(&study.today().review));
     Ok(None)
 }
 
@@ -84,7 +84,7 @@ pub fn show(screen: &Screen, study: &Study) -> Result<(), Failure> {
         return Ok(());
     }
     if review.state != ReviewState::Due {
-        screen.print_prose(describe_rest(&review));
+        screen.print_prose(describe_next_review(&review));
     }
     let Some(item) = first else { return Ok(()) };
     if review.state == ReviewState::Ahead {
@@ -116,7 +116,9 @@ pub fn answer(screen: &Screen, study: &mut Study, answer: &str) -> Result<(), Fa
     }
     let review = study.today().review;
     let Some(item) = review.items.first() else {
-        return Err(Failure::usage(text!("there is nothing to review now")).next(describe_rest(&review)));
+        return Err(
+            Failure::usage(text!("there is nothing to review now")).next(describe_next_review(&review))
+        );
     };
     let event = take_answer(screen, study, item, answer)?;
     study.record.add(event);
@@ -128,11 +130,12 @@ pub fn answer(screen: &Screen, study: &mut Study, answer: &str) -> Result<(), Fa
     if review.state == ReviewState::Due {
         return show(screen, study);
     }
-    screen.print_prose(describe_rest(&review));
+    screen.print_prose(describe_next_review(&review));
     Ok(())
 }
 
-/// On the command line, a number is not the position of an option: the student may mean a lab or a session.
+/// Whether a word is the letter of an option, or `done`. On the command line, a number is not the position of an
+/// option: the student may mean a lab or a session.
 fn is_answer(word: &str) -> bool {
     let letter = word.trim_matches([' ', '(', ')', '.']);
     let is_letter = letter.chars().count() == 1 && letter.chars().all(char::is_alphabetic);
@@ -149,6 +152,7 @@ fn not_an_answer(study: &Study, word: &str) -> Failure {
     failure.next(text!("to see what is due, run labkit review"))
 }
 
+/// Prints a quiz or a reading, and asks until the student answers, skips or quits.
 fn prompt(
     screen: &Screen,
     study: &Study,
@@ -168,7 +172,7 @@ fn prompt(
             screen.print("");
             return Ok(Reply::Quit);
         };
-        let answer = match key_of(&line).as_str() {
+        let answer = match pressed_key(&line).as_str() {
             "q" => return Ok(Reply::Quit),
             "s" => return Ok(Reply::Skipped),
             "" if is_reading => DONE,
@@ -232,7 +236,7 @@ fn offer_labs<'a>(
         );
         confirmation::ask(screen, &question);
         let reply = read_line()?;
-        match key_of(&reply).as_str() {
+        match pressed_key(&reply).as_str() {
             "q" => return None,
             "s" => {}
             _ if confirmation::is_yes(screen, &reply) => {
@@ -246,7 +250,7 @@ fn offer_labs<'a>(
 }
 
 /// Returns the key that a line stands for, in any letter case and keyboard layout.
-fn key_of(line: &str) -> String {
+fn pressed_key(line: &str) -> String {
     in_latin_layout(line.trim()).to_lowercase()
 }
 
@@ -273,6 +277,7 @@ fn print_exercise(screen: &Screen, study: &Study, item: &Item<'_>) -> Result<(),
     Ok(())
 }
 
+/// Says which section teaches an item, and how to read it.
 fn print_section(screen: &Screen, item: &Item<'_>) {
     if let Some(section) = &item.section {
         let command = reading::command(section);
@@ -280,7 +285,7 @@ fn print_section(screen: &Screen, item: &Item<'_>) {
     }
 }
 
-/// A translation may lack a quiz, or its options.
+/// Loads a quiz in the student's language, or in English if the translation lacks it or its options.
 fn load_quiz(study: &Study, lesson: &Lesson, id: &QuizId, language: Language) -> Result<QuizView, Failure> {
     for written_in in [language, Language::En] {
         let (_, markdown) = reading::load(study, lesson, written_in)?;
@@ -295,7 +300,7 @@ fn load_quiz(study: &Study, lesson: &Lesson, id: &QuizId, language: Language) ->
 }
 
 /// Says what is left today, or when the next review is.
-fn describe_rest(review: &Review<'_>) -> Text {
+fn describe_next_review(review: &Review<'_>) -> Text {
     if review.state == ReviewState::Due {
         let count = review.items.len() + review.waiting.len();
         return text!(
@@ -311,7 +316,7 @@ fn describe_rest(review: &Review<'_>) -> Text {
     }
 }
 
-/// `tomorrow`, `in 3 days`
+/// Formats the day of the next review, such as `tomorrow` or `in 3 days`.
 pub(crate) fn when(next: NextReview) -> Text {
     if next.days == 1 { text!("tomorrow") } else { text!("in {days} days", days = next.days) }
 }

@@ -14,6 +14,7 @@ use labkit_storage::record::UpdatedRecord;
 use labkit_storage::{CourseKey, real_time, record};
 use labkit_text::Text;
 
+/// A student's record in one course, with the lessons and drills that it refers to.
 pub struct Study {
     pub course: Outline,
     pub(crate) files: Box<dyn Files>,
@@ -32,6 +33,7 @@ impl Study {
         let find_lab =
             |folder: &str| course.labs().find(|(_, lab)| lab.path == folder).map(|(_, lab)| &lab.lab);
         let syllabus = Syllabus::of(files.as_ref(), &course.course, find_lab);
+        // Broken drills must not block the review. `labkit drill` reports their errors.
         let drills = load_drills(files.as_ref()).ok().flatten();
         let UpdatedRecord { record, warning } = record::update(&key, &student_of(&key, None))?;
         Ok(Study { course, files, syllabus, drills, record, warning })
