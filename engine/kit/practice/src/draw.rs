@@ -29,6 +29,7 @@ impl PracticeExam {
         let history = History::of(drills, scores);
         let mut draw = Draw { pool, history, scores, level, seed, drawn: Vec::new() };
         for (place, domain) in plan.allot(seed.0).into_iter().enumerate() {
+            // Drills and written questions alternate, as far as the domain has both.
             let question = if place % 2 == 0 {
                 draw.drill(domain).or_else(|| draw.written_question(domain))
             } else {
@@ -73,6 +74,7 @@ impl Draw<'_> {
         self.drawn.iter().all(|question| question.lab != lab)
     }
 
+    /// Draws a drill of a domain, at the level nearest to the wanted one. Later draws avoid its causes.
     fn drill(&mut self, domain: &Domain) -> Option<Question> {
         let topic = |drill: &Drill<'_>| domain.topics.iter().find(|topic| drill.has_topic(topic)).cloned();
         let of_domain: Vec<_> =

@@ -58,10 +58,11 @@ impl<'a> History<'a> {
 
     fn add(&mut self, drill: &Drill<'_>, score: BestScore) {
         self.scores.insert(drill.name(), score);
-        self.latest.extend(drill.causes.iter().map(|(name, _)| (key(drill.application(), name), score)));
+        self.latest
+            .extend(drill.causes.iter().map(|(name, _)| (cause_key(drill.application(), name), score)));
     }
 
-    /// Makes [`History::choose`] avoid a drill and its causes.
+    /// Makes [`History::choose`] avoid a drill and its causes, by recording them as the latest possible repair.
     pub(crate) fn avoid(&mut self, drill: &Drill<'_>) {
         self.add(drill, BestScore { at: Some(Timestamp::MAX), ..BestScore::new(1, 1) });
     }
@@ -75,7 +76,7 @@ impl<'a> History<'a> {
         self.scores.contains_key(&drill.name())
     }
 
-    /// Chooses a new number with the fewest repaired causes. Among those, it takes the oldest repairs, and then any.
+    /// Chooses an untried drill with the fewest repaired causes. Among those, it takes the oldest repairs, and then any.
     pub(crate) fn choose<'b>(
         &self,
         candidates: impl Iterator<Item = &'b Drill<'a>>,
@@ -85,8 +86,10 @@ impl<'a> History<'a> {
         'a: 'b,
     {
         candidates.min_by_key(|drill| {
-            let latest =
-                drill.causes.iter().filter_map(|(name, _)| self.latest.get(&key(drill.application(), name)));
+            let latest = drill
+                .causes
+                .iter()
+                .filter_map(|(name, _)| self.latest.get(&cause_key(drill.application(), name)));
             let repairs: Vec<_> = latest.filter(|score| is_repaired(score)).map(|score| score.at).collect();
             let latest_repair = repairs.iter().copied().max();
             (self.has_tried(drill), repairs.len(), latest_repair, random_rank(seed, &drill.name()))
@@ -101,7 +104,7 @@ impl<'a> History<'a> {
                 let topic = cause.topic.as_str();
                 let strength =
                     topics.entry(topic).or_insert_with(|| Strength { topic, ..Strength::default() });
-                let result = self.latest.get(&key(&catalogue.application, name)).map(is_repaired);
+                let result = self.latest.get(&cause_key(&catalogue.application, name)).map(is_repaired);
                 match result {
                     Some(true) => strength.repaired += 1,
                     Some(false) => strength.failed += 1,
@@ -125,7 +128,7 @@ impl<'a> History<'a> {
     }
 }
 
-fn key(application: &str, cause: &str) -> (String, String) {
+fn cause_key(application: &str, cause: &str) -> (String, String) {
     (application.to_owned(), cause.to_owned())
 }
 

@@ -15,7 +15,20 @@ use crate::topic::topic_title;
 /// The number of an application's drills among which one is chosen. Drawing all of them takes too long.
 const DRILL_CANDIDATES: usize = 30;
 
+/// The estimated time for a quiz or a reading.
+const QUICK_ITEM_MINUTES: u32 = 1;
+
+/// Orders the exercises that can stand in for a lab, the best first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Preference {
+    Question { reviews: u32, minutes: u32 },
+    QuizOfMissedTask,
+    OtherQuiz,
+    Drill,
+}
+
 impl<'a> Knowledge<'a> {
+    /// Returns the item with which a review asks about a missed subject, if the course has an exercise for it.
     pub fn item_for(&self, subject: &Subject, schedule: &Schedule<'_>) -> Option<Item<'a>> {
         let asked = match subject {
             Subject::Lab(lab) => self.stand_in_for(lab).unwrap_or_else(|| subject.clone()),
@@ -27,7 +40,7 @@ impl<'a> Knowledge<'a> {
                 let lesson = self.teacher_of(&asked)?;
                 title = title_of_lesson(lesson);
                 let reviews = (asked != *subject).then(|| lesson.name.clone());
-                (Exercise::Quiz { lesson, id: id.clone(), reviews }, 1)
+                (Exercise::Quiz { lesson, id: id.clone(), reviews }, QUICK_ITEM_MINUTES)
             }
             Subject::Question(question) => {
                 let name = review_name(self.reviews_of(question).saturating_add(1), question);
@@ -38,7 +51,7 @@ impl<'a> Knowledge<'a> {
                 title = text!("Drill {number} on {topic}", number = drill.id(), topic = topic_title(topic));
                 (Exercise::Lab { name: drill.name() }, catalogue.minutes())
             }
-            Subject::Lab(lab) => (Exercise::Reading { lab: lab.clone() }, 1),
+            Subject::Lab(lab) => (Exercise::Reading { lab: lab.clone() }, QUICK_ITEM_MINUTES),
         };
         let reason = if schedule.is_ahead_of(self.today) {
             text!("Your last try has a later date than today, so it is due now. Check this computer's clock.")
@@ -60,18 +73,21 @@ impl<'a> Knowledge<'a> {
             Fact::Slip { task, .. } => task.as_ref(),
             _ => None,
         };
+        let missed_quizzes = lesson.quizzes.iter().filter(|quiz| quiz.task.as_ref() == missed_task);
+        let of_missed_task: Vec<Subject> =
+            missed_quizzes.map(|quiz| Subject::Quiz(quiz.id.clone())).collect();
         candidates.into_iter().min_by_key(|candidate| {
             let is_due = self.schedules.get(candidate).is_some_and(|schedule| schedule.is_due(self.today));
-            let rank = match candidate {
-                Subject::Question(name) => (self.reviews_of(name), self.syllabus.questions[name].minutes),
-                Subject::Quiz(id) => {
-                    let mut quizzes = lesson.quizzes.iter();
-                    let is_of_task = quizzes.any(|quiz| quiz.id == *id && quiz.task.as_ref() == missed_task);
-                    (u32::from(!is_of_task), 0)
-                }
-                Subject::DrillTopic(_) | Subject::Lab(_) => (u32::MAX, 0),
+            let preference = match candidate {
+                Subject::Question(name) => Preference::Question {
+                    reviews: self.reviews_of(name),
+                    minutes: self.syllabus.questions[name].minutes,
+                },
+                Subject::Quiz(_) if of_missed_task.contains(candidate) => Preference::QuizOfMissedTask,
+                Subject::Quiz(_) => Preference::OtherQuiz,
+                Subject::DrillTopic(_) | Subject::Lab(_) => Preference::Drill,
             };
-            (!is_due, rank)
+            (!is_due, preference)
         })
     }
 

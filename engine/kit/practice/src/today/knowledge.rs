@@ -22,6 +22,7 @@ pub(super) enum Subject {
     Lab(String),
 }
 
+/// The state of every subject, after all events of a student's record.
 pub(super) struct Knowledge<'a> {
     pub syllabus: &'a Syllabus,
     pub drills: Option<&'a Drills>,
@@ -68,6 +69,7 @@ impl<'a> Knowledge<'a> {
         knowledge
     }
 
+    /// Updates the subjects that an event is about.
     fn apply(&mut self, event: &'a Event, day: Day) {
         match &event.fact {
             Fact::Prediction { quiz, is_right, reviews } => {
@@ -112,6 +114,7 @@ impl<'a> Knowledge<'a> {
         }
     }
 
+    /// Restarts the schedule of a subject after a miss, or advances it after a right answer.
     fn note_answer(&mut self, subject: Subject, is_right: bool, event: &'a Event, day: Day) {
         if !is_right {
             self.schedules.insert(subject, Schedule::after_miss(event, day));
@@ -123,7 +126,8 @@ impl<'a> Knowledge<'a> {
         self.solved.insert(subject);
     }
 
-    /// A wrong answer has a schedule of its own, so it affects the lab only if that is due.
+    /// Counts an answer as a review of a lab's slips. A wrong answer has a schedule of its own, so it affects the lab
+    /// only if that is due.
     fn note_review_of_lab(&mut self, lab: &str, is_right: bool, day: Day) {
         let Some(schedule) = self.schedules.get_mut(&Subject::Lab(lab.to_owned())) else { return };
         if is_right {
@@ -133,6 +137,7 @@ impl<'a> Knowledge<'a> {
         }
     }
 
+    /// Returns the first lab that is not done. The search begins at the one that the student has worked on last.
     pub fn next_lab(&self) -> Option<&'a Lesson> {
         let labs = || self.syllabus.lessons().filter(|lesson| lesson.is_lab());
         let from_latest = labs().skip_while(|lab| Some(lab.name.as_str()) != self.latest_lab);
@@ -151,6 +156,7 @@ impl<'a> Knowledge<'a> {
         self.drills?.find(name)
     }
 
+    /// Returns the topics of a drill, or the question that a name refers to.
     fn subjects_of_exercise(&self, name: &str) -> BTreeSet<Subject> {
         if let Some(drill) = self.drill(name) {
             return drill.causes.iter().map(|(_, cause)| Subject::DrillTopic(cause.topic.clone())).collect();

@@ -91,18 +91,19 @@ impl Exercise<'_> {
 }
 
 impl<'a> Review<'a> {
+    /// Selects the items that are due, or else the misses that have no right answer yet.
     pub(super) fn of(knowledge: &Knowledge<'a>, calendar: Calendar) -> Review<'a> {
         let today = knowledge.today;
-        let mut open: Vec<(&Subject, &Schedule<'a>)> = knowledge.schedules.iter().collect();
-        let is_anything_due = open.iter().any(|(_, schedule)| schedule.is_due(today));
+        let mut pending: Vec<(&Subject, &Schedule<'a>)> = knowledge.schedules.iter().collect();
+        let is_anything_due = pending.iter().any(|(_, schedule)| schedule.is_due(today));
         if is_anything_due {
-            open.retain(|(_, schedule)| schedule.is_due(today));
+            pending.retain(|(_, schedule)| schedule.is_due(today));
         } else {
-            open.retain(|(_, schedule)| !schedule.is_answered);
+            pending.retain(|(_, schedule)| !schedule.is_answered);
         }
-        open.sort_by_key(|(_, schedule)| (schedule.due_day(today), schedule.miss.at));
+        pending.sort_by_key(|(_, schedule)| (schedule.due_day(today), schedule.miss.at));
         let mut all: Vec<Item<'a>> = Vec::new();
-        for (subject, schedule) in &open {
+        for (subject, schedule) in &pending {
             if let Some(item) = knowledge.item_for(subject, schedule) {
                 add_once(&mut all, item);
             }
@@ -127,7 +128,8 @@ impl<'a> Review<'a> {
     }
 }
 
-/// One exercise can serve both a lab and a question or a quiz of it.
+/// Adds an item, unless its exercise is already listed. One exercise can serve both a lab and a question or a quiz of
+/// it.
 fn add_once<'a>(items: &mut Vec<Item<'a>>, new: Item<'a>) {
     for item in items.iter_mut() {
         if item.exercise == new.exercise {

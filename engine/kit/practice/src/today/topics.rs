@@ -77,6 +77,7 @@ impl Counts {
     }
 }
 
+/// Returns the topics that have any subject, in the order of the course.
 pub(super) fn of<'a>(knowledge: &Knowledge<'a>, calendar: Calendar) -> Vec<Topic<'a>> {
     let mut topics = Vec::new();
     let mut exercises = knowledge.exercises();
@@ -95,10 +96,10 @@ pub(super) fn of<'a>(knowledge: &Knowledge<'a>, calendar: Calendar) -> Vec<Topic
     }
     for exercise in &exercises {
         let new_topic = topic_without_session(exercise, knowledge);
-        let index = topics.iter().position(|topic| topic.id == new_topic.id).unwrap_or_else(|| {
+        let index = topics.iter().position(|topic| topic.id == new_topic.id).unwrap_or(topics.len());
+        if index == topics.len() {
             topics.push(new_topic);
-            topics.len() - 1
-        });
+        }
         topics[index].add(exercise, knowledge, calendar);
     }
     topics.retain(|topic| topic.counts.total() > 0);
@@ -119,6 +120,7 @@ fn subjects_of(session: &Session, knowledge: &Knowledge<'_>) -> Vec<Subject> {
     subjects
 }
 
+/// Creates the empty topic for a question or a drill that no lab teaches.
 fn topic_without_session<'a>(exercise: &Subject, knowledge: &Knowledge<'_>) -> Topic<'a> {
     let exam = knowledge.drills.and_then(|drills| drills.exam.as_ref());
     let has_exercise = |domain: &Domain| match exercise {
@@ -141,6 +143,7 @@ impl<'a> Topic<'a> {
         Topic { id: id.to_owned(), title: title.clone(), lesson: None, counts, misses: Vec::new() }
     }
 
+    /// Counts a subject by its state, and lists it if it will return in a review.
     fn add(&mut self, subject: &Subject, knowledge: &Knowledge<'a>, calendar: Calendar) {
         let Some(schedule) = knowledge.schedules.get(subject) else {
             if knowledge.solved.contains(subject) {
