@@ -1,4 +1,4 @@
-//! The answer to a question.
+//! The answer of `labkit why`: a chain of links, each one sentence, from an object to the cause of its state.
 
 use std::time::Duration;
 
@@ -13,6 +13,8 @@ use crate::id::Id;
 pub(crate) const LINKS_MAX: usize = 7;
 /// The most characters of a log line or a message that an answer quotes.
 const QUOTE_MAX: usize = 240;
+/// The most names that a sentence lists.
+const NAMES_MAX: usize = 4;
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -146,7 +148,7 @@ pub struct FieldChange {
 pub(crate) type Chain = Vec<Link>;
 
 impl Explanation {
-    /// Shortens a long chain in the middle, because its ends matter most.
+    /// Creates an explanation. A long chain is shortened in the middle, because its ends matter most.
     pub(crate) fn new(object: String, state: State, mut links: Chain) -> Explanation {
         links.dedup_by(|one, other| one.text == other.text);
         if links.len() > LINKS_MAX {
@@ -210,14 +212,17 @@ impl Link {
         }
     }
 
+    /// Marks a link that only leads to the next one.
     pub(crate) fn neutral(self) -> Link {
         Link { is_neutral: true, ..self }
     }
 
+    /// Marks a state that a timer will end.
     pub(crate) fn passing(self) -> Link {
         Link { is_passing: true, is_open: true, ..self }
     }
 
+    /// Marks a state that a setting asks for.
     pub(crate) fn intended(self) -> Link {
         Link { is_intended: true, ..self }
     }
@@ -230,6 +235,7 @@ impl Link {
         Link { command: printable(&command), ..self }
     }
 
+    /// Adds a place in which to look for the action that led to this link.
     pub(crate) fn origin(self, origin: Origin) -> Link {
         self.origins([origin])
     }
@@ -239,12 +245,14 @@ impl Link {
         self
     }
 
+    /// Marks a link after which labkit does not know the cause.
     pub(crate) fn open(self) -> Link {
         Link { is_open: true, ..self }
     }
 }
 
-/// The events behind a past write may have expired, so a command about the present comes first.
+/// Chooses the command that shows the cause. The events behind a past write may have expired, so a command about the
+/// present comes first.
 fn command_of(links: &[Link]) -> Option<String> {
     let with_command = || links.iter().filter(|link| !link.command.is_empty());
     let latest_present = with_command().rfind(|link| link.at_ms.is_none());
@@ -307,16 +315,17 @@ pub(crate) fn quote_end(text: &str) -> String {
     quote(&words.join(" "))
 }
 
-/// Names and logs can contain a terminal's escape sequences.
+/// Replaces control characters. Names and logs can contain a terminal's escape sequences.
 fn printable(text: &str) -> String {
     text.replace(char::is_control, "\u{fffd}")
 }
 
 /// Lists the first few names.
 pub(crate) fn some_of<T: AsRef<str>>(names: impl IntoIterator<Item = T>) -> String {
-    let mut names: Vec<String> = names.into_iter().take(5).map(|name| name.as_ref().to_owned()).collect();
-    if let Some(fifth) = names.get_mut(4) {
-        *fifth = "...".to_owned();
+    let mut names: Vec<String> =
+        names.into_iter().take(NAMES_MAX + 1).map(|name| name.as_ref().to_owned()).collect();
+    if let Some(surplus) = names.get_mut(NAMES_MAX) {
+        *surplus = "...".to_owned();
     }
     names.join(", ")
 }

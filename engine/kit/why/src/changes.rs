@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use serde_json::Value;
 
 use crate::answer::FieldChange;
-use crate::fields::{changed_fields, has_part};
+use crate::fields::{changed_fields, has_part, mask_values};
 use crate::kinds::Pod;
 use crate::object::Object;
 
@@ -27,13 +27,13 @@ const SYSTEM_NAMESPACE: &str = "/registry/namespaces/kube-system";
 
 /// Collects the writes of a cluster. Clones share it.
 #[derive(Debug, Clone, Default)]
-pub struct ChangeLog(Arc<Mutex<State>>);
+pub struct ChangeLog(Arc<Mutex<LogState>>);
 
 #[derive(Debug, Default)]
-struct State {
+struct LogState {
     writes: VecDeque<Arc<Write>>,
     bytes: usize,
-    is_thinned: bool,
+    has_dropped_writes: bool,
     started: Duration,
     /// Also counts heartbeats, which the log leaves out.
     last_write: Duration,
@@ -41,6 +41,7 @@ struct State {
     identity: Option<String>,
 }
 
+/// One committed write to an object in etcd.
 #[derive(Debug)]
 pub(crate) struct Write {
     pub at: Duration,
@@ -56,6 +57,7 @@ pub(crate) struct Write {
     pub is_eviction: bool,
 }
 
+/// Who has made a write.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Author {
     /// A user of the API, and the product in the user agent, such as `kubectl`.
@@ -75,7 +77,7 @@ pub(crate) enum Author {
 pub(crate) struct Changes {
     /// Oldest first.
     writes: Vec<Change>,
-    pub is_thinned: bool,
+    pub has_dropped_writes: bool,
     /// When the log began.
     pub started: Duration,
     pub last_write: Duration,
@@ -104,7 +106,7 @@ impl ChangeLog {
     /// A log for a question about the present alone.
     pub(crate) fn without_past(cluster: &Cluster) -> ChangeLog {
         let now = cluster.world().clock().elapsed();
-        ChangeLog(Arc::new(Mutex::new(State { started: now, last_write: now, ..State::default() })))
+        ChangeLog(Arc::new(Mutex::new(LogState { started: now, last_write: now, ..LogState::default() })))
     }
 
     /// Collects the writes from now on. The cluster must have its own etcd.
@@ -122,12 +124,12 @@ impl ChangeLog {
                 return;
             }
             let request = cause.and_then(|cause| request_of_write(&trace, cause));
-            let target =
-                request.as_ref().and_then(|record| Some(&record.payload_as::<HttpRequest>()?.target));
             let author = match &request {
                 Some(record) => Author::of(record),
+                // Without a request, the API server has written on its own.
                 None => Author::Component("apiServer".to_owned()),
             };
+            let http_request = request.as_ref().and_then(|record| record.payload_as::<HttpRequest>());
             state.add(Write {
                 at: clock.elapsed(),
                 record: trace.last_id(),
@@ -136,7 +138,7 @@ impl ChangeLog {
                 author,
                 before: before.map(|kv| kv.value),
                 after: after.map(|kv| kv.value),
-                is_eviction: target.is_some_and(|target| target.contains("/eviction")),
+                is_eviction: http_request.is_some_and(|request| request.target.contains("/eviction")),
             });
         });
         log
@@ -168,6 +170,7 @@ impl ChangeLog {
         deletions
     }
 
+    /// Takes a snapshot of the log.
     pub(crate) fn read(&self) -> Changes {
         let state = self.0.lock();
         let change = |(position, write): (_, &Arc<Write>)| Change {
@@ -180,7 +183,7 @@ impl ChangeLog {
         let writes = state.writes.iter().enumerate().map(change).collect();
         Changes {
             writes,
-            is_thinned: state.is_thinned,
+            has_dropped_writes: state.has_dropped_writes,
             started: state.started,
             last_write: state.last_write,
             identity: state.identity.clone(),
@@ -188,20 +191,21 @@ impl ChangeLog {
     }
 }
 
+/// Returns a value that changes if etcd starts with the data of another cluster, or with none.
 fn identity_of(cluster: &Cluster) -> Option<String> {
     let stored =
         cluster.etcd().peek(SYSTEM_NAMESPACE)?.into_iter().find(|stored| stored.key == SYSTEM_NAMESPACE)?;
     Some(Object::decode(SYSTEM_NAMESPACE, None, stored.value, stored.mod_revision).metadata.uid)
 }
 
-impl State {
+impl LogState {
     fn add(&mut self, write: Write) {
         let size = |write: &Write| write.after.as_ref().or(write.before.as_ref()).map_or(0, Bytes::len);
         self.bytes += size(&write);
         self.writes.push_back(Arc::new(write));
         while self.bytes > BYTES_MAX {
             self.bytes -= self.writes.pop_front().map_or(self.bytes, |oldest| size(&oldest));
-            self.is_thinned = true;
+            self.has_dropped_writes = true;
         }
     }
 }
@@ -239,7 +243,7 @@ impl Changes {
         self.identity.is_some() && self.identity != identity_of(cluster)
     }
 
-    /// Newest first.
+    /// Returns all writes, newest first.
     pub fn all(&self) -> impl Iterator<Item = &Change> {
         self.writes.iter().rev()
     }
@@ -287,7 +291,7 @@ impl Change {
         self.object.get_or_init(|| self.decode(bytes.unwrap_or(&Bytes::new())))
     }
 
-    /// The same, if it is a pod.
+    /// The result of [`Change::object`], if it is a pod.
     pub fn pod(&self) -> Option<&Pod> {
         self.object().typed()
     }
@@ -322,7 +326,7 @@ impl Change {
         self.is_update() && is_in_phase(self.object()) && !self.earlier_object().is_some_and(is_in_phase)
     }
 
-    /// Empty for a creation or a removal.
+    /// Returns the fields that the write has changed. There are none for a creation or a removal.
     pub fn fields(&self) -> &[FieldChange] {
         self.fields.get_or_init(|| self.fields_since(self))
     }
@@ -333,7 +337,11 @@ impl Change {
             return Vec::new();
         }
         let before = first.earlier_object().map_or(Value::Null, Object::json);
-        changed_fields(&before, &self.object().json(), self.key.starts_with("/registry/secrets/"))
+        let mut fields = changed_fields(&before, &self.object().json());
+        if self.key.starts_with("/registry/secrets/") {
+            mask_values(&mut fields);
+        }
+        fields
     }
 
     /// The fields that express somebody's intent, and not the status.

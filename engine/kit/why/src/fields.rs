@@ -19,25 +19,28 @@ const BOOKKEEPING: [&str; 9] = [
     "kubectl.kubernetes.io/last-applied-configuration",
 ];
 
-/// Returns the fields that differ. A Secret's values are replaced by `...`.
-pub(crate) fn changed_fields(before: &Value, after: &Value, is_secret: bool) -> Vec<FieldChange> {
+/// Returns the fields that differ.
+pub(crate) fn changed_fields(before: &Value, after: &Value) -> Vec<FieldChange> {
     let mut changes = Vec::new();
     compare(String::new(), before, after, &mut changes);
     // A condition's status and reason say enough.
     changes.retain(|FieldChange { path, .. }| {
         !(path.starts_with("status.conditions") && (path.ends_with(".type") || path.ends_with(".message")))
     });
-    if is_secret {
-        for change in changes.iter_mut().filter(|change| !change.path.starts_with("metadata.labels")) {
-            for value in change.before.iter_mut().chain(&mut change.after) {
-                *value = "...".into();
-            }
-        }
-    }
     changes
 }
 
-/// Whether whole names in a path are these: `spec.template.spec.containers[web].image` has `template.spec` and `image`.
+/// Replaces the values in the changes of a Secret with `...`. Its labels stay readable.
+pub(crate) fn mask_values(changes: &mut [FieldChange]) {
+    for change in changes.iter_mut().filter(|change| !change.path.starts_with("metadata.labels")) {
+        for value in change.before.iter_mut().chain(&mut change.after) {
+            *value = "...".into();
+        }
+    }
+}
+
+/// Whether a path contains `part` as whole names: `spec.template.spec.containers[web].image` has `template.spec` and
+/// `image`.
 pub(crate) fn has_part(path: &str, part: &str) -> bool {
     const BORDERS: [char; 3] = ['.', '[', ']'];
     path.match_indices(part).any(|(start, _)| {
@@ -47,6 +50,7 @@ pub(crate) fn has_part(path: &str, part: &str) -> bool {
     })
 }
 
+/// Adds the differences between two values at `path`, descending into maps and lists of objects.
 fn compare(path: String, before: &Value, after: &Value, changes: &mut Vec<FieldChange>) {
     if before == after {
         return;
@@ -103,14 +107,11 @@ mod tests {
     use super::*;
 
     #[track_caller]
-    fn check(before: Value, after: Value, is_secret: bool, expected: &[&str]) {
+    fn check(changes: Vec<FieldChange>, expected: &[&str]) {
         let show = |FieldChange { path, before, after }| {
             format!("{path}: {} > {}", before.unwrap_or_default(), after.unwrap_or_default())
         };
-        assert_eq!(
-            Vec::from_iter(changed_fields(&before, &after, is_secret).into_iter().map(show)),
-            expected
-        );
+        assert_eq!(changes.into_iter().map(show).collect::<Vec<_>>(), expected);
     }
 
     #[test]
@@ -119,7 +120,7 @@ mod tests {
         let after = json!({"containers": [{"name": "log"}, {"name": "web", "image": "b"}], "args": ["y"]});
         let expected =
             [r#"args: ["x"] > ["y"]"#, "containers[log].name:  > log", "containers[web].image: a > b"];
-        check(before, after, false, &expected);
+        check(changed_fields(&before, &after), &expected);
     }
 
     #[test]
@@ -133,6 +134,8 @@ mod tests {
 
     #[test]
     fn the_values_of_a_secret_are_left_out() {
-        check(json!({"data": {"a": "b2xk"}}), json!({"data": {"a": "bmV3"}}), true, &["data.a: ... > ..."]);
+        let mut changes = changed_fields(&json!({"data": {"a": "b2xk"}}), &json!({"data": {"a": "bmV3"}}));
+        mask_values(&mut changes);
+        check(changes, &["data.a: ... > ..."]);
     }
 }

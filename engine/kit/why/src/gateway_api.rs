@@ -13,6 +13,7 @@ pub(crate) struct Resource<Spec, Status> {
     pub status: Status,
 }
 
+/// Declares a kind of the Gateway API, by its name and the types of its spec and its status.
 macro_rules! kind {
     ($name:ident, $kind:literal, $spec:ty, $status:ty) => {
         pub(crate) type $name = Typed<Resource<$spec, $status>>;

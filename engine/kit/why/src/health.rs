@@ -25,6 +25,7 @@ const WRITES_MAX: usize = 400;
 /// The API server keeps this much of an owner's name in the names that it generates.
 const GENERATED_PREFIX_MAX: usize = 58;
 
+/// Whether a pod, or the pods of an owner, have worked over the last period.
 pub(crate) enum Health<'a> {
     /// It has worked since its start, or for the whole period.
     Steady,
@@ -49,6 +50,7 @@ pub(crate) struct Lapse<'a> {
 }
 
 impl Inquiry<'_> {
+    /// Observes whether a pod works, and whether it has kept working.
     pub(crate) fn health_of<'a>(&'a self, pod: &'a Pod) -> Health<'a> {
         if pod.phase() == "Succeeded" {
             return Health::Steady;
@@ -253,7 +255,7 @@ pub(crate) fn restart_since(
     })
 }
 
-/// The status has the last restart also if the log does not.
+/// Returns the last restart that the status of a pod shows, for a pod whose lapses are not in the log.
 fn last_restart(pod: &Pod) -> Option<Lapse<'_>> {
     let running = pod.container_statuses().filter(|status| running_since(status).is_some());
     let end = running.filter_map(last_end).max_by_key(|end| date(end.finished_at.as_ref()))?;

@@ -91,7 +91,7 @@ pub struct Question<'a> {
     pub history: bool,
 }
 
-/// The work on one question.
+/// The state of answering one question: a snapshot of the cluster, and what has been examined so far.
 struct Inquiry<'a> {
     cluster: &'a Cluster,
     components: Vec<ComponentInfo>,
@@ -160,9 +160,10 @@ impl<'a> Inquiry<'a> {
         }
     }
 
+    /// Lists the problems of the control plane, and one symptom for each stuck object.
     async fn survey(&self, namespace: Option<&str>) -> Vec<Link> {
         // Without a control plane, no object is up to date.
-        if let Some(mut outage) = self.control_plane() {
+        if let Some(mut outage) = self.control_plane_outage() {
             // The list has no line for an action, so the cause names it.
             if let Some(cause) = outage.pop() {
                 let action = self.causes_of(&cause).into_iter().next();
@@ -173,9 +174,11 @@ impl<'a> Inquiry<'a> {
         let mut found = self.control_plane_problems();
         // A budget matters only when it refuses an eviction, and then its pod is listed.
         let mut seen = BTreeSet::from(["Event", "PodDisruptionBudget"]);
-        // A kind that is served in two versions has two entries.
-        let kinds = self.objects.kinds.iter().filter(|kind| seen.insert(&*kind.name));
-        for kind in kinds.collect::<Vec<_>>() {
+        for kind in &self.objects.kinds {
+            // A kind that is served in two versions has two entries.
+            if !seen.insert(&*kind.name) {
+                continue;
+            }
             for object in self.objects.list_of_kind(&kind.name, namespace.unwrap_or_default()) {
                 let is_managed = self.objects.workload_of(object).id != object.id;
                 if !is_managed {
@@ -206,7 +209,7 @@ impl<'a> Inquiry<'a> {
             Ok(id) => id,
             // Without etcd's data, nobody can tell which names exist.
             Err(NotFound::Name { .. }) if self.store_is_down() || self.store_is_empty() => {
-                let mut links = self.control_plane().unwrap_or_default();
+                let mut links = self.control_plane_outage().unwrap_or_default();
                 if let Some(last) = links.last() {
                     links.extend(self.causes_of(last));
                 }
@@ -234,7 +237,7 @@ impl<'a> Inquiry<'a> {
     async fn symptoms(&self, object: &Object) -> Chain {
         let id = &object.id;
         let links = self.examine(object).await;
-        let Some(outage) = self.control_plane() else { return links.unwrap_or_default() };
+        let Some(outage) = self.control_plane_outage() else { return links.unwrap_or_default() };
         let outdated = text!("The {id} was fine when etcd last stored it, but that may be out of date.");
         let mut links = links.unwrap_or_else(|| vec![id.link(outdated)]);
         // The outage replaces the links that left the cause open.
@@ -245,6 +248,7 @@ impl<'a> Inquiry<'a> {
         links
     }
 
+    /// Adds the actions behind a failure to its links, and tests the suspected one in a copy of the cluster.
     async fn explain_stuck(&self, object: &Object, mut links: Chain, last: &Link) -> Explanation {
         links.extend(self.causes_of(last));
         let proof = self.prove(object, &links, last).await;
@@ -262,6 +266,7 @@ impl<'a> Inquiry<'a> {
         explanation
     }
 
+    /// Explains an object that only does what its settings ask for, such as a Deployment with 0 replicas.
     fn explain_intended(&self, object: &Object, mut links: Chain, last: &Link) -> Explanation {
         let id = &object.id;
         links.extend(self.causes_of(last));
@@ -271,6 +276,7 @@ impl<'a> Inquiry<'a> {
         Explanation::new(id.reference(), State::Healthy, chain(first, links))
     }
 
+    /// Says what was checked for an object without a failure, with any doubts and remarks.
     async fn explain_healthy(&self, object: &Object) -> Explanation {
         let id = &object.id;
         let mut remarks = self.notes.lock().remarks.clone();
@@ -284,7 +290,7 @@ impl<'a> Inquiry<'a> {
             );
             chain(doubts.unwrap_or_else(|| id.link(text)), problems)
         } else if remarks.is_empty() {
-            chain(doubts.unwrap_or_else(|| self.checked(object)), self.latest_event(object).await)
+            chain(doubts.unwrap_or_else(|| self.describe_checks(object)), self.latest_event(object).await)
         } else {
             let text = text!("The {id} works as it is set up, but that may not be what you meant.");
             chain(doubts.unwrap_or_else(|| id.link(text)), remarks)
@@ -294,9 +300,9 @@ impl<'a> Inquiry<'a> {
 
     /// Explains an object that etcd no longer has.
     fn absence(&self, id: &Id) -> Explanation {
-        let Some(mut links) = self.lost(id) else {
+        let Some(mut links) = self.lost_object(id) else {
             let mut links = self.deletion(id);
-            links.extend(self.control_plane().unwrap_or_default());
+            links.extend(self.control_plane_outage().unwrap_or_default());
             return Explanation::new(id.reference(), State::Deleted, links);
         };
         let last = links.last().cloned();
@@ -323,7 +329,7 @@ impl<'a> Inquiry<'a> {
         links
     }
 
-    /// Returns true only for the first call with this name.
+    /// Marks something as examined. Returns `false` if it already was, so that the walk does not go in a circle.
     fn visit(&self, name: String) -> bool {
         self.visited.lock().insert(name)
     }

@@ -16,7 +16,7 @@ use serde_json::Value;
 
 use crate::id::Id;
 
-/// An encrypted object has only its id.
+/// An object as etcd stores it. An encrypted one has only its id.
 #[derive(Debug)]
 pub(crate) struct Object {
     pub id: Id,
@@ -52,12 +52,14 @@ pub(crate) trait Kind: Deref<Target = Object> + Sized + Send + Sync + 'static {
     const GROUP: &'static str;
     const NAME: &'static str;
 
+    /// Decodes the value of a key.
     fn decode(object: &Object) -> Option<Self>;
 }
 
 impl Object {
     /// Without an id, it takes the kind and the name from the object itself.
     pub fn decode(key: &str, id: Option<Id>, bytes: Bytes, revision: i64) -> Object {
+        // An encrypted object does not decode, and keeps only its id.
         let labkit_api::Object { api_version, kind, metadata, rest } =
             labkit_api::Object::decode(&bytes).unwrap_or_default();
         let id = id.unwrap_or_else(|| Id {
@@ -116,6 +118,7 @@ impl Object {
         self.conditions.iter().find(|condition| condition.name == name)
     }
 
+    /// Whether a condition, such as `Ready`, is true.
     pub fn is(&self, condition: &str) -> bool {
         self.condition(condition).is_some_and(Condition::is_true)
     }

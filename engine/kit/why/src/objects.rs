@@ -11,6 +11,9 @@ use crate::id::Id;
 use crate::kinds::{Event, Pod};
 use crate::object::{Kind, Object};
 
+/// The most objects in a chain of owners. Owners can form a circle.
+const OWNER_CHAIN_MAX: usize = 4;
+
 #[derive(Debug)]
 pub(crate) struct Objects {
     pub kinds: Vec<StoredKind>,
@@ -95,12 +98,12 @@ impl Objects {
         from.take_while(move |key| key.starts_with(prefix))
     }
 
-    /// The empty namespace stands for all.
+    /// Returns the objects of a known kind. The empty namespace stands for all.
     pub fn list<K: Kind>(&self, namespace: &str) -> Vec<&K> {
         self.list_of_kind(K::NAME, namespace).into_iter().filter_map(Object::typed).collect()
     }
 
-    /// The empty namespace stands for all.
+    /// Returns the objects of any kind. The empty namespace stands for all.
     pub fn list_of_kind(&self, kind: &str, namespace: &str) -> Vec<&Object> {
         let Some(kind) = self.kind(kind) else { return Vec::new() };
         self.keys(&kind.prefix(namespace)).filter_map(|key| self.get(&Id::of_key(kind, key)?)).collect()
@@ -122,8 +125,10 @@ impl Objects {
 
     /// Returns the object that a user manages, such as the Deployment of a pod. That may be the object itself.
     pub fn workload_of<'a>(&'a self, object: &'a Object) -> &'a Object {
-        // Owners can form a circle.
-        std::iter::successors(Some(object), |owned| self.owner_of(owned)).take(4).last().unwrap_or(object)
+        std::iter::successors(Some(object), |owned| self.owner_of(owned))
+            .take(OWNER_CHAIN_MAX)
+            .last()
+            .unwrap_or(object)
     }
 
     /// Returns the pods of a workload, also those of its ReplicaSets.

@@ -10,6 +10,12 @@ use crate::answer::{Link, Suspect, quote};
 use crate::optional::{OrEmpty, date};
 use crate::{Fault, Inquiry};
 
+/// A command in a container that contains one of these words may have ended it.
+const ENDING_WORDS: [&str; 4] = ["kill", "stop", "quit", "shutdown"];
+
+/// The faults that can be taken back by starting their target again.
+const OUTAGE_VERBS: [&str; 4] = ["powerOff", "shutDown", "kill", "stop"];
+
 /// A command in a container explains an end that follows within so many seconds.
 const EXEC_SECONDS_MAX: i64 = 5;
 
@@ -29,10 +35,11 @@ impl Inquiry<'_> {
         if last.target != (InterventionTarget::Kubelet { is_stopped: true }) {
             return None;
         }
-        let link = self.intervention(component, node, &last)?;
+        let link = self.describe_intervention(component, node, &last)?;
         Some(Link { suspect: Some(Suspect::Outage { target: component.to_owned() }), ..link })
     }
 
+    /// Returns the last fault on one of the components that was in effect at a time.
     fn injected_fault(&self, components: &[String], at: Duration) -> Option<Link> {
         let is_cause = |fault: &&Fault| {
             let is_in_effect = fault.at <= at && fault.healed.is_none_or(|healed| healed >= at);
@@ -45,16 +52,17 @@ impl Inquiry<'_> {
             "kill" => text!("{who} killed {target}."),
             _ => text!("{who} injected the fault {verb} into {target}."),
         };
-        let is_outage = ["powerOff", "shutDown", "kill", "stop"].contains(&verb.as_str());
+        let is_outage = OUTAGE_VERBS.contains(&verb.as_str());
         let suspect = is_outage.then(|| Suspect::Outage { target: target.clone() });
         Some(Link { suspect, ..Link::new(target, text, "").at(*at) })
     }
 
     /// Names the command that ended a container.
     pub(crate) fn ending_command(&self, node: &str, end: &ContainerStateTerminated) -> Option<Link> {
-        self.intervention(&format!("node/{node}"), node, &self.ending_intervention(node, end)?)
+        self.describe_intervention(&format!("node/{node}"), node, &self.ending_intervention(node, end)?)
     }
 
+    /// Finds the command on a node, or in a container, that has caused the end of that container.
     pub(crate) fn ending_intervention(
         &self,
         node: &str,
@@ -65,16 +73,17 @@ impl Inquiry<'_> {
             InterventionTarget::Kubelet { .. } => false,
             InterventionTarget::Container(id) => id == container_id(end),
             InterventionTarget::Inside(id) => {
-                let ran = self.cluster.world().clock().date_at(action.at).as_second();
+                let run_second = self.cluster.world().clock().date_at(action.at).as_second();
                 id == container_id(end)
-                    && ["kill", "stop", "quit", "shutdown"].iter().any(|word| action.command.contains(word))
-                    && finished.is_some_and(|finished| finished.as_second() - ran <= EXEC_SECONDS_MAX)
+                    && ENDING_WORDS.iter().any(|word| action.command.contains(word))
+                    && finished.is_some_and(|finished| finished.as_second() - run_second <= EXEC_SECONDS_MAX)
             }
         };
         self.cluster.machine(node)?.interventions().into_iter().rfind(is_cause)
     }
 
-    fn intervention(&self, subject: &str, node: &str, action: &Intervention) -> Option<Link> {
+    /// Says who ran a command. Returns `None` if the student must not see it.
+    fn describe_intervention(&self, subject: &str, node: &str, action: &Intervention) -> Option<Link> {
         let is_in = |ranges: &[std::ops::RangeInclusive<_>]| {
             ranges.iter().any(|records| records.contains(&(action.after + 1)))
         };

@@ -31,6 +31,7 @@ struct OwnedWrite<'a> {
 }
 
 impl Inquiry<'_> {
+    /// Finds what made the controller of an owner write to one of its objects.
     pub(crate) fn reconciliation(&self, change: &Change, id: &Id) -> Option<Trigger<'_>> {
         let reference = change.object().metadata.controller()?;
         let owner = self.owner_id(id, reference);
@@ -102,6 +103,7 @@ impl OwnedWrite<'_> {
         }
     }
 
+    /// Says how an earlier write to the owner leads to this write, if it does.
     fn after_owner(&self, earlier: &Change) -> Option<Text> {
         let change = self.change;
         let kind = self.owner.kind.as_str();
@@ -126,7 +128,8 @@ impl OwnedWrite<'_> {
         fields.iter().any(|field| earlier.sets(field)).then(reason)
     }
 
-    /// A DaemonSet reads the labels and the taints of the pod's node.
+    /// Says how an earlier write to a node leads to this write, if it does. A DaemonSet reads the labels and the
+    /// taints of the pod's node.
     fn after_node(&self, node: &Change) -> Option<Text> {
         let owner = &self.owner;
         if owner.kind != "DaemonSet" || node_of(self.change) != Some(&node.object().id.name) {
@@ -144,6 +147,7 @@ impl OwnedWrite<'_> {
         (suited && !suits).then(|| text!("Its node no longer suited the {owner}."))
     }
 
+    /// Says how an earlier write to another object of the same owner leads to this write, if it does.
     fn after_sibling(&self, earlier: &Change) -> Option<Text> {
         let change = self.change;
         let owner = &self.owner;
@@ -154,30 +158,31 @@ impl OwnedWrite<'_> {
             "DaemonSet" => node_of(earlier) == node_of(change),
             kind => kind != "CronJob",
         };
-        let is_own = earlier.author == change.author;
-        let is_marked = earlier.object().is_terminating();
-        let has_ended = |phase| earlier.ends_in(phase) && !is_marked;
         if !is_same_place {
-            None
-        } else if change.is_creation() {
-            let is_lost = (earlier.is_deletion() && (has_place || !is_own))
-                || (has_ended("Failed") && !has_place)
-                || (self.id.kind == "Pod" && !is_own && earlier.sets("metadata.labels"));
-            if is_lost {
+            return None;
+        }
+        let is_by_controller = earlier.author == change.author;
+        let has_ended = |phase| earlier.ends_in(phase) && !earlier.object().is_terminating();
+        if change.is_creation() {
+            let is_deleted = earlier.is_deletion() && (has_place || !is_by_controller);
+            let is_relabeled = self.id.kind == "Pod" && !is_by_controller && earlier.sets("metadata.labels");
+            if is_deleted || is_relabeled || (has_ended("Failed") && !has_place) {
                 return Some(text!("The {owner} needed a replacement."));
             }
-            (has_ended("Succeeded") && owner.kind == "Job")
-                .then(|| text!("The {owner} needed more completions."))
-        } else if !change.is_deletion() {
-            (earlier.key == change.key && !is_own && earlier.sets("spec.replicas"))
-                .then(|| text!("The {owner} decides this number."))
-        } else if has_place && (has_ended("Failed") || has_ended("Succeeded")) {
-            Some(text!("The {owner} replaces a pod that has ended."))
-        } else {
-            // Only the controller's own write adopts a pod.
-            (is_own && earlier.sets("metadata.ownerReferences"))
-                .then(|| text!("The {owner} had adopted a pod, and so had too many."))
+            let is_completion = has_ended("Succeeded") && owner.kind == "Job";
+            return is_completion.then(|| text!("The {owner} needed more completions."));
         }
+        if !change.is_deletion() {
+            let is_scaled_by_other =
+                earlier.key == change.key && !is_by_controller && earlier.sets("spec.replicas");
+            return is_scaled_by_other.then(|| text!("The {owner} decides this number."));
+        }
+        if has_place && (has_ended("Failed") || has_ended("Succeeded")) {
+            return Some(text!("The {owner} replaces a pod that has ended."));
+        }
+        // Only the controller's own write adopts a pod.
+        let is_adopted = is_by_controller && earlier.sets("metadata.ownerReferences");
+        is_adopted.then(|| text!("The {owner} had adopted a pod, and so had too many."))
     }
 
     fn is_adoption(&self) -> bool {

@@ -19,6 +19,7 @@ const HISTORY_MAX: usize = 40;
 const ADMINISTRATOR: &str = "kubernetes-admin";
 
 impl Inquiry<'_> {
+    /// Whether a write belongs to a preparation that the student must not see.
     pub(crate) fn is_hidden(&self, change: &Change) -> bool {
         self.circumstances.hidden.iter().any(|records| records.contains(&change.record))
     }
@@ -37,11 +38,12 @@ impl Inquiry<'_> {
         match self.changes.of(&object.id.key).find(is_event) {
             Some(change) if self.is_hidden(change) => Vec::new(),
             Some(change) => self.back_from(change, ""),
-            None if self.changes.is_thinned => vec![forgotten(&object.id)],
+            None if self.changes.has_dropped_writes => vec![forgotten(&object.id)],
             None => Vec::new(),
         }
     }
 
+    /// Explains an object that has been deleted.
     pub(crate) fn deletion(&self, id: &Id) -> Chain {
         let deletion = self.changes.of(&id.key).find(|change| change.is_deletion());
         let gone = id.link(text!("The {id} no longer exists.")).command(events_of(id));
@@ -91,7 +93,7 @@ impl Inquiry<'_> {
     }
 
     /// Returns the latest deletion of an object of a kind that `is_wanted` accepts. The empty namespace stands for all.
-    pub(crate) fn deleted(
+    pub(crate) fn last_deletion(
         &self,
         kind: &str,
         namespace: &str,
@@ -131,7 +133,7 @@ impl Inquiry<'_> {
             Some(preparation_is_hidden(id))
         } else if shown.iter().any(|change| change.is_creation()) {
             None
-        } else if self.changes.is_thinned {
+        } else if self.changes.has_dropped_writes {
             Some(forgotten(id))
         } else {
             Some(id.link(text!("The {id} has existed since the cluster started.")))
@@ -159,7 +161,8 @@ impl Inquiry<'_> {
         Some(PastWrite { at_ms: millis(newest.at), revision: newest.revision, text, fields })
     }
 
-    /// `field` is a part of the path of the field that matters most.
+    /// Follows a write back through the components that reacted to each other, up to a person, a fault or a timer.
+    /// `field` is a part of the path of the field that matters most, or empty.
     pub(crate) fn back_from(&self, change: &Change, mut field: &str) -> Chain {
         let mut links = Vec::new();
         let mut next = Some(change);
@@ -171,7 +174,9 @@ impl Inquiry<'_> {
                 links.push(preparation_is_hidden(&id));
                 break;
             }
-            let action = self.describe_write(change, &id, std::mem::take(&mut field));
+            let action = self.describe_write(change, &id, field);
+            // The field matters only for the first write.
+            field = "";
             let link = id.link(action).command(events_of(&id)).at(change.at);
             let Author::Component(name) = &change.author else {
                 links.push(Link { suspect: Suspect::of(change, &id), ..link });
@@ -185,13 +190,14 @@ impl Inquiry<'_> {
                     next = Some(earlier);
                 }
                 Some(Trigger::Other(reason, rest)) => links.extend(chain(because(reason), rest)),
-                None if self.changes.is_thinned => links.extend([link, forgotten(&id)]),
+                None if self.changes.has_dropped_writes => links.extend([link, forgotten(&id)]),
                 None => links.push(because(text!("labkit does not know what led to that."))),
             }
         }
         links
     }
 
+    /// Names the author of a write, as the subject of a sentence.
     fn who(&self, change: &Change) -> Text {
         let is_prepared =
             self.circumstances.preparations.iter().any(|records| records.contains(&change.record));
@@ -217,6 +223,7 @@ impl Inquiry<'_> {
         }
     }
 
+    /// Says who did what to an object.
     fn describe_write(&self, change: &Change, id: &Id, field: &str) -> Text {
         let who = self.who(change);
         if change.is_creation() {
@@ -236,32 +243,37 @@ impl Inquiry<'_> {
         {
             return failure(pod);
         }
-        let mut fields = change.settings();
-        if fields.is_empty() {
-            fields = change.fields().to_vec();
+        describe_update(&who, change, id, field)
+    }
+}
+
+/// Describes an update by the changed field that matters most, which is one with `field` in its path.
+fn describe_update(who: &Text, change: &Change, id: &Id, field: &str) -> Text {
+    let mut fields = change.settings();
+    if fields.is_empty() {
+        fields = change.fields().to_vec();
+    }
+    // The name of an item in a list is already in the paths of its other fields.
+    fields.sort_by_key(|changed| (!has_part(&changed.path, field), changed.path.ends_with("].name")));
+    match fields.first().map(|first| (&first.path, &first.after)) {
+        Some((path, Some(_))) if path.starts_with("metadata.ownerReferences") => {
+            text!("{who} gave the {id} an owner.")
         }
-        // The name of an item in a list is already in the paths of its other fields.
-        fields.sort_by_key(|changed| (!has_part(&changed.path, field), changed.path.ends_with("].name")));
-        match fields.first().map(|first| (&first.path, &first.after)) {
-            Some((path, Some(_))) if path.starts_with("metadata.ownerReferences") => {
-                text!("{who} gave the {id} an owner.")
-            }
-            Some((path, Some(_))) if path.starts_with("spec.taints") => {
-                let taints = change.object().typed::<Node>().map_or(&[][..], Node::taints);
-                let keys: BTreeSet<&String> = taints.iter().map(|taint| &taint.key).collect();
-                text!("{who} tainted the {id} with {taint}.", taint = some_of(keys))
-            }
-            Some((path, None)) if path.starts_with("spec.taints") => {
-                text!("{who} removed a taint from the {id}.")
-            }
-            Some((path, Some(_))) if path.starts_with("spec.claimRef") || path == "spec.volumeName" => {
-                text!("{who} bound the {id}.")
-            }
-            Some((path, Some(_))) if id.kind == "Secret" => text!("{who} changed {path} of the {id}."),
-            Some((path, Some(value))) => text!("{who} set {path} of the {id} to `{value}`."),
-            Some((path, None)) => text!("{who} removed {path} from the {id}."),
-            None => text!("{who} changed the {id}."),
+        Some((path, Some(_))) if path.starts_with("spec.taints") => {
+            let taints = change.object().typed::<Node>().map_or(&[][..], Node::taints);
+            let keys: BTreeSet<&String> = taints.iter().map(|taint| &taint.key).collect();
+            text!("{who} tainted the {id} with {taint}.", taint = some_of(keys))
         }
+        Some((path, None)) if path.starts_with("spec.taints") => {
+            text!("{who} removed a taint from the {id}.")
+        }
+        Some((path, Some(_))) if path.starts_with("spec.claimRef") || path == "spec.volumeName" => {
+            text!("{who} bound the {id}.")
+        }
+        Some((path, Some(_))) if id.kind == "Secret" => text!("{who} changed {path} of the {id}."),
+        Some((path, Some(value))) => text!("{who} set {path} of the {id} to `{value}`."),
+        Some((path, None)) => text!("{who} removed {path} from the {id}."),
+        None => text!("{who} changed the {id}."),
     }
 }
 

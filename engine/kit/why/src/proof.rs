@@ -24,8 +24,8 @@ const PODS_MAX: usize = 60;
 /// The time between two looks at the copy.
 const INTERVAL: Duration = Duration::from_secs(12);
 /// How long the copy has to show the symptom, and then to lose it.
-const LOOKS_BEFORE: u32 = 5;
-const LOOKS_AFTER: u32 = 8;
+const OBSERVATIONS_BEFORE: u32 = 5;
+const OBSERVATIONS_AFTER: u32 = 8;
 /// How old a change can be that is suspected only because it is the latest.
 const RECENT: Duration = Duration::from_mins(15);
 
@@ -42,7 +42,7 @@ const RESTRICTING_KINDS: [&str; 7] = [
 
 /// What a look at an object finds.
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Finding {
+enum Observation {
     Healthy,
     /// It works at this moment, after a lapse within the period.
     Recovering,
@@ -118,7 +118,7 @@ impl Inquiry<'_> {
             Proof::Insufficient if is_guess => return None,
             Proof::Insufficient => text!(
                 "labkit has tested this in a copy of the cluster: {undone}, the {id} still does not work after {seconds} s.",
-                seconds = (INTERVAL * LOOKS_AFTER).as_secs()
+                seconds = (INTERVAL * OBSERVATIONS_AFTER).as_secs()
             ),
         };
         let subject = match &suspect {
@@ -128,6 +128,7 @@ impl Inquiry<'_> {
         Some((proof, Link::new(subject, text, "")))
     }
 
+    /// Returns the latest deliberate change near an object, as a guess.
     fn latest_change(&self, object: &Object) -> Option<Suspect> {
         let recent = self.changes.all().take_while(|change| self.now().saturating_sub(change.at) < RECENT);
         recent.filter(|change| !self.is_hidden(change)).find_map(|change| {
@@ -138,18 +139,19 @@ impl Inquiry<'_> {
         })
     }
 
-    /// Returns `None` if the copy does not show the symptom, or if the action cannot be taken back.
+    /// Reproduces the symptom in a copy of the cluster, takes the action back, and watches the object. Returns `None`
+    /// if the copy does not show the symptom, or if the action cannot be taken back.
     async fn try_without(&self, suspect: &Suspect, id: &Id, cause: &str) -> Option<Proof> {
         let image = self.cluster.image()?;
         let suspect = suspect.clone();
         let id = id.clone();
-        let symptom = Finding::Stuck(cause.to_owned());
+        let symptom = Observation::Stuck(cause.to_owned());
         let world = self.cluster.world();
         let experiment = move |world| {
             async move {
                 let copy = Cluster::boot_copy(&world, &image).await;
                 let log = ChangeLog::follow(&copy);
-                if !shows(&copy, &log, &id, &symptom).await {
+                if !reproduces(&copy, &log, &id, &symptom).await {
                     return None;
                 }
                 undo(&copy, &log, &suspect).await?;
@@ -163,11 +165,11 @@ impl Inquiry<'_> {
 }
 
 /// Whether two looks in a row find the symptom.
-async fn shows(copy: &Cluster, log: &ChangeLog, id: &Id, symptom: &Finding) -> bool {
+async fn reproduces(copy: &Cluster, log: &ChangeLog, id: &Id, symptom: &Observation) -> bool {
     let mut was_found = false;
-    for _ in 0..LOOKS_BEFORE {
+    for _ in 0..OBSERVATIONS_BEFORE {
         tokio::time::sleep(INTERVAL).await;
-        let is_found = look(copy, log, id).await.as_ref() == Some(symptom);
+        let is_found = observe(copy, log, id).await.as_ref() == Some(symptom);
         if is_found && was_found {
             return true;
         }
@@ -176,39 +178,43 @@ async fn shows(copy: &Cluster, log: &ChangeLog, id: &Id, symptom: &Finding) -> b
     false
 }
 
-/// The object has to work at each look for a whole period. Returns `None` if it neither does that nor fails.
+/// Waits for the object to work again. The object has to work at each look for a whole period. Returns `None` if it
+/// neither does that nor fails.
 async fn recovery(copy: &Cluster, log: &ChangeLog, id: &Id) -> Option<Proof> {
     let mut working_time: Option<Duration> = None;
-    let looks_max = LOOKS_AFTER + 2 * STEADY_PERIOD.div_duration_f32(INTERVAL) as u32;
-    for number in 1..=looks_max {
+    let observations_max = OBSERVATIONS_AFTER + 2 * STEADY_PERIOD.div_duration_f32(INTERVAL) as u32;
+    for number in 1..=observations_max {
         tokio::time::sleep(INTERVAL).await;
-        let finding = look(copy, log, id).await?;
-        working_time = match finding {
-            Finding::Healthy | Finding::Recovering => {
+        let observation = observe(copy, log, id).await?;
+        working_time = match observation {
+            Observation::Healthy | Observation::Recovering => {
                 Some(working_time.map_or(Duration::ZERO, |time| time + INTERVAL))
             }
-            Finding::Stuck(_) if number >= LOOKS_AFTER => return Some(Proof::Insufficient),
-            Finding::Stuck(_) | Finding::Undecided => None,
+            Observation::Stuck(_) if number >= OBSERVATIONS_AFTER => return Some(Proof::Insufficient),
+            Observation::Stuck(_) | Observation::Undecided => None,
         };
-        if finding == Finding::Healthy && working_time >= Some(STEADY_PERIOD) {
+        if observation == Observation::Healthy && working_time >= Some(STEADY_PERIOD) {
             return Some(Proof::Confirmed);
         }
     }
     None
 }
 
-async fn look(copy: &Cluster, log: &ChangeLog, id: &Id) -> Option<Finding> {
+/// Examines an object in the copy. Returns `None` if it does not exist.
+async fn observe(copy: &Cluster, log: &ChangeLog, id: &Id) -> Option<Observation> {
     let circumstances = Circumstances::default();
     let inquiry = Inquiry::new(copy, log, &circumstances);
     let links = inquiry.symptoms(inquiry.objects.get(id)?).await;
     Some(match links.last() {
-        Some(last) if is_failure(&links) => Finding::Stuck(last.subject.clone()),
-        Some(_) => Finding::Undecided,
-        None if inquiry.notes.lock().has_lapse => Finding::Recovering,
-        None => Finding::Healthy,
+        Some(last) if is_failure(&links) => Observation::Stuck(last.subject.clone()),
+        Some(_) => Observation::Undecided,
+        None if inquiry.notes.lock().has_lapse => Observation::Recovering,
+        None => Observation::Healthy,
     })
 }
 
+/// Takes an action back in the copy. Returns `None` if that fails; the answer then has no proof, so the error is not
+/// needed.
 async fn undo(copy: &Cluster, log: &ChangeLog, suspect: &Suspect) -> Option<()> {
     let (id, before) = match suspect {
         Suspect::Outage { target } => return copy.start(target).await.ok().map(drop),

@@ -26,14 +26,15 @@ pub(crate) enum Trigger<'a> {
 }
 
 impl Inquiry<'_> {
+    /// Finds what made a component write, by the rules of that component.
     pub(crate) fn trigger(&self, component: &str, change: &Change, id: &Id) -> Option<Trigger<'_>> {
         let object = change.object();
-        let alone = |reason| Some(Trigger::Other(reason, Vec::new()));
+        let without_cause = |reason| Some(Trigger::Other(reason, Vec::new()));
         let deletion_of = |other: &Id| self.earlier(change, other, Change::is_deletion);
         match component.split('/').next().unwrap_or_default() {
             "taint-eviction-controller" => self.taint_eviction(change),
             "node-lifecycle-controller" if object.typed().is_some_and(Node::is_silent) => {
-                let fault = self.fault_on(&parts_of(&id.name), change.at);
+                let fault = self.fault_on(&components_of_node(&id.name), change.at);
                 Some(Trigger::Other(
                     text!("Its kubelet had stopped sending heartbeats."),
                     fault.into_iter().collect(),
@@ -54,32 +55,34 @@ impl Inquiry<'_> {
             }
             "garbage-collector-controller" => self.garbage_collection(change, id),
             "scheduler" => self.preemption(change),
-            "horizontal-pod-autoscaler-controller" => alone(text!(
+            "horizontal-pod-autoscaler-controller" => without_cause(text!(
                 "A HorizontalPodAutoscaler keeps the number within its limits, and in line with its metrics."
             )),
             "persistentvolume-binder-controller" if change.sets("claimRef") || change.sets("volumeName") => {
-                alone(Text::default())
+                without_cause(Text::default())
             }
-            "ttl-after-finished-controller" => alone(text!("Its ttlSecondsAfterFinished had passed.")),
+            "ttl-after-finished-controller" => {
+                without_cause(text!("Its ttlSecondsAfterFinished had passed."))
+            }
             "kubelet" if change.ends_in("Failed") || change.ends_in("Succeeded") => {
                 let pod = change.pod()?;
                 let node = pod.node();
                 let action = if pod.has_reason("DisruptionTarget", "TerminationByKubelet") {
-                    self.fault_on(&parts_of(node), change.at)
+                    self.fault_on(&components_of_node(node), change.at)
                 } else {
                     pod.failed_container().and_then(|(_, end)| self.ending_command(node, end))
                 };
                 Some(Trigger::Other(Text::default(), action.into_iter().collect()))
             }
             "kubelet" if object.annotation("kubernetes.io/config.mirror").is_some() => {
-                alone(text!("It mirrors a static pod, whose manifest is a file on the node."))
+                without_cause(text!("It mirrors a static pod, whose manifest is a file on the node."))
             }
             "kubelet"
             | "apiServer"
             | "serviceaccount-controller"
             | "root-ca-certificate-publisher-controller" => {
                 if change.is_creation() {
-                    alone(text!("It does that in every cluster."))
+                    without_cause(text!("It does that in every cluster."))
                 } else {
                     None
                 }
@@ -88,7 +91,7 @@ impl Inquiry<'_> {
         }
     }
 
-    /// An object goes when the last of its owners has gone.
+    /// Finds the deletion of the owner. An object goes when the last of its owners has gone.
     fn garbage_collection(&self, change: &Change, id: &Id) -> Option<Trigger<'_>> {
         let deletions = change.object().metadata.owner_references.iter().filter_map(|owner| {
             self.earlier(change, &self.owner_id(id, owner), |earlier| {
@@ -109,7 +112,8 @@ impl Inquiry<'_> {
         Some(Trigger::Write(reason, deletion))
     }
 
-    /// The scheduler nominates the victim's node for the pod that needs it.
+    /// Finds the pod for which the scheduler has deleted another one. The scheduler nominates the victim's node for
+    /// the pod that needs it.
     fn preemption(&self, change: &Change) -> Option<Trigger<'_>> {
         if !change.is_deletion() {
             return None;
@@ -126,6 +130,7 @@ impl Inquiry<'_> {
         Some(Trigger::Write(text!("A pod with a higher priority needed its place."), creation))
     }
 
+    /// Finds the taint for which a pod was evicted.
     fn taint_eviction(&self, change: &Change) -> Option<Trigger<'_>> {
         let pod = change.pod()?;
         let node = self.objects.id("Node", "", pod.node());
@@ -148,6 +153,7 @@ impl Inquiry<'_> {
         Some(Trigger::Write(reason, tainted))
     }
 
+    /// Returns the last write to an object before `change` that `is_wanted` accepts.
     fn earlier(&self, change: &Change, id: &Id, is_wanted: impl Fn(&Change) -> bool) -> Option<&Change> {
         self.changes.before(change).find(|earlier| earlier.key == id.key && is_wanted(earlier))
     }
@@ -157,6 +163,6 @@ impl Inquiry<'_> {
     }
 }
 
-fn parts_of(node: &str) -> [String; 2] {
+fn components_of_node(node: &str) -> [String; 2] {
     ["node", "kubelet"].map(|part| format!("{part}/{node}"))
 }

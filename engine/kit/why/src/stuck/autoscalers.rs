@@ -13,12 +13,13 @@ use crate::object::Object;
 const METRICS_API: &str = "v1beta1.metrics.k8s.io";
 
 impl Inquiry<'_> {
-    pub(super) async fn autoscaler(&self, autoscaler: &Autoscaler) -> Option<Chain> {
+    /// Examines an autoscaler that reports a problem: its target, the metrics API, and the requests of its pods.
+    pub(super) async fn examine_autoscaler(&self, autoscaler: &Autoscaler) -> Option<Chain> {
         let mut links = bad_condition(autoscaler)?;
         let target = &autoscaler.spec().scale_target_ref;
         let id = self.objects.id(&target.kind, &autoscaler.id.namespace, &target.name);
         let Some(workload) = self.objects.get(&id) else {
-            links.push(self.missing(&id).open());
+            links.push(self.missing_object(&id).open());
             return Some(links);
         };
         let metrics = self.objects.find_of_kind("APIService", "", METRICS_API);
@@ -31,7 +32,7 @@ impl Inquiry<'_> {
             Some(link) => links.push(link),
             None => {
                 let parts: Vec<&Object> = std::iter::once(workload).chain(metrics).collect();
-                links.extend(self.first_of_any(&parts).await.unwrap_or_default());
+                links.extend(self.first_problem_of_any(&parts).await.unwrap_or_default());
             }
         }
         let is_new = |pod: &&Pod| self.is_within(STEADY_PERIOD, pod.creation_date());
@@ -44,6 +45,7 @@ impl Inquiry<'_> {
         Some(links)
     }
 
+    /// Finds a pod without the resource request from which a utilization is computed.
     fn missing_request(&self, autoscaler: &Autoscaler, workload: &Object) -> Option<Link> {
         let id = &workload.id;
         let mut pods = self.objects.list::<Pod>(&id.namespace);

@@ -13,7 +13,8 @@ use crate::kinds::{Budget, Node, Pod};
 const DRAIN_MAX: Duration = Duration::from_mins(30);
 
 impl Inquiry<'_> {
-    pub(super) async fn budget(&self, budget: &Budget) -> Option<Chain> {
+    /// Examines a budget that allows no eviction.
+    pub(super) async fn examine_budget(&self, budget: &Budget) -> Option<Chain> {
         let id = &budget.id;
         let status = budget.status();
         if status.disruptions_allowed? > 0 {
@@ -31,7 +32,7 @@ impl Inquiry<'_> {
         );
         let link = id.setting("spec", text).command(id.kubectl("get")).intended();
         pods.retain(|pod| !pod.is("Ready"));
-        Some(chain(link, self.first_of(&pods).await.unwrap_or_default()))
+        Some(chain(link, self.first_problem(&pods).await.unwrap_or_default()))
     }
 
     /// Explains an eviction of a pod that a budget has refused, and would refuse again.
@@ -44,7 +45,7 @@ impl Inquiry<'_> {
             return None;
         }
         let budget = self.objects.find::<Budget>(&id.namespace, &refusal.value)?;
-        let rest = self.object(budget).await?;
+        let rest = self.examine_object(budget).await?;
         Some(chain(id.link(text!("The API server has refused to evict the {id}.")), rest))
     }
 }

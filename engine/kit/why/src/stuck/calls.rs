@@ -9,7 +9,7 @@ use labkit_cluster::node::PodContainer;
 use labkit_cluster::{Call, CallEnd, PreviewHost, Probe, Unreachable};
 use labkit_text::text;
 
-use super::container::{containers_of, instead_of};
+use super::container::{containers_of, describe_refusal};
 use super::policies::denial;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, chain, either_at_fault, quote, some_of};
@@ -24,6 +24,8 @@ const RECENT: Duration = Duration::from_mins(5);
 const WITHOUT_RETRY: Duration = Duration::from_mins(1);
 /// The most failed connections of a pod that labkit tries again.
 const REPEATED_MAX: usize = 3;
+/// The port of a connection that is opened only to repeat the lookup of its host.
+const ANY_PORT: u16 = 1;
 
 /// The result of a request that labkit has sent from a pod to itself, so that no network policy is in the way.
 pub(super) enum Answer {
@@ -32,14 +34,16 @@ pub(super) enum Answer {
     Response { code: u16, body: String, calls: Vec<Call> },
 }
 
+/// Whether a call has not arrived, or has ended with an error of the connection or of the server.
 pub(super) fn has_failed(call: &Call) -> bool {
     !matches!(call.route.end, End::Arrived(_))
         || matches!(call.end, CallEnd::Failed(_) | CallEnd::Http(500..))
 }
 
 impl Inquiry<'_> {
-    /// Explains what a pod needs and does not get. `tried` has the calls of a request that labkit has tried.
-    pub(super) fn dependencies<'a>(
+    /// Finds a connection, a lookup or an API request of a pod that fails. `tried` has the calls that the pod made
+    /// while it served a request from labkit.
+    pub(super) fn failing_dependency<'a>(
         &'a self,
         pod: &'a Pod,
         tried: &'a [Call],
@@ -56,11 +60,11 @@ impl Inquiry<'_> {
             let mut calls = self.cluster.calls_of(pod.uid());
             calls.retain(|call| call.at >= since);
             let failing = self.still_failing(pod, &calls).await;
-            self.failed_call(pod, &failing).await.or_else(|| self.forbidden(pod, since, &calls))
+            self.failed_call(pod, &failing).await.or_else(|| self.forbidden_request(pod, since, &calls))
         })
     }
 
-    /// Like [`Self::dependencies`], for a pod that shows no symptom. A call that it has given up on is only a doubt.
+    /// Like [`Self::failing_dependency`], for a pod that shows no symptom. A call that it has given up on is only a doubt.
     pub(super) async fn unmet_needs(&self, pod: &Pod) -> Option<Chain> {
         let id = &pod.id;
         let since = self.now().saturating_sub(RECENT);
@@ -79,14 +83,14 @@ impl Inquiry<'_> {
                 .add_doubt(text!("An earlier call of the {id} has failed, and would fail again."));
         }
         let failing = self.still_failing(pod, &later).await;
-        self.failed_call(pod, &failing).await.or_else(|| self.forbidden(pod, since, &calls))
+        self.failed_call(pod, &failing).await.or_else(|| self.forbidden_request(pod, since, &calls))
     }
 
     /// Repeats the failed calls of a pod that runs, because their cause may be gone.
     async fn still_failing(&self, pod: &Pod, calls: &[Call]) -> Vec<Call> {
-        if let Some((host, _)) = self.unresolved(pod, calls) {
-            let Some(probe) = self.connect(pod, &host, 1).await else { return calls.to_vec() };
-            if self.unresolved(pod, &probe.calls).is_some() {
+        if let Some((host, _)) = self.unresolved_host(pod, calls) {
+            let Some(probe) = self.connect(pod, &host, ANY_PORT).await else { return calls.to_vec() };
+            if self.unresolved_host(pod, &probe.calls).is_some() {
                 return probe.calls;
             }
         }
@@ -132,25 +136,17 @@ impl Inquiry<'_> {
     /// Whether a pod that has answered a call with an error now answers without one.
     async fn has_recovered(&self, call: &Call) -> bool {
         let Some(callee) = self.callee(call).and_then(Object::typed) else { return false };
-        let answer = self.get(callee, call.sent.port, call.asked.as_deref().unwrap_or("/")).await;
+        let answer = self.http_get(callee, call.sent.port, call.asked.as_deref().unwrap_or("/")).await;
         matches!(answer, Some(Answer::Response { code: ..400, .. }))
     }
 
     /// Explains a failure among the calls that a pod has made.
     async fn failed_call(&self, pod: &Pod, calls: &[Call]) -> Option<Chain> {
         if let Some(ping) = last_failure(calls).filter(|call| call.sent.protocol == Protocol::Icmp) {
-            let id = &pod.id;
-            let address = ping.sent.destination;
-            let link = id.link(text!("The {id} pings {address}, and gets no answer.")).open();
-            let service =
-                self.callee(ping).filter(|callee| callee.id.kind == "Service").map(|service| &service.id);
-            let remark = service.map(|id| {
-                id.link(text!("That is the {id}, which forwards only its ports, and so no ping.")).open()
-            });
-            return Some(chain(link, remark));
+            return Some(self.failed_ping(pod, ping));
         }
         let rest = self.failure_in(pod, calls).await?;
-        if self.unresolved(pod, calls).is_some() {
+        if self.unresolved_host(pod, calls).is_some() {
             return Some(rest);
         }
         let call = last_failure(calls)?;
@@ -163,11 +159,25 @@ impl Inquiry<'_> {
         Some(chain(id.link(text!("The {id} calls {other} on port {port}, and that fails.")).open(), rest))
     }
 
+    /// Explains a ping without an answer. The address of a Service never answers one.
+    fn failed_ping(&self, pod: &Pod, ping: &Call) -> Chain {
+        let id = &pod.id;
+        let address = ping.sent.destination;
+        let mut links = vec![id.link(text!("The {id} pings {address}, and gets no answer.")).open()];
+        if let Some(service) = self.callee(ping).filter(|callee| callee.id.kind == "Service") {
+            let id = &service.id;
+            links.push(
+                id.link(text!("That is the {id}, which forwards only its ports, and so no ping.")).open(),
+            );
+        }
+        links
+    }
+
     /// Explains a name that did not resolve, or else the last connection that failed.
     pub(super) fn failure_in<'a>(&'a self, pod: &'a Pod, calls: &'a [Call]) -> BoxFuture<'a, Option<Chain>> {
         Box::pin(async move {
-            match self.unresolved(pod, calls) {
-                Some((host, query)) => Some(self.name(pod, &host, query).await),
+            match self.unresolved_host(pod, calls) {
+                Some((host, query)) => Some(self.explain_unresolved_name(pod, &host, query).await),
                 None => self.obstacle(pod, last_failure(calls)?).await,
             }
         })
@@ -193,7 +203,7 @@ impl Inquiry<'_> {
             return self.obstacle_of_service(pod, call, service).await;
         }
         if let Some(step) = denial(call) {
-            return Some(self.policy(pod, step, call));
+            return Some(self.explain_policy(pod, step, call));
         }
         let Some(callee) = callee.and_then(Object::typed::<Pod>) else {
             return Some(self.unknown_address(pod, call));
@@ -203,9 +213,9 @@ impl Inquiry<'_> {
             && self.visit(format!("{} {code}", id.key))
         {
             let container = self.server_of(callee, call.sent.port)?;
-            return Some(self.program(container, text!("The {id} answers with {code}."), &[]).await);
+            return Some(self.explain_program(container, text!("The {id} answers with {code}."), &[]).await);
         }
-        if let Some(chain) = self.object(callee).await {
+        if let Some(chain) = self.examine_object(callee).await {
             return Some(chain);
         }
         let port = call.sent.port;
@@ -218,9 +228,10 @@ impl Inquiry<'_> {
         } else {
             text!("Nothing listens on port {port} in the {id}.")
         };
-        Some(vec![id.link(text).and_maybe(instead_of(port, &open_ports))])
+        Some(vec![id.link(text).and_maybe(describe_refusal(port, &open_ports))])
     }
 
+    /// Explains a failed call to a Service: by its ports, a policy, kube-proxy or its pods.
     async fn obstacle_of_service(&self, pod: &Pod, call: &Call, service: &Service) -> Option<Chain> {
         let target = &service.id;
         let port = call.sent.port;
@@ -233,10 +244,10 @@ impl Inquiry<'_> {
         }
         if let Some(step) = denial(call) {
             // A policy also drops a call that the Service forwards to the wrong port.
-            let chain = self.service(service, "/").await;
+            let chain = self.examine_service(service, "/").await;
             let chain =
                 chain.filter(|chain| chain.last().is_some_and(|last| last.subject == target.reference()));
-            return chain.or_else(|| Some(self.policy(pod, step, call)));
+            return chain.or_else(|| Some(self.explain_policy(pod, step, call)));
         }
         let node = &call.sender.node;
         if service.spec().internal_traffic_policy.or_empty() == "Local" && call.route.end == End::Dropped {
@@ -246,12 +257,12 @@ impl Inquiry<'_> {
             return Some(vec![target.setting("internalTrafficPolicy", text)]);
         }
         if let (CallEnd::Http(_), Some(path)) = (call.end, &call.asked) {
-            return self.service(service, path).await;
+            return self.examine_service(service, path).await;
         }
-        if let Some(chain) = self.kube_proxy(node).await {
+        if let Some(chain) = self.kube_proxy_outage(node).await {
             return Some(chain);
         }
-        self.service(service, "/").await.or_else(|| other_protocol(service, call))
+        self.examine_service(service, "/").await.or_else(|| other_protocol(service, call))
     }
 
     /// Opens a connection from a copy of a pod. Returns `None` if none of its containers runs.
@@ -262,11 +273,11 @@ impl Inquiry<'_> {
     /// Whether a program listens on a port, but refuses a connection to the address of its pod.
     pub(super) async fn is_only_local(&self, pod: &Pod, port: u16) -> bool {
         self.open_ports(pod).contains(&port)
-            && matches!(self.get(pod, port, "/").await, Some(Answer::Refused))
+            && matches!(self.http_get(pod, port, "/").await, Some(Answer::Refused))
     }
 
     /// Sends `GET path` to a port of a pod. Returns `None` if the port speaks another protocol.
-    pub(super) async fn get(&self, pod: &Pod, port: u16, path: &str) -> Option<Answer> {
+    pub(super) async fn http_get(&self, pod: &Pod, port: u16, path: &str) -> Option<Answer> {
         let address = pod.status().pod_ip.clone()?;
         let request =
             http::Request::get(path).header(http::header::HOST, &address).body(Default::default()).ok()?;
@@ -286,6 +297,7 @@ impl Inquiry<'_> {
         }
     }
 
+    /// Explains a call to an address that no Service and no pod has.
     fn unknown_address(&self, pod: &Pod, call: &Call) -> Chain {
         let address = call.sent.destination.to_string();
         let text = match call.route.end {
@@ -299,7 +311,7 @@ impl Inquiry<'_> {
         let had_address = |object: &Object| {
             object.typed::<Pod>().is_some_and(|pod| pod.status().pod_ip.or_empty() == address)
         };
-        let Some(deletion) = self.deleted("Pod", "", had_address) else { return vec![link] };
+        let Some(deletion) = self.last_deletion("Pod", "", had_address) else { return vec![link] };
         vec![link.and(text!("It belonged to a pod that has been deleted.")).origin(deletion)]
     }
 }
@@ -324,6 +336,7 @@ fn other_protocol(service: &Service, call: &Call) -> Option<Chain> {
     )])
 }
 
+/// Says that a Service lacks a port, and lists those that it has.
 pub(super) fn no_such_port(service: &Service, port: &str) -> Link {
     let ports = service.ports().iter().map(|offered| match offered.name.or_empty() {
         "" => offered.port.to_string(),

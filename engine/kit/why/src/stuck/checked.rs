@@ -4,7 +4,7 @@ use labkit_cluster::health::STEADY_PERIOD;
 use labkit_text::{Text, text};
 
 use super::calls::Answer;
-use super::container::instead_of;
+use super::container::describe_refusal;
 use crate::Inquiry;
 use crate::answer::{Link, quote};
 use crate::gateway_api::{Gateway, HttpRoute};
@@ -18,7 +18,7 @@ const NOTES_MAX: usize = 3;
 
 impl Inquiry<'_> {
     /// Returns the first link about an object that works.
-    pub(crate) fn checked(&self, object: &Object) -> Link {
+    pub(crate) fn describe_checks(&self, object: &Object) -> Link {
         let id = &object.id;
         let Some(scope) = scope_of(object) else {
             return id.link(text!("The {id} reports no problem. labkit has no further checks for its kind."));
@@ -37,8 +37,8 @@ impl Inquiry<'_> {
         let Some(pod) = pod.filter(|pod| !pod.uses_host_network()) else { return };
         let id = &pod.id;
         for port in self.open_ports(pod).into_iter().take(NOTES_MAX) {
-            let doubt = match self.get(pod, port, "/").await {
-                Some(Answer::Refused) => instead_of(port, &[port]),
+            let doubt = match self.http_get(pod, port, "/").await {
+                Some(Answer::Refused) => describe_refusal(port, &[port]),
                 // Many ports, such as those for metrics, have nothing at this path.
                 Some(Answer::Response { code: 404, .. }) => None,
                 Some(Answer::Silence { .. }) => {
@@ -74,6 +74,7 @@ impl Inquiry<'_> {
         Some(self.with_evidence_of(object, doubts.into_iter().take(NOTES_MAX).fold(link, Link::and)))
     }
 
+    /// Adds the results of the requests that labkit has tried, and the next run of a CronJob.
     fn with_evidence_of(&self, object: &Object, link: Link) -> Link {
         let answers = self.notes.lock().answers.clone();
         let answers = answers.into_iter().filter(|(id, _)| *id == object.id).map(|(_, answer)| answer);

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
 use labkit_api::ObjectKey;
 use labkit_cluster::node::reasons::{SetupObstacle, StartObstacle};
 use labkit_cluster::node::{Machine, Plugin};
@@ -11,6 +10,7 @@ use labkit_cluster::{ComponentInfo, Target};
 use labkit_sim::ComponentState;
 use labkit_text::{Text, text};
 
+use super::logs::{error_line, last_error};
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, chain, quote, some_of};
 use crate::kinds::Lease;
@@ -18,7 +18,7 @@ use crate::kinds::Lease;
 /// Kubelets renew their leases every 10 seconds, and leaders every 2.
 const HEARTBEAT_LATE: Duration = Duration::from_secs(12);
 const RENEWAL_LATE: Duration = Duration::from_secs(8);
-/// A process that runs logs an error that lasts at least this often.
+/// A running process repeats a lasting error in its log within this time.
 pub(super) const REPEATED: Duration = Duration::from_secs(30);
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
 
@@ -43,7 +43,7 @@ impl StaticPod<'_> {
     }
 
     /// Returns the kubelet's reason for not starting the container.
-    fn obstacle(&self) -> Option<String> {
+    fn start_failure(&self) -> Option<String> {
         let mut reasons = self.machine.pod_reasons(&self.key());
         if let Some(SetupObstacle::Mount { volume, error }) = reasons.setup {
             return Some(error.message(&volume));
@@ -72,12 +72,13 @@ impl Inquiry<'_> {
     }
 
     /// Explains why no object can be changed. Only the first call returns a chain.
-    pub(crate) fn control_plane(&self) -> Option<Chain> {
-        let outage = self.etcd().or_else(|| self.api_server())?;
+    pub(crate) fn control_plane_outage(&self) -> Option<Chain> {
+        let outage = self.examine_etcd().or_else(|| self.examine_api_server())?;
         self.visit("control plane".to_owned()).then_some(outage)
     }
 
-    fn etcd(&self) -> Option<Chain> {
+    /// Finds an alarm, lost data or a missing leader in etcd.
+    fn examine_etcd(&self) -> Option<Chain> {
         if let Some(alarm) = self.cluster.etcd().alarm() {
             let text = text!(
                 "etcd has raised the alarm {alarm}, and refuses writes until it is disarmed.",
@@ -94,7 +95,7 @@ impl Inquiry<'_> {
         }
         let running = members.iter().filter(|member| member.state == ComponentState::Running).count();
         let all = members.len();
-        let stopped = members.iter().find_map(|member| self.stopped(member));
+        let stopped = members.iter().find_map(|member| self.explain_stopped(member));
         if all == 1 && stopped.is_some() {
             return stopped;
         }
@@ -106,6 +107,7 @@ impl Inquiry<'_> {
         Some(chain(link.origin(Origin::Fault { components }), stopped.unwrap_or_default()))
     }
 
+    /// Explains an etcd that has started without the cluster's data, and quotes its data directory.
     fn empty_store(&self, members: &[&ComponentInfo]) -> Link {
         let text = text!(
             "etcd runs, but the objects of the cluster are gone: it has started with an empty data directory."
@@ -126,14 +128,27 @@ impl Inquiry<'_> {
         link.and_maybe(setting).origin(pod.file(path))
     }
 
-    fn api_server(&self) -> Option<Chain> {
+    /// Finds an API server that is not running, or that no longer writes to etcd.
+    fn examine_api_server(&self) -> Option<Chain> {
         let servers = self.replicas_of(|target| matches!(target, Target::ApiServer(_)));
         let Some(running) = servers.iter().find(|server| server.state == ComponentState::Running) else {
-            return self.stopped(servers.first()?);
+            return self.explain_stopped(servers.first()?);
         };
         let silence = self.now().saturating_sub(self.changes.last_write);
+        if silence < HEARTBEAT_LATE || !self.expects_heartbeats() {
+            return None;
+        }
+        let text = text!(
+            "kube-apiserver runs, but has written nothing to etcd for {seconds} s.",
+            seconds = silence.as_secs()
+        );
+        Some(vec![self.with_evidence(&running.target, text)])
+    }
+
+    /// Whether a working API server would have written the heartbeat of a kubelet recently.
+    fn expects_heartbeats(&self) -> bool {
         let kubelets = self.replicas_of(|target| matches!(target, Target::Kubelet(_)));
-        let is_reaching = |kubelet: &&ComponentInfo| {
+        let is_connected = |kubelet: &&ComponentInfo| {
             kubelet.state == ComponentState::Running && !self.is_cut_off(&kubelet.target)
         };
         // A sleeping cluster skips the heartbeats that would succeed.
@@ -142,17 +157,7 @@ impl Inquiry<'_> {
             let date = sleep.renewals().last_skipped(&format!("kube-node-lease/{node}"));
             date.is_some_and(|date| self.date().duration_since(date).unsigned_abs() < HEARTBEAT_LATE)
         };
-        if silence < HEARTBEAT_LATE
-            || self.cluster.node_names().into_iter().any(is_skipped)
-            || !kubelets.iter().any(is_reaching)
-        {
-            return None;
-        }
-        let text = text!(
-            "kube-apiserver runs, but has written nothing to etcd for {seconds} s.",
-            seconds = silence.as_secs()
-        );
-        Some(vec![self.with_evidence(&running.target, text)])
+        !self.cluster.node_names().into_iter().any(is_skipped) && kubelets.iter().any(is_connected)
     }
 
     /// Returns the problems of a control plane that still answers. An object can look fine in spite of them.
@@ -165,12 +170,12 @@ impl Inquiry<'_> {
             );
         }
         if spec.scheduler.is_some() {
-            links.extend(self.scheduler().unwrap_or_default());
+            links.extend(self.scheduler_outage().unwrap_or_default());
         }
         if spec.controller_manager.is_some() {
-            links.extend(self.controller_manager().unwrap_or_default());
+            links.extend(self.controller_manager_outage().unwrap_or_default());
         }
-        links.extend(self.cloud_controller().unwrap_or_default());
+        links.extend(self.cloud_controller_outage().unwrap_or_default());
         links
     }
 
@@ -188,21 +193,23 @@ impl Inquiry<'_> {
     }
 
     /// Finds a cloud controller manager that has stopped.
-    pub(super) fn cloud_controller(&self) -> Option<Chain> {
-        self.stopped(self.replicas_of(|target| *target == Target::CloudControllerManager).first()?)
+    pub(super) fn cloud_controller_outage(&self) -> Option<Chain> {
+        self.explain_stopped(self.replicas_of(|target| *target == Target::CloudControllerManager).first()?)
     }
 
-    fn controller_manager(&self) -> Option<Chain> {
-        self.leader("kube-controller-manager", |target| matches!(target, Target::ControllerManager(_)))
+    fn controller_manager_outage(&self) -> Option<Chain> {
+        self.missing_leader("kube-controller-manager", |target| {
+            matches!(target, Target::ControllerManager(_))
+        })
     }
 
-    pub(super) fn scheduler(&self) -> Option<Chain> {
-        self.leader("kube-scheduler", |target| matches!(target, Target::Scheduler(_)))
+    pub(super) fn scheduler_outage(&self) -> Option<Chain> {
+        self.missing_leader("kube-scheduler", |target| matches!(target, Target::Scheduler(_)))
     }
 
     /// Explains why a controller, such as `job-controller`, does nothing.
-    pub(super) fn controller(&self, name: &str) -> Option<Chain> {
-        if let Some(chain) = self.controller_manager() {
+    pub(super) fn controller_outage(&self, name: &str) -> Option<Chain> {
+        if let Some(chain) = self.controller_manager_outage() {
             return Some(chain);
         }
         let managers = self.replicas_of(|target| matches!(target, Target::ControllerManager(_)));
@@ -218,14 +225,14 @@ impl Inquiry<'_> {
     }
 
     /// Explains why no replica of a program holds its lease.
-    fn leader(&self, program: &str, is_replica: fn(&Target) -> bool) -> Option<Chain> {
+    fn missing_leader(&self, program: &str, is_replica: fn(&Target) -> bool) -> Option<Chain> {
         let replicas = self.replicas_of(is_replica);
-        let Some(first) = replicas.first() else { return Some(vec![absent(program)]) };
-        if let Some(outage) = self.control_plane() {
+        let Some(first) = replicas.first() else { return Some(vec![absent_component(program)]) };
+        if let Some(outage) = self.control_plane_outage() {
             return Some(outage);
         }
         let Some(running) = replicas.iter().find(|replica| replica.state == ComponentState::Running) else {
-            return self.stopped(first);
+            return self.explain_stopped(first);
         };
         // A sleeping cluster skips the renewals that would succeed.
         let skipped = self.cluster.world().sleep().renewals().last_skipped(&format!("kube-system/{program}"));
@@ -247,27 +254,28 @@ impl Inquiry<'_> {
     }
 
     /// Finds a runtime or a plugin of a node that does not run.
-    pub(super) fn plugins(&self, node: &str) -> Option<Chain> {
+    pub(super) fn plugin_outage(&self, node: &str) -> Option<Chain> {
         let plugins = self.replicas_of(|target| matches!(target, Target::Plugin(_, host) if host == node));
-        plugins.iter().find_map(|plugin| self.stopped(plugin))
+        plugins.iter().find_map(|plugin| self.explain_stopped(plugin))
     }
 
     /// Explains why the rules for Services on a node are out of date.
-    pub(super) async fn kube_proxy(&self, node: &str) -> Option<Chain> {
+    pub(super) async fn kube_proxy_outage(&self, node: &str) -> Option<Chain> {
         let proxies = self.replicas_of(|target| *target == Target::KubeProxy(node.to_owned()));
-        let Some(proxy) = proxies.first() else { return Some(vec![absent("kube-proxy")]) };
-        let mut links = self.stopped(proxy)?;
+        let Some(proxy) = proxies.first() else { return Some(vec![absent_component("kube-proxy")]) };
+        let mut links = self.explain_stopped(proxy)?;
         let set = self.objects.find_of_kind("DaemonSet", "kube-system", "kube-proxy");
-        links.extend(self.first_of_any(set.as_slice()).await.unwrap_or_default());
+        links.extend(self.first_problem_of_any(set.as_slice()).await.unwrap_or_default());
         Some(links)
     }
 
-    fn stopped(&self, component: &ComponentInfo) -> Option<Chain> {
+    /// Explains a component that is paused or not running.
+    fn explain_stopped(&self, component: &ComponentInfo) -> Option<Chain> {
         let target = &component.target;
         let name = name_of(target);
         match component.state {
             ComponentState::Running => return None,
-            ComponentState::Paused => return Some(vec![about(target, text!("{name} is paused."))]),
+            ComponentState::Paused => return Some(vec![component_link(target, text!("{name} is paused."))]),
             ComponentState::Killed => {}
         }
         if let Some(pod) = self.static_pod(target)
@@ -276,24 +284,25 @@ impl Inquiry<'_> {
             let path = pod.manifest();
             let node = &pod.node;
             let text = text!("{name} is not running, because its manifest {path} is missing on {node}.");
-            return Some(vec![about(target, text).command(format!("ssh {node} ls {MANIFESTS}"))]);
+            return Some(vec![component_link(target, text).command(format!("ssh {node} ls {MANIFESTS}"))]);
         }
         let text = text!("{name} is not running.");
         let node = self.cluster.node_of(target).filter(|node| self.cluster.machine(node).is_some());
         Some(match node.and_then(|node| self.silent_node(&node)) {
-            Some(rest) => chain(about(target, text), rest),
+            Some(rest) => chain(component_link(target, text), rest),
             None => vec![self.with_evidence(target, text)],
         })
     }
 
-    /// Adds what the kubelet or the log of a static pod says, and the files that the component depends on.
+    /// Returns a link about a component. For a static pod, it adds what the kubelet or the log says, and the files
+    /// that the pod depends on.
     fn with_evidence(&self, target: &Target, text: Text) -> Link {
-        let link = about(target, text);
+        let link = component_link(target, text);
         let Some(pod) = self.static_pod(target) else { return link };
         let StaticPod { program, node, machine } = &pod;
         let link = link.origin(pod.file(pod.manifest()));
         let journal = format!("ssh {node} journalctl -u kubelet");
-        if let Some(why) = pod.obstacle() {
+        if let Some(why) = pod.start_failure() {
             return link
                 .and(text!("The kubelet cannot start it: \"{why}\"", why = quote(&why)))
                 .command(journal);
@@ -336,6 +345,7 @@ impl Inquiry<'_> {
         Some(StaticPod { program: program_of(target)?, machine: self.cluster.machine(&node)?, node })
     }
 
+    /// Whether the network separates a component from every API server.
     pub(super) fn is_cut_off(&self, target: &Target) -> bool {
         let links = self.cluster.world().network();
         let client = target.component();
@@ -349,11 +359,11 @@ impl Inquiry<'_> {
     }
 }
 
-fn absent(program: &str) -> Link {
+fn absent_component(program: &str) -> Link {
     Link::new(program, text!("This cluster has no {program}."), "kubectl get pods -n kube-system")
 }
 
-fn about(target: &Target, text: Text) -> Link {
+fn component_link(target: &Target, text: Text) -> Link {
     let command = match target {
         Target::Plugin(_, node) => format!("kubectl describe node {node}"),
         _ => "kubectl get pods -n kube-system".to_owned(),
@@ -383,53 +393,5 @@ fn name_of(target: &Target) -> Text {
         Target::Plugin(Plugin::Csi, node) => text!("The volume driver of {node}"),
         Target::Plugin(Plugin::Devices, node) => text!("The device plugin of {node}"),
         _ => Text::plain(program_of(target).map_or_else(|| target.to_string(), str::to_owned)),
-    }
-}
-
-/// Quotes the last error in a component's log, unless it is older than `since`.
-pub(super) fn last_error(log: &str, since: Option<Timestamp>) -> Option<Text> {
-    error_line(log, since).map(|line| text!("Its log says: {line}"))
-}
-
-/// Chooses the line to quote. No conclusion is drawn from it.
-fn error_line(log: &str, since: Option<Timestamp>) -> Option<String> {
-    const LINES_MAX: usize = 8;
-    const MARKS: [&str; 6] = ["Error", "error", "err=", "Err:", "Failed", "No such file"];
-    // An etcd member without a leader logs an election every second or two, and the second line follows the reason.
-    const NOISE: [&str; 2] = [" at term ", "Error creating leases"];
-    let lines = log.lines().rev().filter(|line| !NOISE.iter().any(|noise| line.contains(noise)));
-    let line = lines.take(LINES_MAX).find(|line| MARKS.iter().any(|mark| line.contains(mark)))?;
-    if since.is_some_and(|since| is_logged_before(line, since)) {
-        return None;
-    }
-    // The journal and klog put the time and the place before the message.
-    let line = line.split_once("]: ").map_or(line, |(_, message)| message);
-    let has_header = line.starts_with(['E', 'W', 'I', 'F'])
-        && line.get(1..5).is_some_and(|date| date.parse::<u16>().is_ok());
-    let line = if has_header { line.split_once("] ").map_or(line, |(_, message)| message) } else { line };
-    Some(quote(line.split_once("desc = ").map_or(line, |(_, reason)| reason.trim_matches('"'))))
-}
-
-/// Compares klog's header, such as `E0104 12:16:37.304552`, with a date. A line without one counts as new.
-fn is_logged_before(line: &str, date: Timestamp) -> bool {
-    let words: Vec<&str> = line.split_whitespace().collect();
-    let logged = words.windows(2).find_map(|pair| {
-        let day = pair[0].strip_prefix(['E', 'W', 'I', 'F'])?;
-        let time = format!("{}{day} {}", date.strftime("%Y"), pair[1]);
-        jiff::civil::DateTime::strptime("%Y%m%d %H:%M:%S%.f", time).ok()
-    });
-    logged.is_some_and(|logged| logged < jiff::tz::Offset::UTC.to_datetime(date))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_error_is_quoted_only_if_it_is_recent() {
-        let log = "W0104 12:10:40.933593       1 to_etcd.rs:46] Error while dialing";
-        let quoted = |since: &str| error_line(log, since.parse().ok());
-        assert_eq!(quoted("2027-01-04T12:10:30Z").as_deref(), Some("Error while dialing"));
-        assert_eq!(quoted("2027-01-04T12:10:50Z"), None);
     }
 }

@@ -147,7 +147,7 @@ pub(super) fn listens_on(ports: &[u16]) -> Option<Text> {
 }
 
 /// Says what a program listens on, after a connection to the address of its pod was refused.
-pub(super) fn instead_of(port: u16, open_ports: &[u16]) -> Option<Text> {
+pub(super) fn describe_refusal(port: u16, open_ports: &[u16]) -> Option<Text> {
     if open_ports.contains(&port) {
         return Some(text!(
             "The program listens on port {port}, but not on the address of its pod. A server on 127.0.0.1 can be reached only from inside the pod."

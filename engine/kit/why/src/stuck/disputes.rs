@@ -22,6 +22,7 @@ struct FieldWrite<'a> {
 }
 
 impl Inquiry<'_> {
+    /// Finds a field of an object that two programs keep changing back and forth.
     pub(super) fn dispute(&self, object: &Object) -> Option<Chain> {
         let id = &object.id;
         let (field, writes) =
@@ -57,16 +58,16 @@ impl Inquiry<'_> {
         let take_turns = first.change.author == third.change.author
             && second.change.author == fourth.change.author
             && first.change.author != second.change.author;
-        let insists = first.value == third.value || second.value == fourth.value;
+        let repeats_value = first.value == third.value || second.value == fourth.value;
         // Two schedules that scale up in the morning and down at night do not react to each other.
         let reaction = (fourth.change.at - third.change.at).min(third.change.at - second.change.at);
         let round = fourth.change.at - second.change.at;
-        let goes_on = self.now().saturating_sub(fourth.change.at) < outlasting(round);
+        let is_ongoing = self.now().saturating_sub(fourth.change.at) < outlasting(round);
         is_by_program(first)
             && is_by_program(second)
             && take_turns
-            && insists
+            && repeats_value
             && reaction < STEADY_PERIOD
-            && goes_on
+            && is_ongoing
     }
 }

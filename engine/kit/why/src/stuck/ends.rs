@@ -29,8 +29,12 @@ impl Inquiry<'_> {
     }
 
     /// Explains a container that has failed, and says so if it runs at this moment.
-    pub(super) async fn crashing(&self, container: Container<'_>, end: &ContainerStateTerminated) -> Chain {
-        let mut links = self.ended(container, end).await;
+    pub(super) async fn explain_crashing(
+        &self,
+        container: Container<'_>,
+        end: &ContainerStateTerminated,
+    ) -> Chain {
+        let mut links = self.explain_end(container, end).await;
         if container.is_running() && !links.is_empty() {
             let count = container.restart_count();
             let age = self.since(container.started_at());
@@ -43,13 +47,18 @@ impl Inquiry<'_> {
         links
     }
 
-    pub(super) async fn ended(&self, container: Container<'_>, end: &ContainerStateTerminated) -> Chain {
+    /// Explains the end of a container: a command, the kubelet, a failed start, or its own exit.
+    pub(super) async fn explain_end(
+        &self,
+        container: Container<'_>,
+        end: &ContainerStateTerminated,
+    ) -> Chain {
         let Container { pod, name, .. } = container;
         let id = &pod.id;
         if let Some(command) = self.ending_command(pod.node(), end) {
             return vec![id.link(text!("The container {name} of the {id} was stopped.")), command];
         }
-        if let Some(chain) = self.killed(container, end).await {
+        if let Some(chain) = self.explain_kill(container, end).await {
             return chain;
         }
         if let Some(why) = self.run_of(container, end).and_then(|run| run.reasons.exec_error) {
@@ -57,23 +66,28 @@ impl Inquiry<'_> {
             let link = id.link(text!("The container {name} of the {id} cannot start: \"{message}\""));
             return match self.plain_file(container) {
                 Some(cause) => vec![link, cause],
-                None => vec![self.in_template(link, pod, &["command", "args", "volumeMounts"])],
+                None => vec![self.blame_template(link, pod, &["command", "args", "volumeMounts"])],
             };
         }
         if matches!(end.reason.or_empty(), "StartError" | "ContainerCannotRun") {
             let message = quote_end(end.message.or_empty());
             let link = id.link(text!("The container {name} of the {id} cannot start: \"{message}\""));
-            return vec![self.in_template(link, pod, &["containers", "volumes"])];
+            return vec![self.blame_template(link, pod, &["containers", "volumes"])];
         }
         let code = end.exit_code;
-        if code == 0 && self.dependencies(pod, &[]).await.is_none() {
+        if code == 0 && self.failing_dependency(pod, &[]).await.is_none() {
             let text = text!(
                 "The container {name} of the {id} ends successfully, but the restart policy Always starts it again and again. It needs a program that keeps running."
             );
             let link = id.link(text).and_maybe(self.log_ends_with(container));
-            return vec![self.in_template(link, pod, &["command", "args", "image"])];
+            return vec![self.blame_template(link, pod, &["command", "args", "image"])];
         }
-        self.program(container, text!("The container {name} of the {id} exits with code {code}."), &[]).await
+        self.explain_program(
+            container,
+            text!("The container {name} of the {id} exits with code {code}."),
+            &[],
+        )
+        .await
     }
 
     /// Explains the last restart in a pod that works again.
@@ -96,9 +110,9 @@ impl Inquiry<'_> {
             return Some(vec![link, command]);
         }
         if has_vanished(end) {
-            return Some(chain(link, self.vanished(pod)));
+            return Some(chain(link, self.explain_vanished(pod)));
         }
-        if let Some(rest) = self.killed(container, end).await {
+        if let Some(rest) = self.explain_kill(container, end).await {
             return Some(chain(link, rest));
         }
         let code = end.exit_code;
@@ -108,7 +122,8 @@ impl Inquiry<'_> {
         Some(vec![link, pod.id.link(text).command(format!("{} --previous", container.logs_command()))])
     }
 
-    fn vanished(&self, pod: &Pod) -> Chain {
+    /// Explains a container that its runtime has lost, by an outage of its node if there was one.
+    fn explain_vanished(&self, pod: &Pod) -> Chain {
         let faults = self.circumstances.faults.iter().rev();
         let mut outages = faults.filter(|fault| ["powerOff", "shutDown"].contains(&fault.verb.as_str()));
         match outages.find_map(|fault| self.fault_on(&[format!("node/{}", pod.node())], fault.at)) {
@@ -118,7 +133,7 @@ impl Inquiry<'_> {
     }
 
     /// Explains an end that the container did not choose.
-    async fn killed(&self, container: Container<'_>, end: &ContainerStateTerminated) -> Option<Chain> {
+    async fn explain_kill(&self, container: Container<'_>, end: &ContainerStateTerminated) -> Option<Chain> {
         let Container { pod, name, .. } = container;
         let id = &pod.id;
         let run = self.run_of(container, end);
@@ -133,7 +148,7 @@ impl Inquiry<'_> {
                 let text = text!(
                     "The kubelet stops the container {name} of the {id}, because its postStart hook fails: \"{message}\""
                 );
-                Some(vec![self.in_template(id.link(text), pod, &["postStart"])])
+                Some(vec![self.blame_template(id.link(text), pod, &["postStart"])])
             }
             None if run.was_stopped => {
                 Some(vec![id.link(text!("The container {name} of the {id} was stopped.")).open()])
@@ -142,6 +157,7 @@ impl Inquiry<'_> {
         }
     }
 
+    /// Explains a container that was killed for its memory, and finds the source of its limit.
     fn out_of_memory(&self, container: Container<'_>, run: Option<&ContainerRun>) -> Chain {
         let Container { pod, name, spec, .. } = container;
         let id = &pod.id;
@@ -159,7 +175,7 @@ impl Inquiry<'_> {
         let link = link.and_maybe(unit_of_bytes(amount).or(needed));
         match self.default_limit(container, amount) {
             Some(range) => vec![link, range],
-            None => vec![self.in_template(link, pod, &["memory"])],
+            None => vec![self.blame_template(link, pod, &["memory"])],
         }
     }
 
@@ -181,6 +197,7 @@ impl Inquiry<'_> {
         Some(id.setting("limits", text!("The {id} sets this limit.")))
     }
 
+    /// Returns the run of a container that had this end.
     pub(super) fn run_of(
         &self,
         container: Container<'_>,

@@ -13,6 +13,9 @@ use crate::kinds::{Pod, ServiceAccount};
 use crate::object::Object;
 use crate::optional::OrEmpty;
 
+/// The bits of a mode that let the owner, the group or others execute a file.
+const EXECUTE_BITS: i32 = 0o111;
+
 const TOKEN_FOLDER: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 /// A program that gives up says why within its last lines.
 const LAST_LINES: usize = 3;
@@ -47,14 +50,17 @@ impl Inquiry<'_> {
         let path = container.spec.command.or_empty().first()?;
         let mount = mount_of(container, path)?;
         let source = self.source_of_mount(container, mount)?;
-        source.data().get(path.rsplit('/').next()?)?;
+        let file_name = path.rsplit('/').next()?;
+        if !source.data().contains_key(file_name) {
+            return None;
+        }
         let volume = container.pod.volume(&mount.name)?;
         let (mode, items) = match (&volume.config_map, &volume.secret) {
             (Some(map), _) => (map.default_mode?, &map.items),
             (None, Some(secret)) => (secret.default_mode?, &secret.items),
             (None, None) => return None,
         };
-        if mode & 0o111 != 0 || items.is_some() {
+        if mode & EXECUTE_BITS != 0 || items.is_some() {
             return None;
         }
         let text = text!(
@@ -66,6 +72,7 @@ impl Inquiry<'_> {
         Some(self.objects.workload_of(container.pod).id.setting("volumes", text))
     }
 
+    /// Finds the setting that keeps the service account's token out of a pod.
     fn missing_token(&self, container: Container<'_>) -> Option<Link> {
         let pod = container.pod;
         let account = self
@@ -84,6 +91,7 @@ impl Inquiry<'_> {
         Some(id.setting("automountServiceAccountToken", text))
     }
 
+    /// Explains a write to a file that has failed because of a read-only mount, or because of the user's permissions.
     pub(super) fn refused_write(
         &self,
         container: Container<'_>,
@@ -94,43 +102,52 @@ impl Inquiry<'_> {
         let workload = &self.objects.workload_of(container.pod).id;
         let mount = mount_of(container, path);
         let path = quote(path);
-        match (error, mount) {
-            (FileError::ReadOnly, None) => workload.setting(
-                "readOnlyRootFilesystem",
-                text!("The program writes to {path}, which is in no volume, and the {workload} sets readOnlyRootFilesystem."),
-            ),
-            (FileError::ReadOnly, Some(mount)) => match self.source_of_mount(container, mount) {
-                Some(source) if source.id.kind != "PersistentVolumeClaim" => workload.setting(
-                    "volumeMounts",
-                    text!("The program writes to {path}, in the volume of the {id}. Such a volume is always read-only.", id = source.id),
-                ),
-                _ => workload.setting(
-                    "readOnly",
-                    text!("The program writes to {path}, in a volume that the {workload} mounts read-only."),
-                ),
-            },
-            (_, None) => workload.setting(
-                "securityContext",
-                text!("The program runs as the user {user}, who may not write to {path} in the image."),
-            ),
-            (_, Some(mount)) => workload.setting(
-                "securityContext",
-                text!(
+        if error != FileError::ReadOnly {
+            let text = match mount {
+                None => {
+                    text!("The program runs as the user {user}, who may not write to {path} in the image.")
+                }
+                Some(mount) => text!(
                     "The program runs as the user {user}, who may not write to {path} in the volume {name}. For most kinds of volume, fsGroup grants that.",
                     name = mount.name
                 ),
-            ),
+            };
+            return workload.setting("securityContext", text);
         }
+        let Some(mount) = mount else {
+            let text = text!(
+                "The program writes to {path}, which is in no volume, and the {workload} sets readOnlyRootFilesystem."
+            );
+            return workload.setting("readOnlyRootFilesystem", text);
+        };
+        if let Some(source) = self.configuration_behind(container, mount) {
+            let text = text!(
+                "The program writes to {path}, in the volume of the {id}. Such a volume is always read-only.",
+                id = source.id
+            );
+            return workload.setting("volumeMounts", text);
+        }
+        let text = text!("The program writes to {path}, in a volume that the {workload} mounts read-only.");
+        workload.setting("readOnly", text)
+    }
+
+    /// Returns the ConfigMap or the Secret behind a mount.
+    fn configuration_behind(&self, container: Container<'_>, mount: &VolumeMount) -> Option<&Object> {
+        self.source_of_mount(container, mount).filter(|source| source.id.kind != "PersistentVolumeClaim")
     }
 
     fn refused_read(&self, container: Container<'_>, path: &str, user: i64) -> Link {
         let workload = &self.objects.workload_of(container.pod).id;
         let text = text!("The program runs as the user {user}, who may not read {path}.", path = quote(path));
-        let link =
-            self.in_template(workload.link(text), container.pod, &["securityContext", "defaultMode", "mode"]);
+        let link = self.blame_template(
+            workload.link(text),
+            container.pod,
+            &["securityContext", "defaultMode", "mode"],
+        );
         link.command(format!("{} -o yaml", workload.kubectl("get")))
     }
 
+    /// Explains a file that a program has not found, by the volume that should have it or that hides it.
     fn missing_file(&self, container: Container<'_>, path: &str, hidden: &[HiddenFile]) -> Option<Link> {
         if let Some(file) = hidden.iter().find(|file| file.path == path) {
             return Some(self.hiding_mount(container, file));
@@ -147,23 +164,18 @@ impl Inquiry<'_> {
             return (!folders.is_empty()).then(|| workload.setting("volumeMounts", text).open());
         };
         let folder = &mount.mount_path;
-        Some(match self.source_of_mount(container, mount) {
-            Some(source) if source.id.kind != "PersistentVolumeClaim" => {
-                let id = &source.id;
-                let keys = some_of(source.data().keys());
-                id.setting("data", text!("The program misses {path}. The volume at {folder} comes from the {id}, whose keys are: {keys}."))
-            }
-            _ => {
-                let name = &mount.name;
-                workload
-                    .setting(
-                        "volumes",
-                        text!("The program misses {path}, which the volume {name} does not have."),
-                    )
-                    .and_maybe(host_path.and_then(|path| self.on_other_nodes(container.pod, &path)))
-                    .open()
-            }
-        })
+        if let Some(source) = self.configuration_behind(container, mount) {
+            let id = &source.id;
+            let keys = some_of(source.data().keys());
+            let text = text!(
+                "The program misses {path}. The volume at {folder} comes from the {id}, whose keys are: {keys}."
+            );
+            return Some(id.setting("data", text));
+        }
+        let name = &mount.name;
+        let text = text!("The program misses {path}, which the volume {name} does not have.");
+        let elsewhere = host_path.and_then(|path| self.on_other_nodes(container.pod, &path));
+        Some(workload.setting("volumes", text).and_maybe(elsewhere).open())
     }
 
     /// Returns the path that a file of a container has on the node, if its volume is a `hostPath`.
@@ -214,7 +226,7 @@ impl Inquiry<'_> {
             let Some(run) = self.latest_run(container) else { continue };
             let index = run.hidden_files.iter().find(|file| file.path.ends_with("/index.html"));
             let (Some(index), Some(port)) = (index, run.open_ports.first()) else { continue };
-            if let Some(Answer::Response { code: code @ 400.., .. }) = self.get(pod, *port, "/").await {
+            if let Some(Answer::Response { code: code @ 400.., .. }) = self.http_get(pod, *port, "/").await {
                 let id = &pod.id;
                 let link = id.link(text!("The {id} answers a request for / with {code}."));
                 return Some(vec![
@@ -254,6 +266,7 @@ fn mounts_of(container: Container<'_>) -> impl Iterator<Item = &VolumeMount> {
     container.mounts().iter().filter(|mount| mount.mount_path != TOKEN_FOLDER)
 }
 
+/// Returns the innermost mount that contains a path.
 fn mount_of<'a>(container: Container<'a>, path: &str) -> Option<&'a VolumeMount> {
     let around = mounts_of(container).filter(|mount| is_within(path, &mount.mount_path));
     around.max_by_key(|mount| mount.mount_path.len())

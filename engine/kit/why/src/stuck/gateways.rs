@@ -15,16 +15,17 @@ use crate::kinds::{Deployment, Service};
 use crate::object::Condition;
 
 impl Inquiry<'_> {
-    pub(super) async fn gateway_class(&self, class: &GatewayClass) -> Option<Chain> {
+    /// Examines the controller of a GatewayClass, and whether it has accepted the class.
+    pub(super) async fn examine_gateway_class(&self, class: &GatewayClass) -> Option<Chain> {
         let id = &class.id;
         let name = &class.resource.spec.controller_name;
         if name == CONTROLLER {
             let link = id.link(text!("The controller of the {id} does not work."));
             let controller = self.objects.id("Deployment", NAME, NAME);
             let Some(deployment) = self.objects.get(&controller) else {
-                return Some(vec![link, self.missing(&controller)]);
+                return Some(vec![link, self.missing_object(&controller)]);
             };
-            if let Some(rest) = self.object(deployment).await {
+            if let Some(rest) = self.examine_object(deployment).await {
                 return Some(chain(link, rest));
             }
         }
@@ -32,40 +33,43 @@ impl Inquiry<'_> {
         (!class.is("Accepted")).then(|| vec![id.setting("controllerName", text).open()])
     }
 
-    pub(super) async fn gateway(&self, gateway: &Gateway) -> Option<Chain> {
-        if let Some(chain) = self.class_of(gateway).await {
+    /// Examines the class, the listeners and the proxy of a Gateway.
+    pub(super) async fn examine_gateway(&self, gateway: &Gateway) -> Option<Chain> {
+        if let Some(chain) = self.examine_class_of(gateway).await {
             return Some(chain);
         }
         let mut listeners = gateway.resource.status.listeners.iter();
         match listeners.find_map(|listener| listener_problem(gateway, listener)) {
             Some(link) => Some(vec![link]),
-            None => self.proxy(gateway).await,
+            None => self.examine_proxy(gateway).await,
         }
     }
 
-    async fn class_of(&self, gateway: &Gateway) -> Option<Chain> {
+    async fn examine_class_of(&self, gateway: &Gateway) -> Option<Chain> {
         let id = &gateway.id;
         let class = self.objects.id("GatewayClass", "", &gateway.resource.spec.gateway_class_name);
         let link = id.setting("gatewayClassName", text!("The {id} belongs to the {class}.")).neutral();
         match self.objects.get(&class) {
-            Some(class) => Some(chain(link, self.object(class).await?)),
-            None => Some(either_at_fault(link, self.missing(&class))),
+            Some(class) => Some(chain(link, self.examine_object(class).await?)),
+            None => Some(either_at_fault(link, self.missing_object(&class))),
         }
     }
 
-    async fn proxy(&self, gateway: &Gateway) -> Option<Chain> {
+    /// Explains a Gateway that is not programmed, by the Deployment of its proxy.
+    async fn examine_proxy(&self, gateway: &Gateway) -> Option<Chain> {
         let id = &gateway.id;
         if gateway.is("Programmed") {
             return None;
         }
         let link = condition_link(id, gateway.condition("Programmed")?);
-        match self.first_of(&self.objects.owned::<Deployment>(gateway)).await {
+        match self.first_problem(&self.objects.owned::<Deployment>(gateway)).await {
             Some(rest) => Some(chain(link, rest)),
             None => Some(vec![link.open()]),
         }
     }
 
-    pub(super) async fn http_route(&self, route: &HttpRoute) -> Option<Chain> {
+    /// Examines the Gateways and the backends of a route.
+    pub(super) async fn examine_http_route(&self, route: &HttpRoute) -> Option<Chain> {
         let id = &route.id;
         let parents = &route.resource.spec.parent_refs;
         if parents.is_empty() {
@@ -78,34 +82,40 @@ impl Inquiry<'_> {
             let target = self.objects.id("Gateway", &key.namespace, &key.name);
             let link = id.setting("parentRefs", text!("The {id} asks the {target} to serve it.")).neutral();
             let Some(gateway) = self.objects.get_typed::<Gateway>(&target) else {
-                return Some(either_at_fault(link, self.missing(&target)));
+                return Some(either_at_fault(link, self.missing_object(&target)));
             };
-            if let Some(rest) = self.parent(route, parent, gateway).await {
+            if let Some(rest) = self.examine_parent(route, parent, gateway).await {
                 return Some(chain(link, rest));
             }
             let name = proxy_name(&key.name, &gateway.resource.spec.gateway_class_name);
             proxy = proxy.or(self.objects.find::<Service>(&key.namespace, &name));
         }
         for backend in route.resource.spec.rules.iter().flat_map(|rule| &rule.backend_refs) {
-            if let Some(chain) = self.route_backend(route, backend, proxy).await {
+            if let Some(chain) = self.examine_route_backend(route, backend, proxy).await {
                 return Some(chain);
             }
         }
         let mut entries = route.resource.status.parents.iter();
         let problem = entries.find_map(|entry| {
-            failed(&entry.conditions, "ResolvedRefs").or(holding(&entry.conditions, "PartiallyInvalid"))
+            false_condition(&entry.conditions, "ResolvedRefs")
+                .or(true_condition(&entry.conditions, "PartiallyInvalid"))
         })?;
         Some(vec![condition_link(id, problem).open()])
     }
 
     /// Explains why a Gateway does not serve a route. Listeners that the route does not name do not matter.
-    async fn parent(&self, route: &HttpRoute, parent: &ParentReference, gateway: &Gateway) -> Option<Chain> {
+    async fn examine_parent(
+        &self,
+        route: &HttpRoute,
+        parent: &ParentReference,
+        gateway: &Gateway,
+    ) -> Option<Chain> {
         self.visit(gateway.id.key.clone());
-        if let Some(chain) = self.class_of(gateway).await {
+        if let Some(chain) = self.examine_class_of(gateway).await {
             return Some(chain);
         }
         let entry = route.resource.status.parents.iter().find(|entry| entry.parent_ref == *parent);
-        if let Some(refusal) = entry.and_then(|entry| failed(&entry.conditions, "Accepted")) {
+        if let Some(refusal) = entry.and_then(|entry| false_condition(&entry.conditions, "Accepted")) {
             return Some(vec![condition_link(&route.id, refusal).open()]);
         }
         let mut listeners = gateway.resource.status.listeners.iter().filter(|listener| {
@@ -114,11 +124,12 @@ impl Inquiry<'_> {
         });
         match listeners.find_map(|listener| listener_problem(gateway, listener)) {
             Some(link) => Some(vec![link]),
-            None => self.proxy(gateway).await,
+            None => self.examine_proxy(gateway).await,
         }
     }
 
-    async fn route_backend(
+    /// Examines one Service to which a route sends requests.
+    async fn examine_route_backend(
         &self,
         route: &HttpRoute,
         backend: &BackendReference,
@@ -132,7 +143,7 @@ impl Inquiry<'_> {
         let target = self.objects.id("Service", namespace, &backend.name);
         let link = id.setting("backendRefs", text!("The {id} sends requests to the {target}.")).neutral();
         let Some(service) = self.objects.get_typed::<Service>(&target) else {
-            return Some(either_at_fault(link, self.missing(&target)));
+            return Some(either_at_fault(link, self.missing_object(&target)));
         };
         let Some(port) = service.ports().iter().find(|port| Some(port.port) == backend.port) else {
             return Some(either_at_fault(link, no_such_port(service, &backend.port?.to_string())));
@@ -140,23 +151,23 @@ impl Inquiry<'_> {
         if let Some(rest) = self.policy_against(proxy, service, port).await {
             return Some(chain(link, rest));
         }
-        Some(chain(link, self.service(service, "/").await?))
+        Some(chain(link, self.examine_service(service, "/").await?))
     }
 }
 
 /// Returns a condition of a listener or of a route's parent, if it is false.
-fn failed<'a>(conditions: &'a [Condition], name: &str) -> Option<&'a Condition> {
+fn false_condition<'a>(conditions: &'a [Condition], name: &str) -> Option<&'a Condition> {
     conditions.iter().find(|condition| condition.name == name && condition.status == "False")
 }
 
-fn holding<'a>(conditions: &'a [Condition], name: &str) -> Option<&'a Condition> {
+fn true_condition<'a>(conditions: &'a [Condition], name: &str) -> Option<&'a Condition> {
     conditions.iter().find(|condition| condition.name == name && condition.status == "True")
 }
 
 fn listener_problem(gateway: &Gateway, listener: &ListenerStatus) -> Option<Link> {
     let id = &gateway.id;
-    let condition =
-        failed(&listener.conditions, "Accepted").or(failed(&listener.conditions, "ResolvedRefs"))?;
+    let condition = false_condition(&listener.conditions, "Accepted")
+        .or(false_condition(&listener.conditions, "ResolvedRefs"))?;
     let text = text!(
         "The listener {name} of the {id} reports a problem: \"{message}\"",
         name = quote(&listener.name),

@@ -14,52 +14,68 @@ use crate::kinds::{Ingress, Service};
 use crate::optional::OrEmpty;
 
 impl Inquiry<'_> {
-    pub(super) async fn ingress(&self, ingress: &Ingress) -> Option<Chain> {
+    /// Examines an Ingress in the order in which a request depends on its parts.
+    pub(super) async fn examine_ingress(&self, ingress: &Ingress) -> Option<Chain> {
         let id = &ingress.id;
         let class = ingress.spec().ingress_class_name.or_empty();
         if !class.is_empty() && self.objects.find_of_kind("IngressClass", "", class).is_none() {
             let text = text!("No controller serves the {id}, because it asks for the class {class}.");
             return Some(either_at_fault(
                 id.setting("ingressClassName", text),
-                self.missing(&self.objects.id("IngressClass", "", class)),
+                self.missing_object(&self.objects.id("IngressClass", "", class)),
             ));
         }
         let controller = self.objects.find::<Service>(NAMESPACE, NAME);
-        // A controller that is ready works, even if the calls to some of its backends fail.
-        for proxy in controller.iter().flat_map(|controller| self.backends_of(controller)) {
-            if proxy.is("Ready") {
-                self.visit(proxy.id.key.clone());
-            }
-        }
-        let doubts = self.notes.lock().doubts.clone();
-        if let Some(rest) = self.first_of(controller.as_slice()).await {
+        if let Some(rest) = self.examine_ingress_controller(controller).await {
             return Some(chain(id.link(text!("The controller of the {id} does not work.")), rest));
         }
-        // labkit's request names no host, so the controller's 404 says nothing about this Ingress.
-        self.notes.lock().doubts = doubts;
-        if let Some(link) = self.unserved(ingress, controller) {
+        if let Some(link) = self.missing_address(ingress, controller) {
             return Some(vec![link]);
         }
-        for name in ingress.spec().tls.or_empty().iter().filter_map(|tls| tls.secret_name.as_ref()) {
-            let secret = self.objects.id("Secret", &id.namespace, name);
-            if self.objects.get(&secret).is_none() {
-                let link = id.setting("tls", text!("The {id} takes its certificate from the {secret}."));
-                return Some(either_at_fault(link.neutral(), self.missing(&secret)));
-            }
+        if let Some(chain) = self.missing_certificate(ingress) {
+            return Some(chain);
         }
         let mut backends: Vec<(&str, &IngressBackend)> =
             ingress.paths().map(|path| (path.path.or_empty(), &path.backend)).collect();
         backends.extend(ingress.spec().default_backend.as_ref().map(|backend| ("/", backend)));
         for (path, backend) in backends {
-            if let Some(chain) = self.backend(ingress, path, backend, controller).await {
+            if let Some(chain) = self.examine_backend(ingress, path, backend, controller).await {
                 return Some(chain);
             }
         }
         None
     }
 
+    /// Examines the Service of the ingress controller, without the backends that the controller calls.
+    async fn examine_ingress_controller(&self, controller: Option<&Service>) -> Option<Chain> {
+        let controller = controller?;
+        // A controller that is ready works, even if the calls to some of its backends fail.
+        for proxy in self.backends_of(controller) {
+            if proxy.is("Ready") {
+                self.visit(proxy.id.key.clone());
+            }
+        }
+        let earlier_doubts = self.notes.lock().doubts.clone();
+        let links = self.first_problem(&[controller]).await;
+        if links.is_none() {
+            // labkit's request names no host, so the controller's 404 says nothing about an Ingress.
+            self.notes.lock().doubts = earlier_doubts;
+        }
+        links
+    }
+
+    /// Finds a TLS Secret that an Ingress names, but that does not exist.
+    fn missing_certificate(&self, ingress: &Ingress) -> Option<Chain> {
+        let id = &ingress.id;
+        let names = ingress.spec().tls.or_empty().iter().filter_map(|tls| tls.secret_name.as_ref());
+        let mut secrets = names.map(|name| self.objects.id("Secret", &id.namespace, name));
+        let secret = secrets.find(|secret| self.objects.get(secret).is_none())?;
+        let link = id.setting("tls", text!("The {id} takes its certificate from the {secret}."));
+        Some(either_at_fault(link.neutral(), self.missing_object(&secret)))
+    }
+
     /// Explains an Ingress that no controller has given an address.
-    fn unserved(&self, ingress: &Ingress, controller: Option<&Service>) -> Option<Link> {
+    fn missing_address(&self, ingress: &Ingress, controller: Option<&Service>) -> Option<Link> {
         let id = &ingress.id;
         let balancer = ingress.status().load_balancer.as_ref();
         if balancer.is_some_and(|balancer| !balancer.ingress.or_empty().is_empty()) {
@@ -78,7 +94,8 @@ impl Inquiry<'_> {
         Some(id.setting("ingressClassName", text).open())
     }
 
-    async fn backend(
+    /// Examines the Service and the port to which one path of an Ingress leads.
+    async fn examine_backend(
         &self,
         ingress: &Ingress,
         path: &str,
@@ -92,7 +109,7 @@ impl Inquiry<'_> {
         let link = id.setting("backend", text!("The {id} sends requests for {path} to the {target}."));
         let link = link.neutral().command(id.kubectl("describe"));
         let Some(service) = self.objects.get_typed::<Service>(&target) else {
-            return Some(either_at_fault(link, self.missing(&target)));
+            return Some(either_at_fault(link, self.missing_object(&target)));
         };
         if service.has_type("ExternalName") {
             return None;
@@ -110,7 +127,7 @@ impl Inquiry<'_> {
         let is_rewritten = ingress.untyped().is_some_and(|ingress| rewrites(&ingress));
         let is_plain = path.starts_with('/') && !path.contains(['(', '*', '$']) && !is_rewritten;
         let path = if is_plain { path } else { "/" };
-        if let Some(rest) = self.service(service, path).await {
+        if let Some(rest) = self.examine_service(service, path).await {
             return Some(chain(link, rest));
         }
         Some(vec![link, self.unserved_prefix(ingress, service, port, path).await?])
@@ -127,13 +144,15 @@ impl Inquiry<'_> {
         let id = &ingress.id;
         let pod = self.backends_of(service).into_iter().find(|pod| pod.is("Ready"))?;
         let number = target_port(port, pod)?;
-        let Answer::Response { code, .. } = self.get(pod, number, path).await? else { return None };
+        let Answer::Response { code, .. } = self.http_get(pod, number, path).await? else { return None };
         if code < 400 {
             let text =
                 text!("The pods of the {service} answer GET {path} with {code}.", service = service.id);
             self.notes.lock().add_answer(id, text);
         }
-        let Answer::Response { code: at_root, .. } = self.get(pod, number, "/").await? else { return None };
+        let Answer::Response { code: at_root, .. } = self.http_get(pod, number, "/").await? else {
+            return None;
+        };
         if code != 404 || at_root >= 400 {
             return None;
         }
@@ -146,7 +165,8 @@ impl Inquiry<'_> {
         ))
     }
 
-    /// The controller connects to the pods directly, so only a policy can be in its way.
+    /// Finds a network policy between a controller and a backend. The controller connects to the pods directly, so
+    /// nothing else can be in its way.
     pub(super) async fn policy_against(
         &self,
         controller: Option<&Service>,

@@ -19,7 +19,8 @@ use crate::time::between;
 const CONTROLLER_DELAY_MAX: i64 = 10;
 
 impl Inquiry<'_> {
-    pub(super) async fn cron_job(&self, cron_job: &CronJob) -> Option<Chain> {
+    /// Examines the Jobs of a CronJob, its controller and its schedule.
+    pub(super) async fn examine_cron_job(&self, cron_job: &CronJob) -> Option<Chain> {
         let id = &cron_job.id;
         if cron_job.spec().suspend == Some(true) {
             let text = text!("The {id} is suspended, so it creates no Jobs.");
@@ -27,29 +28,15 @@ impl Inquiry<'_> {
         }
         let jobs = self.objects.owned::<Job>(cron_job);
         let (ended, active): (Vec<&Job>, Vec<&Job>) = jobs.iter().partition(|job| job.has_ended());
-        let is_exclusive = cron_job.spec().concurrency_policy.or_empty() == "Forbid";
-        let count = active.len();
-        let backlog = (count > 1).then(|| text!("{count} of its Jobs are active."));
-        // A successful Job may be gone, and an earlier failure be kept.
-        let last_success = date(cron_job.status().last_successful_time.as_ref());
-        let last_ended = ended.last().filter(|job| job.creation_date() >= last_success);
-        // A Job that has only just started says less than the one before it.
-        let relevant: Vec<&Job> = active.iter().rev().chain(last_ended).copied().collect();
-        for job in relevant {
-            let Some(rest) = self.object(job).await.filter(|rest| is_failure(rest)) else { continue };
-            let text = if is_exclusive && !job.has_ended() {
-                blocked_by(cron_job, job)
-            } else {
-                text!("The {job} of the {id} has not succeeded.", job = job.id)
-            };
-            return Some(chain(id.link(text).and_maybe(backlog), rest));
+        if let Some(chain) = self.failing_job_of(cron_job, &active, &ended).await {
+            return Some(chain);
         }
-        let silent = id.link(text!("The {id} creates no Jobs."));
-        if let Some(rest) = self.controller("cronjob-controller") {
-            return Some(chain(silent, rest));
+        let symptom = id.link(text!("The {id} creates no Jobs."));
+        if let Some(rest) = self.controller_outage("cronjob-controller") {
+            return Some(chain(symptom, rest));
         }
         if let Some(rest) = self.refused_creation(cron_job).await {
-            return Some(chain(silent, rest));
+            return Some(chain(symptom, rest));
         }
         let last_outcome = self
             .objects
@@ -62,17 +49,39 @@ impl Inquiry<'_> {
         if let Some(link) = self.discarded_job(cron_job) {
             return Some(vec![link]);
         }
-        if let Some(backlog) = backlog {
+        if let Some(backlog) = backlog(&active) {
             self.notes.lock().add_doubt(backlog);
         }
-        self.schedule(cron_job, last_outcome).map(|link| vec![link])
+        self.examine_schedule(cron_job, last_outcome).map(|link| vec![link])
     }
 
+    /// Finds an active Job of a CronJob that fails, or else the last one that has ended if it has failed.
+    async fn failing_job_of(&self, cron_job: &CronJob, active: &[&Job], ended: &[&Job]) -> Option<Chain> {
+        let id = &cron_job.id;
+        let is_exclusive = cron_job.spec().concurrency_policy.or_empty() == "Forbid";
+        // A successful Job may be gone, and an earlier failure be kept.
+        let last_success = date(cron_job.status().last_successful_time.as_ref());
+        let last_ended = ended.last().filter(|job| job.creation_date() >= last_success);
+        // A Job that has only just started says less than the one before it.
+        let relevant: Vec<&Job> = active.iter().rev().chain(last_ended).copied().collect();
+        for job in relevant {
+            let Some(rest) = self.examine_object(job).await.filter(|rest| is_failure(rest)) else { continue };
+            let text = if is_exclusive && !job.has_ended() {
+                blocked_by(cron_job, job)
+            } else {
+                text!("The {job} of the {id} has not succeeded.", job = job.id)
+            };
+            return Some(chain(id.link(text).and_maybe(backlog(active)), rest));
+        }
+        None
+    }
+
+    /// Explains a Job that is still running when the next one is due.
     async fn overrunning_job(&self, cron_job: &CronJob, job: &Job) -> Option<Chain> {
         let pod = self.objects.owned::<Pod>(job).into_iter().rfind(|pod| !pod.has_ended())?;
         let age = self.since(date(pod.status().start_time.as_ref()));
         let running = text!("The {id} is still running after {age}.", id = pod.id);
-        let rest = self.program(containers_of(pod).last()?, running, &[]).await;
+        let rest = self.explain_program(containers_of(pod).last()?, running, &[]).await;
         Some(chain(cron_job.id.link(blocked_by(cron_job, job)), rest))
     }
 
@@ -105,7 +114,7 @@ impl Inquiry<'_> {
     }
 
     /// Explains a CronJob whose schedule starts no Job.
-    fn schedule(&self, cron_job: &CronJob, last_outcome: Option<&Event>) -> Option<Link> {
+    fn examine_schedule(&self, cron_job: &CronJob, last_outcome: Option<&Event>) -> Option<Link> {
         let id = &cron_job.id;
         let schedule = quote(&cron_job.spec().schedule);
         let warning = last_outcome.filter(|event| event.is_warning());
@@ -137,7 +146,8 @@ impl Inquiry<'_> {
         Some(text!("It is due next at {time} UTC, in {left}.", time = next.strftime("%F %R")))
     }
 
-    pub(super) async fn job(&self, job: &Job) -> Option<Chain> {
+    /// Examines a Job that has not succeeded.
+    pub(super) async fn examine_job(&self, job: &Job) -> Option<Chain> {
         let id = &job.id;
         let workload = &self.objects.workload_of(job).id;
         if job.is("Complete") || job.is("SuccessCriteriaMet") {
@@ -164,17 +174,17 @@ impl Inquiry<'_> {
             return Some(chain(id.link(text!("The {id} has not finished, and no pod of it runs.")), rest));
         }
         if pods.is_empty() {
-            return Some(chain(id.link(text!("The {id} has no pods.")), self.creation(job).await));
+            return Some(chain(id.link(text!("The {id} has no pods.")), self.explain_creation(job).await));
         }
-        self.active_job(job, &pods).await
+        self.examine_active_job(job, &pods).await
     }
 
-    /// `pods` are the newest first.
-    async fn active_job(&self, job: &Job, pods: &[&Pod]) -> Option<Chain> {
+    /// Examines a Job that has pods and has not ended. `pods` are sorted from the newest to the oldest.
+    async fn examine_active_job(&self, job: &Job, pods: &[&Pod]) -> Option<Chain> {
         let id = &job.id;
         let mut relevant = pods.to_vec();
         relevant.retain(|pod| pod.phase() != "Failed" || !self.is_overcome(pod, pods));
-        let found = self.first_of(&relevant).await;
+        let found = self.first_problem(&relevant).await;
         if let Some(rest) = found.clone().filter(|links| is_failure(links)) {
             let count = job.status().failed.unwrap_or(0).unsigned_abs();
             if count == 0 {
@@ -186,7 +196,7 @@ impl Inquiry<'_> {
             ));
             return Some(chain(link, rest));
         }
-        if let Some(rest) = self.controller("job-controller") {
+        if let Some(rest) = self.controller_outage("job-controller") {
             return Some(chain(id.link(text!("The {id} has not finished.")), rest));
         }
         let age = self.since(date(job.status().start_time.as_ref()));
@@ -207,11 +217,12 @@ impl Inquiry<'_> {
         })
     }
 
+    /// Explains a Job that has failed, by its pods or by its deadline.
     async fn failed_job(&self, job: &Job, failure: &Condition, pods: &[&Pod]) -> Chain {
         let id = &job.id;
         let workload = &self.objects.workload_of(job).id;
         let link = id.link(text!("The {id} has failed: \"{message}\"", message = quote(&failure.message)));
-        if let Some(rest) = self.first_of(pods).await.filter(|rest| is_failure(rest)) {
+        if let Some(rest) = self.first_problem(pods).await.filter(|rest| is_failure(rest)) {
             return chain(link, rest);
         }
         let cause = match job.spec().active_deadline_seconds {
@@ -251,4 +262,10 @@ fn blocked_by(cron_job: &CronJob, job: &Job) -> Text {
         id = cron_job.id,
         job = job.id
     )
+}
+
+/// Says how many Jobs are active, if there are several.
+fn backlog(active: &[&Job]) -> Option<Text> {
+    let count = active.len();
+    (count > 1).then(|| text!("{count} of its Jobs are active."))
 }

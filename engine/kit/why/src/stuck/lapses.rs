@@ -13,7 +13,7 @@ use crate::optional::OrEmpty;
 
 impl Inquiry<'_> {
     /// Explains a pod that is ready, but keeps failing.
-    pub(super) async fn unsteady(&self, pod: &Pod, last: Lapse<'_>, count: usize) -> Chain {
+    pub(super) async fn explain_unsteady(&self, pod: &Pod, last: Lapse<'_>, count: usize) -> Chain {
         let id = &pod.id;
         let age = self.since(Some(last.date));
         let link = id
@@ -21,7 +21,7 @@ impl Inquiry<'_> {
         if let Some((status, end)) = restart_since(pod, last.date)
             && let Some(container) = containers_of(pod).find(|container| container.name == status.name)
         {
-            return chain(link, self.ended(container, end).await);
+            return chain(link, self.explain_end(container, end).await);
         }
         let unready = last.pod.container_statuses().find(|status| !status.ready);
         let container = containers_of(pod).find(|container| {
@@ -35,7 +35,7 @@ impl Inquiry<'_> {
         let event = self.objects.event(pod, |event| event.reason() == "Unhealthy");
         let probe = id.link(text!("The readinessProbe of its container {name} fails from time to time."));
         let symptom = probe.and_maybe(event.map(quote_event)).text;
-        chain(link, self.program(container, symptom, &[]).await)
+        chain(link, self.explain_program(container, symptom, &[]).await)
     }
 
     /// Explains an owner whose pods work only for a while.

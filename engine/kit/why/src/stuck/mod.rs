@@ -17,6 +17,7 @@ mod gateways;
 mod ingresses;
 mod jobs;
 mod lapses;
+mod logs;
 mod names;
 mod nodes;
 mod permissions;
@@ -64,7 +65,7 @@ const BAD_CONDITIONS: [(&str, &str); 7] = [
 impl Inquiry<'_> {
     /// Returns the links from an object to its cause. A failure that no rule explains has only its symptom.
     pub(crate) async fn examine(&self, object: &Object) -> Option<Chain> {
-        let links = self.object(object).await;
+        let links = self.examine_object(object).await;
         if !links.as_deref().is_some_and(is_failure)
             && let Some(dispute) = self.dispute(object)
         {
@@ -76,39 +77,44 @@ impl Inquiry<'_> {
         links
     }
 
-    fn object<'a>(&'a self, object: &'a Object) -> BoxFuture<'a, Option<Chain>> {
+    /// Examines an object by the rules of its kind. Each object is examined only once for a question.
+    fn examine_object<'a>(&'a self, object: &'a Object) -> BoxFuture<'a, Option<Chain>> {
         Box::pin(async move {
             if !self.visit(object.id.key.clone()) {
                 return None;
             }
             if object.is_terminating() {
-                return Some(self.terminating(object).await);
+                return Some(self.explain_terminating(object).await);
             }
             self.note_remarks(object);
             if let Some(warning) = self.warning(object) {
                 self.notes.lock().add_doubt(warning);
             }
             match object.id.kind.as_str() {
-                "Ingress" if let Some(ingress) = object.typed() => self.ingress(ingress).await,
-                "GatewayClass" if let Some(class) = object.typed() => self.gateway_class(class).await,
-                "Gateway" if let Some(gateway) = object.typed() => self.gateway(gateway).await,
-                "HTTPRoute" if let Some(route) = object.typed() => self.http_route(route).await,
-                "Service" if let Some(service) = object.typed() => self.service(service, "/").await,
-                "Deployment" if let Some(deployment) = object.typed() => self.deployment(deployment).await,
-                "ReplicaSet" | "ReplicationController" | "StatefulSet" => self.replicas(object).await,
-                "DaemonSet" if let Some(set) = object.typed() => self.daemon_set(set).await,
-                "CronJob" if let Some(cron_job) = object.typed() => self.cron_job(cron_job).await,
-                "Job" if let Some(job) = object.typed() => self.job(job).await,
-                "Pod" if let Some(pod) = object.typed() => self.pod_in_workload(pod).await,
-                "PersistentVolumeClaim" if let Some(claim) = object.typed() => self.claim(claim),
-                "PersistentVolume" if let Some(volume) = object.typed() => storage::volume(volume),
-                "Node" if let Some(node) = object.typed() => self.node_itself(node).await,
-                "HorizontalPodAutoscaler" if let Some(autoscaler) = object.typed() => {
-                    self.autoscaler(autoscaler).await
+                "Ingress" if let Some(ingress) = object.typed() => self.examine_ingress(ingress).await,
+                "GatewayClass" if let Some(class) = object.typed() => self.examine_gateway_class(class).await,
+                "Gateway" if let Some(gateway) = object.typed() => self.examine_gateway(gateway).await,
+                "HTTPRoute" if let Some(route) = object.typed() => self.examine_http_route(route).await,
+                "Service" if let Some(service) = object.typed() => self.examine_service(service, "/").await,
+                "Deployment" if let Some(deployment) = object.typed() => {
+                    self.examine_deployment(deployment).await
                 }
-                "PodDisruptionBudget" if let Some(budget) = object.typed() => self.budget(budget).await,
-                "APIService" if let Some(api) = object.typed() => self.api_service(api).await,
-                "ServiceAccount" => self.account(object),
+                "ReplicaSet" | "ReplicationController" | "StatefulSet" => self.examine_replicas(object).await,
+                "DaemonSet" if let Some(set) = object.typed() => self.examine_daemon_set(set).await,
+                "CronJob" if let Some(cron_job) = object.typed() => self.examine_cron_job(cron_job).await,
+                "Job" if let Some(job) = object.typed() => self.examine_job(job).await,
+                "Pod" if let Some(pod) = object.typed() => self.pod_in_workload(pod).await,
+                "PersistentVolumeClaim" if let Some(claim) = object.typed() => self.examine_claim(claim),
+                "PersistentVolume" if let Some(volume) = object.typed() => storage::examine_volume(volume),
+                "Node" if let Some(node) = object.typed() => self.examine_node(node).await,
+                "HorizontalPodAutoscaler" if let Some(autoscaler) = object.typed() => {
+                    self.examine_autoscaler(autoscaler).await
+                }
+                "PodDisruptionBudget" if let Some(budget) = object.typed() => {
+                    self.examine_budget(budget).await
+                }
+                "APIService" if let Some(api) = object.typed() => self.examine_api_service(api).await,
+                "ServiceAccount" => self.examine_account(object),
                 "RoleBinding" | "ClusterRoleBinding" => self.missing_role(object),
                 _ => bad_condition(object),
             }
@@ -116,15 +122,15 @@ impl Inquiry<'_> {
     }
 
     /// Returns the chain of the first object that fails, or else that of the first one that waits.
-    async fn first_of<K: Deref<Target = Object> + Sync>(&self, objects: &[&K]) -> Option<Chain> {
+    async fn first_problem<K: Deref<Target = Object> + Sync>(&self, objects: &[&K]) -> Option<Chain> {
         let objects: Vec<&Object> = objects.iter().map(|object| &***object).collect();
-        self.first_of_any(&objects).await
+        self.first_problem_of_any(&objects).await
     }
 
-    async fn first_of_any(&self, objects: &[&Object]) -> Option<Chain> {
+    async fn first_problem_of_any(&self, objects: &[&Object]) -> Option<Chain> {
         let mut waiting = None;
         for object in objects.iter().take(EXAMINED_MAX) {
-            match self.object(object).await {
+            match self.examine_object(object).await {
                 Some(chain) if is_failure(&chain) => return Some(chain),
                 other => waiting = waiting.or(other),
             }
@@ -132,26 +138,31 @@ impl Inquiry<'_> {
         waiting
     }
 
-    async fn api_service(&self, api: &ApiService) -> Option<Chain> {
+    /// Examines an APIService that is not available, and the Service behind it.
+    async fn examine_api_service(&self, api: &ApiService) -> Option<Chain> {
         let mut links = bad_condition(api)?;
         let Some(reference) = &api.spec().service else { return Some(links) };
         let id = self.objects.id("Service", reference.namespace.or_empty(), reference.name.or_empty());
         match self.objects.get(&id) {
-            Some(service) => links.extend(self.object(service).await.unwrap_or_default()),
+            Some(service) => links.extend(self.examine_object(service).await.unwrap_or_default()),
             // The APIService may be what is left of something that was removed on purpose.
-            None => links.push(self.missing(&id).open()),
+            None => links.push(self.missing_object(&id).open()),
         }
         Some(links)
     }
 
     /// Explains an object that etcd does not have, although the last write did not delete it.
-    pub(crate) fn lost(&self, id: &Id) -> Option<Chain> {
-        self.changes.of(&id.key).next()?.after.as_ref()?;
-        if self.store_is_down() || self.store_is_empty() {
-            return self.control_plane();
+    pub(crate) fn lost_object(&self, id: &Id) -> Option<Chain> {
+        let is_deleted = self.changes.of(&id.key).next()?.after.is_none();
+        if is_deleted {
+            return None;
         }
-        // An API server that has lost its data does not work either.
-        self.control_plane();
+        if self.store_is_down() || self.store_is_empty() {
+            return self.control_plane_outage();
+        }
+        // An API server that has lost its data does not work either. This call marks that outage as reported, so that
+        // the answer does not name it as a second cause.
+        self.control_plane_outage();
         let text = text!(
             "etcd no longer has the {id}, although nobody deleted it. So etcd has started with other data: from a snapshot, or from another data directory."
         );
@@ -160,7 +171,7 @@ impl Inquiry<'_> {
     }
 
     /// Says that an object does not exist, and where one with its name does.
-    fn missing(&self, id: &Id) -> Link {
+    fn missing_object(&self, id: &Id) -> Link {
         // A component keeps its reason until it tries again.
         if self.objects.get(id).is_some() {
             return id.link(text!("The {id} exists now, and the next attempt will find it.")).passing();
@@ -187,7 +198,7 @@ impl Inquiry<'_> {
     }
 
     /// Blames fields of a pod, which belong to its workload if it has one.
-    fn in_template(&self, link: Link, pod: &Object, fields: &[&'static str]) -> Link {
+    fn blame_template(&self, link: Link, pod: &Object, fields: &[&'static str]) -> Link {
         let workload = &self.objects.workload_of(pod).id;
         let origin = |field: &&'static str| {
             let key = workload.key.clone();
@@ -202,6 +213,7 @@ impl Inquiry<'_> {
     }
 }
 
+/// Finds a condition that says that an object of any kind does not work.
 fn bad_condition(object: &Object) -> Option<Chain> {
     let condition = BAD_CONDITIONS
         .iter()

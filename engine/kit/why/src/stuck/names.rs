@@ -12,12 +12,14 @@ use crate::id::Id;
 use crate::kinds::{Pod, Service, StatefulSet};
 use crate::optional::OrEmpty;
 
+const HTTPS_PORT: u16 = 443;
+
 /// The name that every cluster has.
 const API_SERVER: &str = "kubernetes.default.svc.cluster.local";
 
 impl Inquiry<'_> {
     /// Returns a host for which no query found an address. A resolver first tries the host with each search domain.
-    pub(super) fn unresolved<'a>(&self, pod: &Pod, calls: &'a [Call]) -> Option<(String, &'a Call)> {
+    pub(super) fn unresolved_host<'a>(&self, pod: &Pod, calls: &'a [Call]) -> Option<(String, &'a Call)> {
         let queries: Vec<(&str, &Call)> =
             calls.iter().filter_map(|call| Some((call.question()?.trim_end_matches('.'), call))).collect();
         let suffix = format!(".{}.svc.cluster.local", pod.id.namespace);
@@ -35,15 +37,15 @@ impl Inquiry<'_> {
         Some((host.to_owned(), call))
     }
 
-    pub(super) async fn name(&self, pod: &Pod, host: &str, query: &Call) -> Chain {
+    /// Explains why a pod cannot resolve `host`. `query` is one of its failed queries.
+    pub(super) async fn explain_unresolved_name(&self, pod: &Pod, host: &str, query: &Call) -> Chain {
         let id = &pod.id;
         let command = format!("kubectl exec {}{} -- nslookup {}", id.name, id.namespace_flag(), quote(host));
         let link = id.link(text!("The {id} cannot resolve the name {host}.")).command(command);
         let outside = || {
-            id.link(text!(
-                "The name is outside the cluster, and the simulated cluster has no internet access."
-            ))
-            .open()
+            let text =
+                text!("The name is outside the cluster, and the simulated cluster has no internet access.");
+            id.link(text).open()
         };
         if host.contains("$(")
             && let Some(cause) = self.unexpanded_variable(pod)
@@ -56,7 +58,7 @@ impl Inquiry<'_> {
         if has_failed(query) {
             let dns = self.objects.id("Service", "kube-system", "kube-dns");
             if self.objects.get(&dns).is_none() {
-                return vec![link, self.missing(&dns)];
+                return vec![link, self.missing_object(&dns)];
             }
             return match self.obstacle(pod, query).await {
                 Some(rest) if !rest.is_empty() => chain(link, rest),
@@ -69,7 +71,9 @@ impl Inquiry<'_> {
         let labels: Vec<&str> =
             host.trim_end_matches(".cluster.local").trim_end_matches(".svc").split('.').collect();
         match self.service_named(&id.namespace, &labels) {
-            Some((service, hostname)) => chain(link, self.record(pod, service, hostname).await),
+            Some((service, hostname)) => {
+                chain(link, self.explain_missing_record(pod, service, hostname).await)
+            }
             None => chain(link.open(), self.unknown_service(pod, host, &labels)),
         }
     }
@@ -83,7 +87,7 @@ impl Inquiry<'_> {
             "ClusterFirst" | "ClusterFirstWithHostNet" => return None,
             policy => text!("Its dnsPolicy is {policy}, so it does not ask the cluster's DNS server."),
         };
-        Some(self.in_template(pod.id.link(text), pod, &["dnsPolicy", "hostNetwork"]))
+        Some(self.blame_template(pod.id.link(text), pod, &["dnsPolicy", "hostNetwork"]))
     }
 
     /// Returns the Service that a name refers to, and the name of the pod below it.
@@ -109,9 +113,10 @@ impl Inquiry<'_> {
             return None;
         }
         let link = id.setting("externalName", text!("The {id} is another name for {host}."));
-        Some(either_at_fault(link.neutral(), self.missing(&target)))
+        Some(either_at_fault(link.neutral(), self.missing_object(&target)))
     }
 
+    /// Explains a name that refers to no Service, and says where the pod has the name from.
     fn unknown_service(&self, pod: &Pod, host: &str, labels: &[&str]) -> Chain {
         let here = pod.id.namespace.as_str();
         let (namespace, name) = match *labels {
@@ -120,7 +125,7 @@ impl Inquiry<'_> {
             [name, namespace] | [_, name, namespace] => (namespace, name),
             _ => return Vec::new(),
         };
-        let mut missing = self.missing(&self.objects.id("Service", namespace, name));
+        let mut missing = self.missing_object(&self.objects.id("Service", namespace, name));
         if !self.causes_of(&missing).is_empty() {
             return vec![missing];
         }
@@ -135,7 +140,7 @@ impl Inquiry<'_> {
     }
 
     /// Explains why the DNS server has no record for a Service that exists, or for one of its pods.
-    async fn record(&self, client: &Pod, service: &Service, hostname: Option<&str>) -> Chain {
+    async fn explain_missing_record(&self, client: &Pod, service: &Service, hostname: Option<&str>) -> Chain {
         let id = &service.id;
         let is_headless = service.is_headless();
         if service.has_type("ExternalName") {
@@ -167,15 +172,21 @@ impl Inquiry<'_> {
                 only_ready_pods(id).and(text!("The pod that asks is one of them, and is not ready itself.")),
             ];
         }
-        if is_headless && let Some(chain) = self.service(service, "/").await {
+        if is_headless && let Some(chain) = self.examine_service(service, "/").await {
             return chain;
         }
         if let Some(member) = member.filter(|member| self.objects.get(member).is_none()) {
-            return vec![self.missing(&member).open()];
+            return vec![self.missing_object(&member).open()];
         }
+        self.unserved_zone(client, service).await
+    }
+
+    /// Explains a Service that should have a record. If the API server's name has none either, CoreDNS is misconfigured.
+    async fn unserved_zone(&self, client: &Pod, service: &Service) -> Chain {
+        let id = &service.id;
         let link = id.link(text!("The {id} exists, but CoreDNS has no record for it."));
-        let probe = self.connect(client, API_SERVER, 443).await;
-        if probe.is_none_or(|probe| self.unresolved(client, &probe.calls).is_none()) {
+        let probe = self.connect(client, API_SERVER, HTTPS_PORT).await;
+        if probe.is_none_or(|probe| self.unresolved_host(client, &probe.calls).is_none()) {
             return vec![link.open()];
         }
         let configuration = self.objects.id("ConfigMap", "kube-system", "coredns");
@@ -184,6 +195,7 @@ impl Inquiry<'_> {
         vec![link, configuration.setting("data", text)]
     }
 
+    /// Finds the reason why a pod has no name under a headless Service: its subdomain, or that it is not ready.
     async fn unnamed_pod(&self, service: &Service, pod: &Pod) -> Option<Chain> {
         let id = &service.id;
         let subdomain = pod.spec().subdomain.or_empty();
@@ -192,12 +204,12 @@ impl Inquiry<'_> {
                 "The {pod} has the subdomain `{subdomain}`, so it has no name under the {id}.",
                 pod = pod.id
             );
-            return Some(vec![self.in_template(pod.id.link(text), pod, &["serviceName", "subdomain"])]);
+            return Some(vec![self.blame_template(pod.id.link(text), pod, &["serviceName", "subdomain"])]);
         }
         if pod.is("Ready") || publishes_all(service) {
             return None;
         }
-        let rest = self.object(pod).await.unwrap_or_default();
+        let rest = self.examine_object(pod).await.unwrap_or_default();
         let link = only_ready_pods(id);
         // If the pod in turn waits for such a name, the setting is the cause.
         if rest.last().is_some_and(|last| last.text == link.text) {

@@ -4,16 +4,17 @@ use labkit_cluster::Target;
 use labkit_sim::ComponentState;
 use labkit_text::text;
 
-use super::components::{REPEATED, last_error};
+use super::components::REPEATED;
 use super::condition_link;
+use super::logs::last_error;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, Origin, chain, quote};
 use crate::kinds::{Node, Pod};
 
 impl Inquiry<'_> {
     /// Answers a question about a node. One that is cordoned may be in the middle of a drain.
-    pub(super) async fn node_itself(&self, node: &Node) -> Option<Chain> {
-        if let Some(chain) = self.node(node) {
+    pub(super) async fn examine_node(&self, node: &Node) -> Option<Chain> {
+        if let Some(chain) = self.unusable_node(node) {
             return Some(chain);
         }
         let mut links = cordon(node)?;
@@ -28,11 +29,12 @@ impl Inquiry<'_> {
         Some(links)
     }
 
+    /// Examines the node with this name, which may not exist.
     pub(super) fn node_named(&self, name: &str) -> Option<Chain> {
         let id = self.objects.id("Node", "", name);
         match self.objects.get_typed(&id) {
-            Some(node) => self.node(node),
-            None => Some(vec![self.missing(&id)]),
+            Some(node) => self.unusable_node(node),
+            None => Some(vec![self.missing_object(&id)]),
         }
     }
 
@@ -41,21 +43,22 @@ impl Inquiry<'_> {
         let id = self.objects.id("Node", "", name);
         match self.objects.get(&id) {
             Some(_) => self.silent_node(name),
-            None => Some(vec![self.missing(&id)]),
+            None => Some(vec![self.missing_object(&id)]),
         }
     }
 
     /// Explains why a node takes no pods, unless it is only cordoned.
-    pub(super) fn node(&self, node: &Node) -> Option<Chain> {
+    pub(super) fn unusable_node(&self, node: &Node) -> Option<Chain> {
         let name = &node.id.name;
         if let Some(chain) = self.silent_node(name) {
             return Some(chain);
         }
         let mut conditions = node.conditions.iter();
+        // `Ready` should be true, and all other conditions, such as `DiskPressure`, false.
         let bad = conditions.find(|condition| (condition.name == "Ready") != condition.is_true())?;
         Some(chain(
             condition_link(&node.id, bad).origin(faults_of(name)),
-            self.plugins(name).unwrap_or_default(),
+            self.plugin_outage(name).unwrap_or_default(),
         ))
     }
 
@@ -81,7 +84,7 @@ impl Inquiry<'_> {
         };
         let files =
             machine.kubelet_files().into_iter().map(|path| Origin::File { node: node.to_owned(), path });
-        Some(vec![match self.state_of(&kubelet) {
+        let cause = match self.state_of(&kubelet) {
             ComponentState::Paused => link(text!("The kubelet of {node} is paused.")),
             ComponentState::Killed => link(text!("The kubelet of {node} is not running.")),
             ComponentState::Running if let Some(why) = machine.kubelet_failure() => {
@@ -95,9 +98,11 @@ impl Inquiry<'_> {
                 link(text!("The kubelet of {node} sends no heartbeats.")).and_maybe(logged).origins(files)
             }
             ComponentState::Running => return None,
-        }])
+        };
+        Some(vec![cause])
     }
 
+    /// Returns the state of a component. One that was never started counts as killed.
     pub(super) fn state_of(&self, target: &Target) -> ComponentState {
         self.cluster
             .world()
@@ -110,6 +115,7 @@ fn faults_of(node: &str) -> Origin {
     Origin::Fault { components: vec![format!("node/{node}"), format!("kubelet/{node}")] }
 }
 
+/// Finds a node that is cordoned.
 pub(super) fn cordon(node: &Node) -> Option<Chain> {
     let id = &node.id;
     if !node.is_cordoned() {

@@ -31,6 +31,11 @@ impl Denial {
         binding.untyped().is_some_and(|binding| self.authorizer.role_allows(&binding, request))
     }
 
+    /// Whether a binding applies in the namespace of the request.
+    fn is_in_scope_of(&self, binding: &Object) -> bool {
+        binding.id.namespace.is_empty() || binding.id.namespace == self.request.namespace
+    }
+
     /// Whether a binding names the account, or one of its groups.
     fn is_bound_by(&self, binding: &Object) -> bool {
         let bindings = self.authorizer.bindings_of(&self.request.user, &binding.id.namespace);
@@ -42,14 +47,14 @@ impl Inquiry<'_> {
     /// Explains a request of a pod that was forbidden since a time. `calls` are the pod's since then.
     ///
     /// Programs try requests and ignore the refusal. So it counts only in a pod that fails, or that reports it.
-    pub(super) fn forbidden(&self, pod: &Pod, since: Duration, calls: &[Call]) -> Option<Chain> {
+    pub(super) fn forbidden_request(&self, pod: &Pod, since: Duration, calls: &[Call]) -> Option<Chain> {
         let id = &pod.id;
         let account =
             self.objects.id("ServiceAccount", &id.namespace, pod.spec().service_account_name.or_empty());
         let user = user_of(&account);
         let denial = self.cluster.refusals().denial_of(&user, Some(&id.name));
         if let Some(denial) = denial.filter(|denial| denial.at >= since.max(self.created(pod))) {
-            let links = self.denied(account, denial.value, Some(pod))?;
+            let links = self.explain_denial(account, denial.value, Some(pod))?;
             if (self.fails(pod) && !self.is_of_finished_init(pod, denial.at)) || self.has_logged(pod, &user) {
                 return Some(links);
             }
@@ -66,7 +71,8 @@ impl Inquiry<'_> {
         Some(vec![id.link(text).open()])
     }
 
-    pub(super) fn account(&self, account: &Object) -> Option<Chain> {
+    /// Examines the last request of a ServiceAccount that the API server has forbidden.
+    pub(super) fn examine_account(&self, account: &Object) -> Option<Chain> {
         let denial = self.cluster.refusals().denial_of(&user_of(&account.id), None)?;
         let mut pods = self.objects.list::<Pod>(&account.id.namespace);
         pods.retain(|pod| pod.spec().service_account_name.or_empty() == account.id.name);
@@ -75,10 +81,10 @@ impl Inquiry<'_> {
             pod.phase() != "Succeeded"
                 && !self.objects.owner_of(pod).is_some_and(|owner| owner.is("Complete"))
         });
-        if let Some(links) = pods.iter().find_map(|pod| self.forbidden(pod, Duration::ZERO, &[])) {
+        if let Some(links) = pods.iter().find_map(|pod| self.forbidden_request(pod, Duration::ZERO, &[])) {
             return Some(links);
         }
-        self.note_harmless(&self.denied(account.id.clone(), denial.value, None)?);
+        self.note_harmless(&self.explain_denial(account.id.clone(), denial.value, None)?);
         None
     }
 
@@ -103,12 +109,14 @@ impl Inquiry<'_> {
         unfinished.filter_map(|container| self.relevant_run(container)).any(|run| run.log.contains(user))
     }
 
+    /// Notes a forbidden request as a doubt, because no failure follows from it.
     fn note_harmless(&self, denial: &[Link]) {
         let remark = text!("labkit sees no failure that follows from it.");
         let sentences = denial.first().into_iter().map(|link| &link.text).chain([&remark]);
         self.notes.lock().add_doubt(Text::joined(sentences, " "));
     }
 
+    /// Finds a binding whose role does not exist.
     pub(super) fn missing_role(&self, binding: &Object) -> Option<Chain> {
         let id = &binding.id;
         let role = self.role_of(binding)?;
@@ -116,10 +124,11 @@ impl Inquiry<'_> {
             return None;
         }
         let reference = id.setting("roleRef", text!("The {id} refers to the {role}."));
-        Some(vec![reference.neutral(), self.missing(&role).open()])
+        Some(vec![reference.neutral(), self.missing_object(&role).open()])
     }
 
-    fn denied(&self, account: Id, request: AccessRequest, pod: Option<&Pod>) -> Option<Chain> {
+    /// Explains a forbidden request by the account's bindings and roles. Returns `None` if it is allowed by now.
+    fn explain_denial(&self, account: Id, request: AccessRequest, pod: Option<&Pod>) -> Option<Chain> {
         let authorizer = self.cluster.refusals().authorizer()?;
         if authorizer.allows(&request) == Some(true) {
             return None;
@@ -135,8 +144,9 @@ impl Inquiry<'_> {
         let mut bindings: Vec<&Object> =
             BINDING_KINDS.iter().flat_map(|kind| self.objects.list_of_kind(kind, "")).collect();
         bindings.retain(|binding| binding.label("kubernetes.io/bootstrapping").is_none());
-        let mut rest =
-            self.near_binding(&denial, &bindings, pod).unwrap_or_else(|| self.roles(&denial, &bindings));
+        let mut rest = self
+            .near_binding(&denial, &bindings, pod)
+            .unwrap_or_else(|| self.describe_roles(&denial, &bindings));
         let last = rest.pop()?;
         rest.push(last.origins(self.deleted_bindings(&denial.account)));
         Some(chain(link, rest))
@@ -147,19 +157,16 @@ impl Inquiry<'_> {
         let Denial { account, request, .. } = denial;
         let allowing: Vec<&Object> =
             bindings.iter().copied().filter(|binding| denial.is_allowed_by(binding, request)).collect();
-        if let Some(id) =
-            allowing.iter().find(|binding| denial.is_bound_by(binding)).map(|binding| &binding.id)
-        {
-            let link = id.setting(
-                "metadata",
-                text!("The {id} allows that only in its namespace {namespace}.", namespace = id.namespace),
-            );
+        if let Some(binding) = allowing.iter().find(|binding| denial.is_bound_by(binding)) {
+            let id = &binding.id;
+            let text =
+                text!("The {id} allows that only in its namespace {namespace}.", namespace = id.namespace);
             let remark = text!("A request for the whole cluster needs a ClusterRoleBinding.");
-            return Some(vec![link.and_maybe(request.namespace.is_empty().then_some(remark))]);
+            return Some(vec![
+                id.setting("metadata", text).and_maybe(request.namespace.is_empty().then_some(remark)),
+            ]);
         }
-        let in_scope = allowing
-            .iter()
-            .filter(|binding| [request.namespace.as_str(), ""].contains(&&*binding.id.namespace));
+        let in_scope = allowing.iter().filter(|binding| denial.is_in_scope_of(binding));
         let subjects =
             in_scope.flat_map(|binding| binding.subjects().iter().map(|subject| (&binding.id, subject)));
         if let Some((id, subject)) = subjects.clone().find(|(_, subject)| subject.name == account.name) {
@@ -183,15 +190,13 @@ impl Inquiry<'_> {
         let text = text!(
             "The {id} allows that to the ServiceAccount {name}, but the pod has no serviceAccountName, and so runs as default."
         );
-        Some(vec![self.in_template(id.link(text), pod?, &["serviceAccountName"])])
+        Some(vec![self.blame_template(id.link(text), pod?, &["serviceAccountName"])])
     }
 
-    /// Says which roles the account has where it asks.
-    fn roles(&self, denial: &Denial, bindings: &[&Object]) -> Chain {
-        let Denial { account, request, .. } = denial;
-        let applies = |binding: &&Object| {
-            [request.namespace.as_str(), ""].contains(&&*binding.id.namespace) && denial.is_bound_by(binding)
-        };
+    /// Lists the roles that the account has in the namespace of the request.
+    fn describe_roles(&self, denial: &Denial, bindings: &[&Object]) -> Chain {
+        let account = &denial.account;
+        let applies = |binding: &&Object| denial.is_in_scope_of(binding) && denial.is_bound_by(binding);
         let bound: Vec<&Object> = bindings.iter().copied().filter(applies).collect();
         if let Some(chain) = bound.iter().find_map(|binding| self.missing_role(binding)) {
             return chain;
@@ -213,6 +218,7 @@ impl Inquiry<'_> {
         }
     }
 
+    /// Explains the account's only role, and points out a rule that has the wrong API group.
     fn role_without_rule(&self, denial: &Denial, binding: &Object) -> Option<Link> {
         let id = &binding.id;
         let role = self.role_of(binding)?;
@@ -242,7 +248,7 @@ impl Inquiry<'_> {
             subject.name == account.name && subject.namespace.or_empty() == account.namespace
         };
         let names_account = |binding: &Object| binding.subjects().iter().any(is_account);
-        BINDING_KINDS.iter().filter_map(|kind| self.deleted(kind, "", names_account)).collect()
+        BINDING_KINDS.iter().filter_map(|kind| self.last_deletion(kind, "", names_account)).collect()
     }
 }
 

@@ -19,16 +19,17 @@ use crate::optional::{OrEmpty, date};
 const START_STEP: Duration = Duration::from_secs(3);
 
 impl Inquiry<'_> {
-    pub(super) async fn pod(&self, pod: &Pod) -> Option<Chain> {
+    /// Examines a pod: its node, its health, and the requests that it has made or got.
+    pub(super) async fn examine_pod(&self, pod: &Pod) -> Option<Chain> {
         if pod.phase() == "Succeeded" {
             return None;
         }
-        if let Some(chain) = self.unattended(pod) {
+        if let Some(chain) = self.unattended_pod(pod) {
             return Some(chain);
         }
         match self.health_of(pod) {
-            Health::Down => return Some(self.down(pod).await),
-            Health::Recurring { last, count } => return Some(self.unsteady(pod, last, count).await),
+            Health::Down => return Some(self.explain_down(pod).await),
+            Health::Recurring { last, count } => return Some(self.explain_unsteady(pod, last, count).await),
             Health::Recovering(lapse) => self.note_lapse(pod, lapse),
             Health::Steady => {}
         }
@@ -36,7 +37,7 @@ impl Inquiry<'_> {
     }
 
     /// Finds a pod whose status may be out of date.
-    fn unattended(&self, pod: &Pod) -> Option<Chain> {
+    fn unattended_pod(&self, pod: &Pod) -> Option<Chain> {
         let id = &pod.id;
         let node = pod.node();
         if node.is_empty() || pod.has_ended() {
@@ -47,19 +48,19 @@ impl Inquiry<'_> {
     }
 
     /// Explains a pod that does not work at this moment.
-    async fn down(&self, pod: &Pod) -> Chain {
+    async fn explain_down(&self, pod: &Pod) -> Chain {
         if pod.has_ended() && !pod.status().message.or_empty().is_empty() {
             return self.ended_by_kubelet(pod);
         }
         if !pod.has_ended() {
             if pod.node().is_empty() {
-                return self.unscheduled(pod);
+                return self.explain_unscheduled(pod);
             }
-            if let Some(chain) = self.setup(pod) {
+            if let Some(chain) = self.setup_obstacle(pod) {
                 return chain;
             }
         }
-        self.containers(pod).await.unwrap_or_else(|| vec![self.unready_pod(pod)])
+        self.examine_containers(pod).await.unwrap_or_else(|| vec![self.unready_pod(pod)])
     }
 
     /// Finds a request by a ready pod, to it or about it, that has failed and would fail again.
@@ -75,10 +76,11 @@ impl Inquiry<'_> {
         self.refused_eviction(pod).await
     }
 
-    async fn containers(&self, pod: &Pod) -> Option<Chain> {
+    /// Examines the containers of a pod in the order of their start.
+    async fn examine_containers(&self, pod: &Pod) -> Option<Chain> {
         let mut passing = None;
         for container in containers_of(pod) {
-            match self.container(container).await {
+            match self.examine_container(container).await {
                 // A container that only waits for a timer must not hide one that is broken.
                 Some(chain) if is_passing(&chain) => passing = passing.or(Some(chain)),
                 Some(chain) => return Some(chain),
@@ -88,12 +90,13 @@ impl Inquiry<'_> {
         passing
     }
 
-    async fn container(&self, container: Container<'_>) -> Option<Chain> {
+    /// Examines a container that does not start, has failed, or is not ready.
+    async fn examine_container(&self, container: Container<'_>) -> Option<Chain> {
         if let Some(chain) = self.start_obstacle(container) {
             return Some(chain);
         }
         if let Some(end) = self.failing_end(container) {
-            return Some(self.crashing(container, end).await);
+            return Some(self.explain_crashing(container, end).await);
         }
         if !container.is_running() || (container.is_ready() && container.role != Role::Init) {
             return None;
@@ -103,9 +106,9 @@ impl Inquiry<'_> {
         let age = self.since(container.started_at());
         let links = if container.role == Role::Init {
             let text = text!("The {id} waits for its init container {name}, which has run for {age}.");
-            self.program(container, text, &[]).await
+            self.explain_program(container, text, &[]).await
         } else {
-            self.unready(container).await?
+            self.explain_unready(container).await?
         };
         // Many programs need a moment before they are ready.
         let is_unexplained = links.get(1).is_some_and(|link| link.is_unexplained);
@@ -131,10 +134,10 @@ impl Inquiry<'_> {
             let limits =
                 containers_of(pod).filter_map(|container| limit_of(container.spec, "ephemeral-storage"));
             let link = link.and_maybe(sizes.chain(limits).find_map(unit_of_bytes));
-            return vec![self.in_template(link, pod, &["sizeLimit", "limits"])];
+            return vec![self.blame_template(link, pod, &["sizeLimit", "limits"])];
         }
         if pod.status().reason.or_empty() == "DeadlineExceeded" {
-            return vec![self.in_template(link, pod, &["activeDeadlineSeconds"])];
+            return vec![self.blame_template(link, pod, &["activeDeadlineSeconds"])];
         }
         chain(link, self.node_named(pod.node()).unwrap_or_default())
     }
@@ -144,7 +147,7 @@ impl Inquiry<'_> {
         let id = &pod.id;
         let ready = pod.condition("Ready");
         if let Some(gated) = ready.filter(|ready| ready.reason == "ReadinessGatesNotReady") {
-            return self.in_template(condition_link(id, gated), pod, &["readinessGates"]);
+            return self.blame_template(condition_link(id, gated), pod, &["readinessGates"]);
         }
         if let Some(link) = self.lingering_container(pod) {
             return link;
@@ -181,7 +184,7 @@ impl Inquiry<'_> {
             running = running.name,
             id = pod.id
         );
-        let link = self.in_template(pod.id.link(text), pod, &["containers"]);
+        let link = self.blame_template(pod.id.link(text), pod, &["containers"]);
         Some(if self.is_within(MARGIN, end) { link.passing() } else { link })
     }
 }

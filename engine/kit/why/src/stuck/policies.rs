@@ -12,25 +12,28 @@ use crate::answer::{Chain, Link, either_at_fault, some_of};
 use crate::kinds::{NetworkPolicy, Pod, Service};
 use crate::optional::OrEmpty;
 
+/// Returns the step of a call's route at which a network policy has dropped it.
 pub(super) fn denial(call: &Call) -> Option<&PolicyStep> {
     call.route.hops.iter().flat_map(|hop| &hop.policies).find(|step| !step.is_allowed)
 }
 
 impl Inquiry<'_> {
-    pub(super) fn policy(&self, caller: &Pod, step: &PolicyStep, call: &Call) -> Chain {
+    /// Explains a call that the policies of `step` have dropped.
+    pub(super) fn explain_policy(&self, caller: &Pod, step: &PolicyStep, call: &Call) -> Chain {
         let (namespace, pod) = step.pod.split_once('/').unwrap_or_default();
         let names: Vec<&str> = step.policies.iter().filter_map(|name| name.rsplit('/').next()).collect();
         let policies = some_of(&names);
         let port = call.route.packet.port;
         let id = self.objects.id("NetworkPolicy", namespace, names.first().unwrap_or(&""));
         let selected = self.objects.find::<Pod>(namespace, pod);
-        let gone = self.deleted("NetworkPolicy", namespace, |policy| {
+        let deleted_policy = self.last_deletion("NetworkPolicy", namespace, |policy| {
             let selector = policy
                 .typed::<NetworkPolicy>()
                 .map(|policy| policy.spec().pod_selector.clone().unwrap_or_default());
             selected.is_some_and(|pod| pod.is_selected_by(selector.as_ref()))
         });
-        let link = |text| id.setting("spec", text).command(id.kubectl("describe")).origins(gone.clone());
+        let link =
+            |text| id.setting("spec", text).command(id.kubectl("describe")).origins(deleted_policy.clone());
         if step.direction == Direction::Egress {
             let text = if call.question().is_some() {
                 text!(
@@ -50,9 +53,23 @@ impl Inquiry<'_> {
         let found = names.iter().filter_map(|name| self.objects.find::<NetworkPolicy>(namespace, name));
         let rules: Vec<&NetworkPolicyIngressRule> =
             found.flat_map(|policy| policy.spec().ingress.or_empty()).collect();
+        self.unmatched_rules(denied, &rules, namespace, caller, call)
+    }
+
+    /// Continues after `denied` with the reason why no ingress rule of the policies in `namespace` admits a call.
+    fn unmatched_rules(
+        &self,
+        denied: Link,
+        rules: &[&NetworkPolicyIngressRule],
+        namespace: &str,
+        caller: &Pod,
+        call: &Call,
+    ) -> Chain {
+        let port = call.route.packet.port;
         let mut peers: Vec<&NetworkPolicyPeer> = rules.iter().flat_map(|rule| rule.from.or_empty()).collect();
         // The rule that is meant for a caller in another namespace has a namespaceSelector.
         peers.sort_by_key(|peer| peer.namespace_selector.is_none() != (caller.id.namespace == namespace));
+        // The labels are the reason only if no peer matches.
         let mismatches: Option<Vec<Link>> =
             peers.iter().map(|peer| self.mismatch_of_peer(caller, peer, namespace)).collect();
         if let Some(labels) = mismatches.into_iter().flatten().next() {
@@ -91,14 +108,16 @@ impl Inquiry<'_> {
 
     /// Says which labels of a caller a rule does not accept. `namespace` is that of the policy.
     fn mismatch_of_peer(&self, caller: &Pod, peer: &NetworkPolicyPeer, namespace: &str) -> Option<Link> {
-        let home = self.objects.find_of_kind("Namespace", "", &caller.id.namespace)?;
+        let caller_namespace = self.objects.find_of_kind("Namespace", "", &caller.id.namespace)?;
         let (id, selector) = match (&peer.namespace_selector, &peer.pod_selector) {
-            (Some(selector), _) if !home.is_selected_by(Some(selector)) => (&home.id, selector),
-            (None, Some(_)) if home.id.name != namespace => {
+            (Some(selector), _) if !caller_namespace.is_selected_by(Some(selector)) => {
+                (&caller_namespace.id, selector)
+            }
+            (None, Some(_)) if caller_namespace.id.name != namespace => {
                 let text = text!(
                     "A rule without a namespaceSelector admits only pods in the namespace {namespace}."
                 );
-                return Some(home.id.link(text));
+                return Some(caller_namespace.id.link(text));
             }
             (_, Some(selector)) if !caller.is_selected_by(Some(selector)) => {
                 (&self.objects.workload_of(caller).id, selector)

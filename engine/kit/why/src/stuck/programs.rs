@@ -12,8 +12,14 @@ use crate::answer::{Chain, Link, chain, some_of};
 use crate::kinds::Pod;
 
 impl Inquiry<'_> {
-    /// Continues after `symptom`. `calls` are those of a request that labkit has tried.
-    pub(super) async fn program(&self, container: Container<'_>, symptom: Text, calls: &[Call]) -> Chain {
+    /// Looks for the reason why a program fails. The result begins with `symptom`. `calls` are those that the program
+    /// made while it served a request from labkit.
+    pub(super) async fn explain_program(
+        &self,
+        container: Container<'_>,
+        symptom: Text,
+        calls: &[Call],
+    ) -> Chain {
         let pod = container.pod;
         let link = pod.id.link(symptom).command(container.logs_command());
         self.visit(failing_program(pod));
@@ -26,7 +32,7 @@ impl Inquiry<'_> {
                 self.start_error(container, error, run.user),
             ];
         }
-        if let Some(rest) = self.dependencies(pod, calls).await {
+        if let Some(rest) = self.failing_dependency(pod, calls).await {
             return chain(link, rest);
         }
         let waits_for_restart = !container.is_running() && !pod.has_ended();
@@ -46,11 +52,12 @@ impl Inquiry<'_> {
             Link { is_unexplained: true, ..pod.id.link(unknown).command(container.logs_command()).open() };
         let mounted = container.mounts().iter().filter_map(|mount| self.source_of_mount(container, mount));
         let unknown = unknown.origins(mounted.map(|source| source.id.update("data")));
-        let mut links = vec![link, self.in_template(unknown, pod, &["template"])];
+        let mut links = vec![link, self.blame_template(unknown, pod, &["template"])];
         links.extend(self.sources_of_variables(container));
         links
     }
 
+    /// Explains a requirement of an image that its container does not meet.
     fn start_error(&self, container: Container<'_>, error: &StartError, user: i64) -> Link {
         let pod = container.pod;
         let id = &self.objects.workload_of(pod).id;

@@ -17,9 +17,9 @@ const WEBHOOK_KINDS: [&str; 2] = ["MutatingWebhookConfiguration", "ValidatingWeb
 
 impl Inquiry<'_> {
     /// Explains why the controller of an owner has not created an object.
-    pub(super) async fn creation(&self, owner: &Object) -> Chain {
+    pub(super) async fn explain_creation(&self, owner: &Object) -> Chain {
         let controller = controller_of_kind(owner);
-        if let Some(chain) = self.controller(&controller) {
+        if let Some(chain) = self.controller_outage(&controller) {
             return chain;
         }
         if let Some(chain) = self.refused_creation(owner).await {
@@ -32,6 +32,7 @@ impl Inquiry<'_> {
         vec![link.and_maybe(self.warning(owner)).open()]
     }
 
+    /// Explains the API server's last refusal to create an object for an owner.
     pub(super) async fn refused_creation(&self, owner: &Object) -> Option<Chain> {
         let RefusedCreation { status, refusal } = self.cluster.refusals().creation_for(owner.uid())?;
         let reason = quote(&refusal.as_ref().map_or_else(|| status.message.clone(), Refusal::to_string));
@@ -39,13 +40,14 @@ impl Inquiry<'_> {
         Some(match (refusal, self.default_below_request(owner)) {
             (Some(refusal), _) => chain(link, self.cause_of_refusal(&refusal, owner).await),
             (None, Some(range)) => vec![link, range],
-            (None, None) => vec![self.in_template(link, owner, &["template"])],
+            (None, None) => vec![self.blame_template(link, owner, &["template"])],
         })
     }
 
+    /// Finds the object that has made admission refuse a creation.
     async fn cause_of_refusal(&self, refusal: &Refusal, owner: &Object) -> Chain {
         let namespace = &owner.id.namespace;
-        let find = |kind, name: &str| self.objects.id(kind, namespace, name);
+        let id_of = |kind, name: &str| self.objects.id(kind, namespace, name);
         if let Some(id) = self.restriction_behind(refusal, namespace)
             && self.has_changed_since_refusal(&id, owner)
         {
@@ -55,34 +57,36 @@ impl Inquiry<'_> {
         }
         let link = match refusal {
             Refusal::ExceededQuota { quota, .. } => {
-                let id = find("ResourceQuota", quota);
+                let id = id_of("ResourceQuota", quota);
                 id.setting("hard", text!("The {id} has no room left.")).command(id.kubectl("describe"))
             }
             Refusal::UnspecifiedResources { quota, .. } => {
-                let id = find("ResourceQuota", quota);
+                let id = id_of("ResourceQuota", quota);
                 id.setting(
                     "hard",
                     text!("The {id} counts these resources, so each container must state them."),
                 )
             }
             Refusal::LimitRange { range, .. } => {
-                let id = find("LimitRange", range);
+                let id = id_of("LimitRange", range);
                 id.setting("limits", text!("The {id} sets this limit."))
             }
             Refusal::PodSecurity { policy: level, .. } => {
-                let id = find("Namespace", namespace);
+                let id = id_of("Namespace", namespace);
                 id.setting(
                     "pod-security",
                     text!("A label of the {id} enforces the Pod Security level {level}."),
                 )
             }
             Refusal::Policy { policy, binding, .. } => {
-                let id = find("ValidatingAdmissionPolicyBinding", binding);
+                let id = id_of("ValidatingAdmissionPolicyBinding", binding);
                 id.setting("spec", text!("The {id} enforces the policy {policy} here."))
             }
-            Refusal::MissingServiceAccount { name, .. } => self.missing(&find("ServiceAccount", name)),
-            Refusal::MissingPriorityClass { name } => self.missing(&find("PriorityClass", name)),
-            Refusal::MissingRuntimeClass { name } => self.missing(&find("RuntimeClass", name)),
+            Refusal::MissingServiceAccount { name, .. } => {
+                self.missing_object(&id_of("ServiceAccount", name))
+            }
+            Refusal::MissingPriorityClass { name } => self.missing_object(&id_of("PriorityClass", name)),
+            Refusal::MissingRuntimeClass { name } => self.missing_object(&id_of("RuntimeClass", name)),
             Refusal::WebhookDenied { configuration, webhook, .. } => {
                 let Some((configuration, _)) = self.webhook(configuration, webhook) else {
                     return Vec::new();
@@ -97,6 +101,7 @@ impl Inquiry<'_> {
         vec![link]
     }
 
+    /// Returns the quota, the LimitRange, the namespace or the policy binding behind a refusal.
     fn restriction_behind(&self, refusal: &Refusal, namespace: &str) -> Option<Id> {
         let (kind, name) = match refusal {
             Refusal::ExceededQuota { quota, .. } | Refusal::UnspecifiedResources { quota, .. } => {
@@ -119,6 +124,7 @@ impl Inquiry<'_> {
         self.objects.get(id).is_none() || later.any(|change| !change.settings().is_empty())
     }
 
+    /// Explains a webhook that does not answer, by the Service behind it.
     async fn silent_webhook(&self, configuration: &str, name: &str, owner: &Object) -> Option<Chain> {
         let (configuration, webhook) = self.webhook(configuration, name)?;
         let id = &configuration.id;
@@ -129,7 +135,7 @@ impl Inquiry<'_> {
         let Some(reference) = &webhook.service else { return Some(vec![link]) };
         let service = self.objects.id("Service", &reference.namespace, &reference.name);
         let Some(backend) = self.objects.get_typed::<Service>(&service) else {
-            return Some(vec![self.missing(&service), link]);
+            return Some(vec![self.missing_object(&service), link]);
         };
         if selects_pods_of(backend, owner) && self.backends_of(backend).is_empty() {
             let deadlock = text!(
@@ -137,7 +143,7 @@ impl Inquiry<'_> {
             );
             return Some(vec![link.and(deadlock)]);
         }
-        Some(chain(link, self.object(backend).await.unwrap_or_default()))
+        Some(chain(link, self.examine_object(backend).await.unwrap_or_default()))
     }
 
     fn webhook(&self, configuration: &str, name: &str) -> Option<(&Object, &WebhookClientConfig)> {
@@ -151,7 +157,7 @@ impl Inquiry<'_> {
     fn default_below_request(&self, owner: &Object) -> Option<Link> {
         let spec = owner.workload().pod_spec()?;
         let containers = spec.init_containers.or_empty().iter().chain(&spec.containers);
-        let amounts: Vec<&ResourceRequirements> =
+        let requirements: Vec<&ResourceRequirements> =
             containers.filter_map(|container| container.resources.as_ref()).collect();
         for range in self.objects.list::<LimitRange>(&owner.id.namespace) {
             for (resource, default) in range.spec().limits.iter().flat_map(|item| item.default.or_empty()) {
@@ -161,7 +167,7 @@ impl Inquiry<'_> {
                     !resources.limits.or_empty().contains_key(resource)
                         && request.is_some_and(|request| request > limit)
                 };
-                if amounts.iter().any(exceeds) {
+                if requirements.iter().any(exceeds) {
                     let id = &range.id;
                     let text =
                         text!("The {id} gives a container without a limit for {resource} the limit {limit}.");

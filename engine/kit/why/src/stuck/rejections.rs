@@ -17,14 +17,14 @@ const CPUS_UNLIKELY: i64 = 50;
 
 impl Inquiry<'_> {
     /// Finds a request that exceeds even the largest node that the pod may use.
-    pub(super) fn oversized(&self, pod: &Pod, nodes: &[Rejected<'_>]) -> Option<Chain> {
+    pub(super) fn oversized_request(&self, pod: &Pod, nodes: &[Rejected<'_>]) -> Option<Chain> {
         let shortages: Vec<&Shortage> = nodes.iter().flat_map(shortages_of).collect();
         let shortage = shortages.iter().find(|shortage| shortage.exceeds_node())?;
         let resource = &shortage.resource;
         let allocatable =
             |node: &Node| amount_in(node.status().allocatable.or_empty(), resource).unwrap_or_default();
         let largest = nodes.iter().map(|rejected| allocatable(rejected.node)).max()?;
-        let request = amount(resource, shortage.wanted);
+        let request = to_quantity(resource, shortage.wanted);
         if request <= largest {
             return None;
         }
@@ -37,7 +37,7 @@ impl Inquiry<'_> {
         };
         if let Some(node) = nodes.iter().map(|rejected| rejected.node).find(has_devices) {
             let link = node.id.link(text);
-            return Some(match self.plugins(&node.id.name) {
+            return Some(match self.plugin_outage(&node.id.name) {
                 Some(rest) => chain(link, rest),
                 None => vec![link.open()],
             });
@@ -47,21 +47,22 @@ impl Inquiry<'_> {
             link = link
                 .and(text!("A number without a suffix counts whole CPUs. Thousandths have the suffix m."));
         }
-        Some(vec![self.in_template(link, pod, &["resources"])])
+        Some(vec![self.blame_template(link, pod, &["resources"])])
     }
 
-    pub(super) fn rejection(&self, pod: &Pod, rejected: &Rejected<'_>) -> Option<Chain> {
+    /// Explains the scheduler's first reason against a node.
+    pub(super) fn explain_rejection(&self, pod: &Pod, rejected: &Rejected<'_>) -> Option<Chain> {
         let id = &rejected.node.id;
         let name = &id.name;
-        let in_template = |text, field| self.in_template(pod.id.link(text), pod, &[field]);
+        let in_template = |text, field| self.blame_template(pod.id.link(text), pod, &[field]);
         let link = match rejected.reasons.first()? {
-            Reason::Insufficient(shortage) => self.shortage(pod, rejected.node, shortage),
+            Reason::Insufficient(shortage) => self.explain_shortage(pod, rejected.node, shortage),
             Reason::Taint { taint } => {
                 let text = text!("The {id} has the taint {taint}, which the pod does not tolerate.");
                 let tolerations = self.objects.workload_of(pod).id.update("tolerations");
                 let key = taint.split(['=', ':']).next().unwrap_or(taint);
                 let link = id.link(text).origins([id.update(key), tolerations]);
-                let cause = if key == UNINITIALIZED { self.cloud_controller() } else { None };
+                let cause = if key == UNINITIALIZED { self.cloud_controller_outage() } else { None };
                 return Some(chain(link, cause.unwrap_or_default()));
             }
             Reason::TooManyPods => {
@@ -124,16 +125,18 @@ impl Inquiry<'_> {
             reasons.any(|reason| matches!(reason, Reason::Taint { .. }))
         });
         let nodes = some_of(tainted.map(|result| &result.node));
-        (!nodes.is_empty()).then(|| {
-            text!("A taint keeps the pod off {nodes}. Such nodes still count, unless the nodeTaintsPolicy is Honor.")
-        })
+        let text = text!(
+            "A taint keeps the pod off {nodes}. Such nodes still count, unless the nodeTaintsPolicy is Honor."
+        );
+        (!nodes.is_empty()).then_some(text)
     }
 
-    fn shortage(&self, pod: &Pod, node: &Node, shortage: &Shortage) -> Link {
+    /// Explains a node that has too little of a resource left, and names a neighbor that requests more than the pod.
+    fn explain_shortage(&self, pod: &Pod, node: &Node, shortage: &Shortage) -> Link {
         let resource = &shortage.resource;
         let name = &node.id.name;
-        let request = amount(resource, shortage.wanted);
-        let left = amount(resource, (shortage.allocatable - shortage.requested).max(0));
+        let request = to_quantity(resource, shortage.wanted);
+        let left = to_quantity(resource, (shortage.allocatable - shortage.requested).max(0));
         let text = text!(
             "Its request for {resource} is {request}, and {name} has {left} left. Requests count, not what pods use."
         );
@@ -170,7 +173,7 @@ impl Inquiry<'_> {
         let selector = wanted.find(|selector| {
             !pods.iter().any(|other| selector.matches(other.labels()) && !other.has_ended())
         })?;
-        let gone = self.deleted("Pod", namespace, |other| selector.matches(other.labels()));
+        let gone = self.last_deletion("Pod", namespace, |other| selector.matches(other.labels()));
         let text = text!(
             "The pod affinity of the {workload} asks for a pod with the labels {selector}, and the namespace {namespace} has none."
         );
@@ -193,7 +196,7 @@ impl Inquiry<'_> {
                     residents.iter().any(|other| other.id.object_key() == *holder)
                 }
                 Reason::Insufficient(Shortage { resource, wanted, requested: taken, allocatable }) => {
-                    let lacking = amount(resource, wanted + taken - allocatable);
+                    let lacking = to_quantity(resource, wanted + taken - allocatable);
                     residents.iter().any(|other| requested(other, resource) >= lacking)
                 }
                 _ => false,
@@ -210,7 +213,7 @@ fn shortages_of<'a>(rejected: &Rejected<'a>) -> impl Iterator<Item = &'a Shortag
 }
 
 /// Converts an amount in the scheduler's unit.
-fn amount(resource: &str, value: i64) -> Quantity {
+fn to_quantity(resource: &str, value: i64) -> Quantity {
     match resource {
         "cpu" => Quantity::from_milli(value),
         "memory" | "ephemeral-storage" => Quantity::new(value).with_binary_suffix(),

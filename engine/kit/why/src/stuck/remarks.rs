@@ -22,6 +22,7 @@ use crate::objects::as_selector;
 use crate::optional::OrEmpty;
 
 impl Inquiry<'_> {
+    /// Notes the surprising settings of an object, for an answer that finds no failure.
     pub(super) fn note_remarks(&self, object: &Object) {
         let found = match object.id.kind.as_str() {
             "Ingress" if let Some(ingress) = object.typed() => {
@@ -38,9 +39,9 @@ impl Inquiry<'_> {
                 vec![self.at_maximum(object), self.governing_service(set)]
             }
             "DaemonSet" if let Some(set) = object.typed() => vec![self.excluded_node(set)],
-            "HorizontalPodAutoscaler" => vec![limited(object)],
+            "HorizontalPodAutoscaler" => vec![scaling_limited(object)],
             "Pod" if let Some(pod) = object.typed() => vec![
-                self.claims(pod),
+                self.unseen_data(pod),
                 self.deleted_source(pod),
                 self.outdated_variables(pod),
                 self.outdated_file(pod),
@@ -48,7 +49,7 @@ impl Inquiry<'_> {
             ],
             "NetworkPolicy" if let Some(policy) = object.typed() => vec![self.idle_policy(policy)],
             "RoleBinding" | "ClusterRoleBinding" => vec![self.missing_subject(object)],
-            "Node" if let Some(node) = object.typed() => vec![taint(node)],
+            "Node" if let Some(node) = object.typed() => vec![unusual_taint(node)],
             "PersistentVolume" if let Some(volume) = object.typed() => vec![self.volume_without_node(volume)],
             "ResourceQuota" if let Some(quota) = object.typed() => vec![full_quota(quota)],
             _ => Vec::new(),
@@ -56,6 +57,7 @@ impl Inquiry<'_> {
         self.notes.lock().remarks.extend(found.into_iter().flatten());
     }
 
+    /// Finds another Ingress with a rule for the same host.
     fn shared_host(&self, ingress: &Ingress) -> Option<Link> {
         let hosts: Vec<&str> = ingress.rules().iter().map(|rule| rule.host.or_empty()).collect();
         let mut others = self.objects.list::<Ingress>("").into_iter().filter(|other| other.id != ingress.id);
@@ -70,6 +72,7 @@ impl Inquiry<'_> {
         })
     }
 
+    /// Finds a traffic policy with which only some nodes serve a Service.
     fn local_traffic(&self, service: &Service) -> Option<Link> {
         let id = &service.id;
         let field = if service.spec().external_traffic_policy.or_empty() == "Local" {
@@ -83,12 +86,13 @@ impl Inquiry<'_> {
         let nodes = some_of(
             backends.iter().filter(|pod| pod.is("Ready")).map(|pod| pod.node()).collect::<BTreeSet<_>>(),
         );
-        Some(id.setting(
-            field,
-            text!("The {field} of the {id} is Local. Only {nodes} can serve that traffic, and the other nodes drop it."),
-        ))
+        let text = text!(
+            "The {field} of the {id} is Local. Only {nodes} can serve that traffic, and the other nodes drop it."
+        );
+        Some(id.setting(field, text))
     }
 
+    /// Finds a selector that matches the pods of several workloads.
     fn mixed_backends(&self, service: &Service) -> Option<Link> {
         let id = &service.id;
         let backends = self.backends_of(service);
@@ -105,6 +109,7 @@ impl Inquiry<'_> {
         ))
     }
 
+    /// Finds a Service without a TCP port, whose pods listen on TCP.
     fn without_tcp(&self, service: &Service) -> Option<Link> {
         let id = &service.id;
         let ports = service.ports();
@@ -119,6 +124,7 @@ impl Inquiry<'_> {
         )
     }
 
+    /// Finds an autoscaler that holds a workload at its `maxReplicas`.
     fn at_maximum(&self, workload: &Object) -> Option<Link> {
         let id = &workload.id;
         let replicas = workload.workload().replicas?;
@@ -130,13 +136,14 @@ impl Inquiry<'_> {
         Some(autoscaler.link(text!("The {autoscaler} holds the {id} at its maxReplicas of {replicas}.")))
     }
 
+    /// Finds a StatefulSet whose Service is missing or not headless.
     fn governing_service(&self, set: &StatefulSet) -> Option<Link> {
         let name = set.spec().service_name.as_deref().filter(|name| !name.is_empty())?;
         let id = self.objects.id("Service", &set.id.namespace, name);
         match self.objects.get_typed::<Service>(&id) {
             Some(service) => (!service.is_headless()).then(|| not_headless(&id)),
             None => Some(
-                self.missing(&id)
+                self.missing_object(&id)
                     .and(text!("Without it, the pods of the {set} have no names.", set = set.id)),
             ),
         }
@@ -154,12 +161,12 @@ impl Inquiry<'_> {
                 (None, None) => return None,
             };
             let id = self.objects.id(kind, &pod.id.namespace, name);
-            (optional != Some(true) && self.objects.get(&id).is_none()).then(|| self.missing(&id))
+            (optional != Some(true) && self.objects.get(&id).is_none()).then(|| self.missing_object(&id))
         })
     }
 
-    /// Finds data in a volume that a pod does not see.
-    fn claims(&self, pod: &Pod) -> Option<Link> {
+    /// Finds data that a pod does not see: in the volume of an earlier claim, or outside its `subPath`.
+    fn unseen_data(&self, pod: &Pod) -> Option<Link> {
         let volumes = self.objects.list::<PersistentVolume>("");
         for volume in pod.spec().volumes.or_empty() {
             let Some(source) = &volume.persistent_volume_claim else { continue };
@@ -206,6 +213,7 @@ impl Inquiry<'_> {
         None
     }
 
+    /// Finds a NetworkPolicy that is not enforced, or that selects no pod.
     fn idle_policy(&self, policy: &NetworkPolicy) -> Option<Link> {
         let id = &policy.id;
         if self.cluster.spec().network.as_ref().is_none_or(|network| !network.policies) {
@@ -217,17 +225,18 @@ impl Inquiry<'_> {
         is_idle.then(|| id.setting("podSelector", text!("The {id} selects no pod.")))
     }
 
+    /// Finds a ServiceAccount that a binding names, but that does not exist.
     fn missing_subject(&self, binding: &Object) -> Option<Link> {
         let accounts = binding.subjects().iter().filter(|subject| subject.kind == "ServiceAccount");
         let mut ids = accounts.map(|subject| {
             let namespace = subject.namespace.as_deref().unwrap_or(&binding.id.namespace);
             self.objects.id("ServiceAccount", namespace, &subject.name)
         });
-        Some(self.missing(&ids.find(|id| self.objects.get(id).is_none())?))
+        Some(self.missing_object(&ids.find(|id| self.objects.get(id).is_none())?))
     }
 }
 
-fn taint(node: &Node) -> Option<Link> {
+fn unusual_taint(node: &Node) -> Option<Link> {
     let id = &node.id;
     let is_unusual = |taint: &&Taint| taint.effect != "PreferNoSchedule" && taint.key != CONTROL_PLANE;
     let key = &node.taints().iter().find(is_unusual)?.key;
@@ -253,7 +262,7 @@ fn source_ranges(service: &Service) -> Option<Link> {
     (!ranges.is_empty()).then(|| id.setting("loadBalancerSourceRanges", text))
 }
 
-fn limited(autoscaler: &Object) -> Option<Link> {
+fn scaling_limited(autoscaler: &Object) -> Option<Link> {
     let condition = autoscaler.condition("ScalingLimited").filter(|condition| condition.is_true())?;
     Some(super::condition_link(&autoscaler.id, condition))
 }

@@ -29,15 +29,40 @@ pub(super) struct Rejected<'a> {
     pub reasons: &'a [Reason],
 }
 
+/// Why a node is rejected. The earlier the variant, the likelier it is that the pod is meant for the node, and that the
+/// obstacle is an accident.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Obstacle {
+    NotReady,
+    Cordoned,
+    Other,
+    Taint,
+    ControlPlaneTaint,
+}
+
+impl Obstacle {
+    fn of(rejected: &Rejected<'_>) -> Obstacle {
+        let is_control_plane = rejected.node.taints().iter().any(|taint| taint.key == CONTROL_PLANE);
+        match rejected.reasons {
+            [Reason::Taint { .. }] if is_control_plane => Obstacle::ControlPlaneTaint,
+            _ if !rejected.node.is("Ready") => Obstacle::NotReady,
+            [Reason::Cordoned] => Obstacle::Cordoned,
+            [Reason::Taint { .. }] => Obstacle::Taint,
+            _ => Obstacle::Other,
+        }
+    }
+}
+
 impl Inquiry<'_> {
-    pub(super) fn unscheduled(&self, pod: &Pod) -> Chain {
+    /// Explains a pod that has no node.
+    pub(super) fn explain_unscheduled(&self, pod: &Pod) -> Chain {
         let id = &pod.id;
         let gates = pod.spec().scheduling_gates.or_empty();
         if !gates.is_empty() {
             let gates = some_of(gates.iter().map(|gate| &gate.name));
             let link =
                 id.link(text!("The {id} is Pending until these scheduling gates are removed: {gates}."));
-            return vec![self.in_template(link, pod, &["schedulingGates"])];
+            return vec![self.blame_template(link, pod, &["schedulingGates"])];
         }
         let decision = self.decision(pod);
         let scheduler = pod.spec().scheduler_name.or_empty();
@@ -45,23 +70,23 @@ impl Inquiry<'_> {
             let text = text!(
                 "The {id} is Pending, because it asks for the scheduler {scheduler}, which has not acted on it."
             );
-            return vec![self.in_template(id.link(text), pod, &["schedulerName"])];
+            return vec![self.blame_template(id.link(text), pod, &["schedulerName"])];
         }
-        if let Some(rest) = self.scheduler() {
+        if let Some(rest) = self.scheduler_outage() {
             return chain(
                 id.link(text!("The {id} is Pending, because no scheduler has given it a node.")),
                 rest,
             );
         }
         let Some(decision) = decision.filter(|decision| decision.chosen.is_none()) else {
-            return self.unbound(pod);
+            return self.explain_unbound(pod);
         };
         let message = quote(&summary(&decision));
         let link = id.link(text!("The {id} is Pending, because no node suits it: \"{message}\""));
         let link = link.and_maybe(self.preempted_predecessor(pod));
-        match self.claims_of(pod).or_else(|| self.nodes_for(pod, &decision)) {
+        match self.unusable_claim(pod).or_else(|| self.explain_rejected_nodes(pod, &decision)) {
             Some(rest) => chain(link, rest),
-            None => vec![self.in_template(link.open(), pod, &["template"])],
+            None => vec![self.blame_template(link.open(), pod, &["template"])],
         }
     }
 
@@ -95,7 +120,7 @@ impl Inquiry<'_> {
     }
 
     /// Explains a pod that the scheduler has not rejected.
-    fn unbound(&self, pod: &Pod) -> Chain {
+    fn explain_unbound(&self, pod: &Pod) -> Chain {
         let id = &pod.id;
         if let Some(rest) = self.unbound_claim(pod) {
             return chain(
@@ -112,19 +137,20 @@ impl Inquiry<'_> {
         vec![id.link(text!("The {id} has been Pending for {age}, and labkit does not know why.")).open()]
     }
 
-    fn nodes_for(&self, pod: &Pod, decision: &Decision) -> Option<Chain> {
+    /// Narrows the nodes down to those that the pod and its volumes allow, and explains the likeliest one.
+    fn explain_rejected_nodes(&self, pod: &Pod, decision: &Decision) -> Option<Chain> {
         let nodes = self.objects.list::<Node>("");
         if nodes.is_empty() {
             return Some(vec![Link::new("nodes", text!("The cluster has no nodes."), "kubectl get nodes")]);
         }
-        let mut wanted = nodes.clone();
-        wanted.retain(|node| selects(pod.spec(), &node.id.name, |label| node.label(label)));
-        if wanted.is_empty() {
+        let mut candidates = nodes.clone();
+        candidates.retain(|node| selects(pod.spec(), &node.id.name, |label| node.label(label)));
+        if candidates.is_empty() {
             return Some(vec![self.no_selected_node(pod, &nodes)]);
         }
         for volume in self.volumes_of(pod) {
-            wanted.retain(|node| is_usable_on(&volume.resource, &node.resource));
-            if wanted.is_empty() {
+            candidates.retain(|node| is_usable_on(&volume.resource, &node.resource));
+            if candidates.is_empty() {
                 return Some(vec![self.out_of_reach(volume, pod)]);
             }
         }
@@ -135,32 +161,22 @@ impl Inquiry<'_> {
             }
         }
         let mut rejected = Vec::new();
-        for node in wanted {
+        for node in candidates {
             if let Some(&reasons) = reasons_by_node.get(node.id.name.as_str()) {
                 rejected.push(Rejected { node, reasons });
             }
         }
-        if let Some(chain) = self.oversized(pod, &rejected) {
+        if let Some(chain) = self.oversized_request(pod, &rejected) {
             return Some(chain);
         }
-        rejected.sort_by_cached_key(|rejected| self.rank_of_rejection(rejected));
+        rejected.sort_by_cached_key(|rejected| Obstacle::of(rejected));
         let first = rejected.first()?;
-        self.node(first.node).or_else(|| cordon(first.node)).or_else(|| self.rejection(pod, first))
+        self.unusable_node(first.node)
+            .or_else(|| cordon(first.node))
+            .or_else(|| self.explain_rejection(pod, first))
     }
 
-    /// The lower, the more likely it is that the pod is meant for the node, and that the obstacle is an accident.
-    fn rank_of_rejection(&self, rejected: &Rejected<'_>) -> u8 {
-        let taints = rejected.node.taints();
-        match rejected.reasons {
-            [Reason::Taint { .. }] if taints.iter().any(|taint| taint.key == CONTROL_PLANE) => 4,
-            _ if !rejected.node.is("Ready") => 0,
-            [Reason::Cordoned] => 1,
-            [Reason::Taint { .. }] => 3,
-            _ => 2,
-        }
-    }
-
-    /// Either side may be wrong, so the link names both.
+    /// Explains a node selector or affinity that matches no node. Either side may be wrong, so the link names both.
     fn no_selected_node(&self, pod: &Pod, nodes: &[&Node]) -> Link {
         let selector = pod.spec().node_selector.or_empty();
         let names = some_of(nodes.iter().map(|node| &node.id.name));
@@ -181,7 +197,8 @@ impl Inquiry<'_> {
         let relabeled: Vec<Origin> = keys
             .flat_map(|key| nodes.iter().map(move |node| node.id.update(&format!("labels.{key}"))))
             .collect();
-        let gone = self.deleted("Node", "", |node| !selector.is_empty() && labels.matches(node.labels()));
+        let gone =
+            self.last_deletion("Node", "", |node| !selector.is_empty() && labels.matches(node.labels()));
         let link = workload.setting("nodeSelector", text).origin(workload.update("nodeAffinity"));
         link.command("kubectl get nodes --show-labels".to_owned()).origins(relabeled).origins(gone).open()
     }

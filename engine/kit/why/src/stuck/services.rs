@@ -12,7 +12,7 @@ use labkit_cluster::{Call, Probe, Unreachable};
 use labkit_text::text;
 
 use super::calls::{Answer, has_failed};
-use super::container::{containers_of, instead_of};
+use super::container::{containers_of, describe_refusal};
 use super::policies::denial;
 use crate::Inquiry;
 use crate::answer::{Chain, Link, chain, is_failure, some_of};
@@ -23,12 +23,15 @@ use crate::optional::OrEmpty;
 
 /// The most pods that labkit sends a request to, or from.
 const TRIED_MAX: usize = 12;
+/// In a cluster with more pods, the tried ones are too few to show that no pod reaches a Service.
+const SMALL_CLUSTER_PODS_MAX: usize = TRIED_MAX * TRIED_MAX;
 const WORKLOAD_KINDS: [&str; 5] =
     ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController"];
 
 impl Inquiry<'_> {
-    /// `path` is the one to request from the pods.
-    pub(super) async fn service(&self, service: &Service, path: &str) -> Option<Chain> {
+    /// Examines a Service: its pods, its endpoints, each of its ports, and its load balancer. `path` is the HTTP path
+    /// to request from the pods.
+    pub(super) async fn examine_service(&self, service: &Service, path: &str) -> Option<Chain> {
         let id = &service.id;
         if !self.visit(format!("{} {path}", id.key)) {
             return None;
@@ -56,12 +59,12 @@ impl Inquiry<'_> {
             targets.any(|target| target.name.or_empty() == pod.id.name)
         };
         if !ready.iter().take(TRIED_MAX).all(is_listed)
-            && let Some(rest) = self.controller("endpointslice-controller")
+            && let Some(rest) = self.controller_outage("endpointslice-controller")
         {
             return Some(chain(id.link(text!("The endpoints of the {id} lack a pod that is ready.")), rest));
         }
         for port in service.ports() {
-            if let Some(chain) = self.port(service, port, &ready, path).await {
+            if let Some(chain) = self.examine_port(service, port, &ready, path).await {
                 return Some(chain);
             }
         }
@@ -69,10 +72,17 @@ impl Inquiry<'_> {
         load_balancer(service).or(backends)
     }
 
-    async fn port(&self, service: &Service, port: &ServicePort, ready: &[&Pod], path: &str) -> Option<Chain> {
+    /// Tries one port of a Service, first on its ready pods and then from other pods.
+    async fn examine_port(
+        &self,
+        service: &Service,
+        port: &ServicePort,
+        ready: &[&Pod],
+        path: &str,
+    ) -> Option<Chain> {
         if port.protocol.or_empty() != "TCP" {
             let lacking = ready.iter().find(|pod| target_port(port, pod).is_none())?;
-            return self.endpoint(service, port, lacking, path).await;
+            return self.examine_endpoint(service, port, lacking, path).await;
         }
         // A headless Service forwards nothing, so its port may be a mere placeholder.
         let is_served =
@@ -87,7 +97,7 @@ impl Inquiry<'_> {
             return None;
         }
         for pod in self.sample(ready) {
-            if let Some(chain) = self.endpoint(service, port, pod, path).await {
+            if let Some(chain) = self.examine_endpoint(service, port, pod, path).await {
                 return Some(chain);
             }
         }
@@ -144,9 +154,16 @@ impl Inquiry<'_> {
 
     /// Returns a few pods, among them one of each workload.
     fn sample<'a>(&self, pods: &[&'a Pod]) -> Vec<&'a Pod> {
-        let mut seen = BTreeSet::new();
-        let (mut first, others): (Vec<&Pod>, Vec<&Pod>) =
-            pods.iter().partition(|pod| seen.insert(self.objects.workload_of(pod).id.key.clone()));
+        let mut workloads = BTreeSet::new();
+        let mut first = Vec::new();
+        let mut others = Vec::new();
+        for &pod in pods {
+            if workloads.insert(&self.objects.workload_of(pod).id.key) {
+                first.push(pod);
+            } else {
+                others.push(pod);
+            }
+        }
         first.extend(others);
         first.truncate(TRIED_MAX);
         first
@@ -174,9 +191,10 @@ impl Inquiry<'_> {
         if pods.is_empty() && workloads.is_empty() {
             return Some(vec![self.unmatched_selector(service)]);
         }
-        self.first_of_any(&workloads).await
+        self.first_problem_of_any(&workloads).await
     }
 
+    /// Explains a selector that matches no pod, and lists the labels that the pods do have.
     fn unmatched_selector(&self, service: &Service) -> Link {
         let id = &service.id;
         let wanted = service.selector();
@@ -205,7 +223,7 @@ impl Inquiry<'_> {
         } else if !labels.is_empty() {
             link = link.and(text!("The pods here have these labels: {labels}."));
         }
-        let gone = self.deleted("Pod", &id.namespace, |pod| service.selects(pod.labels()));
+        let gone = self.last_deletion("Pod", &id.namespace, |pod| service.selects(pod.labels()));
         let relabeled =
             neighbors.iter().flat_map(|pod| wanted.keys().map(|key| pod.id.update(&format!("labels.{key}"))));
         link.origins(relabeled)
@@ -213,33 +231,29 @@ impl Inquiry<'_> {
             .command(format!("kubectl get pods --show-labels{}", id.namespace_flag()))
     }
 
-    async fn endpoint(&self, service: &Service, port: &ServicePort, pod: &Pod, path: &str) -> Option<Chain> {
+    /// Sends a request to the target port of one pod. An answer that is no failure is only noted.
+    async fn examine_endpoint(
+        &self,
+        service: &Service,
+        port: &ServicePort,
+        pod: &Pod,
+        path: &str,
+    ) -> Option<Chain> {
         let id = &service.id;
         let other = &pod.id;
         let Some(number) = target_port(port, pod) else {
-            let Some(IntOrString::String(name)) = &port.target_port else { return None };
-            let link = id.setting(
-                "targetPort",
-                text!(
-                    "The {id} forwards to the {protocol} port named {name}, which the {other} does not have.",
-                    protocol = port.protocol.or_empty()
-                ),
-            );
-            let renamed = self.objects.workload_of(pod).id.update("ports");
-            // Either side may be wrong, unless only the Service has changed.
-            let is_open = !self.causes_of(&other.link(link.text.clone()).origin(renamed.clone())).is_empty();
-            return Some(vec![Link { is_open, ..link.origin(renamed) }]);
+            return self.missing_named_port(service, port, pod).map(|link| vec![link]);
         };
-        match self.get(pod, number, path).await? {
+        match self.http_get(pod, number, path).await? {
             Answer::Refused => Some(self.closed_port(service, port, pod, number)),
             Answer::Silence { calls } => {
                 let text =
                     text!("The {id} reaches the {other}, which does not answer a request on port {number}.");
-                Some(self.program(self.server_of(pod, number)?, text, &calls).await)
+                Some(self.explain_program(self.server_of(pod, number)?, text, &calls).await)
             }
             Answer::Response { code: code @ 500.., body, calls } => {
                 let text = text!("The {id} reaches the {other}, which answers with {code}: \"{body}\"");
-                Some(self.program(self.server_of(pod, number)?, text, &calls).await)
+                Some(self.explain_program(self.server_of(pod, number)?, text, &calls).await)
             }
             // An API may well have nothing at this path.
             Answer::Response { code: code @ 400.., .. } => {
@@ -256,6 +270,23 @@ impl Inquiry<'_> {
         }
     }
 
+    /// Explains a port of a Service whose `targetPort` is a name that a pod does not declare.
+    fn missing_named_port(&self, service: &Service, port: &ServicePort, pod: &Pod) -> Option<Link> {
+        let Some(IntOrString::String(name)) = &port.target_port else { return None };
+        let id = &service.id;
+        let other = &pod.id;
+        let text = text!(
+            "The {id} forwards to the {protocol} port named {name}, which the {other} does not have.",
+            protocol = port.protocol.or_empty()
+        );
+        let link = id.setting("targetPort", text);
+        let renamed = self.objects.workload_of(pod).id.update("ports");
+        // Either side may be wrong, unless only the Service has changed.
+        let is_open = !self.causes_of(&other.link(link.text.clone()).origin(renamed.clone())).is_empty();
+        Some(Link { is_open, ..link.origin(renamed) })
+    }
+
+    /// Explains a pod that refuses connections on the target port of a Service.
     fn closed_port(&self, service: &Service, port: &ServicePort, pod: &Pod, number: u16) -> Chain {
         let id = &service.id;
         let other = &pod.id;
@@ -263,8 +294,8 @@ impl Inquiry<'_> {
         if open_ports.contains(&number) {
             let link = id
                 .link(text!("The {id} forwards to port {number}, on which the {other} refuses connections."));
-            let cause = instead_of(number, &open_ports).map(|text| other.link(text));
-            return chain(link, cause.map(|cause| self.in_template(cause, pod, &["containers"])));
+            let cause = describe_refusal(number, &open_ports).map(|text| other.link(text));
+            return chain(link, cause.map(|cause| self.blame_template(cause, pod, &["containers"])));
         }
         let link = id.setting(
             "targetPort",
@@ -293,7 +324,7 @@ impl Inquiry<'_> {
                 selector.command(format!("kubectl get pods --show-labels{}", id.namespace_flag())),
             ];
         }
-        match instead_of(number, &open_ports) {
+        match describe_refusal(number, &open_ports) {
             Some(ports) => vec![link.and(ports)],
             None => vec![link.and(text!("No program of the pod listens on any port.")).open()],
         }
@@ -307,24 +338,15 @@ impl Inquiry<'_> {
         backends: &[&Pod],
     ) -> Option<Chain> {
         let id = &service.id;
-        // The clients of a headless Service connect to its pods.
-        let number = if service.is_headless() {
-            target_port(port, backends.first()?)?
-        } else {
-            u16::try_from(port.port).ok()?
-        };
-        let host = match service.cluster_ip() {
-            _ if self.cluster.spec().network.is_some() => format!("{}.{}", id.name, id.namespace),
-            "None" => return None,
-            address => address.to_owned(),
-        };
+        let (host, number) = self.address_for_clients(service, port, backends)?;
         let mut blocked = None;
         let mut is_reached = false;
         for client in self.clients_for(service, backends) {
             let Some(Probe { replies, calls }) = self.connect(client, &host, number).await else { continue };
-            let other = match &client.id {
-                near if near.namespace == id.namespace => near.to_string(),
-                far => format!("{} {}", far.kind, far.object_key()),
+            let other = if client.id.namespace == id.namespace {
+                client.id.to_string()
+            } else {
+                format!("{} {}", client.id.kind, client.id.object_key())
             };
             if replies.iter().all(Result::is_ok) {
                 self.notes.lock().add_answer(id, text!("The {other} reaches it on port {number}."));
@@ -357,6 +379,26 @@ impl Inquiry<'_> {
         Some(chain(id.link(text!("The {id} has ready pods, but no other pod can reach it.")), rest))
     }
 
+    /// Returns the host and the port to which a client of a Service connects.
+    fn address_for_clients(
+        &self,
+        service: &Service,
+        port: &ServicePort,
+        backends: &[&Pod],
+    ) -> Option<(String, u16)> {
+        // The clients of a headless Service connect to its pods.
+        let number = if service.is_headless() {
+            target_port(port, backends.first()?)?
+        } else {
+            u16::try_from(port.port).ok()?
+        };
+        let has_dns = self.cluster.spec().network.is_some();
+        if has_dns {
+            return Some((format!("{}.{}", service.id.name, service.id.namespace), number));
+        }
+        (!service.is_headless()).then(|| (service.cluster_ip().to_owned(), number))
+    }
+
     /// Whether a policy keeps a client from a Service, and not only from the DNS server.
     async fn is_kept_out(&self, client: &Pod, service: &Service, port: u16, calls: &[Call]) -> bool {
         let Some(denied) = calls.iter().find(|call| has_failed(call) && denial(call).is_some()) else {
@@ -369,18 +411,22 @@ impl Inquiry<'_> {
         !by_address.is_some_and(|probe| probe.replies.iter().all(Result::is_ok))
     }
 
-    /// Returns one pod for each workload and node, beginning with the Service's namespace.
+    /// Returns the pods from which to try a Service: one for each workload and node, beginning with its own namespace.
     fn clients_for(&self, service: &Service, backends: &[&Pod]) -> Vec<&Pod> {
-        let mut clients = self.objects.list::<Pod>("");
-        clients.sort_by_key(|pod| pod.id.namespace != service.id.namespace);
-        let mut seen = BTreeSet::new();
-        clients.retain(|pod| {
-            pod.is("Ready")
-                && pod.spec().dns_policy.or_empty() == "ClusterFirst"
-                && !pod.uses_host_network()
-                && backends.iter().all(|backend| backend.id != pod.id)
-                && seen.insert((&self.objects.workload_of(pod).id.key, pod.node()))
+        let mut pods = self.objects.list::<Pod>("");
+        pods.retain(|pod| {
+            let uses_cluster_dns =
+                pod.spec().dns_policy.or_empty() == "ClusterFirst" && !pod.uses_host_network();
+            pod.is("Ready") && uses_cluster_dns && backends.iter().all(|backend| backend.id != pod.id)
         });
+        pods.sort_by_key(|pod| pod.id.namespace != service.id.namespace);
+        let mut seen = BTreeSet::new();
+        let mut clients = Vec::new();
+        for pod in pods {
+            if seen.insert((&self.objects.workload_of(pod).id.key, pod.node())) {
+                clients.push(pod);
+            }
+        }
         clients.truncate(TRIED_MAX);
         clients
     }
@@ -391,7 +437,7 @@ impl Inquiry<'_> {
         let address = service.cluster_ip();
         let mut calls =
             pods.iter().filter(|pod| pod.has_ended()).flat_map(|pod| self.cluster.calls_of(pod.uid()));
-        pods.len() > TRIED_MAX * TRIED_MAX
+        pods.len() > SMALL_CLUSTER_PODS_MAX
             || calls.any(|call| call.sent.destination.to_string() == address && !has_failed(&call))
     }
 }
@@ -436,9 +482,13 @@ fn unlisted_port(service: &Service, slices: &[&EndpointSlice]) -> Option<Link> {
         service.ports().iter().map(|port| describe(port.name.or_empty(), port.protocol.or_empty()));
     let port = offered.find(|port| !listed.contains(port))?;
     let listed = some_of(listed);
-    Some(id.setting("ports", text!("The {id} has the port {port}, but its endpoints have only {listed}. The names and protocols must be equal.")))
+    let text = text!(
+        "The {id} has the port {port}, but its endpoints have only {listed}. The names and protocols must be equal."
+    );
+    Some(id.setting("ports", text))
 }
 
+/// Finds a Service of the type LoadBalancer that has no external address.
 fn load_balancer(service: &Service) -> Option<Chain> {
     let id = &service.id;
     let balancer = service.status().load_balancer.as_ref();

@@ -21,7 +21,7 @@ const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
 
 impl Inquiry<'_> {
     /// Finds a claim that keeps a pod off every node.
-    pub(super) fn claims_of(&self, pod: &Pod) -> Option<Chain> {
+    pub(super) fn unusable_claim(&self, pod: &Pod) -> Option<Chain> {
         self.claim_ids(pod).iter().find_map(|id| {
             let Some(claim) = self.objects.get_typed::<Claim>(id) else {
                 return Some(self.missing_claim(pod, id));
@@ -33,7 +33,7 @@ impl Inquiry<'_> {
             if self.waits_for_consumer(claim) {
                 return None;
             }
-            self.claim_of_pod(claim, pod).or_else(|| self.exclusive(claim, pod))
+            self.claim_of_pod(claim, pod).or_else(|| self.exclusive_user(claim, pod))
         })
     }
 
@@ -42,8 +42,9 @@ impl Inquiry<'_> {
         self.claim_ids(pod).iter().find_map(|id| self.claim_of_pod(self.objects.get_typed(id)?, pod))
     }
 
+    /// Explains a claim that a pod names, but that does not exist.
     fn missing_claim(&self, pod: &Pod, id: &Id) -> Chain {
-        let missing = self.missing(id);
+        let missing = self.missing_object(id);
         if !self.causes_of(&missing).is_empty() {
             return vec![missing];
         }
@@ -53,9 +54,9 @@ impl Inquiry<'_> {
         vec![missing, workload.setting("volumes", text).open()]
     }
 
-    /// A claim that a StatefulSet has created may be wrong because of its template.
+    /// Examines a claim of a pod, and names the `volumeClaimTemplates` that it may come from.
     fn claim_of_pod(&self, claim: &Claim, pod: &Pod) -> Option<Chain> {
-        let mut links = self.claim(claim)?;
+        let mut links = self.examine_claim(claim)?;
         let set = self.objects.workload_of(pod);
         let templates =
             set.typed::<StatefulSet>().map_or(&[][..], |set| set.spec().volume_claim_templates.or_empty());
@@ -67,7 +68,8 @@ impl Inquiry<'_> {
         Some(links)
     }
 
-    fn exclusive(&self, claim: &Claim, pod: &Pod) -> Option<Chain> {
+    /// Finds another pod that uses a claim with the access mode ReadWriteOncePod.
+    fn exclusive_user(&self, claim: &Claim, pod: &Pod) -> Option<Chain> {
         let id = &claim.id;
         if !has_access_mode(claim, "ReadWriteOncePod") {
             return None;
@@ -134,28 +136,32 @@ impl Inquiry<'_> {
             && claim.annotation(SELECTED_NODE).is_none()
     }
 
-    pub(super) fn claim(&self, claim: &Claim) -> Option<Chain> {
+    /// Examines a claim that is not bound.
+    pub(super) fn examine_claim(&self, claim: &Claim) -> Option<Chain> {
         let id = &claim.id;
         let volume_name = claim.spec().volume_name.or_empty();
-        let named = || self.objects.id("PersistentVolume", "", volume_name);
+        let named_volume = || self.objects.id("PersistentVolume", "", volume_name);
         match claim.status().phase.or_empty() {
             "Bound" => return None,
             "Lost" => {
-                return Some(vec![id.link(text!("The {id} has lost its volume.")), self.missing(&named())]);
+                return Some(vec![
+                    id.link(text!("The {id} has lost its volume.")),
+                    self.missing_object(&named_volume()),
+                ]);
             }
             _ => {}
         }
         let link =
             id.setting("spec", text!("The {id} is not bound to a volume.")).command(id.kubectl("describe"));
-        if let Some(rest) = self.controller("persistentvolume-binder-controller") {
+        if let Some(rest) = self.controller_outage("persistentvolume-binder-controller") {
             return Some(chain(link, rest));
         }
         let rest = if volume_name.is_empty() {
             self.without_volume(claim)
         } else {
-            match self.objects.get_typed(&named()) {
-                Some(volume) => self.mismatch(claim, volume).map(|link| vec![link]),
-                None => Some(vec![self.missing(&named())]),
+            match self.objects.get_typed(&named_volume()) {
+                Some(volume) => self.explain_mismatch(claim, volume).map(|link| vec![link]),
+                None => Some(vec![self.missing_object(&named_volume())]),
             }
         };
         Some(match rest {
@@ -168,17 +174,16 @@ impl Inquiry<'_> {
 
     /// Explains a claim that names no volume.
     fn without_volume(&self, claim: &Claim) -> Option<Chain> {
-        let id = &claim.id;
         let class_name = claim.spec().storage_class_name.or_empty();
         let class = self.objects.find::<StorageClass>("", class_name);
         let provisioner = class.map_or("", |class| class.resource.provisioner.as_str());
-        let provisions = !["", "kubernetes.io/no-provisioner"].contains(&provisioner);
+        let has_provisioner = !["", "kubernetes.io/no-provisioner"].contains(&provisioner);
         if self.waits_for_consumer(claim)
-            && let Some(link) = self.without_consumer(claim, provisions)
+            && let Some(link) = self.without_consumer(claim, has_provisioner)
         {
             return Some(vec![link]);
         }
-        if provisions && let Some(class) = class {
+        if has_provisioner && let Some(class) = class {
             let event = self.objects.event(claim, |event| {
                 matches!(event.reason(), "ProvisioningFailed" | "ExternalProvisioning")
             });
@@ -189,37 +194,39 @@ impl Inquiry<'_> {
         free.retain(|volume| volume.status().phase.or_empty() != "Bound");
         let (of_class, others): (Vec<&PersistentVolume>, Vec<&PersistentVolume>) =
             free.iter().partition(|volume| volume.spec().storage_class_name.or_empty() == class_name);
+        // If any volume fits, the claim only waits for the controller.
         let mismatches: Option<Vec<Link>> =
-            of_class.iter().map(|volume| self.mismatch(claim, volume)).collect();
+            of_class.iter().map(|volume| self.explain_mismatch(claim, volume)).collect();
         if let Some(first) = mismatches?.into_iter().next() {
             return Some(vec![first]);
         }
-        let mut links = match class {
-            None if class_name.is_empty() => {
-                let text = text!("It has no StorageClass, and no volume without one is available.");
-                chain(id.setting("storageClassName", text), self.former_default(claim))
-            }
-            None => {
-                let asks =
-                    id.setting("storageClassName", text!("It asks for the StorageClass {class_name}."));
-                either_at_fault(asks, self.missing(&self.objects.id("StorageClass", "", class_name)))
-            }
-            Some(_) => {
-                let text = text!(
-                    "Its StorageClass {class_name} creates no volumes, and has none that is available."
-                );
-                vec![id.link(text).command("kubectl get pv".to_owned()).open()]
-            }
-        };
+        let mut links = self.unusable_class(claim, class);
         if let Some(other) = others.iter().find(|volume| volume.status().phase.or_empty() == "Available") {
             let last = links.pop()?;
-            links.push(last.and(self.mismatch(claim, other)?.text));
+            links.push(last.and(self.explain_mismatch(claim, other)?.text));
         }
         Some(links)
     }
 
+    /// Explains a claim whose StorageClass is not set, does not exist, or has no volume for it.
+    fn unusable_class(&self, claim: &Claim, class: Option<&StorageClass>) -> Chain {
+        let id = &claim.id;
+        let class_name = claim.spec().storage_class_name.or_empty();
+        if class.is_some() {
+            let text =
+                text!("Its StorageClass {class_name} creates no volumes, and has none that is available.");
+            return vec![id.link(text).command("kubectl get pv".to_owned()).open()];
+        }
+        if class_name.is_empty() {
+            let text = text!("It has no StorageClass, and no volume without one is available.");
+            return chain(id.setting("storageClassName", text), self.former_default(claim));
+        }
+        let request = id.setting("storageClassName", text!("It asks for the StorageClass {class_name}."));
+        either_at_fault(request, self.missing_object(&self.objects.id("StorageClass", "", class_name)))
+    }
+
     /// Explains a claim whose class waits for a pod, unless a pod waits for the claim in turn.
-    fn without_consumer(&self, claim: &Claim, provisions: bool) -> Option<Link> {
+    fn without_consumer(&self, claim: &Claim, has_provisioner: bool) -> Option<Link> {
         let id = &claim.id;
         let class = claim.spec().storage_class_name.or_empty();
         let link = id.link(text!(
@@ -229,9 +236,9 @@ impl Inquiry<'_> {
         let Some(user) = users.first() else { return Some(link.intended()) };
         if !user.node().is_empty() {
             let text = text!("The {user} has a nodeName, and so passes the scheduler by.", user = user.id);
-            return Some(self.in_template(link.and(text), user, &["nodeName"]));
+            return Some(self.blame_template(link.and(text), user, &["nodeName"]));
         }
-        provisions.then(|| link.open())
+        has_provisioner.then(|| link.open())
     }
 
     /// Finds the change that left the cluster without a default StorageClass for a claim that names none.
@@ -292,10 +299,10 @@ impl Inquiry<'_> {
     }
 
     /// Says why a claim cannot get a volume. Either may be wrong, so the link is open.
-    fn mismatch(&self, claim: &Claim, candidate: &PersistentVolume) -> Option<Link> {
+    fn explain_mismatch(&self, claim: &Claim, candidate: &PersistentVolume) -> Option<Link> {
         let id = &candidate.id;
         if candidate.status().phase.or_empty() == "Released" {
-            return Some(Link { is_intended: false, ..volume(candidate)?.pop()? });
+            return Some(Link { is_intended: false, ..examine_volume(candidate)?.pop()? });
         }
         if let Some(holder) = matching::claim_key(&candidate.resource)
             && holder != claim.id.object_key()
@@ -335,7 +342,8 @@ fn has_access_mode(claim: &Claim, wanted: &str) -> bool {
     claim.spec().access_modes.or_empty().iter().any(|mode| mode == wanted)
 }
 
-pub(super) fn volume(volume: &PersistentVolume) -> Option<Chain> {
+/// Examines a volume that is released or has failed.
+pub(super) fn examine_volume(volume: &PersistentVolume) -> Option<Chain> {
     let id = &volume.id;
     let link = match volume.status().phase.or_empty() {
         "Released" => {

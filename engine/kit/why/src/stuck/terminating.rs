@@ -11,7 +11,8 @@ use crate::kinds::Pod;
 use crate::object::Object;
 
 impl Inquiry<'_> {
-    pub(super) async fn terminating(&self, object: &Object) -> Chain {
+    /// Explains an object that has a deletion timestamp, but still exists.
+    pub(super) async fn explain_terminating(&self, object: &Object) -> Chain {
         let id = &object.id;
         let finalizers: Vec<&str> = object.metadata.finalizers.iter().map(String::as_str).collect();
         let running = object.typed::<Pod>().filter(|pod| !pod.node().is_empty() && !pod.has_ended());
@@ -23,7 +24,7 @@ impl Inquiry<'_> {
         }
         if let Some(user) = self.user_of_storage(object) {
             let text = text!("The {id} is Terminating. Its deletion waits as long as the {user} uses it.");
-            return vec![Link { subject: user.reference(), ..deleted(object, text) }];
+            return vec![Link { subject: user.reference(), ..deletion_link(object, text) }];
         }
         // A Job's pod has a finalizer also while its containers stop.
         let is_stopping = running.is_some() && self.until(deletion_date(object)).is_some();
@@ -31,16 +32,17 @@ impl Inquiry<'_> {
             let finalizers = some_of(finalizers);
             let text =
                 text!("The {id} is Terminating, and stays until these finalizers are removed: {finalizers}.");
-            return vec![deleted(object, text)];
+            return vec![deletion_link(object, text)];
         }
         vec![self.in_grace_period(object)]
     }
 
+    /// Finds a terminating pod whose kubelet cannot confirm that it has stopped.
     fn on_silent_node(&self, pod: &Pod) -> Option<Chain> {
         let id = &pod.id;
         let node = pod.node();
         let silence = self.absent_node(node)?;
-        let link = deleted(
+        let link = deletion_link(
             pod,
             text!(
                 "The {id} is Terminating, because only the kubelet of {node} can confirm that it has stopped, and that kubelet is silent."
@@ -57,25 +59,25 @@ impl Inquiry<'_> {
         Some(chain(link, silence))
     }
 
-    /// A namespace, or an object that is deleted in the foreground.
+    /// Explains a namespace, or an object that is deleted in the foreground. Both wait for their dependents.
     async fn with_dependents(&self, object: &Object) -> Chain {
         let id = &object.id;
         if let Some(dependent) = self.terminating_dependent(object) {
             let other = &dependent.id;
             let link =
-                deleted(object, text!("The {id} is Terminating, and waits until the {other} is gone."));
+                deletion_link(object, text!("The {id} is Terminating, and waits until the {other} is gone."));
             let is_circle = object.metadata.owner_references.iter().any(|owner| owner.uid == dependent.uid());
             let circle = text!("The two wait for each other, because their owner references form a circle.");
-            return match self.object(dependent).await {
+            return match self.examine_object(dependent).await {
                 Some(rest) => chain(link, rest),
                 None if is_circle => vec![link, id.link(circle)],
                 None => vec![link.open()],
             };
         }
-        let link = deleted(object, text!("The {id} is Terminating."));
+        let link = deletion_link(object, text!("The {id} is Terminating."));
         let controller =
             if id.kind == "Namespace" { "namespace-controller" } else { "garbage-collector-controller" };
-        if let Some(rest) = self.controller(controller) {
+        if let Some(rest) = self.controller_outage(controller) {
             return chain(link, rest);
         }
         let mut conditions = object.conditions.iter();
@@ -87,7 +89,7 @@ impl Inquiry<'_> {
         if failure.name == "NamespaceDeletionDiscoveryFailure" {
             let mut apis = self.objects.list_of_kind("APIService", "");
             apis.retain(|api| !api.is("Available"));
-            links.extend(self.first_of_any(&apis).await.unwrap_or_default());
+            links.extend(self.first_problem_of_any(&apis).await.unwrap_or_default());
         }
         links
     }
@@ -104,6 +106,7 @@ impl Inquiry<'_> {
         contents.find(|object| object.id != owner.id && object.is_terminating() && is_dependent(object))
     }
 
+    /// Says when the grace period of an object ends, or has ended.
     fn in_grace_period(&self, object: &Object) -> Link {
         let id = &object.id;
         let end = deletion_date(object);
@@ -111,13 +114,13 @@ impl Inquiry<'_> {
             let text = text!(
                 "The {id} is Terminating. Its containers have until the end of the grace period to stop, which is in {left}."
             );
-            return deleted(object, text).passing();
+            return deletion_link(object, text).passing();
         }
         let age = self.since(end);
         let text = text!(
             "The {id} is Terminating, and its grace period ended {age} ago. labkit does not know why it remains."
         );
-        deleted(object, text).open()
+        deletion_link(object, text).open()
     }
 }
 
@@ -125,6 +128,6 @@ fn deletion_date(object: &Object) -> Option<Timestamp> {
     object.metadata.deletion_timestamp.map(|time| time.0)
 }
 
-fn deleted(object: &Object, text: Text) -> Link {
+fn deletion_link(object: &Object, text: Text) -> Link {
     object.id.link(text).origin(Origin::Deletion { key: object.id.key.clone() })
 }

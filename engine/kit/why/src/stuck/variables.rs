@@ -112,6 +112,7 @@ impl Inquiry<'_> {
         })
     }
 
+    /// Whether the data of a ConfigMap or a Secret has changed since a container started.
     pub(super) fn has_changed_since_start(&self, source: &Id, container: Container<'_>) -> bool {
         let Some(age) = self.age(container.started_at()) else { return false };
         let change = self.changes.of(&source.key).find(|change| change.is_creation() || change.sets("data"));
@@ -119,6 +120,7 @@ impl Inquiry<'_> {
         change.is_some_and(|change| self.now().saturating_sub(change.at).as_secs() + 1 < age.as_secs())
     }
 
+    /// Says where a variable comes from. The value of a Secret is never shown.
     fn source_of(&self, container: Container<'_>, variable: &Variable<'_>) -> Link {
         let name = &variable.name;
         let value = quote(&variable.value);
@@ -137,6 +139,7 @@ impl Inquiry<'_> {
         id.setting("data", text!("The variable {name} is `{value}`, and comes from the {id}."))
     }
 
+    /// Returns the variables of a container, with the values that their sources have now.
     fn variables(&self, container: Container<'_>) -> Vec<Variable<'_>> {
         let namespace = &container.pod.id.namespace;
         let mut variables = Vec::new();

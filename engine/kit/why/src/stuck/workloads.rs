@@ -20,9 +20,10 @@ use crate::optional::OrEmpty;
 const NEXT_STEP: Duration = Duration::from_secs(5);
 
 impl Inquiry<'_> {
-    pub(super) async fn deployment(&self, deployment: &Deployment) -> Option<Chain> {
+    /// Examines the current ReplicaSet of a Deployment, and the progress of its rollout.
+    pub(super) async fn examine_deployment(&self, deployment: &Deployment) -> Option<Chain> {
         let id = &deployment.id;
-        if let Some(chain) = self.unobserved(deployment).or_else(|| scaled_to_zero(deployment)) {
+        if let Some(chain) = self.unobserved_change(deployment).or_else(|| scaled_to_zero(deployment)) {
             return Some(chain);
         }
         let is_paused = deployment.spec().paused == Some(true);
@@ -35,12 +36,12 @@ impl Inquiry<'_> {
                 return Some(vec![id.setting("paused", text)]);
             }
             let link = id.link(text!("The {id} has no ReplicaSet for its current template."));
-            return Some(chain(link, self.creation(deployment).await));
+            return Some(chain(link, self.explain_creation(deployment).await));
         };
         let old_pods: Vec<&Pod> = earlier.iter().flat_map(|set| self.objects.owned::<Pod>(set)).collect();
         let updated = current.spec().replicas?;
         if updated > 0
-            && let Some(mut links) = self.object(current).await
+            && let Some(mut links) = self.examine_object(current).await
         {
             links.extend(self.deadlock(deployment, current, &old_pods));
             return Some(links);
@@ -55,7 +56,8 @@ impl Inquiry<'_> {
         }
         // With the strategy Recreate, it waits for the old pods to go.
         let leaving: Vec<&Pod> = old_pods.into_iter().filter(|pod| pod.is_terminating()).collect();
-        if let Some(rest) = self.first_of(&leaving).await.or_else(|| self.controller("deployment-controller"))
+        if let Some(rest) =
+            self.first_problem(&leaving).await.or_else(|| self.controller_outage("deployment-controller"))
         {
             return Some(chain(link, rest));
         }
@@ -115,8 +117,8 @@ impl Inquiry<'_> {
         Some(id.setting("template", text))
     }
 
-    /// A ReplicaSet, a ReplicationController or a StatefulSet.
-    pub(super) async fn replicas(&self, set: &Object) -> Option<Chain> {
+    /// Examines the pods of a ReplicaSet, a ReplicationController or a StatefulSet.
+    pub(super) async fn examine_replicas(&self, set: &Object) -> Option<Chain> {
         // The user manages the Deployment, not its ReplicaSet.
         let id = &self.objects.workload_of(set).id;
         if *id == set.id
@@ -139,9 +141,9 @@ impl Inquiry<'_> {
             return Some(chain);
         }
         if lacking > 0 {
-            return Some(chain(uncreated(id, lacking), self.creation(set).await));
+            return Some(chain(uncreated(id, lacking), self.explain_creation(set).await));
         }
-        stateful.and_then(|set| held_update(set, &pods, wanted)).or_else(|| self.unobserved(set))
+        stateful.and_then(|set| held_update(set, &pods, wanted)).or_else(|| self.unobserved_change(set))
     }
 
     /// Explains the present pods of an owner, or else those that it has lost.
@@ -151,7 +153,7 @@ impl Inquiry<'_> {
         pods.sort_by_key(|pod| {
             (pod.is("Ready") && !pod.is_terminating(), std::cmp::Reverse(working_since(pod)))
         });
-        let present = self.first_of(&pods).await;
+        let present = self.first_problem(&pods).await;
         if present.as_deref().is_some_and(is_failure) {
             return present;
         }
@@ -160,7 +162,7 @@ impl Inquiry<'_> {
 
     /// Explains a pod as a part of its workload, whose template may have changed since the pod was created.
     pub(super) async fn pod_in_workload(&self, pod: &Pod) -> Option<Chain> {
-        let mut links = self.pod(pod).await?;
+        let mut links = self.examine_pod(pod).await?;
         let workload = self.objects.workload_of(pod);
         let id = &workload.id;
         let is_outdated = workload.typed().is_some_and(|set| is_outdated(pod, set) && !holds_updates(set));
@@ -177,10 +179,11 @@ impl Inquiry<'_> {
         Some(links)
     }
 
-    pub(super) async fn daemon_set(&self, set: &DaemonSet) -> Option<Chain> {
+    /// Examines the pods of a DaemonSet, and the nodes that lack one.
+    pub(super) async fn examine_daemon_set(&self, set: &DaemonSet) -> Option<Chain> {
         let id = &set.id;
         let pods = self.objects.owned::<Pod>(set);
-        if let Some(chain) = self.pods_of_owner(set, &pods).await.or_else(|| self.unobserved(set)) {
+        if let Some(chain) = self.pods_of_owner(set, &pods).await.or_else(|| self.unobserved_change(set)) {
             return Some(chain);
         }
         let wanted = usize::try_from(set.status().desired_number_scheduled).ok()?;
@@ -191,7 +194,7 @@ impl Inquiry<'_> {
         if pods.len() >= wanted {
             return None;
         }
-        Some(chain(uncreated(id, wanted - pods.len()), self.creation(set).await))
+        Some(chain(uncreated(id, wanted - pods.len()), self.explain_creation(set).await))
     }
 
     /// Explains the nodes that get no pod of a DaemonSet for the same reason.
@@ -200,11 +203,11 @@ impl Inquiry<'_> {
         let nodes = self.objects.list::<Node>("");
         let exclusion_of = |node: &Node| exclusion(&set.resource, &node.resource);
         let exclusions = nodes.iter().filter_map(|node| exclusion_of(node));
-        let why = exclusions.min_by_key(|why| *why == Exclusion::NotSelected)?;
-        let alike = nodes.iter().filter(|node| exclusion_of(node).as_ref() == Some(&why));
+        let reason = exclusions.min_by_key(|reason| *reason == Exclusion::NotSelected)?;
+        let alike = nodes.iter().filter(|node| exclusion_of(node).as_ref() == Some(&reason));
         let node = some_of(alike.map(|node| &node.id.name));
         let labels = as_selector(set.workload().pod_spec()?.node_selector.or_empty());
-        Some(match why {
+        Some(match reason {
             Exclusion::Taint { taint } => id.setting(
                 "tolerations",
                 text!("The {id} runs no pod on {node}, because it does not tolerate the taint {taint}."),
@@ -221,12 +224,12 @@ impl Inquiry<'_> {
     }
 
     /// Explains why a controller has not seen the latest change of an object.
-    fn unobserved(&self, object: &Object) -> Option<Chain> {
+    fn unobserved_change(&self, object: &Object) -> Option<Chain> {
         let id = &object.id;
         if object.workload().observed_generation >= Some(object.metadata.generation) {
             return None;
         }
-        let rest = self.controller(&controller_of_kind(object))?;
+        let rest = self.controller_outage(&controller_of_kind(object))?;
         Some(chain(id.link(text!("No controller has acted on the latest version of the {id}.")), rest))
     }
 }
