@@ -67,8 +67,15 @@ pub(crate) struct Recording {
     size: Size,
     /// Actions that could not be recorded, in the order of their first occurrence.
     pub omissions: Vec<Omission>,
-    /// The attempt at an exam, and the function that returns the real date.
-    exam: Option<(ExamAttempt, fn() -> Timestamp)>,
+    /// Set in an exam.
+    exam: Option<TimeLimit>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct TimeLimit {
+    attempt: ExamAttempt,
+    /// Returns the real date.
+    now: fn() -> Timestamp,
 }
 
 /// An action that could not be recorded.
@@ -134,12 +141,12 @@ impl Recorder {
 
     /// Stops the recording when the time of an exam is up.
     pub fn limit_time(&self, attempt: ExamAttempt, now: fn() -> Timestamp) {
-        self.recording.lock().exam = Some((attempt, now));
+        self.recording.lock().exam = Some(TimeLimit { attempt, now });
     }
 
     /// The attempt at an exam, and the time that is left.
     pub fn exam(&self) -> Option<(ExamAttempt, Duration)> {
-        self.recording.lock().exam.map(|(attempt, now)| (attempt, attempt.time_left(now())))
+        self.recording.lock().exam.map(|TimeLimit { attempt, now }| (attempt, attempt.time_left(now())))
     }
 
     fn is_time_up(&self) -> bool {
@@ -196,31 +203,19 @@ impl Recorder {
 
     /// Records a step that began at `moment`. It may precede steps that are already recorded, because requests are
     /// recorded only when their response arrives.
-    pub fn record_step(&self, moment: Moment, mut step: Step) {
+    pub fn record_step(&self, moment: Moment, step: Step) {
         if self.is_time_up() {
             return;
         }
-        if !self.recording.lock().size.add(&step) {
+        let fits = self.recording.lock().size.add(&step);
+        if !fits {
             let action = match step.input {
                 Some(_) => "input to a container".to_owned(),
                 None => step.command().lines().next().unwrap_or_default().to_owned(),
             };
             return self.omit(&action, OmissionReason::TooLarge);
         }
-        {
-            let mut recording = self.recording.lock();
-            let place = recording.order.partition_point(|before| *before <= moment);
-            recording.order.insert(place, moment);
-            let task = recording
-                .tasks
-                .iter()
-                .rposition(|task| Moment { at: task.began, after: task.after } <= moment);
-            let end = task.and_then(|task| recording.tasks[task].end);
-            step.after_task =
-                end.is_some_and(|end| end.done && Moment { at: end.at, after: end.after } <= moment);
-            let recorded = RecordedStep::new(recording.since_start(moment.at), task.unwrap_or(0), step);
-            recording.steps.insert(place, recorded);
-        }
+        self.recording.lock().insert_step(moment, step);
         self.changed();
     }
 
@@ -261,6 +256,7 @@ impl Recorder {
         self.record_omission(Omission { action, is_too_large, count: 1, task });
     }
 
+    /// Adds an omission, or its count to that of the same action.
     pub fn record_omission(&self, new: Omission) {
         {
             let omissions = &mut self.recording.lock().omissions;
@@ -319,6 +315,18 @@ impl Recording {
         recording
     }
 
+    /// Inserts a step in the order of time, and assigns it to the task that was current then.
+    fn insert_step(&mut self, moment: Moment, mut step: Step) {
+        let position = self.order.partition_point(|before| *before <= moment);
+        let task = self.tasks.iter().rposition(|task| Moment { at: task.began, after: task.after } <= moment);
+        let end = task.and_then(|task| self.tasks[task].end);
+        step.after_task =
+            end.is_some_and(|end| end.done && Moment { at: end.at, after: end.after } <= moment);
+        let recorded = RecordedStep::new(self.since_start(moment.at), task.unwrap_or(0), step);
+        self.order.insert(position, moment);
+        self.steps.insert(position, recorded);
+    }
+
     fn start(&self) -> Duration {
         self.tasks.first().map_or(Duration::ZERO, |task| task.began)
     }
@@ -328,6 +336,7 @@ impl Recording {
         millis(at.saturating_sub(self.start()))
     }
 
+    /// Returns the index of a step's task. Steps of older versions have only their time.
     fn task_of(&self, recorded: &RecordedStep) -> usize {
         let by_time = || self.tasks.iter().rposition(|task| self.since_start(task.began) <= recorded.at_ms);
         recorded.task.or_else(by_time).unwrap_or(0)
@@ -338,13 +347,14 @@ impl Recording {
         (0..self.tasks.len()).map(|index| self.work_in(index, now)).collect()
     }
 
+    /// Returns the work in one task, with times that count from the start of that task.
     fn work_in(&self, index: usize, now: Duration) -> TaskWork {
         let between =
             |from_ms: u64, to_ms: u64| LabDuration(Duration::from_millis(to_ms.saturating_sub(from_ms)));
         let task = &self.tasks[index];
         let began_ms = self.since_start(task.began);
         let end_ms = self.since_start(task.end.map_or(now, |end| end.at));
-        let left = self.tasks.get(index + 1).map_or(now, |next| next.setup_began.unwrap_or(next.began));
+        let next_began = self.tasks.get(index + 1).map_or(now, |next| next.setup_began.unwrap_or(next.began));
         let step = |recorded: &RecordedStep| Step {
             task: Some(task.id.clone()),
             at: Some(between(began_ms, recorded.at_ms)),
@@ -361,7 +371,7 @@ impl Recording {
             setup: task.setup_began.map(|setup_began| between(self.since_start(setup_began), began_ms)),
             lasted: between(began_ms, end_ms),
             done: task.end.is_some_and(|end| end.done),
-            pause: Some(between(end_ms, self.since_start(left))).filter(|pause| !pause.0.is_zero()),
+            pause: Some(between(end_ms, self.since_start(next_began))).filter(|pause| !pause.0.is_zero()),
             ahead: task.ahead.map(|ahead| between(began_ms, self.since_start(ahead))),
             webhooks: answers.map(answer).collect(),
         };
