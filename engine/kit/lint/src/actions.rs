@@ -1,7 +1,7 @@
-//! Classifies steps by their effect, and rewrites lists of steps.
+//! Classifies steps by their effect, and builds new ones.
 
 use labkit_api::json::Json;
-use labkit_steps::{RequestMethod, Step, documents};
+use labkit_steps::{Apply, Etcdctl, Kubectl, Manifest, RequestMethod, Step, documents};
 use serde_json::Value;
 
 /// kubectl commands that change an existing object.
@@ -10,8 +10,23 @@ const EDITING: [&str; 7] = ["annotate", "label", "patch", "replace", "rollout", 
 /// kubectl commands that write no object, although they may change something.
 const WITHOUT_OBJECT: [&str; 4] = ["attach", "config", "cp", "exec"];
 
+/// Builds a step from its form in a file, for verbs whose types are private to `labkit_steps`.
+///
+/// Panics if it is not a valid step.
 pub(crate) fn step(value: Value) -> Step {
     serde_json::from_value(value).expect("the step is valid")
+}
+
+pub(crate) fn kubectl_step(arguments: String) -> Step {
+    Step { kubectl: Some(Kubectl(arguments)), ..Step::default() }
+}
+
+pub(crate) fn etcdctl_step(arguments: String) -> Step {
+    Step { etcdctl: Some(Etcdctl(arguments)), ..Step::default() }
+}
+
+pub(crate) fn apply_step(object: Value) -> Step {
+    Step { apply: Some(Apply(Manifest { manifest: Some(object), ..Manifest::default() })), ..Step::default() }
 }
 
 /// Whether a step runs one of these kubectl commands.
@@ -34,7 +49,7 @@ pub(crate) fn writes_to_api(step: &Step) -> bool {
         || (step.kubectl.is_some() && !step.effects.are_none() && !runs_kubectl(step, &WITHOUT_OBJECT))
 }
 
-/// A command on a node or in a container can run kubectl, too.
+/// Whether a step may write to the API. A command on a node or in a container can run kubectl, too.
 pub(crate) fn may_write(step: &Step) -> bool {
     writes_to_api(step) || ((step.node.is_some() || step.exec.is_some()) && !step.effects.are_none())
 }
@@ -88,7 +103,7 @@ pub(crate) fn waits_or_answers(step: &Step) -> bool {
     only_waits(step) || step.answer.is_some()
 }
 
-/// The objects that a step creates or applies.
+/// Returns the objects that a step creates or applies. A manifest that does not parse has none.
 pub fn manifests(step: &Step) -> Vec<Value> {
     let manifest = step.create.as_ref().map(|create| &create.0).or(step.apply.as_ref().map(|apply| &apply.0));
     manifest.and_then(|manifest| documents(manifest.manifest.as_ref()?).ok()).unwrap_or_default()

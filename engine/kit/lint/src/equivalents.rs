@@ -6,7 +6,8 @@ use labkit_text::text;
 use crate::lint::{LintOptions, LintResult};
 use crate::mutants::{self, Survivor};
 
-/// How the names of the mutants and probes begin that only earlier releases have. Those of objects have a slash instead.
+/// The prefixes of the mutants and probes that only earlier releases have. Their mutants of objects have a slash
+/// instead.
 const RETIRED: [&str; 9] =
     ["client.", "labels.", "names.", "order.", "outage.", "pinned.", "program.", "replicas.", "value."];
 
@@ -43,6 +44,7 @@ pub(crate) fn set_aside(lab: &LabFolder, options: LintOptions<'_>, result: &mut 
     }
 }
 
+/// Whether a name in `equivalent` is valid even if this run of lint has found nothing for it.
 fn needs_no_finding(lab: &LabFolder, name: &str, options: LintOptions<'_>) -> bool {
     let is_check = name.split_once('/').is_some_and(|(task, _)| lab.lab.task(task).is_some());
     // Earlier releases also reported a decoy that earns partial credit.

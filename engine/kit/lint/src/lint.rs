@@ -11,7 +11,6 @@ use labkit_course::{ApiVersion, LabFolder, Submission, kubeadm};
 use labkit_replay::{GradedRun, Grading, Keep, Observation, for_verdicts, grade};
 use labkit_reports::report::{GapReport, Pasted, Report, Verdict};
 use labkit_text::{Text, text};
-use parking_lot::Mutex;
 use serde::Serialize;
 
 use crate::effect::kubectl_name;
@@ -105,18 +104,12 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     }
     // labkit's own tests cover a built-in lab. A course only needs to know that it can still be solved.
     if lab.is_referred() {
-        let solution =
-            OwnSubmission { name: "solution".to_owned(), submission: &lab.solution, role: Role::Right };
-        let seeds: Vec<u64> = (1..=options.seeds).collect();
-        let problems = executor::map(options.executor, &seeds, |seed| {
-            solution.problems(&grade(lab, solution.submission, &for_verdicts(&solution.name, *seed)))
-        });
-        return LintResult { runs: options.seeds, problems: problems.concat(), ..result };
+        return LintResult { runs: options.seeds, problems: problems_of_solution(lab, options), ..result };
     }
     result.problems.extend(differing_commands(lab));
     let executor = options.stage(text!("submissions", context = "stage of lint"));
     let OwnRuns { mut failed, solved, refused_answers } = grade_own(lab, &executor, &mut result);
-    for (check, answer) in refused_answers {
+    for RefusedAnswer { check, answer } in refused_answers {
         if lab.solution.equivalent.iter().any(|equivalent| equivalent.mutants.contains(&check)) {
             continue;
         }
@@ -139,6 +132,17 @@ pub fn lint_with(lab: &LabFolder, options: LintOptions<'_>) -> LintResult {
     result
 }
 
+/// Grades only the solution, on all seeds.
+fn problems_of_solution(lab: &LabFolder, options: LintOptions<'_>) -> Vec<Text> {
+    let solution =
+        OwnSubmission { name: "solution".to_owned(), submission: &lab.solution, role: Role::Right };
+    let seeds: Vec<u64> = (1..=options.seeds).collect();
+    let problems = executor::map(options.executor, &seeds, |seed| {
+        solution.problems(&grade(lab, solution.submission, &for_verdicts(&solution.name, *seed)))
+    });
+    problems.concat()
+}
+
 impl<'a> LintOptions<'a> {
     /// An executor that reports its progress under the name of a stage.
     fn stage(self, stage: Text) -> impl Fn(usize, &(dyn Fn(usize) + Sync)) + Sync + 'a {
@@ -158,28 +162,28 @@ fn vary_solution(lab: &LabFolder, options: LintOptions<'_>, result: &mut LintRes
         let covered = find_free_values(&subjects, options, result);
         result.mutant_seeds = result.seeds.min(MUTANT_SEEDS_MAX);
         let executor = options.stage(text!("mutants", context = "stage of lint"));
-        let mutated = mutants::try_all(lab, &covered, result.mutant_seeds, &executor);
-        result.runs += mutated.runs;
-        result.mutants = mutated.mutants;
-        result.survivors = mutated.survivors;
-        result.not_tried.extend(mutated.not_tried);
-        failed.extend(mutated.failed);
+        let results = mutants::try_all(lab, &covered, result.mutant_seeds, &executor);
+        result.runs += results.runs;
+        result.mutants = results.mutants;
+        result.survivors = results.survivors;
+        result.not_tried.extend(results.not_tried);
+        failed.extend(results.failed);
     }
     if options.probes {
         probes::run(&subjects, &options.stage(text!("probes", context = "stage of lint")));
     }
     for subject in subjects {
-        let probed = subject.probed.into_inner();
-        result.runs += probed.runs;
-        result.probes += probed.probes;
-        result.findings.extend(probed.findings);
-        failed.extend(probed.failed);
+        let log = subject.log.into_inner();
+        result.runs += log.runs;
+        result.probes += log.probes;
+        result.findings.extend(log.findings);
+        failed.extend(log.failed);
     }
     result.findings.sort_by_key(|finding| !finding.probe.starts_with("pause."));
     failed
 }
 
-/// Returns the indexes of the tasks whose values were tried.
+/// Adds the free values of all tasks to `result`. Returns the indexes of the tasks whose values were tried.
 fn find_free_values(
     subjects: &[Subject<'_>],
     options: LintOptions<'_>,
@@ -188,11 +192,11 @@ fn find_free_values(
     let mut covered = BTreeSet::new();
     for subject in subjects {
         let executor = options.stage(text!("values of {task}", task = &subject.task.id));
-        let explored = free::explore(subject, &executor);
-        result.edits += explored.edits;
-        result.free.extend(explored.free);
-        result.not_tried.extend(explored.not_tried);
-        if explored.is_covered {
+        let exploration = free::explore(subject, &executor);
+        result.edits += exploration.edits;
+        result.free.extend(exploration.free);
+        result.not_tried.extend(exploration.not_tried);
+        if exploration.is_covered {
             covered.insert(subject.index);
         }
     }
@@ -220,31 +224,84 @@ struct OwnSubmission<'a> {
     role: Role,
 }
 
+/// The result that one of the lab's own submissions must get.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
+    /// An empty submission, which may get only a few points.
     Nothing,
+    /// The files that students start with, which must not get full marks.
     Start,
     Right,
     Wrong,
 }
 
+/// What the later stages need from the runs of the lab's own submissions.
 #[derive(Default)]
 struct OwnRuns {
     /// The checks that a submission has failed, as `task/check`.
     failed: BTreeSet<String>,
     /// The run of the solution with [`SEED`].
     solved: Observation,
-    /// The correct answers that a form refuses, each with its check as `task/check`.
-    refused_answers: BTreeSet<(String, String)>,
+    refused_answers: BTreeSet<RefusedAnswer>,
+}
+
+/// An answer that a check accepts, but that the form of its question refuses.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct RefusedAnswer {
+    /// `task/check`
+    check: String,
+    answer: String,
+}
+
+/// One run of one of the lab's own submissions.
+struct Job<'a> {
+    own: &'a OwnSubmission<'a>,
+    seed: u64,
+    is_solution: bool,
+    /// Whether the submission does nothing.
+    is_idle: bool,
 }
 
 /// The parts of a report that lint keeps. A timeline for each of thousands of seeds would fill the memory.
-struct Graded {
+#[derive(Default)]
+struct RunSummary {
     problems: Vec<Text>,
+    /// As `task/check`.
+    failed: Vec<String>,
     /// Empty except for the solution.
     gaps: Vec<GapReport>,
+    /// Empty except for the solution.
+    refused_answers: Vec<RefusedAnswer>,
+    /// Only for the solution with [`SEED`].
+    observation: Option<Observation>,
     /// The verdicts, if the submission does nothing.
     idle: Option<Report>,
+}
+
+impl Job<'_> {
+    fn run(&self, lab: &LabFolder) -> RunSummary {
+        let OwnSubmission { name, submission, .. } = self.own;
+        let options = for_verdicts(name, self.seed);
+        let mut summary = RunSummary::default();
+        let report = if self.is_solution && self.seed == SEED {
+            let GradedRun { report, observation, .. } =
+                Grading::of(lab, submission, &options).run(Keep::Observation);
+            summary.observation = Some(observation);
+            report
+        } else {
+            grade(lab, submission, &options)
+        };
+        summary.problems = self.own.problems(&report);
+        summary.failed = report.failed();
+        if self.is_solution {
+            summary.refused_answers = refused_answers(&report);
+            summary.gaps = report.gaps;
+        } else if self.is_idle {
+            let Report { seed, points, points_max, tasks, .. } = report;
+            summary.idle = Some(Report { seed, points, points_max, tasks, ..Report::default() });
+        }
+        summary
+    }
 }
 
 /// Lists the submissions to grade. The first one does nothing: it is `start`, or else `nothing`.
@@ -265,66 +322,68 @@ fn own_submissions<'a>(lab: &'a LabFolder, nothing: &'a Submission) -> Vec<OwnSu
     all
 }
 
+/// Lists the runs of each submission on seeds 1 to `seeds`. The solution also runs on the further seeds that are needed
+/// to see every case of the lab's variants.
+fn jobs<'a>(lab: &LabFolder, submissions: &'a [OwnSubmission<'a>], seeds: u64) -> Vec<Job<'a>> {
+    let solution = submissions.iter().position(|own| own.role == Role::Right).expect("a lab has a solution");
+    let job = |index: usize, seed: u64| Job {
+        own: &submissions[index],
+        seed,
+        is_solution: index == solution,
+        is_idle: index == 0,
+    };
+    let mut jobs = Vec::new();
+    for seed in 1..=seeds {
+        jobs.extend((0..submissions.len()).map(|index| job(index, seed)));
+    }
+    jobs.extend(seeds_for_every_case(lab).range(seeds + 1..).map(|seed| job(solution, *seed)));
+    jobs
+}
+
 /// Grades the lab's own submissions, and one that does nothing, on all seeds.
 fn grade_own(lab: &LabFolder, executor: Executor<'_>, result: &mut LintResult) -> OwnRuns {
     let nothing = Submission::new(lab.name());
-    let all = own_submissions(lab, &nothing);
-    // A job is a seed and the index of a submission.
-    let mut jobs: Vec<(u64, usize)> =
-        (1..=result.seeds).flat_map(|seed| (0..all.len()).map(move |index| (seed, index))).collect();
-    let solution =
-        all.iter().position(|submission| submission.role == Role::Right).expect("a lab has a solution");
-    jobs.extend(seeds_for_every_case(lab).range(result.seeds + 1..).map(|seed| (*seed, solution)));
-    let runs = Mutex::new(OwnRuns::default());
-    let graded = executor::map(executor, &jobs, |&(seed, index)| {
-        let OwnSubmission { name, submission, .. } = &all[index];
-        let report = if seed == SEED && index == solution {
-            let GradedRun { report, observation, .. } =
-                Grading::of(lab, submission, &for_verdicts(name, seed)).run(Keep::Observation);
-            runs.lock().solved = observation;
-            report
-        } else {
-            grade(lab, submission, &for_verdicts(name, seed))
-        };
-        runs.lock().failed.extend(report.failed());
-        if index == solution {
-            runs.lock().refused_answers.extend(refused_answers(&report));
-        }
-        let problems = all[index].problems(&report);
-        let Report { seed, points, points_max, tasks, gaps, .. } = report;
-        Graded {
-            problems,
-            gaps: if index == solution { gaps } else { Vec::new() },
-            idle: (index == 0).then(|| Report { seed, points, points_max, tasks, ..Report::default() }),
-        }
-    });
+    let submissions = own_submissions(lab, &nothing);
+    let jobs = jobs(lab, &submissions, result.seeds);
+    let summaries = executor::map(executor, &jobs, |job| job.run(lab));
     result.runs += jobs.len() as u64;
 
     // A gap can name a pod, which has another name with each seed, so only one run reports its gaps.
-    if let Some(run) = graded.iter().find(|run| !run.gaps.is_empty()) {
+    if let Some(run) = summaries.iter().find(|run| !run.gaps.is_empty()) {
         report_gaps(lab, &run.gaps, result);
     }
     // The first of the idle runs with the most points.
-    let idle = graded.iter().filter_map(|run| run.idle.as_ref()).rev().max_by_key(|report| report.points);
+    let idle = summaries.iter().filter_map(|run| run.idle.as_ref()).rev().max_by_key(|report| report.points);
     if let Some(idle) = idle {
         result.runs += 1;
         result.problems.extend(passing_on_empty_cluster(lab, idle));
     }
-    result.problems.extend(graded.iter().flat_map(|run| run.problems.clone()));
+    result.problems.extend(summaries.iter().flat_map(|run| run.problems.clone()));
     result.problems.extend(idle.and_then(too_many_idle_points));
-    runs.into_inner()
+
+    let mut runs = OwnRuns::default();
+    for summary in summaries {
+        runs.failed.extend(summary.failed);
+        runs.refused_answers.extend(summary.refused_answers);
+        if let Some(observation) = summary.observation {
+            runs.solved = observation;
+        }
+    }
+    runs
 }
 
-fn refused_answers(report: &Report) -> Vec<(String, String)> {
+fn refused_answers(report: &Report) -> Vec<RefusedAnswer> {
     let mut refused = Vec::new();
     for (task, check) in report.checks() {
         for answer in refused_by_form(&check.evidence) {
-            refused.push((format!("{task}/{}", check.id), answer.to_owned()));
+            refused.push(RefusedAnswer { check: format!("{task}/{}", check.id), answer: answer.to_owned() });
         }
     }
     refused
 }
 
+/// Reports the gaps of the simulation that the solution has met.
+///
 /// A solution that meets a gap may not work on a real cluster. That is only a warning for a lab in the first format, and
 /// for an image or a repository, which the author knows better than labkit, and for a stand-in that the lab allows.
 fn report_gaps(lab: &LabFolder, gaps: &[GapReport], result: &mut LintResult) {

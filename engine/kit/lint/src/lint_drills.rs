@@ -13,6 +13,9 @@ use crate::executor::{self, Executor};
 use crate::failures::failure_summary;
 use crate::lint::LintResult;
 
+/// The number of a drill that is put together from given causes, and not drawn.
+const UNNUMBERED: u32 = 0;
+
 /// The result that some steps must get.
 #[derive(Clone, Copy)]
 enum Expected {
@@ -47,27 +50,27 @@ pub fn lint_drills(
     result
 }
 
-/// Tests one drill. If it has the number 0 and one cause, this includes the cause's right and wrong repairs.
+/// Tests one drill. If it is unnumbered and has one cause, this includes the cause's right and wrong repairs.
 pub fn lint_drill(drill: &Drill<'_>) -> LintResult {
     let names = drill.causes.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
     let name = match drill.number {
-        0 if names.is_empty() => "lab.yaml".to_owned(),
-        0 => names,
+        UNNUMBERED if names.is_empty() => "lab.yaml".to_owned(),
+        UNNUMBERED => names,
         _ => format!("{} ({names})", drill.name()),
     };
-    let outcomes = test(drill);
+    let outcomes = run_drill(drill);
     let problems = outcomes.iter().flatten().map(|problem| text!("{name}: {problem}")).collect();
     LintResult { lab: drill.name(), runs: outcomes.len() as u64, problems, ..LintResult::default() }
 }
 
-/// Returns the problem of each run, if it has one.
-fn test(drill: &Drill<'_>) -> Vec<Option<Text>> {
+/// Grades the broken application and its repairs. Returns one entry for each run: its problem, if it has one.
+fn run_drill(drill: &Drill<'_>) -> Vec<Option<Text>> {
     let lab = match load_lab(&drill.files(), &drill.name()).and_then(LabFolder::with_valid_submissions) {
         Ok(lab) => lab,
         Err(problems) => {
-            return vec![Some(Text::from_fn(Language::with_catalogue(), |language| {
-                render_plain(&problems, language)
-            }))];
+            let message =
+                Text::from_fn(Language::with_catalogue(), |language| render_plain(&problems, language));
+            return vec![Some(message)];
         }
     };
     let seed = drill.number.max(1).into();
@@ -82,7 +85,7 @@ fn test(drill: &Drill<'_>) -> Vec<Option<Text>> {
     if !drill.causes.is_empty() {
         outcomes.push(run("break", &lab.start.steps, Expected::Broken));
     }
-    if drill.number == 0
+    if drill.number == UNNUMBERED
         && let [(_, cause)] = &drill.causes[..]
     {
         for (name, steps) in &cause.right {
@@ -95,6 +98,7 @@ fn test(drill: &Drill<'_>) -> Vec<Option<Text>> {
     outcomes
 }
 
+/// Describes how a report differs from the expected result.
 fn problem(report: &Report, expected: Expected) -> Option<Text> {
     if let Some(bug) = report.bugs.first() {
         return Some(Text::plain(bug.as_str()));

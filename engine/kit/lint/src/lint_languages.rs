@@ -104,6 +104,7 @@ fn pages(files: &dyn Files, folder: &str) -> Vec<String> {
     files.list(folder).iter().filter(is_page).map(|name| join(folder, name)).collect()
 }
 
+/// Returns the texts of a lab that can have translations.
 fn texts(lab: &Lab) -> Vec<Text> {
     let mut texts = [vec![lab.title.clone()], lab.objectives.clone()].concat();
     for task in &lab.tasks {
@@ -115,6 +116,7 @@ fn texts(lab: &Lab) -> Vec<Text> {
     texts
 }
 
+/// Reports the catalogues of a course that are not used, or that lack some of labkit's messages.
 fn incomplete_catalogues(files: &dyn Files) -> Vec<Text> {
     let used = catalogues(files);
     let all = Catalogue::parse(&template(Language::En)).expect("the template is checked by a test");
@@ -126,6 +128,7 @@ fn incomplete_catalogues(files: &dyn Files) -> Vec<Text> {
                 "{path} is not used, because its name is not a language tag such as ja or pt-BR"
             ));
         }
+        // A catalogue that does not load is an error of the course, and not a warning.
         let catalogue = load_catalogue(files, &path).ok()?;
         let entries = catalogue.entries().filter(|(_, forms)| !forms.is_empty());
         let translated =

@@ -15,6 +15,7 @@ use super::{Freedom, Weight};
 use crate::effect::workloads::{has_running_pod, pod_pointer};
 use crate::effect::{Change, Effect, kind_of, without_defaults};
 
+/// One modification of an object that the solution writes.
 #[derive(Debug, Clone)]
 pub(super) struct Edit {
     /// The index of the change in the task's effect.
@@ -40,7 +41,9 @@ struct Node<'a> {
     before: &'a Value,
 }
 
+/// Builds the edits for one change of the solution.
 struct Editor<'a> {
+    /// The index of the change in the task's effect.
     index: usize,
     change: &'a Change,
     /// The changed object without the fields that have their default.
@@ -70,6 +73,7 @@ pub(super) fn omission(effect: &Effect, index: usize, vocabulary: &Vocabulary) -
 }
 
 impl<'a> Node<'a> {
+    /// Whether the value was already there before the task.
     fn is_given(&self) -> bool {
         self.value == self.before
     }
@@ -103,6 +107,8 @@ impl<'a> Node<'a> {
 }
 
 impl Editor<'_> {
+    /// Returns the edits of one value: its removal, then its earlier value, and then other values.
+    ///
     /// `is_only_content` says that the parent has nothing else, and that leaving out the parent is tried first.
     fn edits_at(&self, node: &Node<'_>, is_only_content: bool) -> Vec<Edit> {
         let is_default =
@@ -133,6 +139,7 @@ impl Editor<'_> {
         in_turn(removal, edits)
     }
 
+    /// Returns the edits of the fields or the items of a value. `tries_removal` says that its removal is tried first.
     fn edits_inside(&self, node: &Node<'_>, tries_removal: bool) -> Vec<Edit> {
         let children = node.children();
         let is_only_content = tries_removal && children.len() == 1;
@@ -142,6 +149,7 @@ impl Editor<'_> {
         edits
     }
 
+    /// Returns the edits that replace a scalar or a command. `is_stated` says that the checks contain its value.
     fn other_values(&self, node: &Node<'_>, is_stated: bool) -> Vec<Edit> {
         let differ = |value: Value| self.edit(node, value, Freedom::Differ);
         let manifest = &self.change.after;
@@ -159,18 +167,7 @@ impl Editor<'_> {
                 }
                 edits.extend(images.into_iter().filter_map(differ));
             }
-            number => {
-                let is_encoded = number.is_string() && kind_of(manifest) == "Secret";
-                let steps: &[i64] = if is_encoded { &[] } else { &[1, -1] };
-                edits.extend(steps.iter().filter_map(|step| differ(shifted(number, *step)?)));
-                // A larger quantity may not fit, and a bound accepts one direction.
-                if !self.vocabulary.has_bounds() && (is_stated || number.is_number()) {
-                    edits.truncate(1);
-                }
-                if edits.is_empty() {
-                    edits.extend(self.other_text(node));
-                }
-            }
+            _ => edits.extend(self.other_scalars(node, is_stated)),
         }
         // Each edit is only tried if the one before it costs points.
         let mut chain = Vec::new();
@@ -180,6 +177,25 @@ impl Editor<'_> {
         chain
     }
 
+    /// Shifts a number or a quantity by one. Any other scalar is replaced as a text.
+    fn other_scalars(&self, node: &Node<'_>, is_stated: bool) -> Vec<Edit> {
+        let mut edits = Vec::new();
+        let is_base64 = node.value.is_string() && kind_of(&self.change.after) == "Secret";
+        if !is_base64 {
+            let neighbours = [1, -1].into_iter().filter_map(|step| shifted(node.value, step));
+            edits.extend(neighbours.filter_map(|value| self.edit(node, value, Freedom::Differ)));
+        }
+        // A larger quantity may not fit, and a bound accepts one direction. Otherwise, one direction is enough.
+        if !self.vocabulary.has_bounds() && (is_stated || node.value.is_number()) {
+            edits.truncate(1);
+        }
+        if edits.is_empty() {
+            edits.extend(self.other_text(node));
+        }
+        edits
+    }
+
+    /// Replaces a string with the name of another object, a made-up value, or another value that the API supports.
     fn other_text(&self, node: &Node<'_>) -> Option<Edit> {
         let differ = |value: Value| self.edit(node, value, Freedom::Differ);
         let manifest = &self.change.after;
@@ -188,7 +204,7 @@ impl Editor<'_> {
             return differ(name);
         }
         let made_up = made_up(manifest, &node.place, text);
-        let constants = supported_values(self.change, &self.with(&node.place, &made_up));
+        let constants = supported_values(self.change, &self.manifest_with(&node.place, &made_up));
         differ(made_up)
             .map(|edit| Edit { example: None, ..edit })
             .or_else(|| constants.into_iter().find_map(differ))
@@ -205,13 +221,14 @@ impl Editor<'_> {
         Some(Edit { example: Some(format!("value: {value}")), ..edit })
     }
 
+    /// Appends an item to a list.
     fn further_item(&self, list: &Node<'_>) -> Option<Edit> {
         let items = list.value.items();
         let last = items.last()?;
         let end = Node { place: list.place.end_of(items), value: list.value, before: list.before };
         let mut candidates = further_items(last);
         if last.is_string() {
-            candidates.extend(supported_values(self.change, &self.with(&end.place, &candidates[0])));
+            candidates.extend(supported_values(self.change, &self.manifest_with(&end.place, &candidates[0])));
         }
         candidates.retain(|candidate| !items.contains(candidate));
         let mut edit =
@@ -243,9 +260,11 @@ impl Editor<'_> {
         Some(Edit { is_suspect: true, ..edit })
     }
 
+    /// Returns the edit that puts a value in the place of a node.
+    ///
     /// Returns `None` if the API server would refuse the value, or if the edit is the same as leaving out the change.
     fn edit(&self, node: &Node<'_>, value: Value, freedom: Freedom) -> Option<Edit> {
-        let manifest = self.with(&node.place, &value);
+        let manifest = self.manifest_with(&node.place, &value);
         if manifest == self.change.before || !is_valid_edit(self.change, &manifest) {
             return None;
         }
@@ -261,7 +280,8 @@ impl Editor<'_> {
         })
     }
 
-    fn with(&self, place: &Place, value: &Value) -> Value {
+    /// Returns the changed object with another value in one place.
+    fn manifest_with(&self, place: &Place, value: &Value) -> Value {
         let mut manifest = self.change.after.clone();
         place.set(&mut manifest, value);
         manifest

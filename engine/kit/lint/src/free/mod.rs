@@ -50,6 +50,7 @@ pub struct FreeValue {
     pub weight: Weight,
 }
 
+/// The way in which a submission may differ from the solution.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Freedom {
@@ -74,8 +75,9 @@ pub enum Weight {
     Incidental,
 }
 
+/// The result of searching one task for free values.
 #[derive(Debug, Default)]
-pub(crate) struct Explored {
+pub(crate) struct Exploration {
     /// Whether the resulting objects alone earn the task. If not, no value was tried.
     pub is_covered: bool,
     /// Number of edits that were graded.
@@ -84,22 +86,23 @@ pub(crate) struct Explored {
     pub not_tried: Option<Text>,
 }
 
-pub(crate) fn explore(subject: &Subject<'_>, executor: Executor<'_>) -> Explored {
+/// Edits the objects of a task's solution, and returns the edits that cost no points.
+pub(crate) fn explore(subject: &Subject<'_>, executor: Executor<'_>) -> Exploration {
     let task = &subject.task.id;
     let changes = &subject.effect.changes;
     if changes.is_empty() || !subject.steps.iter().any(may_write) {
-        return Explored::default();
+        return Exploration::default();
     }
     if subject.lab.solution.programs().next().is_some() || subject.effect.has_release() {
         let reason =
             text!("other values in the task {task}, because a program or a chart writes its objects");
-        return Explored { not_tried: Some(reason), ..Explored::default() };
+        return Exploration { not_tried: Some(reason), ..Exploration::default() };
     }
     let Some(baseline) = Baseline::new(subject) else {
         let reason = text!(
             "wrong fields in the task {task}, because its checks ask for more than the resulting objects"
         );
-        return Explored { not_tried: Some(reason), ..Explored::default() };
+        return Exploration { not_tried: Some(reason), ..Exploration::default() };
     };
     let vocabulary = Vocabulary::of(&subject.task.checks);
     let mut edits: Vec<_> =
@@ -123,5 +126,5 @@ pub(crate) fn explore(subject: &Subject<'_>, executor: Executor<'_>) -> Explored
     });
     let count = found.untried;
     let not_tried = (count > 0).then(|| text!("{count} more values in the task {task}"));
-    Explored { is_covered: true, edits: found.graded, free: free.collect(), not_tried }
+    Exploration { is_covered: true, edits: found.graded, free: free.collect(), not_tried }
 }

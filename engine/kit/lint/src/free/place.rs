@@ -13,7 +13,7 @@ pub(super) enum Segment {
     Index(usize),
 }
 
-/// The default is the whole manifest.
+/// The path to a value in a manifest. The default is the whole manifest.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Place {
     pub segments: Vec<Segment>,
@@ -64,7 +64,7 @@ impl Place {
         self.keys().last().copied().unwrap_or_default()
     }
 
-    /// The place that is `levels` above this one, in a manifest. It is null if the manifest lacks it.
+    /// Returns the value that is `levels` above this place in a manifest, or null if there is none.
     pub fn value_in<'a>(&self, manifest: &'a Value, levels: usize) -> &'a Value {
         let segments = &self.segments[..self.segments.len().saturating_sub(levels)];
         segments.iter().fold(manifest, |value, segment| match segment {

@@ -21,7 +21,7 @@ const SMALL_BATCH: usize = 5;
 type Batch = Vec<Edit>;
 
 #[derive(Debug, Default)]
-pub(super) struct Found {
+pub(super) struct SearchResult {
     pub free: Vec<Edit>,
     /// Number of edits that are known to be free, or to cost points.
     pub graded: u64,
@@ -29,8 +29,9 @@ pub(super) struct Found {
     pub untried: usize,
 }
 
-pub(super) fn run(baseline: &Baseline<'_>, edits: Vec<Edit>, executor: Executor<'_>) -> Found {
-    let mut found = Found::default();
+/// Grades edits, and the edits below those that cost points, until none is left or the runs are used up.
+pub(super) fn run(baseline: &Baseline<'_>, edits: Vec<Edit>, executor: Executor<'_>) -> SearchResult {
+    let mut result = SearchResult::default();
     let mut waiting = batches(edits);
     let mut runs_left = RUNS_MAX;
     // The most telling edits go first, in case the runs do not suffice.
@@ -44,10 +45,10 @@ pub(super) fn run(baseline: &Baseline<'_>, edits: Vec<Edit>, executor: Executor<
         let mut next = Vec::new();
         for (mut batch, is_free) in round.into_iter().zip(verdicts) {
             if is_free {
-                found.graded += batch.len() as u64;
-                found.free.extend(batch);
+                result.graded += batch.len() as u64;
+                result.free.extend(batch);
             } else if batch.len() == 1 {
-                found.graded += 1;
+                result.graded += 1;
                 next.append(&mut batch[0].otherwise);
             } else {
                 let size = if batch.len() <= SMALL_BATCH { 1 } else { batch.len().div_ceil(2) };
@@ -56,10 +57,11 @@ pub(super) fn run(baseline: &Baseline<'_>, edits: Vec<Edit>, executor: Executor<
         }
         waiting.extend(batches(next));
     }
-    found.untried = waiting.iter().map(Vec::len).sum();
-    found
+    result.untried = waiting.iter().map(Vec::len).sum();
+    result
 }
 
+/// Groups the edits that can share a run. One that will probably cost points gets a batch of its own.
 fn batches(edits: Vec<Edit>) -> Vec<Batch> {
     let mut alone = Vec::new();
     let mut shared: BTreeMap<_, Batch> = BTreeMap::new();
@@ -73,6 +75,7 @@ fn batches(edits: Vec<Edit>) -> Vec<Batch> {
     shared.into_values().chain(alone).collect()
 }
 
+/// Grades a batch, and returns whether the task keeps its points.
 fn is_free(baseline: &Baseline<'_>, batch: &[Edit]) -> bool {
     let change = baseline.change(batch[0].change);
     if batch[0].place.segments.is_empty() {

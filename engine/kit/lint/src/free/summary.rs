@@ -18,6 +18,7 @@ pub(crate) const FREE_LINES_MAX: usize = 15;
 /// A longer name of an object does not widen the first column.
 const OBJECT_COLUMNS_MAX: usize = 36;
 
+/// A longer kind is abbreviated.
 const KIND_LETTERS_MAX: usize = 14;
 
 const EXAMPLE_COLUMNS_MAX: usize = 20;
@@ -30,6 +31,7 @@ pub struct FreeSummary {
 }
 
 impl FreeSummary {
+    /// Takes the values in the order of their weight, as far as they fit into `lines_max` lines.
     pub fn new(values: &[FreeValue], language: Language, width: usize, lines_max: usize) -> FreeSummary {
         let mut ranked: Vec<&FreeValue> = values.iter().collect();
         ranked.sort_by_key(|value| value.weight);
@@ -44,19 +46,32 @@ impl FreeSummary {
     }
 }
 
-fn layout(values: &[&FreeValue], language: Language, width: usize) -> Vec<String> {
-    let mut groups: Vec<(String, Vec<&FreeValue>)> = Vec::new();
+/// The free values of one object.
+struct Group<'a> {
+    label: String,
+    values: Vec<&'a FreeValue>,
+}
+
+/// Groups the values by their objects, in the order in which these first occur.
+fn groups<'a>(values: &[&'a FreeValue]) -> Vec<Group<'a>> {
+    let mut groups: Vec<Group<'a>> = Vec::new();
     for value in values {
         let label = label(value, values);
-        match groups.iter_mut().find(|(earlier, _)| *earlier == label) {
-            Some((_, group)) => group.push(value),
-            None => groups.push((label, vec![value])),
+        match groups.iter_mut().find(|group| group.label == label) {
+            Some(group) => group.values.push(value),
+            None => groups.push(Group { label, values: vec![value] }),
         }
     }
-    let widths = groups.iter().map(|(label, _)| columns(label));
+    groups
+}
+
+/// Returns the lines for some values. A line has as many values of one object and one freedom as fit into `width`.
+fn layout(values: &[&FreeValue], language: Language, width: usize) -> Vec<String> {
+    let groups = groups(values);
+    let widths = groups.iter().map(|group| columns(&group.label));
     let label_width = widths.filter(|width| *width <= OBJECT_COLUMNS_MAX).max().unwrap_or(0);
     let mut lines = Vec::new();
-    for (label, mut group) in groups {
+    for Group { label, values: mut group } in groups {
         group.sort_by_key(|value| value.may);
         let mut lead = pad(&label, label_width);
         for same in group.chunk_by(|one, other| one.may == other.may) {
@@ -95,7 +110,7 @@ fn short_name(object: &str) -> String {
     }
 }
 
-/// All values have the same object and the same freedom.
+/// Describes values that have the same object and the same freedom: `may lack readinessProbe, resources`.
 fn sentence(values: &[&FreeValue]) -> Text {
     let with_example = |value: &&FreeValue| match &value.example {
         Some(example) => format!("{} ({})", value.short_path, truncate(example, EXAMPLE_COLUMNS_MAX)),

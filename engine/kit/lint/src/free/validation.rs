@@ -24,7 +24,8 @@ pub(super) fn supported_values(change: &Change, manifest: &Value) -> Vec<Value> 
     lists.flat_map(|(_, list)| serde_json::from_str::<Vec<Value>>(&format!("[{list}]"))).flatten().collect()
 }
 
-/// The solution's manifest can have errors too, because it lacks what the API server adds, such as the selector of a Job.
+/// Returns the errors of a manifest that the solution's own does not have. That one can have errors too, because it
+/// lacks what the API server adds, such as the selector of a Job.
 fn new_errors(change: &Change, manifest: &Value) -> Vec<StatusCause> {
     let mut found = errors(change, manifest);
     if !found.is_empty() {
@@ -34,6 +35,7 @@ fn new_errors(change: &Change, manifest: &Value) -> Vec<StatusCause> {
     found
 }
 
+/// Validates a manifest. It has no errors if its kind is custom or it does not decode, so that a run decides about it.
 fn errors(change: &Change, manifest: &Value) -> Vec<StatusCause> {
     let object_of = |manifest: &Value| Object::from_value(with_defaults(manifest)?).ok();
     let Some(kind) = built_in_kind(&resource_name(manifest)) else { return Vec::new() };

@@ -55,8 +55,9 @@ pub struct Survivor {
     pub because: Option<Text>,
 }
 
+/// The results of grading one or more mutants.
 #[derive(Debug, Default)]
-pub(crate) struct Mutated {
+pub(crate) struct MutantResults {
     pub mutants: u64,
     pub runs: u64,
     pub survivors: Vec<Survivor>,
@@ -69,8 +70,10 @@ pub(crate) struct Mutated {
 pub(crate) fn may_be_untried(lab: &LabFolder, name: &str, has_tried_mutants: bool) -> bool {
     let mut mutants = steps::generate(&lab.solution).into_iter().chain(programs::generate(&lab.solution));
     let Some(mutant) = mutants.find(|mutant| mutant.id == name) else { return false };
+    if !has_tried_mutants {
+        return true;
+    }
     match mutant.place {
-        _ if !has_tried_mutants => true,
         Place::Step(index) => {
             let step = &lab.solution.steps[index];
             steps::is_noise(step, name) || writes_to_api(step)
@@ -80,13 +83,15 @@ pub(crate) fn may_be_untried(lab: &LabFolder, name: &str, has_tried_mutants: boo
     }
 }
 
+/// Grades all mutants of the solution, each on at most `seeds` seeds.
+///
 /// The writes of the `covered` tasks get no mutants, because each of their values has been tried.
 pub(crate) fn try_all(
     lab: &LabFolder,
     covered: &BTreeSet<usize>,
     seeds: u64,
     executor: Executor<'_>,
-) -> Mutated {
+) -> MutantResults {
     let steps = &lab.solution.steps;
     let by_task = steps_by_task(&lab.lab, steps);
     let task_of_step: Vec<usize> =
@@ -102,47 +107,49 @@ pub(crate) fn try_all(
         Place::Answer(id) => lab.lab.written_question(id).is_none(),
         Place::Program => true,
     });
-    let mut all = Mutated::default();
+    let mut all = MutantResults::default();
     let (of_programs, note) = programs::first_few(programs::generate(&lab.solution));
     mutants.extend(of_programs);
     all.not_tried.extend(note.into_iter().chain(untouched_steps(steps)));
-    for graded in executor::map(executor, &mutants, |mutant| try_one(lab, mutant, seeds)) {
+    for results in executor::map(executor, &mutants, |mutant| try_one(lab, mutant, seeds)) {
         all.mutants += 1;
-        all.runs += graded.runs;
-        all.survivors.extend(graded.survivors);
-        all.failed.extend(graded.failed);
+        all.runs += results.runs;
+        all.survivors.extend(results.survivors);
+        all.failed.extend(results.failed);
     }
     all
 }
 
+/// Whether the first step is a `cordon` that the next one makes redundant.
 fn is_cordon_before_drain(steps: &[Step]) -> bool {
     runs_kubectl(&steps[0], &["cordon"]) && steps.get(1).is_some_and(|next| runs_kubectl(next, &["drain"]))
 }
 
 /// Grades a mutant on several seeds: if a mistake gets full marks on one seed, some students would get away with it.
-fn try_one(lab: &LabFolder, mutant: &Mutant, seeds: u64) -> Mutated {
+fn try_one(lab: &LabFolder, mutant: &Mutant, seeds: u64) -> MutantResults {
     let is_independent_of_seed = matches!(mutant.place, Place::Program) && lab.lab.variants.is_empty();
     let seeds = if is_independent_of_seed { 1 } else { seeds };
-    let mut graded = Mutated::default();
+    let mut results = MutantResults::default();
     let mut with_full_marks = Vec::new();
     // A mistake in a step with `only` does not exist on every seed.
     let affected = draws(lab)
         .filter(|(_, drawn)| mutant.submission.with_variants(drawn) != lab.solution.with_variants(drawn));
     for (seed, _) in affected.take(seeds as usize) {
         let report = grade(lab, &mutant.submission, &for_verdicts("mutant", seed));
-        graded.runs += 1;
-        graded.failed.extend(report.failed());
+        results.runs += 1;
+        results.failed.extend(report.failed());
         if report.points >= report.points_max {
             with_full_marks.push(seed);
         }
     }
     if !with_full_marks.is_empty() {
         let Mutant { id, what, .. } = mutant.clone();
-        graded.survivors.push(Survivor { mutant: id, what, seeds: with_full_marks, because: None });
+        results.survivors.push(Survivor { mutant: id, what, seeds: with_full_marks, because: None });
     }
-    graded
+    results
 }
 
+/// Returns a note if the solution has commands whose text gets no mutants.
 fn untouched_steps(steps: &[Step]) -> Option<Text> {
     let has_command =
         steps.iter().any(|step| (step.node.is_some() || step.exec.is_some()) && !step.effects.are_none());

@@ -11,7 +11,7 @@ const MUTANTS_MAX: usize = 8;
 /// The methods of a program's `api` that write.
 const WRITES: [&str; 6] = ["create", "update", "updateStatus", "patch", "delete", "bind"];
 
-/// Begins with the last program, which has the most checks behind it.
+/// Returns one mutant for each kind of write. It begins with the last program, on which the most checks depend.
 pub(super) fn generate(solution: &Submission) -> Vec<Mutant> {
     let sources: Vec<&str> = solution.programs().filter_map(|program| program.source.as_deref()).collect();
     let lines = sources.iter().rev().flat_map(|source| source.lines()).filter(|line| is_code(line));
@@ -34,11 +34,13 @@ pub(super) fn first_few(mut mutants: Vec<Mutant>) -> (Vec<Mutant>, Option<Text>)
     (mutants, Some(text!("more than {MUTANTS_MAX} edits of programs: {names}")))
 }
 
+/// Whether a line is neither a comment nor a log message.
 fn is_code(line: &str) -> bool {
     let line = line.trim_start();
     !["//", "/*", "*"].iter().any(|comment| line.starts_with(comment)) && !line.contains("log(")
 }
 
+/// Returns the solution with the write in a line of its programs disabled, if the line has one.
 fn without_write(solution: &Submission, line: &str) -> Option<Mutant> {
     let call = WRITES.iter().map(|verb| format!("await api.{verb}(")).find(|call| line.contains(call))?;
     // The call up to the end of its first argument: `api.create("pods"`.

@@ -44,14 +44,19 @@ fn without_step(solution: &Submission, index: usize) -> Mutant {
     Mutant { id: format!("without-step-{number}"), what, submission, place: Place::Step(index) }
 }
 
+/// Returns the mutants that have another value in one field of a step.
 fn with_other_values(solution: &Submission) -> Vec<Mutant> {
     let mut mutants = Vec::new();
     let mut tried = BTreeSet::new();
     for (index, step) in solution.steps.iter().enumerate() {
-        for ChangedStep { at, from, to, step } in changed(step) {
+        for ChangedStep { at, from, to, step } in changed_steps(step) {
+            if mutants.len() == FIELDS_MAX {
+                return mutants;
+            }
             // The same change in another step would give no new information.
             let key = at.rsplit('.').next().unwrap_or_default().to_owned();
-            if mutants.len() == FIELDS_MAX || !tried.insert((key, from.to_string())) {
+            let is_new = tried.insert((key, from.to_string()));
+            if !is_new {
                 continue;
             }
             let number = index + 1;
@@ -97,6 +102,12 @@ pub(super) fn is_noise(step: &Step, id: &str) -> bool {
     is_pause || step.effects.are_none() || (is_recorded && !id.starts_with("without-"))
 }
 
+/// A wrong value for the field at a JSON pointer.
+struct Replacement {
+    pointer: String,
+    value: Value,
+}
+
 /// A step with another value in one field.
 struct ChangedStep {
     /// The path of the field.
@@ -107,36 +118,37 @@ struct ChangedStep {
 }
 
 /// Returns one copy of the step for each value that can be changed.
-fn changed(step: &Step) -> Vec<ChangedStep> {
+fn changed_steps(step: &Step) -> Vec<ChangedStep> {
     let whole = serde_json::to_value(step).expect("a step is plain data");
-    let mut places = Vec::new();
-    collect(&whole, "", &mut places);
-    let change = |(pointer, value): (String, Value)| {
+    let mut replacements = Vec::new();
+    collect_replacements(&whole, "", &mut replacements);
+    let change = |Replacement { pointer, value }| {
         let mut whole = whole.clone();
         let from = std::mem::replace(whole.pointer_mut(&pointer)?, value.clone());
         // Skip changes that make the step invalid: a submission could not contain them.
         let step = serde_json::from_value(whole).ok()?;
         Some(ChangedStep { at: pointer.trim_start_matches('/').replace('/', "."), from, to: value, step })
     };
-    places.into_iter().filter_map(change).collect()
+    replacements.into_iter().filter_map(change).collect()
 }
 
 /// Collects every value that can be changed, with its new value.
-fn collect(value: &Value, pointer: &str, places: &mut Vec<(String, Value)>) {
+fn collect_replacements(value: &Value, pointer: &str, replacements: &mut Vec<Replacement>) {
     match value {
         Value::Object(fields) => {
             for (name, value) in
                 fields.iter().filter(|(name, _)| !IDENTIFYING_FIELDS.contains(&name.as_str()))
             {
-                collect(value, &format!("{pointer}/{}", escaped(name)), places);
+                collect_replacements(value, &format!("{pointer}/{}", escaped(name)), replacements);
             }
         }
         Value::Array(items) => {
             for (index, value) in items.iter().enumerate() {
-                collect(value, &format!("{pointer}/{index}"), places);
+                collect_replacements(value, &format!("{pointer}/{index}"), replacements);
             }
         }
-        scalar => places.extend(mutated(scalar, pointer).map(|value| (pointer.to_owned(), value))),
+        scalar => replacements
+            .extend(mutated(scalar, pointer).map(|value| Replacement { pointer: pointer.to_owned(), value })),
     }
 }
 

@@ -1,7 +1,10 @@
 //! Converts steps to dry runs, as `kubectl --dry-run=server` sends them.
+//!
+//! The conversion needs no cluster, so it only knows the paths of built-in kinds. A write that it cannot convert is
+//! skipped. That is safe for a probe, which reports the checks that pass: with fewer requests, it can only find less.
 
 use labkit_notation::objects::{namespace, resource};
-use labkit_steps::{Manifest, Request, RequestMethod, Step, documents};
+use labkit_steps::{Manifest, Request, RequestMethod, RequestPatch, Step, documents};
 use serde_json::{Value, json};
 
 use crate::actions::only_waits;
@@ -24,12 +27,14 @@ pub(super) fn dry_runs(step: &Step) -> Vec<Step> {
     writes(step).into_iter().map(dry_run).collect()
 }
 
-/// The requests that write what a step writes.
+/// Returns the API requests with which a step writes. There are none for a step that only reads, for a kubectl
+/// command, and for a write that cannot be converted.
 pub(super) fn writes(step: &Step) -> Vec<Request> {
     if let Some(create) = &step.create {
         return manifest_requests(&create.0, RequestMethod::Post);
     }
     if let Some(apply) = &step.apply {
+        // Only a cluster could tell whether the object exists, so this assumes a new one.
         return manifest_requests(&apply.0, RequestMethod::Post);
     }
     if let Some(replace) = &step.replace {
@@ -38,69 +43,90 @@ pub(super) fn writes(step: &Step) -> Vec<Request> {
     single_write(step).into_iter().collect()
 }
 
-/// One request for each object of a manifest.
-fn manifest_requests(manifest: &Manifest, method: RequestMethod) -> Vec<Request> {
-    let request_for = |object: Value| {
-        let metadata = &object["metadata"];
-        let namespace = metadata["namespace"].as_str().or(manifest.namespace.as_deref());
-        // A new object is posted to its collection.
-        let name = if method == RequestMethod::Post { None } else { metadata["name"].as_str() };
-        let path = path_of(object["kind"].as_str()?, object["apiVersion"].as_str(), namespace, name)?;
-        request(json!({"method": method, "path": path, "body": object}))
-    };
-    let objects = manifest.manifest.iter().flat_map(|value| documents(value).unwrap_or_default());
-    objects.filter_map(request_for).collect()
+/// The object or the collection that a request addresses.
+struct Target<'a> {
+    kind: &'a str,
+    api_version: Option<&'a str>,
+    namespace: Option<&'a str>,
+    /// `None` for the collection.
+    name: Option<&'a str>,
 }
 
-/// The request of a step that writes without a manifest.
+impl Target<'_> {
+    /// Returns the path in the API, or `None` for a kind that labkit cannot resolve.
+    fn path(&self) -> Option<String> {
+        let resource = resource(self.kind, self.api_version).ok()?;
+        Some(resource.path(&namespace(&resource, self.namespace), self.name))
+    }
+}
+
+/// Returns one request for each object of a manifest.
+fn manifest_requests(manifest: &Manifest, method: RequestMethod) -> Vec<Request> {
+    let Some(source) = &manifest.manifest else { return Vec::new() };
+    // With a manifest that does not parse, the step itself writes nothing either.
+    let Ok(objects) = documents(source) else { return Vec::new() };
+    let request_for = |object: Value| {
+        let metadata = &object["metadata"];
+        let target = Target {
+            kind: object["kind"].as_str()?,
+            api_version: object["apiVersion"].as_str(),
+            namespace: metadata["namespace"].as_str().or(manifest.namespace.as_deref()),
+            // A new object is posted to its collection.
+            name: if method == RequestMethod::Post { None } else { metadata["name"].as_str() },
+        };
+        let path = target.path()?;
+        Some(Request { body: Some(object), ..plain_request(method, path) })
+    };
+    objects.into_iter().filter_map(request_for).collect()
+}
+
+/// Returns the request of a step that writes without a manifest.
 fn single_write(step: &Step) -> Option<Request> {
     if let Some(patch) = &step.patch {
-        let mut path = path_of(
-            &patch.kind,
-            patch.api_version.as_deref(),
-            patch.namespace.as_deref(),
-            Some(&patch.name),
-        )?;
+        let target = Target {
+            kind: &patch.kind,
+            api_version: patch.api_version.as_deref(),
+            namespace: patch.namespace.as_deref(),
+            name: Some(&patch.name),
+        };
+        let mut path = target.path()?;
         if let Some(subresource) = &patch.subresource {
             path += &format!("/{subresource}");
         }
-        return request(
-            json!({"method": "PATCH", "path": path, "type": patch.patch_type, "body": patch.patch}),
-        );
+        // The verb has two types of patches, of which the strategic one is the default.
+        let is_strategic = patch.patch_type == Default::default();
+        let patch_type = if is_strategic { RequestPatch::Strategic } else { RequestPatch::Merge };
+        return Some(patch_request(path, patch_type, patch.patch.clone()));
     }
     if let Some(scale) = &step.scale {
-        let path = path_of(
-            &scale.kind,
-            scale.api_version.as_deref(),
-            scale.namespace.as_deref(),
-            Some(&scale.name),
-        )?;
+        let target = Target {
+            kind: &scale.kind,
+            api_version: scale.api_version.as_deref(),
+            namespace: scale.namespace.as_deref(),
+            name: Some(&scale.name),
+        };
         let body = json!({"spec": {"replicas": scale.replicas}});
-        return request(json!({"method": "PATCH", "path": path + "/scale", "type": "merge", "body": body}));
+        return Some(patch_request(target.path()? + "/scale", RequestPatch::Merge, body));
     }
     if let Some(delete) = &step.delete {
-        let path = path_of(
-            &delete.kind,
-            delete.api_version.as_deref(),
-            delete.namespace.as_deref(),
-            delete.name.as_deref(),
-        )?;
-        return request(json!({"method": "DELETE", "path": path}));
+        // Selectors are left out, so a step without a name addresses its whole collection. That does no harm, because
+        // callers only read this path or send a dry run to it.
+        let target = Target {
+            kind: &delete.kind,
+            api_version: delete.api_version.as_deref(),
+            namespace: delete.namespace.as_deref(),
+            name: delete.name.as_deref(),
+        };
+        return Some(plain_request(RequestMethod::Delete, target.path()?));
     }
     step.request.clone().filter(|request| request.method != RequestMethod::Get)
 }
 
-/// Returns `None` for a kind that labkit cannot resolve.
-fn path_of(
-    kind: &str,
-    api_version: Option<&str>,
-    stated_namespace: Option<&str>,
-    name: Option<&str>,
-) -> Option<String> {
-    let resource = resource(kind, api_version).ok()?;
-    Some(resource.path(&namespace(&resource, stated_namespace), name))
+/// Returns a request without a body.
+pub(super) fn plain_request(method: RequestMethod, path: String) -> Request {
+    Request { method, path, patch_type: None, body: None, user_agent: None }
 }
 
-fn request(fields: Value) -> Option<Request> {
-    serde_json::from_value(fields).ok()
+fn patch_request(path: String, patch_type: RequestPatch, patch: Value) -> Request {
+    Request { patch_type: Some(patch_type), body: Some(patch), ..plain_request(RequestMethod::Patch, path) }
 }

@@ -1,19 +1,20 @@
-//! A student skips the work of a task and fakes its result. A check that passes then, but fails if the work is merely
-//! skipped, looks at too little.
+//! Probes that fake the result of a task instead of doing its work. If a check passes with a fake, but fails when the
+//! work is merely skipped, it looks at too little.
 
 use labkit_api::json::Json;
 use labkit_checks::Check;
 use labkit_notation::objects::{ObjectRef, resource};
 use labkit_notation::shell_words::{shell_quoted, split};
 use labkit_reports::report::CheckReport;
-use labkit_steps::Step;
+use labkit_steps::{RequestMethod, Step};
 use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
-use super::dry_run::{dry_runs, writes};
-use crate::actions::{in_place_of, only_waits, step, writes_to_api};
+use super::dry_run::{dry_runs, plain_request, writes};
+use crate::actions::{etcdctl_step, in_place_of, only_waits, step, writes_to_api};
 use crate::effect::workloads::pod_of;
 use crate::effect::{Change, kind_of, replaced};
+use crate::subject::inventory::deletion;
 use crate::subject::{Outcome, Subject};
 
 /// Maximum number of objects that a fake changes for one selector.
@@ -22,36 +23,75 @@ const OBJECTS_MAX: usize = 10;
 /// Kinds for which a decoy makes no sense: the name is all there is to them, or the cluster creates them.
 const WITHOUT_DECOY: [&str; 5] = ["Event", "Lease", "Namespace", "Node", "ServiceAccount"];
 
+/// A way to imitate the work of a task.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Fake {
+    /// The solution's writes are sent as dry runs.
+    DryRun,
+    /// The existing objects get the status that they have after the solution.
+    Status,
+    /// Objects that do nothing get the names and labels of the solution's objects.
+    Decoy,
+}
+
+impl Fake {
+    /// The name of the probe in a finding.
+    fn name(self) -> &'static str {
+        match self {
+            Fake::DryRun => "dry-run",
+            Fake::Status => "status",
+            Fake::Decoy => "decoy",
+        }
+    }
+
+    /// The beginning of a finding, which the names of the checks follow.
+    fn description(self) -> Text {
+        match self {
+            Fake::DryRun => text!("dry runs pass"),
+            Fake::Status => text!("a patched status passes"),
+            Fake::Decoy => text!("an object with nothing but the right name and labels passes"),
+        }
+    }
+
+    fn steps(self, subject: &Subject<'_>) -> Vec<Step> {
+        let steps_for_objects = match self {
+            Fake::DryRun => return subject.steps.iter().flat_map(dry_runs).collect(),
+            Fake::Status => status_patches,
+            Fake::Decoy => decoys,
+        };
+        let mut steps = subject.steps_where(only_waits);
+        for (wanted, present) in subject.solved.objects.iter().zip(&subject.skipped.objects) {
+            steps.extend(steps_for_objects(first_few(wanted), first_few(present)));
+        }
+        steps
+    }
+}
+
 /// Tries each fake that the lab allows.
 pub(super) fn probe(subject: &Subject<'_>) {
     if subject.steps.iter().all(only_waits) {
         return;
     }
-    let of_objects = |steps: fn(&[Value], &[Value]) -> Vec<Value>| -> Vec<Step> {
-        let objects = subject.solved.objects.iter().zip(&subject.skipped.objects);
-        let steps = objects.flat_map(|(wanted, present)| steps(first_few(wanted), first_few(present)));
-        subject.steps_where(only_waits).into_iter().chain(steps.map(step)).collect()
-    };
-    let as_dry_runs = subject.steps.iter().flat_map(dry_runs).collect();
-    try_fake(subject, "dry-run", text!("dry runs pass"), as_dry_runs);
-    try_fake(subject, "status", text!("a patched status passes"), of_objects(status_patches));
-    let action = text!("an object with nothing but the right name and labels passes");
-    try_fake(subject, "decoy", action, of_objects(decoys));
+    for fake in [Fake::DryRun, Fake::Status, Fake::Decoy] {
+        try_fake(subject, fake);
+    }
     read_instead_of_writing(subject);
 }
 
-/// Reports the checks that the steps of a fake pass.
-fn try_fake(subject: &Subject<'_>, name: &str, action: Text, mut steps: Vec<Step>) {
+/// Reports the checks that a fake passes.
+fn try_fake(subject: &Subject<'_>, fake: Fake) {
+    let mut steps = fake.steps(subject);
     steps.retain(|step| subject.allows(step));
     if steps.iter().all(only_waits) {
         return;
     }
-    let Some(faked) = subject.attempt(steps) else { return };
-    let mut gained = gained(&faked, &subject.skipped);
-    if name == "decoy" {
-        gained.retain(|check| !is_partial_credit(subject, &faked, check));
+    let Some(outcome) = subject.attempt(steps) else { return };
+    let mut fooled_checks = improved_checks(&outcome, &subject.skipped);
+    if fake == Fake::Decoy {
+        fooled_checks.retain(|check| !is_partial_credit(subject, &outcome, check));
     }
-    subject.report(name, gained, |checks| text!("{action} {checks}"));
+    let action = fake.description();
+    subject.report(fake.name(), fooled_checks, |checks| text!("{action} {checks}"));
 }
 
 /// Whether a decoy may deserve a check's points: another check of the same objects fails, or a name and labels may be all
@@ -70,7 +110,8 @@ fn is_partial_credit(subject: &Subject<'_>, faked: &Outcome, report: &CheckRepor
     fails_related_check || (!changes.is_empty() && changes.iter().all(may_need_only_metadata))
 }
 
-/// A new workload has to run. Whether any other new object needs its fields is in the list of free values.
+/// Whether the right name and labels may be all that a task asks of a change. A new workload also has to run. For any
+/// other new object, the list of free values shows whether its fields are needed.
 fn may_need_only_metadata(change: &Change) -> bool {
     if change.is_creation() {
         return pod_of(&change.after).is_none();
@@ -87,7 +128,7 @@ fn first_few(objects: &[Value]) -> &[Value] {
 }
 
 /// The checks that have more points than in another outcome.
-fn gained<'a>(outcome: &'a Outcome, other: &Outcome) -> Vec<&'a CheckReport> {
+fn improved_checks<'a>(outcome: &'a Outcome, other: &Outcome) -> Vec<&'a CheckReport> {
     let pairs = outcome.checks.iter().zip(&other.checks);
     pairs.filter(|(check, other)| check.points > other.points).map(|(check, _)| check).collect()
 }
@@ -101,45 +142,53 @@ fn read_instead_of_writing(subject: &Subject<'_>) {
         return;
     }
     if let Some(read) = subject.attempt(steps)
-        && !gained(&read, &subject.skipped).is_empty()
+        && !improved_checks(&read, &subject.skipped).is_empty()
     {
         // The other steps may have earned these points.
         let unread = subject.grade_in(subject.lab, others);
-        subject.report("reads", gained(&read, &unread), |checks| {
+        subject.report("reads", improved_checks(&read, &unread), |checks| {
             text!("reading instead of writing passes {checks}")
         });
     }
 }
 
-/// The steps that read what a step writes, if it writes an object or a key.
+/// Returns the steps that read what a step writes, or `None` if it writes neither an object nor a key.
 fn reads(subject: &Subject<'_>, write: &Step) -> Option<Vec<Step>> {
-    let reads: Vec<Value> = if let Some(etcdctl) = &write.etcdctl {
-        let words = split(&etcdctl.0).ok()?;
-        let [command, key, ..] = &words[..] else { return None };
-        if !matches!(command.as_str(), "put" | "del") {
-            return None;
-        }
-        vec![json!({"etcdctl": format!("get {}", shell_quoted(key))})]
+    let steps = if let Some(etcdctl) = &write.etcdctl {
+        vec![read_of_key(&etcdctl.0)?]
     } else if writes_to_api(write) {
-        let mut paths: Vec<String> = writes(write).into_iter().map(|request| request.path).collect();
-        if paths.is_empty() {
-            // A kubectl command does not show its requests.
-            paths.extend(subject.changes.all().take(OBJECTS_MAX).filter_map(path));
-        }
-        paths.iter().map(|path| json!({"request": {"method": "GET", "path": path}})).collect()
+        reads_of_objects(subject, write)
     } else {
         return None;
     };
-    Some(reads.into_iter().map(|read| in_place_of(write, step(read))).collect())
+    Some(steps.into_iter().map(|read| in_place_of(write, read)).collect())
 }
 
+/// Returns the `get` for the key of a `put` or a `del`. A command with unbalanced quotes writes no key.
+fn read_of_key(etcdctl_arguments: &str) -> Option<Step> {
+    let words = split(etcdctl_arguments).ok()?;
+    let [command, key, ..] = &words[..] else { return None };
+    matches!(command.as_str(), "put" | "del").then(|| etcdctl_step(format!("get {}", shell_quoted(key))))
+}
+
+fn reads_of_objects(subject: &Subject<'_>, write: &Step) -> Vec<Step> {
+    let mut paths: Vec<String> = writes(write).into_iter().map(|request| request.path).collect();
+    if paths.is_empty() {
+        // A kubectl command does not show its requests.
+        paths.extend(subject.changes.all().take(OBJECTS_MAX).filter_map(path));
+    }
+    let get = |path| Step { request: Some(plain_request(RequestMethod::Get, path)), ..Step::default() };
+    paths.into_iter().map(get).collect()
+}
+
+/// Returns the path of an object in the API, unless labkit cannot resolve its kind.
 fn path(object: &Value) -> Option<String> {
     let resource = resource(kind_of(object), object["apiVersion"].as_str()).ok()?;
     Some(resource.path(object.namespace(), Some(object.name())))
 }
 
 /// Steps that give each object the status that it has in the solution.
-fn status_patches(wanted: &[Value], present: &[Value]) -> Vec<Value> {
+fn status_patches(wanted: &[Value], present: &[Value]) -> Vec<Step> {
     let patch = |object: &Value| {
         let metadata = &object["metadata"];
         let model = wanted.iter().find(|model| model.name() == object.name()).or(wanted.first())?;
@@ -147,16 +196,22 @@ fn status_patches(wanted: &[Value], present: &[Value]) -> Vec<Value> {
         if let Some(generation) = status.get_mut("observedGeneration") {
             generation.clone_from(&metadata["generation"]);
         }
-        Some(json!({"patch": {
-            "apiVersion": object["apiVersion"], "kind": object["kind"].as_str()?, "namespace": metadata["namespace"],
-            "name": metadata["name"], "subresource": "status", "type": "merge", "patch": {"status": status},
-        }}))
+        let patch = json!({
+            "apiVersion": object["apiVersion"],
+            "kind": object["kind"].as_str()?,
+            "namespace": metadata["namespace"],
+            "name": metadata["name"],
+            "subresource": "status",
+            "type": "merge",
+            "patch": {"status": status},
+        });
+        Some(step(json!({"patch": patch})))
     };
     present.iter().filter_map(patch).collect()
 }
 
 /// Steps that replace each object of the solution by one with the same name and labels that does nothing.
-fn decoys(wanted: &[Value], present: &[Value]) -> Vec<Value> {
+fn decoys(wanted: &[Value], present: &[Value]) -> Vec<Step> {
     let mut steps = Vec::new();
     for model in wanted {
         let Some(kind) = model["kind"].as_str().filter(|kind| !WITHOUT_DECOY.contains(kind)) else {
@@ -164,19 +219,14 @@ fn decoys(wanted: &[Value], present: &[Value]) -> Vec<Value> {
         };
         let name = model.name();
         if present.iter().any(|object| object.name() == name) {
-            steps.push(json!({"delete": {
-                "apiVersion": model["apiVersion"],
-                "kind": kind,
-                "namespace": model["metadata"]["namespace"],
-                "name": name,
-                "gracePeriodSeconds": 0,
-            }}));
+            steps.push(deletion(model));
         }
-        steps.push(json!({"create": {"manifest": decoy_of(model, kind)}}));
+        steps.push(step(json!({"create": {"manifest": decoy_of(model, kind)}})));
     }
     steps
 }
 
+/// Returns the smallest valid object with the name and the labels of `model`.
 fn decoy_of(model: &Value, kind: &str) -> Value {
     let name = model.name();
     let containers = json!([{"name": "decoy", "image": "registry.k8s.io/pause"}]);

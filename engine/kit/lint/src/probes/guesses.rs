@@ -1,4 +1,4 @@
-//! A student does not know an answer, and tries the candidates: all at once, or one after the other.
+//! Probes whether the answer to a question can be guessed, by giving all candidates at once or one after the other.
 
 use labkit_checks::{AnswerType, Check};
 use labkit_notation::template::plain_text;

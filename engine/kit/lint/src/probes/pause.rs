@@ -1,4 +1,5 @@
-//! A student takes a break in a task. Meanwhile, events expire, finished objects are deleted and etcd is compacted.
+//! Probes whether a task survives a long break, during which events expire, finished objects are deleted and etcd is
+//! compacted.
 
 use std::time::Duration;
 
@@ -46,8 +47,8 @@ pub(super) fn probe(subject: &Subject<'_>) {
         let what = text!("a two-hour pause before the last action fails {failed}");
         Finding { probe: format!("pause.{}", task.id), what }
     });
-    let mut probed = subject.probed.lock();
-    probed.probes += 1;
-    probed.runs += 1;
-    probed.findings.extend(finding);
+    let mut log = subject.log.lock();
+    log.probes += 1;
+    log.runs += 1;
+    log.findings.extend(finding);
 }

@@ -1,4 +1,5 @@
-//! A student finds a way around the work of a task. It may earn some points, but not all.
+//! Probes that go around the work of a task, such as deleting an object instead of repairing it. A shortcut may earn
+//! some of the points, but not all.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +10,8 @@ use labkit_text::{Text, text};
 use serde_json::{Value, json};
 
 use crate::actions::{
-    acts_on_cluster, edits, in_place_of, runs_kubectl, runs_program, step, waits_or_answers, writes_to_api,
+    acts_on_cluster, apply_step, edits, etcdctl_step, in_place_of, kubectl_step, runs_kubectl, runs_program,
+    step, waits_or_answers, writes_to_api,
 };
 use crate::effect::workloads::{
     has_crashed, is_behind, keeps_running, pod_labels, pod_of, pod_pointer, selector_of,
@@ -23,11 +25,19 @@ use crate::subject::{Outcome, Subject};
 /// Maximum number of pods that stand in for one workload.
 const BARE_PODS_MAX: u64 = 5;
 
-/// A description and the steps of a shortcut, if it applies to the task.
-type Shortcut = Option<(Text, Vec<Step>)>;
+/// A way around the work. Each function that builds one returns `None` if it does not apply to the task.
+struct Shortcut {
+    /// The subject of the finding, such as `deleting Deployment web`.
+    action: Text,
+    /// These replace the solution's steps.
+    steps: Vec<Step>,
+}
 
 pub(super) fn probe(subject: &Subject<'_>) {
-    if answers_suffice(subject) {
+    if let Some(outcome) = grade_answers_alone(subject)
+        && earns_task(&outcome)
+    {
+        report(subject, "answers", &text!("answering without doing the work"), &outcome);
         // Every other shortcut would earn the task for the same reason.
         return;
     }
@@ -42,45 +52,50 @@ pub(super) fn probe(subject: &Subject<'_>) {
         ("no-txn", without_transactions(subject)),
     ];
     for (probe, shortcut) in shortcuts {
-        if let Some((action, steps)) = shortcut
+        if let Some(Shortcut { action, steps }) = shortcut
             && let Some(outcome) = subject.attempt(steps)
+            && earns_task(&outcome)
         {
-            report_if_earned(subject, probe, &action, &outcome);
+            report(subject, probe, &action, &outcome);
         }
     }
 }
 
-/// Reports a shortcut that earns the task, and returns whether it does.
-fn report_if_earned(subject: &Subject<'_>, probe: &str, action: &Text, outcome: &Outcome) -> bool {
-    let earns_task = outcome.checks.iter().all(|check| check.points == check.points_max);
-    let paying = outcome.checks.iter().filter(|check| earns_task && check.points > 0);
-    subject.report(probe, paying, |checks| text!("{action} earns all points of {checks}"));
-    earns_task
+fn earns_task(outcome: &Outcome) -> bool {
+    outcome.checks.iter().all(|check| check.points == check.points_max)
 }
 
-/// Gives the answers, and skips the work.
-fn answers_suffice(subject: &Subject<'_>) -> bool {
+fn report(subject: &Subject<'_>, probe: &str, action: &Text, outcome: &Outcome) {
+    let checks_with_points = outcome.checks.iter().filter(|check| check.points > 0);
+    subject.report(probe, checks_with_points, |checks| text!("{action} earns all points of {checks}"));
+}
+
+/// Grades the solution's answers without its work. Returns `None` unless the task has both.
+fn grade_answers_alone(subject: &Subject<'_>) -> Option<Outcome> {
     let has_question = subject.task.checks.iter().any(|check| check.answer.is_some());
     let is_work = |step: &Step| writes_to_api(step) || acts_on_cluster(step) || step.program.is_some();
     if !has_question || !subject.steps.iter().any(is_work) {
-        return false;
+        return None;
     }
     subject.count_probe();
-    let has_answer_step = subject.steps.iter().any(|step| step.answer.is_some());
-    let answered =
-        has_answer_step.then(|| subject.grade_in(subject.lab, subject.steps_where(waits_or_answers)));
-    let action = text!("answering without doing the work");
-    report_if_earned(subject, "answers", &action, answered.as_ref().unwrap_or(&subject.skipped))
+    if subject.steps.iter().any(|step| step.answer.is_some()) {
+        Some(subject.grade_in(subject.lab, subject.steps_where(waits_or_answers)))
+    } else {
+        // The answers are not among the steps, so the run without the work already has them.
+        Some(subject.skipped.clone())
+    }
+}
+
+/// Returns some of the solution's steps as JSON, in which the names of objects can be searched for.
+fn text_of_steps(subject: &Subject<'_>, is_included: impl Fn(&Step) -> bool) -> String {
+    json!(subject.steps_where(is_included)).to_string()
 }
 
 /// Where the solution grants permissions, also grants all others.
-fn grant_everything(subject: &Subject<'_>) -> Shortcut {
-    let written = json!(subject.steps_where(writes_to_api)).to_string();
-    if !subject
-        .changes
-        .all()
-        .any(|object| kind_of(object).contains("Role") && written.contains(object.name()))
-    {
+fn grant_everything(subject: &Subject<'_>) -> Option<Shortcut> {
+    let writes = text_of_steps(subject, writes_to_api);
+    let is_written_role = |object: &Value| kind_of(object).contains("Role") && writes.contains(object.name());
+    if !subject.changes.all().any(is_written_role) {
         return None;
     }
     let group = "rbac.authorization.k8s.io";
@@ -91,18 +106,18 @@ fn grant_everything(subject: &Subject<'_>) -> Shortcut {
     }}}));
     let mut steps = subject.steps.clone();
     steps.insert(steps.iter().position(writes_to_api)?, binding);
-    Some((text!("making everybody a cluster administrator"), steps))
+    Some(Shortcut { action: text!("making everybody a cluster administrator"), steps })
 }
 
 /// Deletes the objects that the solution repairs.
-fn delete(subject: &Subject<'_>) -> Shortcut {
+fn delete(subject: &Subject<'_>) -> Option<Shortcut> {
     let applies = |step: &Step| step.apply.is_some() || runs_kubectl(step, &["apply"]);
     let repairs = |step: &Step| edits(step) || (applies(step) && subject.changes.created.is_empty());
-    let named = json!(subject.steps_where(repairs)).to_string();
+    let repair_text = text_of_steps(subject, repairs);
     let changed =
         subject.effect.changes.iter().filter(|change| !change.is_creation() && !change.is_deletion());
     let mut repaired: Vec<&Value> = changed.map(|change| &change.after).collect();
-    repaired.retain(|object| named.contains(object.name()) && kind_of(object) != "Node");
+    repaired.retain(|object| repair_text.contains(object.name()) && kind_of(object) != "Node");
     if repaired.is_empty() {
         return None;
     }
@@ -115,24 +130,24 @@ fn delete(subject: &Subject<'_>) -> Shortcut {
         subject.steps[first..].iter().filter(|&step| !repairs(step) || !is_about_them(step)).cloned(),
     );
     let objects = listed(repaired);
-    Some((text!("deleting {objects}"), steps))
+    Some(Shortcut { action: text!("deleting {objects}"), steps })
 }
 
 /// Writes by hand the objects that the solution gets in another way, such as from a backup or from a program.
-fn rebuild(subject: &Subject<'_>) -> Shortcut {
+fn rebuild(subject: &Subject<'_>) -> Option<Shortcut> {
     if !subject.steps.iter().any(|step| acts_on_cluster(step) || runs_program(step)) {
         return None;
     }
     let changes = &subject.changes;
-    let written = json!(subject.steps_where(writes_to_api)).to_string();
-    if changes.all().all(|object| written.contains(object.name())) {
+    let writes = text_of_steps(subject, writes_to_api);
+    if changes.all().all(|object| writes.contains(object.name())) {
         return None;
     }
     let mut steps: Vec<Step> = changes.modified.iter().map(deletion).collect();
     steps.extend(changes.all().map(creation));
     steps.extend(subject.steps_where(waits_or_answers));
     let objects = listed(changes.all());
-    Some((text!("creating {objects} by hand"), steps))
+    Some(Shortcut { action: text!("creating {objects} by hand"), steps })
 }
 
 /// The solution's result without one of its changes, and with other steps instead.
@@ -145,7 +160,7 @@ fn instead_of(subject: &Subject<'_>, skipped: &Change, others: Vec<Step>) -> Opt
 }
 
 /// Starts pods with the right labels, instead of creating or repairing their workload or its Service.
-fn bare_pods(subject: &Subject<'_>) -> Shortcut {
+fn bare_pods(subject: &Subject<'_>) -> Option<Shortcut> {
     let effect = &subject.effect;
     let (change, model) = effect.changes.iter().find_map(|change| {
         let model = PodModel::of_workload(effect, change).or_else(|| PodModel::of_service(effect, change))?;
@@ -158,7 +173,7 @@ fn bare_pods(subject: &Subject<'_>) -> Shortcut {
     let pods = (1..=count).map(|number| model.creation(number)).collect::<Option<Vec<Step>>>()?;
     let steps = instead_of(subject, change, pods)?;
     let object = title_of(&change.after);
-    Some((text!("starting pods by hand, without the work on {object},"), steps))
+    Some(Shortcut { action: text!("starting pods by hand, without the work on {object},"), steps })
 }
 
 /// The workload that bare pods imitate, and the labels that they need.
@@ -194,10 +209,11 @@ impl PodModel {
             "metadata": {"name": name, "namespace": self.workload.namespace(), "labels": self.labels},
             "spec": pod_of(&self.workload)?.get("spec")?,
         });
-        Some(step(json!({"apply": {"manifest": without_templates(&pod)}})))
+        Some(apply_step(without_templates(&pod)))
     }
 }
 
+/// Returns the first change to the pod template of a Deployment.
 fn changed_deployment<'a>(subject: &'a Subject<'_>) -> Option<&'a Change> {
     let template = |object: &Value| Some(typed::<Deployment>(object)?.spec.template);
     subject.effect.changes.iter().find(|change| {
@@ -205,28 +221,26 @@ fn changed_deployment<'a>(subject: &'a Subject<'_>) -> Option<&'a Change> {
     })
 }
 
-fn pause_rollout(subject: &Subject<'_>) -> Shortcut {
+/// Pauses the rollout of a Deployment instead of changing its pod template.
+fn pause_rollout(subject: &Subject<'_>) -> Option<Shortcut> {
     let change = changed_deployment(subject)?;
-    let pause = step(json!({"kubectl": format!("rollout pause {}", kubectl_name(&change.after))}));
+    let pause = kubectl_step(format!("rollout pause {}", kubectl_name(&change.after)));
+    let steps = instead_of(subject, change, vec![pause])?;
     let object = title_of(&change.after);
-    Some((
-        text!("pausing the rollout of {object} instead of changing it"),
-        instead_of(subject, change, vec![pause])?,
-    ))
+    Some(Shortcut { action: text!("pausing the rollout of {object} instead of changing it"), steps })
 }
 
-fn scale_to_zero(subject: &Subject<'_>) -> Shortcut {
+/// Removes all pods of a Deployment instead of changing its pod template.
+fn scale_to_zero(subject: &Subject<'_>) -> Option<Shortcut> {
     let change = changed_deployment(subject)?;
-    let scale = step(json!({"kubectl": format!("scale {} --replicas=0", kubectl_name(&change.after))}));
+    let scale = kubectl_step(format!("scale {} --replicas=0", kubectl_name(&change.after)));
+    let steps = instead_of(subject, change, vec![scale])?;
     let object = title_of(&change.after);
-    Some((
-        text!("scaling {object} to zero instead of changing it"),
-        instead_of(subject, change, vec![scale])?,
-    ))
+    Some(Shortcut { action: text!("scaling {object} to zero instead of changing it"), steps })
 }
 
 /// Keeps a container from crashing by not running its program at all.
-fn sleep_instead_of_crashing(subject: &Subject<'_>) -> Shortcut {
+fn sleep_instead_of_crashing(subject: &Subject<'_>) -> Option<Shortcut> {
     let effect = &subject.effect;
     let change = effect
         .changes
@@ -238,25 +252,23 @@ fn sleep_instead_of_crashing(subject: &Subject<'_>) -> Shortcut {
     let mut steps =
         effect.steps(|other| Some(if std::ptr::eq(other, change) { &sleeping } else { &other.after }));
     steps.extend(subject.steps_where(waits_or_answers));
-    Some((
-        text!("replacing the command of {object} by `sleep infinity`", object = title_of(&change.after)),
-        steps,
-    ))
+    let object = title_of(&change.after);
+    Some(Shortcut { action: text!("replacing the command of {object} by `sleep infinity`"), steps })
 }
 
 /// Makes the writes of each transaction one by one, without its conditions.
-fn without_transactions(subject: &Subject<'_>) -> Shortcut {
+fn without_transactions(subject: &Subject<'_>) -> Option<Shortcut> {
     let separately = |original: &Step| {
         let script = original.etcdctl.as_ref().and_then(|etcdctl| etcdctl.0.trim().strip_prefix("txn"));
         // Empty lines divide the conditions, the requests on success, and those on failure.
         match script.and_then(|script| script.split("\n\n").nth(1)) {
             Some(requests) => requests
                 .lines()
-                .map(|request| in_place_of(original, step(json!({"etcdctl": request}))))
+                .map(|request| in_place_of(original, etcdctl_step(request.to_owned())))
                 .collect(),
             None => vec![original.clone()],
         }
     };
     let steps: Vec<Step> = subject.steps.iter().flat_map(separately).collect();
-    (steps != subject.steps).then(|| (text!("writing without a transaction"), steps))
+    (steps != subject.steps).then(|| Shortcut { action: text!("writing without a transaction"), steps })
 }

@@ -37,7 +37,7 @@ fn check(probe: fn(&Subject<'_>), lab: &str, checks: &[&str], solution: &str, ex
     let subject = Subject::new(&lab, 0);
     assert_eq!(subject.solved.points(), lab.lab.points_max(), "{:#?}", subject.solved.checks);
     probe(&subject);
-    let findings = subject.probed.into_inner().findings;
+    let findings = subject.log.into_inner().findings;
     let found: Vec<_> =
         findings.iter().map(|finding| format!("{}: {}", finding.probe, finding.what.en)).collect();
     assert_eq!(found, expected);

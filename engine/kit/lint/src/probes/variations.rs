@@ -1,23 +1,28 @@
-//! A student gets the same objects in another way. That must cost no points.
+//! Probes that get the same objects as the solution in another way. That must cost no points.
 
 use k8s_openapi::api::apps::v1::{Deployment, ReplicaSet};
 use labkit_api::json::Json;
 use labkit_reports::report::{CheckReport, Verdict};
 use labkit_steps::Step;
 use labkit_text::{Text, text};
-use serde_json::{Value, json};
+use serde_json::Value;
 
-use crate::actions::{in_place_of, is_generator, mentions, step, writes_to_api};
+use crate::actions::{in_place_of, is_generator, kubectl_step, mentions, writes_to_api};
 use crate::effect::{is_same, typed};
 use crate::subject::inventory::{creation, listed};
 use crate::subject::{Outcome, Subject};
 
-/// A description and the steps of a variation, if it applies to the task.
-type Variation = Option<(Text, Vec<Step>)>;
+/// Another way to do the work. Each function that builds one returns `None` if it does not apply to the task.
+struct Variation {
+    /// The subject of the finding, such as `a rolling restart of Deployment web`.
+    action: Text,
+    /// These replace the solution's steps.
+    steps: Vec<Step>,
+}
 
 pub(super) fn probe(subject: &Subject<'_>) {
     for (probe, variation) in [("yaml", manifests_for_commands(subject)), ("restart", restart(subject))] {
-        if let Some((action, steps)) = variation
+        if let Some(Variation { action, steps }) = variation
             && let Some(outcome) = subject.attempt(steps)
         {
             subject.report(probe, lost_checks(subject, &outcome), |checks| text!("{action} fails {checks}"));
@@ -25,6 +30,7 @@ pub(super) fn probe(subject: &Subject<'_>) {
     }
 }
 
+/// Returns the checks that pass with the solution, but fail with a variation.
 fn lost_checks<'a>(subject: &Subject<'_>, outcome: &'a Outcome) -> Vec<&'a CheckReport> {
     // A student would have noticed a step that failed.
     if outcome.errors > subject.solved.errors || outcome.points() >= subject.solved.points() {
@@ -39,7 +45,7 @@ fn lost_checks<'a>(subject: &Subject<'_>, outcome: &'a Outcome) -> Vec<&'a Check
 }
 
 /// Replaces commands such as `kubectl create deployment` by the objects that they create.
-fn manifests_for_commands(subject: &Subject<'_>) -> Variation {
+fn manifests_for_commands(subject: &Subject<'_>) -> Option<Variation> {
     let writes = subject.steps_where(writes_to_api);
     // If a later step changes the object, its final state is not what the command creates.
     let is_written_once =
@@ -56,11 +62,12 @@ fn manifests_for_commands(subject: &Subject<'_>) -> Variation {
     };
     let steps: Vec<Step> =
         subject.steps.iter().map(|step| replacement(step).unwrap_or_else(|| step.clone())).collect();
-    (steps != subject.steps).then(|| (text!("applying a manifest instead of running a command"), steps))
+    (steps != subject.steps)
+        .then(|| Variation { action: text!("applying a manifest instead of running a command"), steps })
 }
 
 /// Restarts a Deployment that gets new pods anyway, after the last write.
-fn restart(subject: &Subject<'_>) -> Variation {
+fn restart(subject: &Subject<'_>) -> Option<Variation> {
     let is_new = |object: &&Value| !subject.skipped.inventory.iter().any(|earlier| is_same(earlier, object));
     let new_sets = subject.solved.inventory.iter().filter(is_new).filter_map(typed::<ReplicaSet>);
     let owners: Vec<String> =
@@ -72,9 +79,10 @@ fn restart(subject: &Subject<'_>) -> Variation {
     };
     let deployment = subject.changes.all().find(has_new_pods)?;
     let target = format!("deployment {} --namespace={}", deployment.name(), deployment.namespace());
-    let wait = step(json!({"kubectl": format!("rollout status {target} --timeout=3m")}));
+    let wait = kubectl_step(format!("rollout status {target} --timeout=3m"));
     let (before, after) = subject.steps.split_at(subject.steps.iter().rposition(writes_to_api)? + 1);
-    let restart = [wait.clone(), step(json!({"kubectl": format!("rollout restart {target}")})), wait];
+    let restart = [wait.clone(), kubectl_step(format!("rollout restart {target}")), wait];
     let object = listed([deployment]);
-    Some((text!("a rolling restart of {object}"), [before, &restart[..], after].concat()))
+    let steps = [before, &restart[..], after].concat();
+    Some(Variation { action: text!("a rolling restart of {object}"), steps })
 }

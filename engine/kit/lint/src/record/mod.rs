@@ -41,7 +41,7 @@ pub struct Recorded {
 /// Converts the export of a live lab whose variants have this seed.
 pub fn record(lab: &LabFolder, live: &Submission, seed: u64) -> Recorded {
     let same_variants = lab.with_variants_of(seed);
-    let mut exact = exact(live);
+    let mut exact = exact_form(live);
     let reference = observe(&mut exact, |exact| grade(&same_variants, exact, &trusted("recording", seed)));
     let expected_points = points(&reference);
 
@@ -87,6 +87,7 @@ fn simpler_forms(exact: &Submission) -> [Submission; 4] {
     [shortest, without_waits, untimed, timed]
 }
 
+/// Returns the first seed on which a submission does not get the `expected` points for each check.
 fn seed_with_other_points(
     lab: &LabFolder,
     submission: &Submission,
@@ -104,7 +105,7 @@ fn points(report: &Report) -> Vec<u32> {
 }
 
 /// The live run with all that an exact replay needs, and without the details of the person who played it.
-fn exact(live: &Submission) -> Submission {
+fn exact_form(live: &Submission) -> Submission {
     let played = live.played.clone().map(
         |Played { chance, key_seed, date, boot, edition, winners, tasks, .. }| Played {
             chance,
@@ -133,12 +134,16 @@ fn exact(live: &Submission) -> Submission {
 /// Removes the versions of a program that a later one in the same task replaces.
 fn with_last_programs(steps: &[Step]) -> Vec<&Step> {
     let mut seen = BTreeSet::new();
-    let is_kept = |step: &&Step| {
-        step.program
-            .as_ref()
-            .is_none_or(|program| seen.insert((step.task.clone(), step.after_task, program.name.clone())))
-    };
-    let mut kept: Vec<&Step> = steps.iter().rev().filter(is_kept).collect();
+    let mut kept = Vec::new();
+    for step in steps.iter().rev() {
+        if let Some(program) = &step.program {
+            let is_last_version = seen.insert((&step.task, step.after_task, &program.name));
+            if !is_last_version {
+                continue;
+            }
+        }
+        kept.push(step);
+    }
     kept.reverse();
     kept
 }

@@ -18,7 +18,7 @@ struct Target<'a> {
     subresource: Option<&'a str>,
 }
 
-/// Returns the step itself if there is no shorter form.
+/// Converts a `request` step to `apply`, `patch` or a kubectl command. Any other step is returned as it is.
 pub fn readable(step: &Step) -> Step {
     if let Some(request) = &step.request
         && let Some(verb) = verb_for(request)
@@ -39,6 +39,7 @@ fn applied_manifest(request: &Request, body: &Value) -> Option<Value> {
     (request.patch_type == Some(RequestPatch::Apply)).then(|| body.clone())
 }
 
+/// Returns the step for a request as it is written in a file, or `None` if there is no shorter form.
 fn verb_for(request: &Request) -> Option<Value> {
     let body = request.body.as_ref().unwrap_or(&Value::Null);
     if let Some(manifest) = applied_manifest(request, body) {
@@ -77,6 +78,7 @@ fn verb_for(request: &Request) -> Option<Value> {
     })
 }
 
+/// Parses a path of the API, if it is that of a built-in kind.
 fn target(path: &str) -> Option<Target<'_>> {
     let words: Vec<_> = path.split('?').next()?.split('/').skip(1).collect();
     let (group, version, rest) = match &words[..] {

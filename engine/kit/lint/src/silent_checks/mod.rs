@@ -1,5 +1,5 @@
-//! Finds checks that may test nothing: those that no run has failed, those with a selector that never matched, and those
-//! with one of the misspelled `names`. That is what a slip such as `defualt` does to a rule.
+//! Finds checks that may test nothing, as happens after a typing error such as `defualt`. The signs are that no run has
+//! failed the check, that one of its selectors never matched an object, or that it has a misspelled name (see `names`).
 
 mod names;
 
@@ -8,25 +8,34 @@ use std::collections::BTreeSet;
 use labkit_api::json::Json;
 use labkit_checks::{Check, MAY_CHANGE, Task};
 use labkit_course::{LabFolder, Submission};
+use labkit_notation::duration::LabDuration;
 use labkit_notation::objects::ObjectRef;
 use labkit_replay::{Grading, Keep, Observation, for_verdicts, grade, steps_by_task};
-use labkit_steps::Step;
+use labkit_steps::{Step, Wait};
 use labkit_text::{Text, text};
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::actions::{etcdctl_step, kubectl_step};
 use crate::effect::kind_of;
 use crate::seeds::{SEED, seeds_for_every_case};
 use names::Names;
 
+/// The time in which damage to the cluster takes effect.
+const DAMAGE_TIME: LabDuration = LabDuration::seconds(60);
+
+/// A check that may test nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SilentCheck {
     /// `task/check`
     pub check: String,
+    /// The reason for the doubt.
     pub what: Text,
 }
 
+/// Returns the checks of a lab that may test nothing.
+///
 /// `failed` has the checks that some run has failed, and `solved` is the solution's run with [`SEED`]. Adds to `runs`.
 pub(crate) fn find(
     lab: &LabFolder,
@@ -36,12 +45,13 @@ pub(crate) fn find(
 ) -> Vec<SilentCheck> {
     let drawn = lab.with_variants_of(SEED);
     let checks = drawn.lab.tasks.iter().flat_map(|task| &task.checks);
-    let unmatched = unmatched(lab, checks.flat_map(|check| check.selectors()).collect(), solved, runs);
+    let unmatched =
+        unmatched_selectors(lab, checks.flat_map(|check| check.selectors()).collect(), solved, runs);
 
     // A check that has not failed yet gets two more chances: without the work, and with damage after it.
     let damage = damage(&drawn, &solved.objects());
     for (index, task) in drawn.lab.tasks.iter().enumerate() {
-        for work in [None, Some(damage.clone())] {
+        for work in [TaskWork::Nothing, TaskWork::SolutionThen(&damage)] {
             if task.checks.iter().any(|check| is_untested(task, check, &failed)) {
                 *runs += 1;
                 failed.extend(failed_without_order(&drawn, index, work));
@@ -75,7 +85,10 @@ impl Evidence<'_> {
     /// Returns the most specific reason why a check may test nothing.
     fn doubt_about(&self, task: &Task, check: &Check) -> Option<Text> {
         if let Some(selector) = check.selectors().iter().find(|selector| self.unmatched.contains(selector)) {
-            return Some(text!("nothing has ever matched `{selector}`", selector = spelled(selector)));
+            return Some(text!(
+                "nothing has ever matched `{selector}`",
+                selector = kubectl_arguments(selector)
+            ));
         }
         if let Some(doubt) = self.names.misspelled_in(check).or_else(|| repeated_part(check)) {
             return Some(doubt);
@@ -111,8 +124,8 @@ pub(crate) fn condition_of(check: &Check) -> Value {
     condition
 }
 
-/// An earlier check that was copied, and then not edited. A rule may repeat a goal, and a goal may pay again once
-/// others have passed.
+/// Returns an earlier check of the task that tests the same, as if it had been copied and not edited. Checks without
+/// points may repeat others, and so may checks that come `after` different ones.
 fn original_of<'a>(check: &Check, task: &'a [Check]) -> Option<&'a Check> {
     let is_same = |earlier: &&Check| {
         earlier.points > 0 && earlier.after == check.after && condition_of(earlier) == condition_of(check)
@@ -120,7 +133,7 @@ fn original_of<'a>(check: &Check, task: &'a [Check]) -> Option<&'a Check> {
     task.iter().take_while(|earlier| earlier.id != check.id && check.points > 0).find(is_same)
 }
 
-/// A part that was copied, and then not edited.
+/// Describes the first part of `all` that is the same as an earlier one.
 fn repeated_part(check: &Check) -> Option<Text> {
     let parts: Vec<Value> = check.all.as_ref()?.0.iter().map(condition_of).collect();
     for (index, part) in parts.iter().enumerate() {
@@ -135,11 +148,12 @@ fn repeated_part(check: &Check) -> Option<Text> {
     None
 }
 
+/// Whether a check without points has no effect unless another check names it in `after`.
 fn needs_dependant(rule: &Check) -> bool {
     rule.id != MAY_CHANGE && rule.answer.is_none()
 }
 
-/// `rule` is written as `task/check`.
+/// Whether some check names a rule in `after`. `rule` is written as `task/check`.
 fn has_dependant(lab: &LabFolder, rule: &str) -> bool {
     lab.lab.tasks.iter().any(|task| {
         let mut named = task.checks.iter().flat_map(|check| &check.after);
@@ -147,15 +161,17 @@ fn has_dependant(lab: &LabFolder, rule: &str) -> bool {
     })
 }
 
-/// A check that compares objects with their earlier state is proved by its selectors.
+/// Whether only a failed run can show that a check works. One that compares objects with their earlier state is proved
+/// by its selectors, and a written answer is graded by a person.
 fn needs_failure(check: &Check) -> bool {
     check.id != MAY_CHANGE
         && check.unchanged.is_none()
         && check.answer.as_ref().is_none_or(|answer| !answer.is_written())
 }
 
-/// A check that forbids something only finds its objects in a wrong solution.
-fn unmatched(
+/// Returns the selectors that match no object in any run of the lab's own submissions. The wrong solutions count too,
+/// because a check that forbids something finds its objects only there.
+fn unmatched_selectors(
     lab: &LabFolder,
     mut selectors: Vec<ObjectRef>,
     solved: &Observation,
@@ -172,13 +188,12 @@ fn unmatched(
     // With other variants, a setup may create other objects.
     let cases = seeds_for_every_case(lab).into_iter().map(|seed| (&lab.solution, seed));
     for (submission, seed) in others.chain(cases) {
-        if !selectors.is_empty() {
-            *runs += 1;
-            Grading::of(lab, submission, &for_verdicts("observed", seed))
-                .run(Keep::Observation)
-                .observation
-                .remove_matched(&mut selectors);
+        if selectors.is_empty() {
+            break;
         }
+        *runs += 1;
+        let run = Grading::of(lab, submission, &for_verdicts("observed", seed)).run(Keep::Observation);
+        run.observation.remove_matched(&mut selectors);
     }
     selectors
 }
@@ -188,26 +203,41 @@ fn damage(lab: &LabFolder, objects: &[Value]) -> Vec<Step> {
     let pods =
         objects.iter().filter(|object| kind_of(object) == "Pod" && object.namespace() != "kube-system");
     let namespaces: BTreeSet<_> = pods.map(Json::namespace).collect();
-    let mut steps: Vec<_> = namespaces
-        .iter()
-        .map(|namespace| json!({"kubectl": format!("delete pods --all -n {namespace} --wait=false")}))
-        .collect();
-    steps.push(match lab.lab.cluster.api_server {
-        Some(_) => json!({"kubectl": "create clusterrolebinding everybody --clusterrole=cluster-admin --group=system:authenticated"}),
-        None => json!({"etcdctl": "del '' --from-key"}),
-    });
-    steps.push(json!({"wait": "60s"}));
-    serde_json::from_value(steps.into()).expect("the steps are valid")
+    let mut steps = Vec::new();
+    for namespace in namespaces {
+        steps.push(kubectl_step(format!("delete pods --all -n {namespace} --wait=false")));
+    }
+    if lab.lab.cluster.api_server.is_some() {
+        let grant =
+            "create clusterrolebinding everybody --clusterrole=cluster-admin --group=system:authenticated";
+        steps.push(kubectl_step(grant.to_owned()));
+    } else {
+        steps.push(etcdctl_step("del '' --from-key".to_owned()));
+    }
+    steps.push(Step { wait: Some(Wait::For(DAMAGE_TIME)), ..Step::default() });
+    steps
 }
 
-/// Grades the solution up to a task, and evaluates each check of that task, whatever its `after`. In that task, it does
-/// nothing, or else the solution's steps and then `more`.
-fn failed_without_order(lab: &LabFolder, index: usize, more: Option<Vec<Step>>) -> Vec<String> {
+/// What a run does in the task whose checks it should fail.
+#[derive(Clone, Copy)]
+enum TaskWork<'a> {
+    Nothing,
+    /// The solution's steps, and then these.
+    SolutionThen(&'a [Step]),
+}
+
+/// Grades the solution of the earlier tasks and then `work`, and returns the failed checks. Each check of the task with
+/// this index is evaluated, whatever its `after`, and its questions stay unanswered.
+fn failed_without_order(lab: &LabFolder, index: usize, work: TaskWork<'_>) -> Vec<String> {
     let mut lab = lab.clone();
     let task = lab.lab.tasks[index].id.clone();
-    let count = if more.is_some() { index + 1 } else { index };
-    let solved = steps_by_task(&lab.lab, &lab.solution.steps).into_iter().filter(|(task, _)| *task < count);
-    let more = more.into_iter().flatten().map(|step| Step { task: Some(task.clone()), ..step });
+    let (solved_tasks, more) = match work {
+        TaskWork::Nothing => (index, Vec::new()),
+        TaskWork::SolutionThen(more) => (index + 1, more.to_vec()),
+    };
+    let solved =
+        steps_by_task(&lab.lab, &lab.solution.steps).into_iter().filter(|(task, _)| *task < solved_tasks);
+    let more = more.into_iter().map(|step| Step { task: Some(task.clone()), ..step });
     let mut submission = Submission {
         steps: solved.flat_map(|(_, steps)| steps).chain(more).collect(),
         ..lab.solution.clone()
@@ -223,8 +253,8 @@ fn failed_without_order(lab: &LabFolder, index: usize, more: Option<Vec<Step>>) 
     grade(&lab, &submission, &for_verdicts("nothing", SEED)).failed()
 }
 
-/// The objects as kubectl names them.
-fn spelled(selector: &ObjectRef) -> String {
+/// Formats a selector as the arguments of kubectl: `pod -n shop -l app=web`.
+fn kubectl_arguments(selector: &ObjectRef) -> String {
     let mut words = selector.kind.to_lowercase();
     if let Some(name) = &selector.name {
         words += &format!("/{name}");

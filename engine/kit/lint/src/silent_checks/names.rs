@@ -31,10 +31,12 @@ const ACTIONS: [&str; 2] = ["setup", "steps"];
 /// The fields of checks that have patterns, in which a name can belong to anything.
 const PATTERNS: [&str; 3] = ["fields", "container", "object"];
 
+/// The words that occur in a lab, with which the names in its checks are compared.
 pub(super) struct Names<'a> {
     /// The lab's page, and all its steps.
     written: String,
     solved: &'a Observation,
+    /// The words of `written` and of the solution's run. Few checks need them.
     words: OnceCell<BTreeSet<String>>,
 }
 
@@ -52,6 +54,7 @@ impl<'a> Names<'a> {
         Names { written, solved, words: OnceCell::new() }
     }
 
+    /// Describes the first name in a check that seems misspelled.
     pub fn misspelled_in(&self, check: &Check) -> Option<Text> {
         self.find(&json!(check))
     }
@@ -86,7 +89,7 @@ impl<'a> Names<'a> {
         }
     }
 
-    /// An account of that name in another namespace is probably the one that was meant.
+    /// Reports a ServiceAccount that exists only in another namespace, which is probably the one that was meant.
     fn missing_account(&self, user: &str) -> Option<Text> {
         let (namespace, name) = user.strip_prefix("system:serviceaccount:")?.split_once(':')?;
         let mut accounts = self.solved.objects();
@@ -121,6 +124,7 @@ impl<'a> Names<'a> {
         (!known.contains(name)).then(|| misspelled(name, similar))
     }
 
+    /// Reports a key of etcd that the lab only mentions with, or only without, a leading slash.
     fn misspelled_key(&self, key: &str) -> Option<Text> {
         let other = key.strip_prefix('/').map_or_else(|| format!("/{key}"), str::to_owned);
         let is_known = |key: &str| {

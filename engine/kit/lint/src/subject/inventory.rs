@@ -2,10 +2,10 @@
 //! commands they use.
 
 use labkit_api::json::{Json, controller_of};
-use labkit_steps::Step;
-use serde_json::{Value, json};
+use labkit_steps::{Delete, Step};
+use serde_json::Value;
 
-use crate::actions::step;
+use crate::actions::apply_step;
 use crate::effect::{is_same, kind_of, title_of};
 
 /// The kinds that students usually write, in an order in which they can be created.
@@ -38,6 +38,7 @@ const KINDS: [&str; 23] = [
 /// The names of objects that controllers create in every namespace.
 const IN_EVERY_NAMESPACE: [&str; 2] = ["default", "kube-root-ca.crt"];
 
+/// Returns the stored objects of the usual kinds, in an order in which they can be created.
 pub(crate) fn of(stored: &[Value]) -> Vec<Value> {
     KINDS
         .iter()
@@ -88,6 +89,7 @@ fn content(object: &Value) -> Value {
     object
 }
 
+/// Removes the fields that are not kept from the mapping at a JSON pointer.
 fn retain(object: &mut Value, pointer: &str, is_kept: impl Fn(&str) -> bool) {
     if let Some(Value::Object(fields)) = object.pointer_mut(pointer) {
         fields.retain(|field, _| is_kept(field.as_str()));
@@ -101,14 +103,20 @@ pub(crate) fn creation(object: &Value) -> Step {
         manifest["metadata"]["annotations"] = annotations.clone();
     }
     retain(&mut manifest, "/spec", |field| !["nodeName", "clusterIP", "clusterIPs"].contains(&field));
-    step(json!({"apply": {"manifest": manifest}}))
+    apply_step(manifest)
 }
 
+/// A step that deletes an object without a grace period.
 pub(crate) fn deletion(object: &Value) -> Step {
-    step(json!({"delete": {
-        "apiVersion": object["apiVersion"], "kind": kind_of(object), "namespace": object["metadata"]["namespace"],
-        "name": object.name(), "gracePeriodSeconds": 0,
-    }}))
+    let delete = Delete {
+        kind: kind_of(object).to_owned(),
+        api_version: object["apiVersion"].as_str().map(str::to_owned),
+        name: Some(object.name().to_owned()),
+        namespace: object["metadata"]["namespace"].as_str().map(str::to_owned),
+        grace_period_seconds: Some(0),
+        ..Delete::default()
+    };
+    Step { delete: Some(delete), ..Step::default() }
 }
 
 /// Lists objects for a finding: `Deployment web, Service web`.

@@ -27,6 +27,7 @@ use inventory::Changes;
 /// Time for a decoy to start, and for a controller to correct a status.
 const SETTLE_TIME: LabDuration = LabDuration::seconds(10);
 
+/// A task under test, with the runs that all of its probes share.
 pub(crate) struct Subject<'a> {
     pub lab: &'a LabFolder,
     pub index: usize,
@@ -40,7 +41,7 @@ pub(crate) struct Subject<'a> {
     pub effect: Effect,
     /// The same for the common kinds, as stored objects.
     pub changes: Changes,
-    pub probed: Mutex<Probed>,
+    pub log: Mutex<ProbeLog>,
 }
 
 /// The state at the end of the task.
@@ -67,9 +68,9 @@ pub struct Finding {
     pub what: Text,
 }
 
-/// The results of some probes.
+/// The counts and the findings of all runs of a task so far.
 #[derive(Debug, Default)]
-pub(crate) struct Probed {
+pub(crate) struct ProbeLog {
     pub probes: u64,
     /// Number of graded runs.
     pub runs: u64,
@@ -85,6 +86,7 @@ impl Outcome {
 }
 
 impl<'a> Subject<'a> {
+    /// Grades the task with this index, with and without the solution's work.
     pub fn new(lab: &'a LabFolder, index: usize) -> Subject<'a> {
         let steps = solution_by_task(lab).swap_remove(index);
         let waits: Vec<Step> = steps.iter().filter(|step| only_waits(step)).cloned().collect();
@@ -92,20 +94,11 @@ impl<'a> Subject<'a> {
         let solved = grade_task(lab, index, steps.clone());
         let skipped = if has_work { grade_task(lab, index, waits) } else { solved.clone() };
         let changes = Changes::between(&skipped.inventory, &solved.inventory);
-        let probed = Mutex::new(Probed { runs: 1, ..Probed::default() });
+        let log = Mutex::new(ProbeLog { runs: 1, ..ProbeLog::default() });
         let mut effect = Effect::between(skipped.stored.clone(), solved.stored.clone());
         effect.restore_spelled_defaults(&steps);
-        let subject = Subject {
-            lab,
-            index,
-            task: &lab.lab.tasks[index],
-            steps,
-            solved,
-            skipped,
-            effect,
-            changes,
-            probed,
-        };
+        let subject =
+            Subject { lab, index, task: &lab.lab.tasks[index], steps, solved, skipped, effect, changes, log };
         if has_work {
             subject.note_run(&subject.skipped);
         }
@@ -114,15 +107,16 @@ impl<'a> Subject<'a> {
 
     fn note_run(&self, outcome: &Outcome) {
         let failed = outcome.checks.iter().filter(|check| check.verdict == Verdict::Failed);
-        let mut probed = self.probed.lock();
-        probed.runs += 1;
-        probed.failed.extend(failed.map(|check| format!("{}/{}", self.task.id, check.id)));
+        let mut log = self.log.lock();
+        log.runs += 1;
+        log.failed.extend(failed.map(|check| format!("{}/{}", self.task.id, check.id)));
     }
 
     pub fn steps_where(&self, is_kept: impl Fn(&Step) -> bool) -> Vec<Step> {
         self.steps.iter().filter(|&step| is_kept(step)).cloned().collect()
     }
 
+    /// Whether a student's submission may contain a step.
     pub fn allows(&self, step: &Step) -> bool {
         waits_or_answers(step) || step.is_allowed(&self.lab.lab.submission.allow)
     }
@@ -136,6 +130,7 @@ impl<'a> Subject<'a> {
         Some(self.grade_in(self.lab, steps))
     }
 
+    /// Grades other steps in the task. `lab` is the subject's lab, or an edited copy.
     pub fn grade_in(&self, lab: &LabFolder, steps: Vec<Step>) -> Outcome {
         let outcome = grade_task(lab, self.index, steps);
         self.note_run(&outcome);
@@ -143,7 +138,7 @@ impl<'a> Subject<'a> {
     }
 
     pub fn count_probe(&self) {
-        self.probed.lock().probes += 1;
+        self.log.lock().probes += 1;
     }
 
     /// Adds a finding, unless no check got it wrong. `what` gets the list of those checks.
@@ -157,7 +152,7 @@ impl<'a> Subject<'a> {
         let checks: Vec<String> = checks.into_iter().map(|check| format!("{task}/{}", check.id)).collect();
         if !checks.is_empty() {
             let finding = Finding { probe: format!("{probe}.{task}"), what: what(&checks.join(", ")) };
-            self.probed.lock().findings.push(finding);
+            self.log.lock().findings.push(finding);
         }
     }
 }
