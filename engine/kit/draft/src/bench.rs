@@ -1,16 +1,18 @@
-//! The lab while it is being written. Every run loads it from the files that the author will get.
+//! Holds a lab while it is being drafted, and runs it with candidate checks. Every run loads the lab from the same
+//! files that the author will get.
 
 use std::collections::BTreeSet;
 
 use labkit_api::json::Json;
 use labkit_course::{LabFolder, MemoryFiles, Submission, load_lab};
 use labkit_lint::effect::{Effect, without_templates};
-use labkit_lint::manifests;
+use labkit_lint::{SEED, manifests};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::to_compact_yaml;
+use labkit_notation::duration::LabDuration;
 use labkit_replay::{GradedRun, Grading, Keep, for_verdicts, grade, steps_by_task, trusted};
 use labkit_reports::report::Report;
-use labkit_steps::Step;
+use labkit_steps::{Step, Wait};
 use labkit_text::{Language, Text, text};
 use serde_json::{Value, json};
 
@@ -22,7 +24,10 @@ use crate::written_check::{WrittenCheck, list_item};
 use crate::{Demonstration, DraftError, LabFiles, cluster};
 
 /// The time that a check gets to settle. In a draft's runs, it passes once for all checks.
-const SETTLING_TIME: &str = "60s";
+const SETTLING_TIME: LabDuration = LabDuration::seconds(60);
+
+/// The beginning of the ids of the checks that a trial tries.
+const TRIED_PREFIX: &str = "try-";
 
 /// The time after a setup in which its pods start.
 const SETUP_TIME: &str = "15s";
@@ -37,6 +42,7 @@ const ID_WORDS_MAX: usize = 3;
 /// Words of a title that the id of its task leaves out.
 const STOP_WORDS: [&str; 9] = ["a", "an", "the", "and", "for", "in", "of", "to", "with"];
 
+/// A lab that is being drafted.
 #[derive(Debug, Clone)]
 pub(crate) struct Bench {
     pub demonstration: Demonstration,
@@ -46,6 +52,7 @@ pub(crate) struct Bench {
     pub tasks: Vec<WrittenTask>,
 }
 
+/// The parts of a task in `lab.yaml` that the draft adds to the demonstration.
 #[derive(Debug, Clone)]
 pub(crate) struct WrittenTask {
     pub id: String,
@@ -153,7 +160,7 @@ impl Bench {
     }
 
     /// A text in the form that `lab.yaml` has for the author's language.
-    fn written(&self, text: &str) -> Value {
+    fn localized(&self, text: &str) -> Value {
         let text = without_templates(&json!(text));
         match self.demonstration.language {
             Language::En => text,
@@ -162,7 +169,7 @@ impl Bench {
     }
 
     pub fn title_of(&self, text: &Text) -> Value {
-        self.written(&text.in_language(self.demonstration.language))
+        self.localized(&text.in_language(self.demonstration.language))
     }
 
     fn lab_yaml(&self) -> String {
@@ -170,13 +177,13 @@ impl Bench {
             "apiVersion": "labkit.dev/v1",
             "kind": "Lab",
             "metadata": {"name": self.demonstration.name},
-            "title": self.written(&self.title()),
+            "title": self.localized(&self.title()),
             "minutes": MINUTES_PER_TASK * self.tasks.len(),
             "cluster": self.cluster,
         });
         let mut tasks = String::new();
         for (index, (demonstrated, written)) in self.demonstration.tasks.iter().zip(&self.tasks).enumerate() {
-            let mut task = json!({"id": written.id, "title": self.written(&demonstrated.title)});
+            let mut task = json!({"id": written.id, "title": self.localized(&demonstrated.title)});
             let add_ons = if index == 0 { &self.add_ons[..] } else { &[] };
             let mut setup: Vec<Value> =
                 add_ons.iter().map(|object| json!({"apply": {"manifest": object}})).collect();
@@ -209,18 +216,8 @@ impl Bench {
 
     /// Loads the lab with other checks in a task. Those that the loader refuses never pass.
     pub fn trial(&self, index: usize, checks: &[Value]) -> Result<Trial, DraftError> {
-        let numbered = |(number, check): (usize, &Value)| {
-            let mut tried = json!({"id": format!("try-{number}"), "title": "try", "points": 1});
-            if check.get("when").is_none() {
-                tried["eventually"] = json!("1s");
-            }
-            for (key, value) in check.as_object().into_iter().flatten() {
-                tried[key] = value.clone();
-            }
-            tried
-        };
         let mut bench = self.clone();
-        let tried = checks.iter().enumerate().map(numbered).map(WrittenCheck::new);
+        let tried = checks.iter().enumerate().map(|(number, check)| tried_check(number, check));
         bench.tasks[index].checks = tried.chain([WrittenCheck::placeholder()]).collect();
         loop {
             let problems = match bench.try_to_load() {
@@ -256,7 +253,7 @@ impl Bench {
     /// simulation.
     pub fn problems(&self) -> Result<Vec<Text>, DraftError> {
         let lab = self.load()?;
-        let report = grade(&lab, &lab.solution, &trusted("draft", 1));
+        let report = grade(&lab, &lab.solution, &trusted("draft", SEED));
         let failed = report.checks().filter(|(_, check)| !check.verdict.is_good());
         let mut problems: Vec<Text> =
             failed.map(|(_, check)| text!("your solution fails the check `{id}`", id = check.id)).collect();
@@ -269,7 +266,8 @@ impl Bench {
         Ok(problems)
     }
 
-    /// A command can fail in a new cluster, for example because it names a pod that has another name there.
+    /// Removes the steps of the solution that fail in a new cluster, and returns a note for each. Such a step may, for
+    /// example, name a pod that has another name there.
     pub fn leave_out_failing_steps(&mut self) -> Result<Vec<Text>, DraftError> {
         let run = self.trial(self.tasks.len() - 1, &[])?.run_solution();
         if let Some(bug) = run.report.bugs.first() {
@@ -286,13 +284,17 @@ impl Bench {
         let mut loaded = lab.solution.steps.iter();
         let mut notes = Vec::new();
         for task in &mut self.demonstration.tasks {
-            task.solution.steps.retain(|_| {
+            for step in std::mem::take(&mut task.solution.steps) {
                 let command = loaded.next().map(Step::command).unwrap_or_default();
-                let failure = failed.iter().find(|(failed_command, _)| **failed_command == command);
-                let Some((_, error)) = failure else { return true };
-                notes.push(text!("`{command}` is left out, because it fails in a new cluster: {error}"));
-                false
-            });
+                match failed.iter().find(|(failed_command, _)| **failed_command == command) {
+                    Some((_, error)) => {
+                        notes.push(text!(
+                            "`{command}` is left out, because it fails in a new cluster: {error}"
+                        ));
+                    }
+                    None => task.solution.steps.push(step),
+                }
+            }
         }
         // A folder of manifests has no steps to leave out.
         if notes.is_empty() {
@@ -333,14 +335,14 @@ impl Trial {
     pub fn run(&self, steps: Vec<Step>) -> Run {
         let id = &self.lab.lab.tasks[self.index].id;
         let earlier = self.solution[..self.index].iter().flatten().cloned();
-        let wait: Step = serde_json::from_value(json!({"wait": SETTLING_TIME})).expect("the step is valid");
+        let wait = Step { wait: Some(Wait::For(SETTLING_TIME)), ..Step::default() };
         let steps = steps.into_iter().chain([wait]).map(|step| Step { task: Some(id.clone()), ..step });
         let submission = Submission { steps: earlier.chain(steps).collect(), ..self.lab.solution.clone() };
         let GradedRun { report, observation, .. } =
-            Grading::of(&self.lab, &submission, &for_verdicts("draft", 1)).run(Keep::Observation);
+            Grading::of(&self.lab, &submission, &for_verdicts("draft", SEED)).run(Keep::Observation);
         let has_passed = |number: usize| {
             let mut checks = report.tasks[self.index].checks.iter();
-            checks.any(|check| check.id == format!("try-{number}") && check.verdict.is_good())
+            checks.any(|check| check.id == tried_id(number) && check.verdict.is_good())
         };
         Run { passed: (0..self.count).map(has_passed).collect(), objects: observation.objects(), report }
     }
@@ -354,11 +356,27 @@ fn id_of_title(title: &str) -> String {
     words.join("-")
 }
 
+fn tried_id(number: usize) -> String {
+    format!("{TRIED_PREFIX}{number}")
+}
+
+/// Completes the condition of a goal to a check that a trial can evaluate.
+fn tried_check(number: usize, condition: &Value) -> WrittenCheck {
+    let mut check = json!({"id": tried_id(number), "title": "try", "points": 1});
+    if condition.get("when").is_none() {
+        check["eventually"] = json!("1s");
+    }
+    for (key, value) in condition.entries() {
+        check[key] = value.clone();
+    }
+    WrittenCheck::new(check)
+}
+
 /// The id of the tried check in which the loader has found a problem.
 fn id_of_check_at(problem: &Diagnostic) -> Option<String> {
     let lines: Vec<_> = problem.source.lines().take(problem.line).collect();
     let id = lines.iter().rev().find_map(|line| line.trim_start().strip_prefix("- id: "))?;
-    id.starts_with("try-").then(|| id.to_owned())
+    id.starts_with(TRIED_PREFIX).then(|| id.to_owned())
 }
 
 /// The field `file` of a step's verb, as in `apply: {file: web.yaml}`.
@@ -367,6 +385,7 @@ fn file_of_step(step: &mut Value) -> Option<&mut Value> {
     verb.get_mut("file")
 }
 
+/// Returns the steps of a setup as they are written in `lab.yaml`, with a final wait.
 fn setup_steps(setup: &Work) -> Vec<Value> {
     if setup.is_empty() {
         return Vec::new();

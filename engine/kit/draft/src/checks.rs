@@ -8,6 +8,7 @@ use crate::goals::{Goal, GoalKind, SolvedTask};
 use crate::written_check::WrittenCheck;
 
 const OUTCOME_POINTS: u32 = 2;
+const OTHER_POINTS: u32 = 1;
 
 pub(crate) fn write(task: SolvedTask<'_>, goals: &[Goal], optional: &[Goal]) -> Vec<WrittenCheck> {
     let mut checks = Vec::new();
@@ -31,12 +32,13 @@ pub(crate) fn write(task: SolvedTask<'_>, goals: &[Goal], optional: &[Goal]) -> 
     checks
 }
 
-/// A required check defines all its aliases, so that the author can delete any other one.
+/// Converts a goal to a check. `earlier` are the required goals before it. A required check defines all its aliases, so
+/// that the author can delete any other one.
 fn check(task: SolvedTask<'_>, goal: &Goal, earlier: &[Goal]) -> Value {
     let mut check = json!({
         "id": goal.id,
         "title": task.bench.title_of(&goal.title),
-        "points": if goal.kind == GoalKind::Outcome { OUTCOME_POINTS } else { 1 },
+        "points": if goal.kind == GoalKind::Outcome { OUTCOME_POINTS } else { OTHER_POINTS },
     });
     // A guard earns nothing by itself. The goals that hold at the start come last.
     if goal.holds_at_start {

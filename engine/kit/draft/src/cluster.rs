@@ -1,5 +1,5 @@
-//! A demonstration gets a cluster that has everything. Its lab gets only what the work has used. Homework gets a cluster like
-//! those that students test it on.
+//! Chooses the `cluster` of `lab.yaml`. The author demonstrates on a cluster with all optional parts, and the drafted
+//! lab gets only those that the work has used. Homework gets a cluster like the local ones that students test it on.
 
 use std::collections::BTreeSet;
 
@@ -28,7 +28,7 @@ struct Part {
     patch: Value,
 }
 
-/// A later preset includes the earlier one.
+/// Returns the optional parts. Their order matters, because a later preset includes the earlier one.
 fn parts() -> [Part; 4] {
     [
         Part {
@@ -69,6 +69,7 @@ pub fn for_demonstration(chosen: Option<&Value>) -> Value {
     cluster
 }
 
+/// Expands the short form of a cluster, which is the name of a preset.
 fn as_mapping(cluster: &Value) -> Value {
     if cluster.is_string() { json!({"preset": cluster}) } else { cluster.clone() }
 }
@@ -113,6 +114,7 @@ pub(crate) fn for_lab(chosen: Option<&Value>, objects: &[Object], usage: Usage) 
     }
 }
 
+/// Returns the smallest cluster in which the objects work.
 fn smallest(objects: &[Object], usage: Usage) -> Value {
     let mut cluster = json!({"preset": "basic"});
     for part in parts() {

@@ -20,6 +20,8 @@ pub struct Update {
 }
 
 impl Update {
+    /// Merges each file of a draft with the author's version.
+    ///
     /// `earlier` is the last [`Update::base`], and `present` reads a file of the lab. `header` becomes the first line of
     /// `lab.yaml`.
     pub fn new(
@@ -70,7 +72,8 @@ fn merge_file(earlier: Option<&Vec<u8>>, present: Option<Vec<u8>>, new: &[u8]) -
     }
 }
 
-/// An editor may have changed the encoding and all line ends. The result keeps the line ends.
+/// Merges three versions of a file. If that fails, it tries again as text, because an editor may have changed the
+/// encoding and all line ends. The result keeps the author's line ends.
 fn merge(earlier: &[u8], present: &[u8], new: &[u8]) -> Option<Vec<u8>> {
     if let Ok(merged) = diffy::merge_bytes(earlier, present, new) {
         return Some(merged);

@@ -51,6 +51,7 @@ pub use work::Work;
 /// The content of files, by their paths in the lab's folder.
 pub type LabFiles = BTreeMap<String, Vec<u8>>;
 
+/// The author's work, from which a lab is drafted.
 #[derive(Debug, Clone)]
 pub struct Demonstration {
     /// The name of the lab.
@@ -89,6 +90,7 @@ pub struct DraftedTask {
     pub checks: Vec<Text>,
 }
 
+/// A drafted lab.
 #[derive(Debug)]
 pub struct Draft {
     pub files: LabFiles,
@@ -104,6 +106,7 @@ pub enum DraftError {
     Other(Text),
 }
 
+/// Writes the files of a lab, with the checks that its demonstration passes.
 pub fn draft(demonstration: Demonstration) -> Result<Draft, DraftError> {
     let mut bench = Bench::new(demonstration);
     let mut notes = bench.leave_out_failing_steps()?;

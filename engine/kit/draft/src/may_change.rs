@@ -8,8 +8,8 @@ use serde_json::Value;
 use crate::goals::{routes_to, uses};
 use crate::objects::{Object, Origin};
 
-/// Besides the objects that the solution changes, these are their neighbours, because a problem can often be repaired at
-/// either end. Returns `None` if the lab has no objects to protect.
+/// Returns `mayChange` of a task, or `None` if the lab has no objects to protect. It lists the objects that the
+/// solution changes and those linked to them, because a problem can often be repaired at either end of a link.
 pub(crate) fn of(effect: &Effect, objects: &[Object]) -> Option<Vec<String>> {
     let changed = effect.changes.iter().filter(|change| !change.is_creation());
     let mut names: Vec<String> = changed.map(|change| kubectl_name(change.object())).collect();

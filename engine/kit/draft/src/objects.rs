@@ -19,6 +19,7 @@ use crate::names::slug;
 /// A longer kind has its short name in ids: `pvc`.
 const KIND_LENGTH_MAX: usize = 12;
 
+/// An object that the setup or the solution has written.
 #[derive(Debug, Clone)]
 pub(crate) struct Object {
     /// The beginning of the ids of its checks, and its alias.
@@ -41,6 +42,7 @@ pub(crate) struct Object {
     pub pod: Option<PodTemplateSpec>,
 }
 
+/// What the solution of a task does to an object.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Origin {
     /// The solution leaves it as it is.
@@ -58,7 +60,8 @@ pub(crate) enum Naming {
     Author,
 }
 
-/// `typed` are the manifests in the solution's files. The objects are in an order in which they can be created.
+/// Returns the objects at the end of a task, in an order in which they can be created. `typed` are the manifests in the
+/// solution's files.
 pub(crate) fn of_effect(
     effect: &Effect,
     typed: &[Value],
@@ -67,22 +70,11 @@ pub(crate) fn of_effect(
 ) -> Vec<Object> {
     let mut objects = Vec::new();
     for stored in &effect.after {
-        let Some(mut manifest) = written(stored) else { continue };
-        let origin = match effect.changes.iter().find(|change| is_same(&change.after, stored)) {
-            None => Origin::Given,
-            Some(change) if change.is_creation() => {
-                let is_source =
-                    |file: &&Value| kind_of(file) == kind_of(stored) && file.name() == stored.name();
-                let source = typed.iter().rfind(is_source).unwrap_or(&Value::Null);
-                let whole = manifest;
-                manifest = without_defaults(&whole);
-                restore_fields(&mut manifest, &whole, source);
-                Origin::Created
-            }
-            Some(change) => {
-                manifest = change.after.clone();
-                Origin::Changed(change.before.clone())
-            }
+        let Some(whole) = written(stored) else { continue };
+        let (origin, manifest) = match effect.changes.iter().find(|change| is_same(&change.after, stored)) {
+            None => (Origin::Given, whole),
+            Some(change) if change.is_creation() => (Origin::Created, stated_fields(&whole, stored, typed)),
+            Some(change) => (Origin::Changed(change.before.clone()), change.after.clone()),
         };
         let kind = ObjectRef::of(stored).kind;
         let pod = pod_pointer(stored).and_then(|pointer| stored.pointer(pointer));
@@ -114,7 +106,16 @@ pub(crate) fn of_effect(
     objects
 }
 
-/// The only object of a kind is called by its kind, and the others by their names.
+/// Returns the manifest of a new object without its defaults, except for those that its file in `typed` spells out.
+fn stated_fields(whole: &Value, stored: &Value, typed: &[Value]) -> Value {
+    let is_source = |file: &&Value| kind_of(file) == kind_of(stored) && file.name() == stored.name();
+    let source = typed.iter().rfind(is_source).unwrap_or(&Value::Null);
+    let mut manifest = without_defaults(whole);
+    restore_fields(&mut manifest, whole, source);
+    manifest
+}
+
+/// Gives each object a unique id. The only object of a kind is called by its kind, and the others by their names.
 fn assign_ids(objects: &mut [Object]) {
     for index in 0..objects.len() {
         let object = &objects[index];

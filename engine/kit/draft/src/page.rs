@@ -7,6 +7,8 @@ use labkit_text::{Language, text};
 use crate::bench::Bench;
 use crate::goals::Goal;
 
+/// Returns the README.
+///
 /// `goals` has the goals of each task.
 pub(crate) fn write(bench: &Bench, goals: &[Vec<Goal>]) -> String {
     let language = bench.demonstration.language;
@@ -41,7 +43,7 @@ fn item(goal: &Goal, language: Language) -> String {
     item
 }
 
-/// A heading of the first two levels would end the task.
+/// Removes the title of a task's text, and lowers its headings of the first two levels, which would end the task.
 fn as_section(instructions: &str) -> String {
     let page = Page::parse(instructions);
     let lower = |block: &Block<'_>| match block.kind {

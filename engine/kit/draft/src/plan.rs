@@ -17,7 +17,8 @@ use crate::{DemonstratedTask, Demonstration, LabFiles, Strictness};
 /// The stage of NAME is NAME-draft, so that the author can also run NAME.
 const SUFFIX: &str = "-draft";
 
-/// A method's `steps` are the [observed steps](labkit_lint::observed_steps) of the stage.
+/// A demonstration in progress. The `steps` of its methods are the [observed steps](labkit_lint::observed_steps) of the
+/// stage.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Plan {
@@ -29,7 +30,7 @@ pub struct Plan {
     tasks: Vec<TaskMark>,
 }
 
-/// The work between two tasks is the setup of the second.
+/// The beginning and the end of a task. The work between two tasks is the setup of the second.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct TaskMark {
@@ -104,7 +105,7 @@ impl Plan {
         [("lab.yaml", to_compact_yaml(&lab)), ("README.md", page)]
     }
 
-    /// Returns the number of the task. It replaces one in which nothing was done.
+    /// Begins a task, and returns its number. It replaces the last task if nothing was done in that one.
     pub fn begin_task(&mut self, title: &str, instructions: Option<String>, steps: &[TimedStep]) -> usize {
         self.forget_undone(steps);
         let begins = Position::after(steps);
@@ -158,6 +159,7 @@ impl Plan {
         })
     }
 
+    /// Removes the marks that refer to steps which the author has undone.
     fn forget_undone(&mut self, steps: &[TimedStep]) {
         self.tasks.retain(|task| task.begins.is_in(steps));
         for task in &mut self.tasks {

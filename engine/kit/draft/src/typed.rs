@@ -28,6 +28,7 @@ const LOCAL_FLAGS: [&str; 15] = [
 
 const LOCAL_COMMANDS: [&str; 5] = ["attach", "cp", "debug", "edit", "port-forward"];
 
+/// One run of kubectl during a demonstration.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Typed {
     /// Without the name of the program.
@@ -116,6 +117,7 @@ impl Typed {
     }
 }
 
+/// Returns the values of a flag, in its short or its long form.
 fn values_of<'a>(arguments: &'a [String], flags: [&str; 2]) -> Vec<&'a str> {
     let mut values = Vec::new();
     for (index, word) in arguments.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The author's work as steps and files, the way a careful person would write them down.
+//! Converts the author's recorded work to the steps and files of a lab, as a person would have written them.
 
 use labkit_api::json::Json;
 use labkit_lint::effect::{kind_of, without_templates};
@@ -17,6 +17,8 @@ const PAUSE: &str = "15s";
 
 /// The letters of the names that Kubernetes generates.
 const GENERATED_LETTERS: &str = "bcdfghjklmnpqrstvwxz2456789";
+const POD_SUFFIX_LENGTH: usize = 5;
+const TEMPLATE_HASH_LENGTH_MIN: usize = 8;
 
 /// A setup, or the solution of a task. Without steps, the files are a folder of manifests.
 #[derive(Debug, Clone, Default)]
@@ -38,7 +40,8 @@ impl Work {
         Work { steps: Vec::new(), files }
     }
 
-    /// `recorded` are steps of a live lab. `taken` has the files of the lab's earlier work, and gets the new ones.
+    /// Converts the steps that a live lab has recorded. `taken` has the files of the lab's earlier work, and gets the
+    /// new ones.
     pub(crate) fn of_recording(
         recorded: &[TimedStep],
         typed: &[Typed],
@@ -46,41 +49,26 @@ impl Work {
         taken: &mut LabFiles,
     ) -> Work {
         let mut work = Work::default();
+        let mut pacing = Pacing { purpose, last_ms: None, is_rolling_out: false, has_written: false };
         let mut rest = recorded;
-        let mut last_time: Option<u64> = None;
-        let mut is_rolling_out = false;
-        let mut has_written = false;
-        while let Some(TimedStep { at_ms: time, step: first }) = rest.first() {
+        while let Some(first) = rest.first() {
             // One typed command can stand for several recorded steps.
             let command =
                 typed.iter().find(|typed| !typed.steps.is_empty() && rest.starts_with(&typed.steps));
-            let count = command.map_or(1, |command| command.steps.len());
-            let changing: Vec<&Step> = rest[..count]
-                .iter()
-                .map(|timed| &timed.step)
-                .filter(|step| !step.effects.are_none())
-                .collect();
+            let (of_command, later) = rest.split_at(command.map_or(1, |command| command.steps.len()));
+            let changing: Vec<&Step> =
+                of_command.iter().map(|timed| &timed.step).filter(|step| !step.effects.are_none()).collect();
             let steps = work.steps_for(command, &changing, taken);
-
-            let has_waited = last_time.is_some_and(|last| time.saturating_sub(last) >= PAUSE_MIN_MS);
-            let may_break_earlier_work = purpose == Purpose::Setup && has_waited && is_edit(first);
-            let needs_container = first.exec.is_some() && (has_waited || has_written);
-            let interrupts_rollout =
-                is_rolling_out && changing.iter().any(|step| rolls_out(step) && is_edit(step));
             if !steps.is_empty() {
-                if may_break_earlier_work || needs_container || interrupts_rollout {
+                if pacing.needs_pause(first, &changing) {
                     work.steps.push(json!({"wait": PAUSE}));
-                    has_written = false;
+                    pacing.has_written = false;
                 }
-                last_time = Some(*time);
+                pacing.last_ms = Some(first.at_ms);
             }
-            is_rolling_out |= changing.iter().any(|step| rolls_out(step));
-            has_written |= changing.iter().any(|step| step.request.is_some());
-
-            for step in &steps {
-                work.steps.push(without_templates(&without_pod_names(step)));
-            }
-            rest = &rest[count..];
+            pacing.note_changes(&changing);
+            work.steps.extend(steps.iter().map(|step| without_templates(&without_pod_names(step))));
+            rest = later;
         }
         work
     }
@@ -119,11 +107,41 @@ impl Work {
     }
 }
 
+/// Decides where a replay has to wait for the cluster. Unlike the author, it sends its commands without delay.
+struct Pacing {
+    purpose: Purpose,
+    /// The time of the last command that was kept.
+    last_ms: Option<u64>,
+    /// Whether an earlier command has written a pod template.
+    is_rolling_out: bool,
+    /// Whether a command has written to the API since the last pause.
+    has_written: bool,
+}
+
+impl Pacing {
+    /// Whether a command needs a pause before it. `first` is its first step, and `changing` are those with an effect.
+    fn needs_pause(&self, first: &TimedStep, changing: &[&Step]) -> bool {
+        let has_waited =
+            self.last_ms.is_some_and(|last_ms| first.at_ms.saturating_sub(last_ms) >= PAUSE_MIN_MS);
+        let may_break_earlier_work = self.purpose == Purpose::Setup && has_waited && is_edit(&first.step);
+        let needs_container = first.step.exec.is_some() && (has_waited || self.has_written);
+        // A controller records a revision only if it has the time to see it.
+        let interrupts_rollout =
+            self.is_rolling_out && changing.iter().any(|step| rolls_out(step) && is_edit(step));
+        may_break_earlier_work || needs_container || interrupts_rollout
+    }
+
+    fn note_changes(&mut self, changing: &[&Step]) {
+        self.is_rolling_out |= changing.iter().any(|step| rolls_out(step));
+        self.has_written |= changing.iter().any(|step| step.request.is_some());
+    }
+}
+
 fn is_edit(step: &Step) -> bool {
     step.request.as_ref().is_some_and(|request| request.method != RequestMethod::Post)
 }
 
-/// A controller records a revision only if it has the time to see it.
+/// Whether a step writes the pod template of a workload.
 fn rolls_out(step: &Step) -> bool {
     let Some(request) = step.request.as_ref().filter(|request| request.path.starts_with("/apis/apps/"))
     else {
@@ -134,6 +152,7 @@ fn rolls_out(step: &Step) -> bool {
     body.pointer("/spec/template").is_some() || body[0]["path"] == "/spec/template"
 }
 
+/// Converts a recorded request to a readable step. Its manifest, if it has one, moves into a file.
 fn from_request(step: &Step, add_file: &mut impl FnMut(&str, &str) -> String) -> Value {
     let mut step = json!(Step { at: None, outcome: None, task: None, after_task: false, ..readable(step) });
     for verb in ["apply", "replace"] {
@@ -149,7 +168,7 @@ fn from_request(step: &Step, add_file: &mut impl FnMut(&str, &str) -> String) ->
     step
 }
 
-/// In another cluster, the pods of a Deployment have other names.
+/// Replaces the name of a Deployment's pod in a kubectl command, because the pod has another one in a new cluster.
 fn without_pod_names(step: &Value) -> Value {
     let Some(command) = step["kubectl"].as_str() else { return step.clone() };
     let Some(GeneratedPod { word, deployment, hash }) = command.split(' ').find_map(GeneratedPod::parse)
@@ -178,12 +197,15 @@ impl GeneratedPod<'_> {
         let is_generated = |part: &str| part.chars().all(|letter| GENERATED_LETTERS.contains(letter));
         let (replica_set, suffix) = word.trim_start_matches("pod/").rsplit_once('-')?;
         let (deployment, hash) = replica_set.rsplit_once('-')?;
-        let fits = suffix.len() == 5 && hash.len() >= 8 && is_generated(suffix) && is_generated(hash);
+        let fits = suffix.len() == POD_SUFFIX_LENGTH
+            && hash.len() >= TEMPLATE_HASH_LENGTH_MIN
+            && is_generated(suffix)
+            && is_generated(hash);
         fits.then_some(GeneratedPod { word, deployment, hash })
     }
 }
 
-/// Names the work of a task that does not go through objects.
+/// Returns a note if a task's solution acts on a node, in a container or in etcd, where no goal can check it.
 pub(crate) fn unchecked(task: &DemonstratedTask) -> Option<Text> {
     let is_inside = |step: &Value| {
         ["node", "exec", "etcdRequest"].iter().any(|verb| step.get(verb).is_some())

@@ -15,7 +15,7 @@ impl WrittenCheck {
         WrittenCheck { check, comment: Vec::new() }
     }
 
-    /// A task needs a check.
+    /// A check that always passes, for a task that has no other. The loader refuses a task without checks.
     pub fn placeholder() -> WrittenCheck {
         WrittenCheck::new(json!({"id": "placeholder", "points": 1, "has": "namespace/default"}))
     }

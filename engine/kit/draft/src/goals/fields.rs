@@ -17,6 +17,7 @@ use crate::objects::{Object, Origin, solution_names};
 /// Maximum number of edits of one object that are undone, one in each run. The others are checked.
 const UNDONE_MAX: usize = 12;
 
+/// Returns the goals for the values of all objects that the solution writes. `outcomes` are the task's other goals.
 pub(super) fn of_objects(task: SolvedTask<'_>, outcomes: &[Goal]) -> Result<Vec<Goal>, DraftError> {
     let required: Vec<Goal> = outcomes.iter().filter(|goal| !goal.is_optional).cloned().collect();
     let mut proposed = Vec::new();
@@ -44,6 +45,7 @@ pub(super) fn of_objects(task: SolvedTask<'_>, outcomes: &[Goal]) -> Result<Vec<
     Ok(goals)
 }
 
+/// Returns the required goal for a new object: its values, or else that it exists, unless other goals imply that.
 fn of_new_object(builder: &mut PatternBuilder<'_>, outcomes: &[Goal]) -> Option<Goal> {
     let object = builder.object;
     builder.replaced.extend(dead_ends(object, builder.objects));
@@ -71,7 +73,7 @@ fn of_new_object(builder: &mut PatternBuilder<'_>, outcomes: &[Goal]) -> Option<
     Some(of_fields(object, "exists", title, json!({"of": object.reference()})))
 }
 
-/// The objects of a namespace share their goal for it.
+/// Returns one optional goal for each topic. The objects of a namespace share the goal for that namespace.
 fn optional_goals(builder: &PatternBuilder<'_>) -> Vec<Goal> {
     let object = builder.object.title();
     let mut goals = Vec::new();
@@ -127,7 +129,8 @@ fn required_values_goal(object: &Object, pattern: Value, objects: &[Object]) -> 
     Goal { values: Some(values), ..of_fields(object, "values", title, has) }
 }
 
-/// Removing a probe or a limit is an easy way out of many repairs.
+/// Returns a guard for the values that the solution leaves alone. Removing a probe or a limit is an easy way out of
+/// many repairs.
 fn kept_values_goal(object: &Object, before: &Value, objects: &[Object]) -> Option<Goal> {
     let kept = unchanged(&without_defaults(before), &without_defaults(&object.manifest))?;
     let pattern = PatternBuilder::new(object, objects).pattern(&Path::default(), &kept, Freedom::Kept)?;

@@ -28,6 +28,7 @@ use crate::objects::{Object, Origin, solution_names};
 pub(crate) use services::routes_to;
 pub(crate) use sources::uses;
 
+/// A condition that the solution of a task meets, and that may become a check.
 #[derive(Debug, Clone)]
 pub(crate) struct Goal {
     /// Goals with the same id become one check.
@@ -51,7 +52,9 @@ pub(crate) struct Goal {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum GoalKind {
+    /// Something that can be observed, such as a running pod.
     Outcome,
+    /// Values in the manifest of an object.
     Fields,
     /// It may hold from the start, and keeps a solution from going too far.
     Guard,
@@ -74,6 +77,7 @@ pub(crate) struct SolvedTask<'a> {
 }
 
 impl Goal {
+    /// A goal about one aspect of an object, such as `runs`. The condition is the verb of a check, as in `lab.yaml`.
     fn new(subject: &Object, aspect: &str, title: Text, condition: Value) -> Goal {
         let goal = Goal::without_subject(&format!("{}-{aspect}", subject.id), title, condition);
         Goal { subject: subject.id.clone(), ..goal }
@@ -94,6 +98,7 @@ impl Goal {
         }
     }
 
+    /// Notes that the goal covers the value at a JSON pointer, which then needs no check of its own.
     fn replacing(mut self, object: &Object, pointer: impl Into<String>) -> Goal {
         self.replaces.push(Place { object: object.id.clone(), pointer: pointer.into() });
         self
@@ -189,7 +194,7 @@ impl SolvedTask<'_> {
         Ok(goals)
     }
 
-    /// The lab with these goals, for the solution's own names.
+    /// Loads the lab with these goals as its checks, with the solution's own names in place of aliases.
     pub fn trial(self, goals: &[Goal]) -> Result<Trial, DraftError> {
         let names = solution_names(self.objects);
         let mut checks: Vec<Value> = goals.iter().map(Goal::check).collect();

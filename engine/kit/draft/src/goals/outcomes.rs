@@ -1,4 +1,4 @@
-//! Proposes what runs, what has finished, and what is gone.
+//! Proposes goals for the state of objects at the end of a task: running workloads, finished Jobs, deleted objects.
 
 use k8s_openapi::api::apps::v1::ReplicaSet;
 use k8s_openapi::api::batch::v1::Job;
@@ -48,7 +48,8 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
     goals
 }
 
-/// A bare pod beside a workload is a client for trying things out, unless another goal involves it.
+/// Makes the goal for a bare pod optional if no other goal involves the pod. Beside a workload, it is probably a client
+/// for trying things out.
 pub(super) fn make_helper_pods_optional(goals: &mut [Goal], objects: &[Object]) {
     if !objects.iter().any(|object| object.pod.is_some() && object.kind != "Pod" && object.has_free_values) {
         return;
@@ -61,7 +62,8 @@ pub(super) fn make_helper_pods_optional(goals: &mut [Goal], objects: &[Object]) 
     }
 }
 
-/// A workload of the lab keeps its image, because another one would be a way around most repairs.
+/// Proposes that a workload runs. One that the lab provides must keep its image, because another image would be a way
+/// around most repairs.
 fn runs(workload: &Object) -> Goal {
     let title = text!("{object} runs", object = workload.title());
     let image = workload.containers().first().and_then(|container| container.image.as_deref());
@@ -74,6 +76,7 @@ fn runs(workload: &Object) -> Goal {
     Goal::new(workload, "runs", title, json!({"runs": runs}))
 }
 
+/// Proposes that a pod completes, unless it always restarts.
 fn succeeds(pod: &Object) -> Option<Goal> {
     if pod.pod_spec()?.restart_policy.as_deref() == Some("Always") {
         return None;
@@ -82,6 +85,7 @@ fn succeeds(pod: &Object) -> Option<Goal> {
     Some(Goal::new(pod, "completes", title, json!({"pods": {"of": pod.reference(), "are": "Succeeded"}})))
 }
 
+/// Proposes that a Job completes, and that it fails if any of its pods has.
 fn end_of_job(job: &Object) -> Vec<Goal> {
     let object = job.title();
     let completes = json!({"condition": {"of": job.reference(), "type": "Complete"}});
@@ -93,6 +97,7 @@ fn end_of_job(job: &Object) -> Vec<Goal> {
     goals
 }
 
+/// Proposes that a Job was started by hand from a CronJob.
 fn started_job(cron_job: &Object, effect: &Effect) -> Option<Goal> {
     let is_manual = |metadata: &ObjectMeta| {
         metadata.annotations.as_ref().is_some_and(|annotations| annotations.contains_key(INSTANTIATE))
@@ -111,7 +116,7 @@ fn started_job(cron_job: &Object, effect: &Effect) -> Option<Goal> {
     Some(Goal::new(cron_job, "started", title, json!({"has": has})))
 }
 
-/// Only the ReplicaSets of a Deployment show the images that it has had before its present ones.
+/// Proposes that a Deployment has had other images before its present ones. Only its ReplicaSets show them.
 fn rollback(deployment: &Object, effect: &Effect) -> Vec<Goal> {
     let mut goals = Vec::new();
     let revisions = created::<ReplicaSet>(effect, "ReplicaSet");
@@ -138,7 +143,7 @@ fn rollback(deployment: &Object, effect: &Effect) -> Vec<Goal> {
     goals
 }
 
-/// A drain changes no workload, but its pods leave the node.
+/// Proposes that the pods of each workload have left a cordoned node.
 fn drained(node: &Object, objects: &[Object]) -> Vec<Goal> {
     if node.typed::<Node>().and_then(|node| node.spec?.unschedulable) != Some(true) {
         return Vec::new();
@@ -150,6 +155,7 @@ fn drained(node: &Object, objects: &[Object]) -> Vec<Goal> {
     objects.iter().filter(|object| object.keeps_running()).map(has_left).collect()
 }
 
+/// Proposes that a claim is bound, and to which volume if the lab has written that.
 fn bound(claim: &Object, objects: &[Object]) -> Option<Goal> {
     let volume_name = claim.typed::<PersistentVolumeClaim>()?.spec?.volume_name?;
     let mut fields = json!({"status": {"phase": "Bound"}});
@@ -162,7 +168,7 @@ fn bound(claim: &Object, objects: &[Object]) -> Option<Goal> {
     Some(goal.replacing(claim, "/spec/volumeName").replacing(claim, "/spec/selector"))
 }
 
-/// A budget counts the pods that it selects, whichever labels they have.
+/// Proposes that a disruption budget counts the right number of pods, whichever labels it selects.
 fn covered_pods(budget: &Object) -> Option<Goal> {
     let count = budget.typed::<PodDisruptionBudget>()?.status?.expected_pods;
     let title = text!("{object} covers the required pods", object = budget.title());
@@ -177,7 +183,7 @@ fn gone(deleted: &Value) -> Goal {
     Goal::without_subject(&id, title, json!({"gone": kubectl_name(deleted)}))
 }
 
-/// `--cascade=orphan` deletes a workload, but not its pods.
+/// Proposes that the pods of a deleted workload keep running, as after `--cascade=orphan`.
 fn orphans(deleted: &Value) -> Option<Goal> {
     let (key, value) = deleted.pointer("/spec/selector/matchLabels")?.as_object()?.iter().next()?;
     let of = format!("pods -l {key}={} -n {}", value.text(), deleted.namespace());

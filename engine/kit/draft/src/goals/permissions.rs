@@ -1,9 +1,9 @@
-//! Proposes who may do what, whichever roles and bindings grant it.
+//! Proposes goals for RBAC: the permissions that a user has and lacks, whichever roles and bindings grant them.
 
 use k8s_openapi::api::rbac::v1::{PolicyRule, RoleRef, Subject};
 use labkit_api::Scope;
 use labkit_notation::objects::built_in_kind;
-use labkit_text::text;
+use labkit_text::{Text, text};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -16,9 +16,21 @@ const OTHER_NAMESPACE: &str = "anywhere";
 
 /// The usual built-in roles have too many rules to list, so two permissions identify each.
 const BUILT_IN_ROLES: [BuiltInRole; 3] = [
-    BuiltInRole { name: "view", allows: ("list", "pods"), denies: ("get", "secrets") },
-    BuiltInRole { name: "edit", allows: ("create", "deployments"), denies: ("create", "rolebindings") },
-    BuiltInRole { name: "admin", allows: ("create", "rolebindings"), denies: ("create", "resourcequotas") },
+    BuiltInRole {
+        name: "view",
+        allows: Access { verb: "list", resource: "pods" },
+        denies: Access { verb: "get", resource: "secrets" },
+    },
+    BuiltInRole {
+        name: "edit",
+        allows: Access { verb: "create", resource: "deployments" },
+        denies: Access { verb: "create", resource: "rolebindings" },
+    },
+    BuiltInRole {
+        name: "admin",
+        allows: Access { verb: "create", resource: "rolebindings" },
+        denies: Access { verb: "create", resource: "resourcequotas" },
+    },
 ];
 
 /// Each of these shows a user the content of an object, so a role with one of them may have all.
@@ -26,10 +38,15 @@ const READING_VERBS: [&str; 3] = ["get", "list", "watch"];
 
 struct BuiltInRole {
     name: &'static str,
-    /// A verb and a resource.
-    allows: (&'static str, &'static str),
+    allows: Access,
     /// A permission that only the next stronger role has.
-    denies: (&'static str, &'static str),
+    denies: Access,
+}
+
+#[derive(Clone, Copy)]
+struct Access {
+    verb: &'static str,
+    resource: &'static str,
 }
 
 /// The fields that a RoleBinding and a ClusterRoleBinding have in common.
@@ -58,6 +75,7 @@ struct Grant<'a> {
     namespace: Option<String>,
 }
 
+/// The subject of a binding, as the checks `can` and `canOnly` name it.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 struct User {
     #[serde(rename = "as")]
@@ -82,6 +100,7 @@ struct Permission {
     name: Option<String>,
 }
 
+/// The fields of the check `can`.
 #[derive(Serialize)]
 struct Request<'a> {
     #[serde(flatten)]
@@ -104,6 +123,7 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Vec<Goal> {
     goals
 }
 
+/// Returns one grant for each subject of each binding.
 fn grants(objects: &[Object]) -> Vec<Grant<'_>> {
     let mut grants = Vec::new();
     for binding in objects.iter().filter(|object| object.kind.ends_with("RoleBinding")) {
@@ -151,6 +171,7 @@ fn user(subject: &Subject, namespace: &str, account: Option<&Object>) -> User {
 }
 
 impl Grant<'_> {
+    /// Proposes that the user has a permission.
     fn can(&self, permission: Permission) -> Goal {
         let title = text!("{user} has the required permissions", user = self.user.title);
         let mut goal = self.goal("can", title, json!({"can": self.request(permission)}));
@@ -161,12 +182,13 @@ impl Grant<'_> {
         }
     }
 
+    /// Proposes a condition that keeps the user from having too many permissions.
     fn limit(&self, condition: Value) -> Goal {
         self.goal("nothing-more", text!("{user} has no other permissions", user = self.user.title), condition)
             .into_guard()
     }
 
-    fn goal(&self, aspect: &str, title: labkit_text::Text, condition: Value) -> Goal {
+    fn goal(&self, aspect: &str, title: Text, condition: Value) -> Goal {
         let goal = Goal::without_subject(&format!("{}-{aspect}", self.user.id), title, condition);
         Goal { subject: self.binding.id.clone(), ..goal }
     }
@@ -180,6 +202,7 @@ impl Grant<'_> {
         json!(Request { user: &self.user, permission })
     }
 
+    /// Returns the permissions of the role. Of a built-in role, it returns only the one that identifies it.
     fn allowed(&self) -> Vec<Permission> {
         let Some(role) = self.role else {
             return self.built_in_role().map(|role| self.permission(role.allows)).into_iter().collect();
@@ -188,6 +211,7 @@ impl Grant<'_> {
         rules.iter().flat_map(|rule| self.of_rule(rule)).collect()
     }
 
+    /// For a built-in role, proposes that the user lacks a permission of the next stronger one.
     fn denied(&self) -> Option<Goal> {
         let mut request = self.request(self.permission(self.built_in_role()?.denies));
         request["is"] = json!(false);
@@ -201,7 +225,7 @@ impl Grant<'_> {
         BUILT_IN_ROLES.iter().find(|role| role.name == self.role_name)
     }
 
-    fn permission(&self, (verb, resource): (&str, &str)) -> Permission {
+    fn permission(&self, Access { verb, resource }: Access) -> Permission {
         Permission {
             verb: verb.to_owned(),
             resource: resource.to_owned(),
@@ -235,7 +259,7 @@ impl Grant<'_> {
     }
 }
 
-/// `deployments.apps`
+/// Qualifies a resource with its API group among those of a rule: `deployments.apps`.
 fn with_group(plural: &str, groups: &[String]) -> String {
     let is_listed = |group: &&str| groups.iter().any(|listed| listed == group || listed == "*");
     let built_in = built_in_kind(plural).map(|kind| kind.group).filter(is_listed);
@@ -245,6 +269,8 @@ fn with_group(plural: &str, groups: &[String]) -> String {
     }
 }
 
+/// Proposes that the user has only the permissions of all its grants.
+///
 /// Returns `None` if a built-in role applies to the whole cluster, because then nothing limits the user.
 fn nothing_more(grant: &Grant<'_>, grants: &[Grant<'_>]) -> Option<Goal> {
     let mut rules = Vec::new();

@@ -23,6 +23,7 @@ const DNS_SERVER: &str = "kube-dns.kube-system:53";
 
 /// The namespace of the second pod that a trial starts.
 const ELSEWHERE: &str = "elsewhere";
+const POD_START_TIME: &str = "15s";
 
 #[derive(Clone, Copy)]
 struct Connection<'a> {
@@ -50,6 +51,7 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Result<Vec<Goal>, DraftError> {
     let mut goals: Vec<Goal> = connections.iter().map(|connection| open(connection.reach())).collect();
     let are_open = task.trial(&goals)?.run_solution().passed;
     for (connection, is_open) in connections.into_iter().zip(are_open) {
+        // A connection that the solution leaves open should still be blocked on another port.
         let port = if is_open { SPARE_PORT } else { connection.port };
         goals.push(blocked(Connection { port, ..connection }.reach()));
     }
@@ -66,10 +68,16 @@ pub(super) fn propose(task: SolvedTask<'_>) -> Result<Vec<Goal>, DraftError> {
 
 impl Connection<'_> {
     fn reach(self) -> Value {
-        json!({"from": self.client.reference(), "to": format!(":{}", self.port), "server": self.server.reference()})
+        reach(&self.client.reference(), &self.server.reference(), self.port)
     }
 }
 
+/// Returns the fields of a `reach` check from the pods of a client to a port of the pods of a server.
+fn reach(client: &Value, server: &Value, port: i32) -> Value {
+    json!({"from": client, "to": format!(":{port}"), "server": server})
+}
+
+/// Returns all connections between two different workloads.
 fn connections<'a>(workloads: &[&'a Object], policies: &[&Object]) -> Vec<Connection<'a>> {
     let mut connections = Vec::new();
     for server in workloads {
@@ -81,12 +89,12 @@ fn connections<'a>(workloads: &[&'a Object], policies: &[&Object]) -> Vec<Connec
     connections
 }
 
-/// A workload that declares no port is tried on those of the policies.
+/// Returns the ports on which a workload is tried: those that it declares, else those of the policies, else 80.
 fn ports_of(server: &Object, policies: &[&Object]) -> BTreeSet<i32> {
     let declared = server.containers().iter().flat_map(|container| container.ports.iter().flatten());
     let mut ports: BTreeSet<i32> = declared.map(|port| port.container_port).collect();
     if ports.is_empty() {
-        ports.extend(policies.iter().flat_map(|policy| named_ports(policy)));
+        ports.extend(policies.iter().flat_map(|policy| numbered_ports(policy)));
     }
     if ports.is_empty() {
         ports.insert(HTTP_PORT);
@@ -94,7 +102,8 @@ fn ports_of(server: &Object, policies: &[&Object]) -> BTreeSet<i32> {
     ports
 }
 
-fn named_ports(policy: &Object) -> Vec<i32> {
+/// Returns the ports in the rules of a policy that are given as numbers.
+fn numbered_ports(policy: &Object) -> Vec<i32> {
     let Some(spec) = policy.typed::<NetworkPolicy>().and_then(|policy| policy.spec) else {
         return Vec::new();
     };
@@ -115,21 +124,21 @@ fn applies_to(policy: &Object, workload: &Object) -> bool {
         && LabelSelector::from_value(&json!(selector)).is_ok_and(|selector| workload.has_pods_for(&selector))
 }
 
-/// A lab may have no pod that its policies keep away, so a trial starts one beside the workload, and one in another namespace.
+/// Proposes that a workload cannot exchange traffic with unknown pods. The lab may have none, so a trial starts one
+/// beside the workload, and one in another namespace.
 fn isolation(workload: &Object, subject: &Object, policies: &[&Object]) -> Vec<Goal> {
     let namespaces = [workload.namespace_in_checks(), ELSEWHERE.to_owned()];
     let mut when = vec![json!({"kubectl": format!("create namespace {ELSEWHERE}")})];
     let mut reaches = Vec::new();
     for namespace in namespaces {
         when.push(json!({"kubectl": format!("run stranger -n {namespace} --image=nginx")}));
-        let stranger = format!("pod/stranger -n {namespace}");
-        reaches
-            .push(json!({"from": workload.reference(), "to": format!(":{HTTP_PORT}"), "server": stranger}));
+        let stranger = Value::from(format!("pod/stranger -n {namespace}"));
+        reaches.push(reach(&workload.reference(), &stranger, HTTP_PORT));
         if let Some(port) = ports_of(workload, policies).first() {
-            reaches.push(json!({"from": stranger, "to": format!(":{port}"), "server": workload.reference()}));
+            reaches.push(reach(&stranger, &workload.reference(), *port));
         }
     }
-    when.push(json!({"wait": "15s"}));
+    when.push(json!({"wait": POD_START_TIME}));
     let title = text!("{object} is isolated from other pods", object = workload.title());
     let goal = |reach: Value| Goal {
         when: when.clone(),
@@ -144,7 +153,7 @@ fn as_blocked(mut reach: Value) -> Value {
     json!({"reach": reach})
 }
 
-/// The same traffic can be described by many rules, in any number of policies.
+/// Lets a goal stand for the specs of all policies, because many sets of rules describe the same traffic.
 fn replacing_all(goal: Goal, policies: &[&Object]) -> Goal {
     policies.iter().fold(goal, |goal, policy| goal.replacing(policy, "/spec"))
 }

@@ -1,4 +1,4 @@
-//! Proposes which pods a Service selects, and where the requests to a Service or an Ingress arrive.
+//! Proposes goals for Services and Ingresses: which pods a Service selects, and where requests arrive.
 
 use k8s_openapi::api::core::v1::Service;
 use labkit_checks::Route;
@@ -8,8 +8,9 @@ use serde_json::json;
 use super::Goal;
 use crate::objects::{Object, find};
 
+/// The ingress controller, which also sends the requests of the checks, and its address.
 const CONTROLLER: &str = "deployment/ingress-nginx-controller -n ingress-nginx";
-const ENTRANCE: &str = "http://ingress-nginx-controller.ingress-nginx";
+const CONTROLLER_URL: &str = "http://ingress-nginx-controller.ingress-nginx";
 
 pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
     let mut goals = Vec::new();
@@ -56,7 +57,7 @@ pub(super) fn dead_ends(object: &Object, objects: &[Object]) -> Vec<String> {
     Route::all_of(&object.stored).into_iter().filter(is_dead).flat_map(|route| route.pointers).collect()
 }
 
-/// If the lab has other pods beside those of the Service, the Service must leave them out.
+/// Proposes that a Service selects the pods of its workloads. If the lab has other pods, it must leave them out.
 fn selected_pods(service: &Object, objects: &[Object]) -> Vec<Goal> {
     let neighbours =
         objects.iter().filter(|object| object.keeps_running() && object.namespace == service.namespace);
@@ -75,7 +76,7 @@ fn selected_pods(service: &Object, objects: &[Object]) -> Vec<Goal> {
     selected.iter().map(goal).collect()
 }
 
-/// The Service's own pods are the client, so that the goal depends on no other workload.
+/// Proposes that a Service answers on its ports. Its own pods are the client, so the goal needs no other workload.
 fn open_ports(service: &Object, objects: &[Object]) -> Option<Goal> {
     let client = objects.iter().find(|workload| workload.keeps_running() && service.selects(workload))?;
     let ports = service.typed::<Service>()?.spec?.ports?;
@@ -88,14 +89,15 @@ fn open_ports(service: &Object, objects: &[Object]) -> Option<Goal> {
     Some(goal)
 }
 
-/// The host and the path are only an address, unless the path is what tells the Services of the Ingress apart.
+/// Proposes that the requests for one route of an Ingress reach the right workload. The host and the path are free,
+/// unless the path is what tells the Services of the Ingress apart.
 fn arrives(ingress: &Object, route: &Route, routes: &[Route], objects: &[Object]) -> Vec<Goal> {
     let service = find(objects, "Service", &ingress.namespace, &route.service);
     let Some(workload) = service.and_then(|service| objects.iter().find(|other| service.selects(other)))
     else {
         return Vec::new();
     };
-    let url = format!("{ENTRANCE}{}", route.path);
+    let url = format!("{CONTROLLER_URL}{}", route.path);
     let mut reach = json!({"from": CONTROLLER, "to": url, "server": workload.reference()});
     let mut exact = reach.clone();
     if let Some(host) = &route.host {
@@ -103,7 +105,7 @@ fn arrives(ingress: &Object, route: &Route, routes: &[Route], objects: &[Object]
     }
     reach["through"] = format!("ingresses -n {}", workload.namespace_in_checks()).into();
     if routes.iter().all(|other| other.service == route.service || other.path == route.path) {
-        reach["to"] = ENTRANCE.into();
+        reach["to"] = CONTROLLER_URL.into();
     }
     let aspect = format!("to-{}", workload.id);
     let workload = workload.title();

@@ -34,8 +34,8 @@ pub(super) fn propose(objects: &[Object]) -> Vec<Goal> {
             let pointer = format!("{spec_pointer}/containers/{index}");
             let consumer =
                 Consumer { workload, container, spec, spec_pointer: &spec_pointer, pointer, objects };
-            goals.extend(consumer.mounts());
-            goals.extend(consumer.variables());
+            goals.extend(consumer.goals_for_mounts());
+            goals.extend(consumer.goals_for_variables());
         }
     }
     goals
@@ -64,26 +64,22 @@ fn refers_to(reference: Reference<'_>, object: &Object) -> bool {
 }
 
 impl Consumer<'_> {
-    fn mounts(&self) -> Vec<Goal> {
+    fn goals_for_mounts(&self) -> Vec<Goal> {
         let volumes = self.spec.volumes.as_deref().unwrap_or_default();
         let mut goals = Vec::new();
         for (index, mount) in self.container.volume_mounts.iter().flatten().enumerate() {
             let Some(volume_index) = volumes.iter().position(|volume| volume.name == mount.name) else {
                 continue;
             };
-            // Admission gives every container of a pod the volume with its token.
-            if self
-                .workload
-                .manifest
-                .pointer(&format!("{}/volumes/{volume_index}", self.spec_pointer))
-                .is_none()
-            {
+            // Skip a volume that the author has not written, such as the token that admission adds.
+            let volume_pointer = format!("{}/volumes/{volume_index}", self.spec_pointer);
+            if self.workload.manifest.pointer(&volume_pointer).is_none() {
                 continue;
             }
             let source =
                 Reference::of_volume(&volumes[volume_index]).first().and_then(|source| self.find(*source));
             let mut of_mount = match source {
-                Some(source) => self.mount_goals(source, &mount.mount_path, volume_index),
+                Some(source) => self.mount_goals(source, &mount.mount_path, volume_pointer),
                 None => self.shared_volume_goals(mount),
             };
             // A field such as `readOnly` needs the path, which tells the mounts apart.
@@ -97,17 +93,19 @@ impl Consumer<'_> {
         goals
     }
 
-    fn mount_goals(&self, source: &Object, path: &str, volume_index: usize) -> Vec<Goal> {
+    /// Proposes that the container mounts an object, such as a ConfigMap.
+    fn mount_goals(&self, source: &Object, path: &str, volume_pointer: String) -> Vec<Goal> {
         let object = self.workload.title();
         let aspect = format!("mounts-{}", source.id);
         let at = |path: &str| self.pods("mounts", json!({path: source.reference()}));
         let title = text!("{object} mounts {source} at {path}", source = source.title());
         let exact = Goal::new(self.workload, &format!("{aspect}-at"), title, at(path));
         Goal::new(self.workload, &aspect, text!("{object} mounts {source}", source = source.title()), at(ANY))
-            .replacing(self.workload, format!("{}/volumes/{volume_index}", self.spec_pointer))
+            .replacing(self.workload, volume_pointer)
             .or_exactly(exact, self.is_lenient_about(source))
     }
 
+    /// Proposes that the container shares a volume with another one in its pod.
     fn shared_volume_goals(&self, mount: &VolumeMount) -> Vec<Goal> {
         if !shared_paths(self.container, self.spec).any(|path| path == mount.mount_path.trim_end_matches('/'))
         {
@@ -122,7 +120,7 @@ impl Consumer<'_> {
             .or_exactly(exact, self.workload.has_free_values)
     }
 
-    fn variables(&self) -> Vec<Goal> {
+    fn goals_for_variables(&self) -> Vec<Goal> {
         let mut goals = Vec::new();
         for (index, variable) in self.container.env.iter().flatten().enumerate() {
             let source = Reference::of_variable(variable).and_then(|source| self.find(source));
@@ -147,7 +145,7 @@ impl Consumer<'_> {
         goals
     }
 
-    /// `pointer` leads to the entry that defines the variable.
+    /// Proposes that a variable comes from an object. `pointer` leads to the entry that defines the variable.
     fn variable_goals(&self, variable: &str, source: &Object, pointer: String) -> Vec<Goal> {
         let object = self.workload.title();
         let aspect = format!("reads-{}", source.id);
@@ -160,12 +158,13 @@ impl Consumer<'_> {
             .or_exactly(exact, self.is_lenient_about(source))
     }
 
-    /// Between two objects of the lab, the path or the name may be the mistake to repair.
+    /// Whether students may choose the path or the name under which the container uses an object. If the lab provides
+    /// both, that may be the mistake to repair.
     fn is_lenient_about(&self, source: &Object) -> bool {
         self.workload.has_free_values || source.has_free_values
     }
 
-    /// A container gets the new value of a ConfigMap or a Secret only when it starts again.
+    /// Proposes that a variable has the value that the solution has changed. That takes a restart of the container.
     fn new_value(&self, variable: &str, source: &Object, key: &str) -> Option<Goal> {
         let Origin::Changed(before) = &source.origin else { return None };
         let value = values_of(source, &source.manifest).remove(key)?;
@@ -178,6 +177,7 @@ impl Consumer<'_> {
         Some(Goal::new(self.workload, "reloaded", title, json!({"runs": runs})))
     }
 
+    /// Returns the condition `pods` for the workload, with one further field.
     fn pods(&self, field: &str, value: Value) -> Value {
         json!({"pods": {"of": self.workload.reference(), field: value}})
     }

@@ -58,6 +58,7 @@ pub(super) enum Topic {
     Wording(String),
 }
 
+/// Builds the required pattern for the fields of one object, and collects the optional ones.
 pub(super) struct PatternBuilder<'a> {
     pub object: &'a Object,
     pub objects: &'a [Object],
@@ -111,7 +112,7 @@ impl<'o> PatternBuilder<'o> {
         }
     }
 
-    /// Returns `None` if nothing in the value is checked.
+    /// Returns the required pattern for a value, or `None` if nothing in it is checked.
     pub fn pattern<'a>(&mut self, path: &Path<'a>, value: &'a Value, freedom: Freedom) -> Option<Value> {
         if self.replaced.contains(&path.pointer) {
             self.leave_to_outcome(path, value);
@@ -183,7 +184,7 @@ impl<'o> PatternBuilder<'o> {
 
     fn list_pattern<'a>(&mut self, path: &Path<'a>, items: &'a [Value], freedom: Freedom) -> Option<Value> {
         // A pod needs its containers, even if nothing in them is checked.
-        let counts = match path.fields.last() {
+        let needs_every_item = match path.fields.last() {
             Some(&"containers") => items.len() > self.implied_containers,
             field => field == Some(&"initContainers"),
         };
@@ -191,17 +192,19 @@ impl<'o> PatternBuilder<'o> {
         for (index, item) in items.iter().enumerate() {
             match self.pattern(&path.item(index), item, freedom) {
                 Some(pattern) => patterns.push(pattern),
-                None if counts => patterns.push(json!({})),
+                None if needs_every_item => patterns.push(json!({})),
                 None => {}
             }
         }
         (!patterns.is_empty()).then(|| patterns.into())
     }
 
+    /// Makes a value optional, because students may choose it.
     pub fn leave_free(&mut self, path: &Path<'_>, value: &Value) {
         self.offer(Topic::Values(path.topic()), path, without_templates(value));
     }
 
+    /// Makes a value optional, because another goal checks its effect.
     pub fn leave_to_outcome(&mut self, path: &Path<'_>, value: &Value) {
         self.offer(Topic::Wording(path.topic()), path, without_templates(value));
     }
@@ -222,6 +225,7 @@ impl<'o> PatternBuilder<'o> {
         }
     }
 
+    /// Returns the reason why a field may differ from the solution's, if there is one.
     fn leeway(&self, fields: &[&str], value: &Value) -> Option<Leeway> {
         match (self.object.kind.as_str(), fields) {
             // Here, the same words are the names of the fields that the author defines.
@@ -248,7 +252,7 @@ impl<'o> PatternBuilder<'o> {
         }
     }
 
-    /// If the lab has no such pods, the labels are all that a check can go by.
+    /// Whether a selector matches some pods of the lab. If not, its labels are all that a check can test.
     fn selects_pods(&self, selector: &Value) -> bool {
         let is_plain = selector.entries().iter().all(|(_, label)| label.is_string());
         let parsed = if is_plain {
@@ -261,7 +265,8 @@ impl<'o> PatternBuilder<'o> {
         })
     }
 
-    /// The only port of a Service is a part of its address. Several ports, and those that the lab's clients know, have a meaning.
+    /// Whether students may choose the port of a Service. That needs a new Service with a single port: several ports,
+    /// and those that the lab's clients know, have a meaning.
     fn has_free_port(&self) -> bool {
         let ports =
             self.object.typed::<Service>().and_then(|service| service.spec?.ports).unwrap_or_default();
@@ -276,6 +281,7 @@ impl<'o> PatternBuilder<'o> {
     }
 }
 
+/// The pattern for a field that only has to be there.
 fn any_value() -> Value {
     json!({"$not": null})
 }
