@@ -26,6 +26,7 @@ pub(crate) struct AssetScript {
     pub file: String,
 }
 
+/// Adds a script to the lab for each node that has assets, and returns these scripts.
 pub(crate) fn asset_scripts(
     assets: &BTreeMap<String, Vec<Asset>>,
     backend: Backend,
@@ -73,7 +74,7 @@ fn commands_for(asset: &Asset, reader: &mut Reader<'_>) -> String {
     commands
 }
 
-/// Text stays readable, so that the author can edit it.
+/// Returns the commands that write a file. Text stays readable in them, so that the author can edit it.
 fn write_command(path: &str, content: &[u8]) -> String {
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
     let make_folder = format!("mkdir -p {}\n", shell_quoted(&format!("{folder}/")));
@@ -99,6 +100,7 @@ fn matching(pattern: &str, reader: &mut Reader<'_>) -> Vec<String> {
     };
     let escaped = regex::escape(pattern.trim_start_matches("./"));
     let expression = escaped.replace(r"\*\*/", "(?:.*/)?").replace(r"\*\*", ".*").replace(r"\*", "[^/]*");
+    // The pattern is escaped, so only one beyond the size limit of a regex fails. That is reported as matching nothing.
     let expression = Regex::new(&format!("^{expression}$"));
     let mut found = listing.files;
     found.retain(|name| expression.as_ref().is_ok_and(|expression| expression.is_match(name)));
@@ -144,6 +146,7 @@ impl Listing {
             match files.read(&path).map_err(|error| error.kind()) {
                 Ok(_) | Err(ErrorKind::FileTooLarge) => listing.files.push(name),
                 Err(ErrorKind::PermissionDenied) => listing.forbidden.push(name),
+                // Any other entry is taken for a folder.
                 Err(_) => {
                     let entries = files.list(path.trim_end_matches('/'));
                     pending.extend(entries.iter().rev().map(|entry| join(&name, entry)));

@@ -71,6 +71,7 @@ impl Scenario {
         Ok(untainted)
     }
 
+    /// Plays the lab to find the setup scripts that fail, and then grades its solution with these failures ignored.
     fn import_with(&self, name: &str, mut adjustments: Adjustments) -> Result<ImportedLab, ImportError> {
         let strict = load(&self.lab_files_with(name, &adjustments))?;
         let mut rehearsal = rehearse(&strict).map_err(ImportError::Boot)?;
@@ -105,6 +106,7 @@ fn load(files: &MemoryFiles) -> Result<LabFolder, ImportError> {
     load_lab(files, "").and_then(LabFolder::with_valid_submissions).map_err(ImportError::Load)
 }
 
+/// Explains why the solution does not earn the point of a task, if it does not.
 fn failure(task: &Task, verification: Verification, graded: Option<&TaskReport>) -> Option<Text> {
     let Some(check) = graded.and_then(|graded| graded.checks.first()) else {
         return Some(text!("The run of the solution has not reached this task."));

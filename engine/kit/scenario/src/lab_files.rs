@@ -41,6 +41,7 @@ impl Scenario {
         files
     }
 
+    /// Returns the content of `lab.yaml`.
     fn definition(&self, name: &str, adjustments: &Adjustments) -> Value {
         let mut setup = vec![json!({"apply": {"manifest": storage_class()}})];
         if adjustments.removes_taint {
@@ -92,7 +93,8 @@ impl Scenario {
         parts.join("\n\n") + "\n"
     }
 
-    /// The commands of the introduction belong to the first task.
+    /// Returns a submission that types the code blocks of each task into a terminal. Those of the introduction belong
+    /// to the first task.
     fn solution(&self, name: &str) -> Value {
         let mut steps = Vec::new();
         let mut intro = Some(&self.intro);
@@ -138,6 +140,7 @@ fn setup_steps(section: &Section, failing: &BTreeSet<String>) -> Vec<Value> {
     section.setup.iter().map(step).collect()
 }
 
+/// Escapes `${`, which would start a template in a lab's files.
 fn without_templates(text: &str) -> String {
     text.replace("${", "$${")
 }

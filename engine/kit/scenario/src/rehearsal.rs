@@ -28,6 +28,7 @@ pub struct ScenarioGap {
     pub text: Text,
 }
 
+/// The results of playing a scenario once.
 #[derive(Debug, Default)]
 pub(crate) struct Rehearsal {
     pub gaps: Vec<ScenarioGap>,
@@ -37,6 +38,7 @@ pub(crate) struct Rehearsal {
     pub verifications: Vec<Verification>,
 }
 
+/// Whether the script of a task passes before and after its solution.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Verification {
     pub passes_before: bool,
@@ -64,7 +66,7 @@ async fn play(world: World, folder: &LabFolder) -> Result<Rehearsal, BootError> 
             // A step fails only if its node is off, which the verification shows.
             let _ = of_solution.collect(run_unlisted(&run, &step)).await;
         }
-        rehearsal.note(SOLUTION, &of_solution);
+        rehearsal.note_gaps(SOLUTION, &of_solution);
         let passes_after = rehearsal.verify(&run, task).await;
         rehearsal.verifications.push(Verification { passes_before, passes_after });
     }
@@ -81,7 +83,7 @@ impl Rehearsal {
             };
             let gaps = Gaps::silent();
             let ended = gaps.collect(script.execute(run)).await;
-            self.note(&script.file, &gaps);
+            self.note_gaps(&script.file, &gaps);
             let error = match ended {
                 Ok(output) => error_of(&output),
                 Err(error) => Some(error),
@@ -97,11 +99,11 @@ impl Rehearsal {
         let script = checks.find_map(|check| check.script.as_ref()).expect("each task has a verification");
         let gaps = Gaps::silent();
         let ended = gaps.collect(script.execute(run)).await;
-        self.note(&script.file, &gaps);
+        self.note_gaps(&script.file, &gaps);
         ended.is_ok_and(|output| output.code == 0)
     }
 
-    fn note(&mut self, file: &str, gaps: &Gaps) {
+    fn note_gaps(&mut self, file: &str, gaps: &Gaps) {
         for gap in gaps.met().iter().filter(|gap| !gap.is_offline()) {
             self.add_gap(file, gap.text());
         }
@@ -114,7 +116,7 @@ impl Rehearsal {
     }
 }
 
-/// A setup prints its progress, so its error output says more.
+/// Describes the failure of a script. It prefers the error output, because a setup prints its progress on the other.
 fn error_of(output: &CommandOutput) -> Option<Text> {
     if output.code == 0 {
         return None;

@@ -112,7 +112,7 @@ fn introduction(index: &Index, reader: &mut Reader<'_>) -> Section {
     intro
 }
 
-/// Also returns the steps after the last verification.
+/// Groups the steps into tasks, each of which ends with a verification. Also returns the steps after the last one.
 fn tasks(steps: &[Step], reader: &mut Reader<'_>) -> (Vec<Task>, Vec<Section>) {
     if steps.iter().all(|step| step.verify.is_empty()) {
         reader.refuse(text!("no step has a `verify` script, but a lab needs at least one check"));

@@ -44,6 +44,7 @@ impl Action {
 }
 
 impl Code {
+    /// Returns the commands or the manifest in the block, or `None` if a student has nothing to enter.
     pub fn block(&self) -> Option<Block> {
         if self.text.trim().is_empty() {
             return None;
@@ -70,7 +71,7 @@ impl Code {
         self.text.starts_with("$ ") || (self.language == "console" && !self.action.executes())
     }
 
-    /// A lab's page decides by the language whether a block has clickable commands.
+    /// Formats the block for a lab's page, where the language decides whether its commands can be clicked.
     pub fn markdown(&self) -> String {
         let (language, text) = match self.block() {
             Some(Block::Commands(_)) if self.is_transcript() => ("console", self.text.clone()),

@@ -28,6 +28,7 @@ static OF_MDBOOK: LazyLock<Regex> =
 
 const BRACE: &str = "&#123;";
 
+/// Escapes the active HTML and the directives in Markdown.
 pub(super) fn markdown(source: &str) -> String {
     let escaped = without_directives(&without_active_html(source));
     let as_text = |directive: &Captures<'_>| {
@@ -103,7 +104,8 @@ fn as_text(tag: &Captures<'_>) -> String {
     tag[0].replace('<', "&lt;")
 }
 
-/// labkit finds no directive in code, except on a line of its own in a block that is only indented.
+/// Escapes `{{` wherever labkit would take it for a directive: outside of code, and on a line of its own in a block
+/// that is only indented.
 fn without_directives(source: &str) -> String {
     let mut code = Vec::new();
     for (event, range) in parser(source).into_offset_iter() {

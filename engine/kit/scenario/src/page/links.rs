@@ -8,6 +8,8 @@ use crate::reader::Reader;
 
 const SCHEMES: [&str; 3] = ["http://", "https://", "mailto:"];
 
+/// Points the links of a page at the copies of their files.
+///
 /// `path` is that of the page in the scenario.
 pub(super) fn relink(path: &str, markdown: &str, reader: &mut Reader<'_>) -> String {
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
@@ -31,7 +33,7 @@ pub(super) fn relink(path: &str, markdown: &str, reader: &mut Reader<'_>) -> Str
     replaced(markdown, replacements)
 }
 
-/// Returns the new target.
+/// Copies the file of a link into the lab, and returns the link's new target.
 fn copy(link: &Link, folder: &str, reader: &mut Reader<'_>) -> Result<String, Text> {
     let target = &link.target;
     // killercoda replaces `{{TRAFFIC_HOST1_80}}` with the address of a port.

@@ -28,6 +28,8 @@ pub(crate) struct ConvertedPage {
 /// A range of a text, and what takes its place.
 type Replacement = (Range<usize>, String);
 
+/// Converts a page, and copies the files that it links to.
+///
 /// `path` is that of the page in the scenario. A first heading that repeats `title` is left out.
 pub(crate) fn convert(path: &str, markdown: &str, title: &str, reader: &mut Reader<'_>) -> ConvertedPage {
     let mut writer = Writer { title, pieces: Vec::new(), pending: String::new(), depth: 0 };
@@ -93,7 +95,7 @@ impl Writer<'_> {
     }
 }
 
-/// Of replacements that overlap, the first one applies.
+/// Applies replacements to a text. Of those that overlap, only the first one applies.
 fn replaced(text: &str, mut replacements: Vec<Replacement>) -> String {
     replacements.sort_by_key(|(range, _)| range.start);
     let mut result = String::new();

@@ -10,14 +10,18 @@ use regex::{Captures, Regex};
 use super::code::{Action, Code};
 use crate::solution::with_input;
 
+/// Matches the opening fence of a code block. The groups are its prefix, the fence, and the language.
 static FENCE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^([ \t>]*)(`{3,}|~{3,})\s*([\w+-]*)[^`]*$"));
 static TRAILING_MARKER: LazyLock<Regex> = LazyLock::new(|| pattern(r"\s*\{\{([^{}]*)\}\}\s*$"));
 static PRE: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\s*<pre(\s[^>]*)?>"));
 static FILE_NAME: LazyLock<Regex> = LazyLock::new(|| pattern(r#"data-filename="([^"]+)""#));
 
 /// Matches a code span with its marker, if it has one.
-static SPAN: LazyLock<Regex> =
-    LazyLock::new(|| pattern(r"(```(.+?)```|``(.+?)``|`([^`]+)`)(?:\{\{([^{}]*)\}\})?"));
+static SPAN: LazyLock<Regex> = LazyLock::new(|| {
+    pattern(
+        r"(?<code>```(?<triple>.+?)```|``(?<double>.+?)``|`(?<single>[^`]+)`)(?:\{\{(?<marker>[^{}]*)\}\})?",
+    )
+});
 
 /// Matches the start of a comment, or a tag of `<details>`. Code spans match too, so that they hide their tags.
 static TAG: LazyLock<Regex> =
@@ -44,6 +48,7 @@ pub(super) fn pattern(expression: &str) -> Regex {
     Regex::new(expression).expect("the pattern is valid")
 }
 
+/// Splits a page into lines of text, code blocks, and the starts and ends of collapsed sections.
 pub(super) fn parts(markdown: &str) -> Vec<Part> {
     let lines = markdown.lines().map(str::to_owned).collect();
     let mut scanner = Scanner { lines, parts: Vec::new(), inline_commands: Vec::new(), indents: Vec::new() };
@@ -75,6 +80,7 @@ impl Scanner {
         }
     }
 
+    /// Handles a comment or a tag of `<details>`. `before` and `after` are the rest of its line.
     fn tag(&mut self, before: &str, tag: &str, after: &str) {
         if !before.trim().is_empty() {
             self.prose(before);
@@ -99,6 +105,7 @@ impl Scanner {
         }
     }
 
+    /// Makes the rest of a line the next line to scan.
     fn put_back(&mut self, rest: &str) {
         if !rest.trim().is_empty() {
             self.lines.push_front(rest.trim_start().to_owned());
@@ -120,6 +127,8 @@ impl Scanner {
         text
     }
 
+    /// Reads a code block after its opening fence.
+    ///
     /// With an action, the closing fence may also follow the last line of code.
     fn fenced_code(&mut self, prefix: &str, fence: &str, language: &str) -> Code {
         let mut code =
@@ -144,33 +153,28 @@ impl Scanner {
         code
     }
 
+    /// Adds a line of text without the markers of its code spans. A command that is the whole line becomes a block.
     fn prose(&mut self, line: &str) {
         if line.trim().is_empty() {
             self.end_paragraph();
         }
         let mut commands = Vec::new();
-        let unmarked = SPAN.replace_all(line, |span: &Captures<'_>| {
-            let Some(action) = span.get(5).and_then(|marker| Action::parse(marker.as_str())) else {
-                return span[0].to_owned();
-            };
-            if action.executes() {
-                let text: String =
-                    (2..=4).filter_map(|group| span.get(group)).map(|text| text.as_str()).collect();
-                commands.push((
-                    span[0].len(),
-                    Code { text: format!("{}\n", text.trim()), action, ..Code::default() },
-                ));
+        for span in SPAN.captures_iter(line) {
+            let Some(action) = action_of(&span).filter(|action| action.executes()) else { continue };
+            let text = ["triple", "double", "single"].into_iter().find_map(|group| span.name(group));
+            let text = format!("{}\n", text.map_or("", |text| text.as_str()).trim());
+            let code = Code { text, action, ..Code::default() };
+            if span[0].len() == line.trim().len() {
+                let prefix = line[..line.len() - line.trim_start().len()].to_owned();
+                return self.push_block(Part::Code(Code { prefix, ..code }));
             }
-            span[1].to_owned()
-        });
-        if let [(length, code)] = commands.as_slice()
-            && *length == line.trim().len()
-        {
-            let prefix = line[..line.len() - line.trim_start().len()].to_owned();
-            return self.push_block(Part::Code(Code { prefix, ..code.clone() }));
+            commands.push(code);
         }
+        let unmarked = SPAN.replace_all(line, |span: &Captures<'_>| {
+            if action_of(span).is_some() { span["code"].to_owned() } else { span[0].to_owned() }
+        });
         self.parts.push(Part::Line(unmarked.into_owned()));
-        self.inline_commands.extend(commands.into_iter().map(|(_, code)| code));
+        self.inline_commands.extend(commands);
     }
 
     fn push_block(&mut self, part: Part) {
@@ -183,7 +187,12 @@ impl Scanner {
     }
 }
 
-/// A block that Katacoda's editor writes into a file becomes a command that does so.
+/// Returns the action in the marker of a match of [`SPAN`], such as `{{exec}}`.
+fn action_of(span: &Captures<'_>) -> Option<Action> {
+    Action::parse(span.name("marker")?.as_str())
+}
+
+/// Converts the content of a `<pre>`. A block that Katacoda's editor writes into a file becomes a command that does so.
 fn preformatted(tag: &str, html: &str) -> Code {
     let text = html.replace("&lt;", "<").replace("&gt;", ">").replace("&quot;", "\"").replace("&amp;", "&");
     let text = format!("{}\n", text.trim_matches('\n'));
