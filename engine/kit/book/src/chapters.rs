@@ -9,7 +9,8 @@ use labkit_course::page::{Directive, Page, without_mentions, without_title};
 use labkit_course::syllabus::{Lesson, Syllabus};
 use labkit_text::{Text, text};
 use mdbook_preprocessor::book::{Book, BookItem, Chapter};
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 
 use crate::commands::CommandPage;
 use crate::directive::{Scope, expand};
@@ -40,13 +41,20 @@ pub struct Contents {
     pub files: BTreeMap<String, Vec<u8>>,
 }
 
+impl Contents {
+    /// Whether the course is another one than labkit's own.
+    pub fn is_custom_course(&self) -> bool {
+        self.pages.is_some()
+    }
+}
+
 /// Completes a book that mdBook has loaded. Both `labkit book build` and the mdBook preprocessor use it.
 pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> {
     let templates = Templates::new(contents.language);
     let course = &contents.course;
     let scope = Scope { templates: &templates, contents, depth: 0, lab: None, lesson: None };
     let mut errors: Vec<Text> = Vec::new();
-    if contents.pages.is_some() {
+    if contents.is_custom_course() {
         book.items = custom_course::keep_student_chapters(std::mem::take(&mut book.items), course);
     }
     let labs_go_after = book.items.iter().position(has_labs);
@@ -55,7 +63,7 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
         let file = format!("src/{}/{file}", contents.chapters_in.code());
         let scope = Scope { depth: chapter.path.as_deref().map_or(0, depth), ..scope };
         let content = expand(&file, &chapter.content, scope, &mut errors);
-        chapter.content = untranslated(contents.chapters_in, scope) + &content;
+        chapter.content = untranslated_note(contents.chapters_in, scope) + &content;
     });
     if let Some(index) = labs_go_after {
         let mut sessions = session_chapters(scope, &mut errors);
@@ -69,22 +77,25 @@ pub fn complete(mut book: Book, contents: &Contents) -> Result<Book, BookError> 
     }
     let pages = contents.pages.iter().flatten().map(|page| author_chapter(page, scope, &mut errors));
     book.items.splice(0..0, pages);
-    if contents.pages.is_some() {
+    if contents.is_custom_course() {
         custom_course::unlink_omitted_pages(&mut book);
     }
-    book.for_each_chapter_mut(|chapter| {
-        let Some(path) = &mut chapter.path else { return };
-        // The theme builds its links from the paths.
-        path.set_extension("html");
-        // In a custom course, the numbers in labkit's chapters do not refer to the labs of that course.
-        if contents.pages.is_none() || chapter.source_path.is_none() {
-            chapter.content = lab_numbers::link(&chapter.content, course, &"../".repeat(depth(path)));
-        } else {
-            chapter.content = without_mentions(&chapter.content);
-        }
-        chapter.content.insert_str(0, &language_switch(path, contents));
-    });
+    book.for_each_chapter_mut(|chapter| add_links(chapter, contents));
     if errors.is_empty() { Ok(book) } else { Err(BookError::Directives(errors)) }
+}
+
+/// Links a finished chapter to its translations, and the numbers of labs in it to their pages.
+fn add_links(chapter: &mut Chapter, contents: &Contents) {
+    let Some(path) = &mut chapter.path else { return };
+    // The theme builds its links from the paths.
+    path.set_extension("html");
+    // In a custom course, the numbers in labkit's chapters do not refer to the labs of that course.
+    if contents.is_custom_course() && chapter.source_path.is_some() {
+        chapter.content = without_mentions(&chapter.content);
+    } else {
+        chapter.content = lab_numbers::link(&chapter.content, &contents.course, &"../".repeat(depth(path)));
+    }
+    chapter.content.insert_str(0, &language_switch(path, contents));
 }
 
 /// Reads the page `glossary.md`. Without it there are no terms.
@@ -127,26 +138,37 @@ fn lab_chapter(lab: &LabPage, scope: Scope<'_>, errors: &mut Vec<Text>) -> BookI
     let head = scope.templates.render("lab", &head_of(lab, scope));
     let number = lab.number.as_ref().map(|number| format!("<span class=\"number\">{number}</span> "));
     let title = number.unwrap_or_default() + &plain::to_markdown(&lab.name);
-    let content = format!("# {title}\n\n{head}\n\n{}{prose}", untranslated(lab.written_in, scope));
+    let content = format!("# {title}\n\n{head}\n\n{}{prose}", untranslated_note(lab.written_in, scope));
     chapter(&lab.title, content, &place, &lab.linked_pages, scope, errors)
 }
 
-/// Returns the data for the head of a lab's page. It names the next lab, which the page offers after the last task.
-fn head_of(lab: &LabPage, scope: Scope<'_>) -> Value {
+/// The data for the template `lab`, which is the head of a lab's page.
+#[derive(Serialize)]
+struct LabHead<'a> {
+    #[serde(flatten)]
+    lab: &'a LabPage,
+    /// The page offers the next lab after the last task.
+    next: Option<LabLink<'a>>,
+}
+
+#[derive(Serialize)]
+struct LabLink<'a> {
+    title: &'a str,
+    href: String,
+}
+
+fn head_of<'a>(lab: &'a LabPage, scope: Scope<'a>) -> LabHead<'a> {
     let labs = scope.contents.course.sessions.iter().flat_map(|session| &session.labs);
     let next = labs.skip_while(|other| other.id != lab.id).nth(1);
     let up = "../".repeat(scope.depth);
-    let mut head = json!(lab);
-    head["next"] = match next {
-        Some(next) => json!({"title": next.title, "href": format!("{up}labs/{}/index.html", next.folder)}),
-        None => Value::Null,
-    };
-    head
+    let next =
+        next.map(|next| LabLink { title: &next.title, href: format!("{up}labs/{}/index.html", next.folder) });
+    LabHead { lab, next }
 }
 
 fn author_chapter(page: &AuthorPage, scope: Scope<'_>, errors: &mut Vec<Text>) -> BookItem {
     let scope = Scope { depth: depth(page.place.as_ref()), lesson: lesson_at(&page.place, scope), ..scope };
-    let content = untranslated(page.written_in, scope) + &expand(&page.file, &page.text, scope, errors);
+    let content = untranslated_note(page.written_in, scope) + &expand(&page.file, &page.text, scope, errors);
     chapter(&page.title, content, &page.place, &page.linked_pages, scope, errors)
 }
 
@@ -157,7 +179,7 @@ fn lesson_at<'a>(place: &str, scope: Scope<'a>) -> Option<&'a Lesson> {
 }
 
 /// Returns the note for a page that is not in the book's language. The theme's script reads the page's language from it.
-fn untranslated(written_in: Language, scope: Scope<'_>) -> String {
+fn untranslated_note(written_in: Language, scope: Scope<'_>) -> String {
     let language = scope.templates.language;
     if written_in == language {
         return String::new();

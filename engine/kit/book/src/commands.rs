@@ -36,6 +36,7 @@ pub fn pages(mut program: Command) -> Vec<CommandPage> {
     with_subcommands(&program, &[])
 }
 
+/// Returns the page of a command, followed by those of its visible subcommands.
 fn with_subcommands(command: &Command, parents: &[&Command]) -> Vec<CommandPage> {
     let path = [parents, &[command]].concat();
     let words: Vec<&str> = path.iter().map(|command| command.get_name()).collect();

@@ -2,18 +2,19 @@
 //! blocks are not changed, except that `mermaid` blocks become diagrams.
 
 use handlebars::html_escape;
-use labkit_course::page::{Block, Directive, Host, Kind, Page, PlacedQuiz, Quiz, answer_command};
+use labkit_course::page::{Block, Directive, Host, Kind, Page, PlacedQuiz, Quiz, QuizId, answer_command};
 use labkit_course::syllabus::Lesson;
 use labkit_text::{Text, text};
 use serde::Serialize;
-use serde_json::json;
 
 use crate::Language;
 use crate::chapters::Contents;
 use crate::diagram::Diagram;
+use crate::drills::DrillsPage;
+use crate::exam::ExamPage;
 use crate::figure;
 use crate::kubectl::commands;
-use crate::page::{LabPage, RunPage, TaskPage};
+use crate::page::{CoursePage, LabPage, RunPage, TaskPage};
 use crate::schema::Schema;
 use crate::templates::Templates;
 use crate::timeline::timeline;
@@ -32,6 +33,39 @@ pub struct Scope<'a> {
     pub lab: Option<&'a LabPage>,
     /// Only the quizzes of a lesson count in a reader's record.
     pub lesson: Option<&'a Lesson>,
+}
+
+/// The data for the templates `begin` and `course`.
+#[derive(Serialize)]
+struct CourseData<'a> {
+    /// The relative path from the chapter to the book's root.
+    up: String,
+    course: &'a CoursePage,
+    first: Option<&'a LabPage>,
+}
+
+/// The data for the template `exam`.
+#[derive(Serialize)]
+struct ExamData<'a> {
+    exam: &'a ExamPage,
+    drills: Option<&'a DrillsPage>,
+}
+
+/// The data for the template `quiz`.
+#[derive(Serialize)]
+struct QuizData<'a> {
+    #[serde(flatten)]
+    quiz: &'a Quiz,
+    position: usize,
+    /// The id under which the page records a prediction. Only a quiz in a lesson has one.
+    id: Option<&'a QuizId>,
+}
+
+/// The data for the templates that show the run of a lab.
+#[derive(Serialize)]
+struct RunData<'a, Run> {
+    lab: &'a str,
+    run: Run,
 }
 
 /// Expands the directives of a chapter. Those that fail are added to `errors`, each with its position.
@@ -75,7 +109,7 @@ pub fn expand(file: &str, content: &str, scope: Scope<'_>, errors: &mut Vec<Text
     expanded + &DETAILS_END.repeat(open.len())
 }
 
-/// `body` is what the directive applies to, such as the blocks of a quiz.
+/// Returns the Markdown that replaces a block. `body` is what a directive applies to, such as the blocks of a quiz.
 fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, Text> {
     match &block.kind {
         Kind::Directive(directive) => Ok(format!("\n{}\n\n", render(*directive, body, scope)?.trim_end())),
@@ -97,72 +131,67 @@ fn text_of(block: &Block<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<St
 /// Renders a quiz with an anchor, and with the ID under which the page records a prediction.
 fn render_quiz(placed: &PlacedQuiz<'_>, scope: Scope<'_>) -> String {
     let mut recorded = scope.lesson.into_iter().flat_map(|lesson| &lesson.quizzes);
-    let mut data = json!(placed.quiz);
-    data["position"] = json!(placed.position);
-    data["id"] = json!(recorded.find(|quiz| quiz.id.position == placed.position).map(|quiz| &quiz.id));
+    let id = recorded.find(|quiz| quiz.id.position == placed.position).map(|quiz| &quiz.id);
+    let data = QuizData { quiz: &placed.quiz, position: placed.position, id };
     format!("\n{}\n\n", scope.templates.render("quiz", &data).trim_end())
 }
 
+/// Returns the HTML or Markdown for a directive.
 fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Result<String, Text> {
     let templates = scope.templates;
     let course = &scope.contents.course;
     let details = |name: &str, summary: Text| details_start(name, &summary, templates.language);
-    let of_course = |name| {
-        templates.render(
-            name,
-            &json!({"up": "../".repeat(scope.depth), "course": course, "first": course.first_lab()}),
-        )
-    };
+    let course_data = CourseData { up: "../".repeat(scope.depth), course, first: course.first_lab() };
     Ok(match directive {
         // `chapters` inserts the lab chapters here.
         Directive::Labs => String::new(),
         // No reader sees these.
         Directive::Text(_) => String::new(),
-        Directive::Begin => of_course("begin"),
+        Directive::Begin => templates.render("begin", &course_data),
         Directive::Commands => templates.render("commands", &scope.contents.commands),
-        Directive::Course => of_course("course"),
+        Directive::Course => templates.render("course", &course_data),
         Directive::Drills => course.drills.iter().map(|drills| templates.render("drills", drills)).collect(),
         Directive::Exam => match &course.exam {
-            Some(exam) => templates.render("exam", &json!({"exam": exam, "drills": course.drills})),
+            Some(exam) => templates.render("exam", &ExamData { exam, drills: course.drills.as_ref() }),
             None => String::new(),
         },
         Directive::Schema(file) => schema(file, scope)?,
         Directive::Kubectl(table) => templates.render("kubectl", &commands(table, templates.language)?),
-        Directive::Objectives => templates.render("objectives", lab("objectives", scope)?),
-        Directive::Task(id) => templates.render("task", task(id, lab("task", scope)?)?),
-        Directive::Hints(id) => templates.render("hints", task(id, lab("hints", scope)?)?),
+        Directive::Objectives => templates.render("objectives", require_lab("objectives", scope)?),
+        Directive::Task(id) => templates.render("task", find_task(id, require_lab("task", scope)?)?),
+        Directive::Hints(id) => templates.render("hints", find_task(id, require_lab("hints", scope)?)?),
         Directive::Fold => details("fold", text!("Show the commands")),
         Directive::Solution => {
-            lab("solution", scope)?;
+            require_lab("solution", scope)?;
             details("solution", text!("Show the solution"))
         }
         Directive::Afterwards => {
-            lab("afterwards", scope)?;
+            require_lab("afterwards", scope)?;
             details("afterwards", text!("Open this after the tasks: it contains answers"))
         }
         Directive::Runbook => runbook_start(templates.language),
         // `expand` has rendered the quizzes that are valid.
         Directive::Quiz => Quiz::new(body).map(|_| String::new())?,
         Directive::Question(id) => {
-            lab("question", scope)?;
+            require_lab("question", scope)?;
             question(id, body)
         }
         Directive::Only(host) => {
-            lab("only", scope)?;
+            require_lab("only", scope)?;
             paragraph_for(host, body, scope)
         }
         Directive::Notes => {
             let notes: String = body.iter().map(Block::unquoted).collect();
             format!("<aside class=\"notes\" hidden>\n\n{}\n\n</aside>", notes.trim_end())
         }
-        Directive::Results => render_run("results", lab("results", scope)?, scope, RunPage::clone),
-        Directive::Timeline => render_run("timeline", lab("timeline", scope)?, scope, |run| {
+        Directive::Results => render_run("results", require_lab("results", scope)?, scope, RunPage::clone),
+        Directive::Timeline => render_run("timeline", require_lab("timeline", scope)?, scope, |run| {
             timeline(&run.excerpt, templates.language)
         }),
         Directive::Figure { name, lab: id, options } => {
             let shown = match id {
                 Some(id) => lab_of_course(id, scope)?,
-                None => lab(name, scope)?,
+                None => require_lab(name, scope)?,
             };
             match &shown.run {
                 Some(run) => figure::render(name, options, run, templates)?,
@@ -172,12 +201,14 @@ fn render(directive: Directive<'_>, body: &[Block<'_>], scope: Scope<'_>) -> Res
     })
 }
 
-/// The book shows the command that answers a question. The workbench replaces it with a form.
+/// Renders a question with the command that answers it. The workbench replaces that command with a form.
 fn question(id: &str, body: &[Block<'_>]) -> String {
     let opening = format!("<div class=\"question\" data-question=\"{}\">", html_escape(id));
     format!("{opening}\n\n{}\n\n```\n{}\n```\n\n</div>", markdown_of(body), answer_command(id))
 }
 
+/// Renders a paragraph that is meant for one host: the page, or the reader's own terminal.
+///
 /// A reader of the book may work in either host, so only the running workbench hides the terminal's paragraphs.
 fn paragraph_for(host: Host, body: &[Block<'_>], scope: Scope<'_>) -> String {
     let paragraph = markdown_of(body);
@@ -202,7 +233,8 @@ pub(crate) fn runbook_start(language: Language) -> String {
     details_start("runbook", &text!("Runbook: how it should work"), language)
 }
 
-fn lab<'a>(name: &str, scope: Scope<'a>) -> Result<&'a LabPage, Text> {
+/// Returns the lab of the chapter. Without one, the directive with this name is an error.
+fn require_lab<'a>(name: &str, scope: Scope<'a>) -> Result<&'a LabPage, Text> {
     scope.lab.ok_or_else(|| text!("`{name}` can only be used in a lab's README"))
 }
 
@@ -211,7 +243,7 @@ fn lab_of_course<'a>(id: &str, scope: Scope<'a>) -> Result<&'a LabPage, Text> {
     labs.find(|lab| lab.id == id).ok_or_else(|| text!("there is no lab {name} in this course", name = id))
 }
 
-fn task<'a>(id: &str, lab: &'a LabPage) -> Result<&'a TaskPage, Text> {
+fn find_task<'a>(id: &str, lab: &'a LabPage) -> Result<&'a TaskPage, Text> {
     let ids = || lab.tasks.iter().map(|task| task.id.as_str()).collect::<Vec<_>>().join(", ");
     lab.task(id)
         .ok_or_else(|| text!("{name} has no task {id}; available: {known}", name = lab.id, known = ids()))
@@ -234,7 +266,7 @@ fn render_run<D: Serialize>(
     data: impl FnOnce(&RunPage) -> D,
 ) -> String {
     match &lab.run {
-        Some(run) => scope.templates.render(template, &json!({"lab": lab.id, "run": data(run)})),
+        Some(run) => scope.templates.render(template, &RunData { lab: &lab.id, run: data(run) }),
         None => not_run(scope),
     }
 }

@@ -4,14 +4,13 @@ use labkit_course::drills::{Catalogue, Drill, Drills};
 use labkit_course::page::{Directive, Kind, Page, Reader};
 use labkit_course::translations::choose;
 use serde::Serialize;
-use serde_json::{Value, json};
 
 use crate::Language;
 use crate::directive::{DETAILS_END, runbook_start};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct DrillsPage {
-    /// JSON: the list of `Application` in `drills.js`.
+    /// A list of [`Application`] as JSON, for the page's script.
     applications: String,
     tickets: Vec<Ticket>,
     has_exam: bool,
@@ -26,25 +25,34 @@ struct Ticket {
 
 impl DrillsPage {
     pub(crate) fn new(drills: &Drills, language: Language) -> DrillsPage {
-        let applications: Value =
+        let applications: Vec<Application<'_>> =
             drills.catalogues.iter().map(|catalogue| application(catalogue, language)).collect();
         DrillsPage {
-            applications: applications.to_string(),
+            applications: serde_json::to_string(&applications).expect("applications are plain data"),
             tickets: drills.catalogues.iter().map(|catalogue| ticket(catalogue, language)).collect(),
             has_exam: drills.exam.is_some(),
         }
     }
 }
 
-fn application(catalogue: &Catalogue, language: Language) -> Value {
-    let topics: Vec<_> = catalogue.causes.values().map(|cause| &cause.topic).collect();
-    let drills: Vec<_> = catalogue.pool().map(|drill| row(catalogue, &drill)).collect();
-    json!({
-        "name": catalogue.application,
-        "title": catalogue.title.in_language(language),
-        "topics": topics,
-        "drills": drills,
-    })
+/// The counterpart of `Application` in `drills.js`.
+#[derive(Serialize)]
+struct Application<'a> {
+    name: &'a str,
+    title: String,
+    /// The topic of each cause.
+    topics: Vec<&'a str>,
+    /// One [`row`] for each drill.
+    drills: Vec<Vec<usize>>,
+}
+
+fn application(catalogue: &Catalogue, language: Language) -> Application<'_> {
+    Application {
+        name: &catalogue.application,
+        title: catalogue.title.in_language(language),
+        topics: catalogue.causes.values().map(|cause| cause.topic.as_str()).collect(),
+        drills: catalogue.pool().map(|drill| row(catalogue, &drill)).collect(),
+    }
 }
 
 /// The level of a drill, followed by the indexes of its causes in the catalogue.
@@ -56,6 +64,7 @@ fn row(catalogue: &Catalogue, drill: &Drill<'_>) -> Vec<usize> {
     row
 }
 
+/// Converts the README of an application to a section of the page, with its runbooks collapsed.
 fn ticket(catalogue: &Catalogue, language: Language) -> Ticket {
     let readme = choose(&catalogue.readme, language).map(|(_, readme)| readme);
     let blocks =

@@ -8,7 +8,6 @@ use labkit_course::{Files, LoadedCourse};
 use labkit_notation::document::decode;
 use pulldown_cmark::{Options, Parser};
 use serde::Serialize;
-use serde_json::json;
 
 use crate::Language;
 
@@ -19,8 +18,22 @@ pub struct ExamPage {
     minutes: u32,
     pass_percent: u32,
     domains: Vec<DomainShare>,
-    /// JSON: `Plan` in `practice-paper.js`.
+    /// An [`ExamPlan`] as JSON, for the page's script.
     plan: String,
+}
+
+/// The counterpart of `Plan` in `practice-paper.js`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ExamPlan<'a> {
+    count: u16,
+    minutes: u32,
+    pass_percent: u32,
+    /// The titles of the domains.
+    domains: Vec<&'a String>,
+    taught_in: BTreeMap<String, Lesson>,
+    /// The HTML of each question, by its name.
+    texts: BTreeMap<&'a String, String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -52,25 +65,21 @@ impl ExamPage {
         let titles: Vec<&String> = domains.iter().map(|domain| &domain.title).collect();
         let texts: BTreeMap<&String, String> =
             exam.questions().map(|name| (name, question(files, name, language))).collect();
-        let plan = json!({
-            "count": exam.drills,
-            "minutes": exam.minutes,
-            "passPercent": exam.pass_percent,
-            "domains": titles,
-            "taughtIn": lessons(exam, course, language),
-            "texts": texts,
-        });
-        ExamPage {
+        let plan = ExamPlan {
             count: exam.drills,
             minutes: exam.minutes,
             pass_percent: exam.pass_percent,
-            domains,
-            plan: plan.to_string(),
-        }
+            domains: titles,
+            taught_in: lessons(exam, course, language),
+            texts,
+        };
+        let plan = serde_json::to_string(&plan).expect("a plan is plain data");
+        ExamPage { count: exam.drills, minutes: exam.minutes, pass_percent: exam.pass_percent, domains, plan }
     }
 }
 
-/// A course can take the built-in drills without the labs that teach them.
+/// Returns the lab that teaches each question or topic. Some may have none, because a course can take the built-in
+/// drills without their labs.
 fn lessons(exam: &DrillExam, course: &LoadedCourse, language: Language) -> BTreeMap<String, Lesson> {
     let numbers = course.numbers();
     let lessons = exam.taught_in.iter().filter_map(|(subject, name)| {
@@ -83,6 +92,7 @@ fn lessons(exam: &DrillExam, course: &LoadedCourse, language: Language) -> BTree
 
 /// Returns the text of a question as HTML, so that the book's search does not find it.
 fn question(files: &dyn Files, name: &str, language: Language) -> String {
+    // A README that cannot be read counts as missing, so that the English one takes its place.
     let readme = [language, Language::En].into_iter().find_map(|language| {
         let path = format!("{}/{}", question_folder(name), language.markdown_file("README"));
         decode(&path, &files.read(&path).ok()?).ok()

@@ -44,6 +44,7 @@ pub(crate) fn contents(
     let course = input.course;
     let mut builder = PageBuilder { input, language, places: places(input), files: BTreeMap::new() };
     let sessions = builder.sessions();
+    // Drills that do not load are left out of the book; `labkit lint` reports their problems.
     let drills = labkit_course::load_drills(input.files).ok().flatten();
     let exam = drills.as_ref().and_then(|drills| drills.exam.as_ref());
     let course_page = CoursePage {
@@ -169,9 +170,12 @@ fn places(input: BookInput<'_>) -> Places {
     labs.chain(pages.map(|page| (page.path.clone(), place(page)))).collect()
 }
 
+/// Returns the path of a page in the book.
 fn place(page: &Page) -> String {
+    if page.is_first() {
+        return "index.md".to_owned();
+    }
     match page.path.strip_suffix("/README.md") {
-        _ if page.is_first() => "index.md".to_owned(),
         Some(session) => format!("labs/{session}/index.md"),
         None if page.path.ends_with("/lecturer.md") => format!("labs/{}", page.path),
         None => page.path.clone(),
@@ -184,11 +188,11 @@ fn author_page(page: &Page, default_title: &str, language: Language) -> Option<A
     let (written_in, text) = choose(&page.text, language)?;
     let file = written_in.markdown_file(page.path.trim_end_matches(".md"));
     let name = page.path.rsplit('/').next().unwrap_or_default().trim_end_matches(".md");
-    let other = if name == "README" { default_title } else { name };
+    let fallback_title = if name == "README" { default_title } else { name };
     Some(AuthorPage {
         file,
         place: place(page),
-        title: labkit_course::page::Page::parse(text).title().unwrap_or(other).to_owned(),
+        title: labkit_course::page::Page::parse(text).title().unwrap_or(fallback_title).to_owned(),
         written_in,
         text: text.clone(),
         linked_pages: Vec::new(),

@@ -46,6 +46,7 @@ impl Glossary {
         // `controller manager` is tried before `controller`.
         let patterns: Vec<String> =
             entries.keys().rev().map(|term| regex::escape(term).replace(' ', r"\s+")).collect();
+        // The terms are escaped, so only a glossary beyond the size limit of a regex fails. It then gets no links.
         let terms =
             if entries.is_empty() { None } else { Regex::new(&format!("({})s?", patterns.join("|"))).ok() };
         Glossary { entries, terms }
@@ -74,7 +75,7 @@ impl Glossary {
             let ends_emphasis =
                 after.starts_with('*') && after.trim_start_matches('*').starts_with(char::is_alphanumeric);
             // The link includes the asterisks of an emphasis where it can.
-            let text = if is_bold && start - 2 >= copied {
+            let link_range = if is_bold && start - 2 >= copied {
                 start - 2..end + 2
             } else if is_bold || entry.is_everyday_word || anchors.contains(&entry.anchor) {
                 continue;
@@ -86,9 +87,9 @@ impl Glossary {
                 continue;
             };
             anchors.insert(&entry.anchor);
-            linked.push_str(&page[copied..text.start]);
-            copied = text.end;
-            linked.push_str(&format!("[{}]({up}glossary.md#{})", &page[text], entry.anchor));
+            linked.push_str(&page[copied..link_range.start]);
+            copied = link_range.end;
+            linked.push_str(&format!("[{}]({up}glossary.md#{})", &page[link_range], entry.anchor));
         }
         linked + &page[copied..]
     }

@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use labkit_text::{Language, Text, text};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
 
 /// Name and content of each table, in the order of the page.
 const TABLES: [(&str, &str); 7] = [
@@ -24,6 +23,7 @@ struct Table {
     rows: Vec<Line>,
 }
 
+/// A command in a table file, with its exit code and its output.
 #[derive(Debug, Deserialize)]
 struct Line {
     run: String,
@@ -37,22 +37,45 @@ struct Line {
     err: String,
 }
 
-/// Returns a table for the template. The error message lists all tables.
-pub fn commands(name: &str, language: Language) -> Result<Value, Text> {
+/// The data for the template `kubectl`.
+#[derive(Debug, Serialize)]
+pub struct TablePage {
+    title: String,
+    rows: Vec<Row>,
+}
+
+#[derive(Debug, Serialize)]
+struct Row {
+    run: String,
+    /// The files that the command reads.
+    files: Vec<InputFile>,
+    printed: String,
+    code: i32,
+}
+
+#[derive(Debug, Serialize)]
+struct InputFile {
+    name: String,
+    text: String,
+}
+
+/// Returns the table with a name. If there is none, the error lists all tables.
+pub fn commands(name: &str, language: Language) -> Result<TablePage, Text> {
     let Some((_, source)) = TABLES.iter().find(|(known, _)| *known == name) else {
         let known = TABLES.map(|(name, _)| name).join(", ");
         return Err(text!("unknown table {name}; available: {known}"));
     };
     let table: Table = serde_yaml::from_str(source).expect("the tables are checked by a test");
-    let rows: Vec<Value> = table.rows.iter().map(row).collect();
-    Ok(json!({"title": table.title.for_language(language), "rows": rows}))
+    Ok(TablePage { title: table.title.in_language(language), rows: table.rows.iter().map(row).collect() })
 }
 
-fn row(line: &Line) -> Value {
-    let files: Vec<Value> =
-        line.files.iter().map(|(name, text)| json!({"name": name, "text": text.trim_end()})).collect();
+fn row(line: &Line) -> Row {
+    let files = line
+        .files
+        .iter()
+        .map(|(name, text)| InputFile { name: name.clone(), text: text.trim_end().to_owned() });
     let printed = aligned(format!("{}{}", line.out, line.err).trim_end());
-    json!({"run": line.run, "files": files, "printed": printed, "code": line.code})
+    Row { run: line.run.clone(), files: files.collect(), printed, code: line.code }
 }
 
 /// A line of a command's output.
@@ -100,7 +123,7 @@ mod tests {
     fn every_table_has_rows_and_a_title_in_both_languages() {
         for (name, _) in TABLES {
             let [en, ko] = [Language::En, Language::Ko].map(|language| commands(name, language).unwrap());
-            assert!(en["title"] != ko["title"] && en["rows"][0].is_object(), "{name}");
+            assert!(en.title != ko.title && !en.rows.is_empty(), "{name}");
         }
         assert!(commands("nope", Language::En).unwrap_err().en.contains("available: reads, writes"));
     }

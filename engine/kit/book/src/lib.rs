@@ -55,6 +55,7 @@ use labkit_course::{Files, LoadedCourse, MemoryFiles, Page};
 use labkit_reports::picture::Excerpt;
 use labkit_reports::report::Report;
 use labkit_text::Language;
+use serde::Serialize;
 
 use from_lab::BookInput;
 
@@ -140,6 +141,16 @@ pub fn diagram_of_run(report: &Report, language: Language) -> String {
     figure::diagram_of_report(&Excerpt::of_report(report), language).mermaid
 }
 
+/// The data for the template `run`.
+#[derive(Serialize)]
+struct StandalonePage<'a> {
+    language: &'a str,
+    title: &'a str,
+    style: String,
+    run: timeline::Timeline,
+    diagram: diagram::Diagram,
+}
+
 /// Formats a run as a single HTML page with its diagram and a timeline that can be filtered.
 pub fn page_of_run(report: &Report, language: Language) -> String {
     let excerpt = Excerpt::of_report(report);
@@ -148,13 +159,13 @@ pub fn page_of_run(report: &Report, language: Language) -> String {
         include_str!("../../../../book/theme/picture/standalone.css"),
         include_str!("../../../../book/theme/picture/diagram.css"),
     ];
-    let page = serde_json::json!({
-        "language": language.code(),
-        "title": report.title.for_language(language),
-        "style": styles.concat(),
-        "run": timeline::timeline(&excerpt, templates.language),
-        "diagram": figure::diagram_of_report(&excerpt, templates.language),
-    });
+    let page = StandalonePage {
+        language: language.code(),
+        title: report.title.for_language(language),
+        style: styles.concat(),
+        run: timeline::timeline(&excerpt, templates.language),
+        diagram: figure::diagram_of_report(&excerpt, templates.language),
+    };
     templates.render("run", &page)
 }
 

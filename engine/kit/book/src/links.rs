@@ -38,71 +38,84 @@ pub struct LinkedFiles {
 /// Returns the text with changed links, and all files that it links to, directly or through other Markdown files. Files
 /// keep their position relative to the page.
 pub fn follow_links(files: &dyn Files, places: &Places, page: Source<'_>) -> (String, LinkedFiles) {
-    let mut linked = LinkedFiles::default();
-    let text = follow_page(files, places, page, &mut linked);
-    (text, linked)
+    let mut follower = Follower { files, places, linked: LinkedFiles::default() };
+    let text = follower.follow_page(page);
+    (text, follower.linked)
 }
 
-fn follow_page(files: &dyn Files, places: &Places, page: Source<'_>, linked: &mut LinkedFiles) -> String {
-    let folder = folder_of(page.file);
-    let place = folder_of(page.place);
-    let is_for_students = page.audience == Audience::Students;
-    let shows_withheld = |block: &Block<'_>| match block.directive() {
-        Some(Directive::Figure { lab: Some(lab), .. }) => {
-            page.withheld.iter().any(|path| path.rsplit('/').nth(1) == Some(lab) && path.ends_with('/'))
-        }
-        _ => false,
-    };
-    let blocks = Page::parse(page.text).blocks_for(page.audience.reader());
-    let mut text: String =
-        blocks.iter().filter(|block| !shows_withheld(block)).map(|block| &*block.source).collect();
-    // Replace the links from the end, so that the positions of the others do not change.
-    for link in Page::parse(&text).links.into_iter().rev() {
-        let Some(file) = link.file() else { continue };
-        let Some(source) = within(folder, &file) else { continue };
-        match places.get(&without_language(&source)) {
-            _ if is_for_students && is_for_lecturers(&source) => text.replace_range(link.span, "#"),
-            Some(other) => text.replace_range(link.span.clone(), &relative_link(place, other, &link)),
-            None if page.withheld.iter().any(|path| source.starts_with(path)) => {
-                text.replace_range(link.span, "#");
+/// The target of a link to something that the reader must not get.
+const NOWHERE: &str = "#";
+
+/// Collects the files that a page and its linked pages refer to.
+struct Follower<'a> {
+    files: &'a dyn Files,
+    places: &'a Places,
+    linked: LinkedFiles,
+}
+
+impl Follower<'_> {
+    /// Returns the text of a page with changed links, and adds the files that it links to.
+    fn follow_page(&mut self, page: Source<'_>) -> String {
+        let course_folder = folder_of(page.file);
+        let book_folder = folder_of(page.place);
+        let mut text = page.visible_text();
+        // Replace the links from the end, so that the positions of the others do not change.
+        for link in Page::parse(&text).links.into_iter().rev() {
+            let Some(target) = link.file() else { continue };
+            let Some(file) = within(course_folder, &target) else { continue };
+            if page.audience == Audience::Students && is_for_lecturers(&file) {
+                text.replace_range(link.span, NOWHERE);
+            } else if let Some(other_page) = self.places.get(&without_language(&file)) {
+                text.replace_range(link.span.clone(), &relative_link(book_folder, other_page, &link));
+            } else if page.withheld.iter().any(|path| file.starts_with(path)) {
+                text.replace_range(link.span, NOWHERE);
+            } else if let Some(place) = within(book_folder, &target) {
+                self.add_file(&file, place, page);
             }
-            None => add_file(files, places, &source, within(place, &file), page, linked),
         }
+        text
     }
-    text
-}
 
-/// Adds a file to the book, unless it is included already. Missing files are ignored here, because `labkit lint`
-/// reports them.
-fn add_file(
-    files: &dyn Files,
-    places: &Places,
-    source: &str,
-    place: Option<String>,
-    from: Source<'_>,
-    linked: &mut LinkedFiles,
-) {
-    let Some(place) = place.filter(|place| !linked.files.contains_key(place)) else { return };
-    if linked.linked_pages.iter().any(|linked_page| linked_page.place == place) {
-        return;
-    }
-    let Ok(bytes) = files.read(source) else { return };
-    let text = match str::from_utf8(&bytes) {
-        Ok(text) if source.ends_with(".md") => text,
-        _ => {
-            linked.files.insert(place, bytes);
+    /// Adds a file to the book, unless it is included already. Missing files are ignored here, because `labkit lint`
+    /// reports them.
+    fn add_file(&mut self, file: &str, place: String, from: Source<'_>) {
+        let is_included = self.linked.files.contains_key(&place)
+            || self.linked.linked_pages.iter().any(|page| page.place == place);
+        if is_included {
             return;
         }
-    };
-    // The page is listed before its links are followed, because they can lead back to it.
-    let index = linked.linked_pages.len();
-    linked.linked_pages.push(LinkedPage {
-        file: source.to_owned(),
-        place: place.clone(),
-        text: String::new(),
-    });
-    linked.linked_pages[index].text =
-        follow_page(files, places, Source { file: source, place: &place, text, ..from }, linked);
+        let Ok(bytes) = self.files.read(file) else { return };
+        let text = match str::from_utf8(&bytes) {
+            Ok(text) if file.ends_with(".md") => text,
+            _ => {
+                self.linked.files.insert(place, bytes);
+                return;
+            }
+        };
+        // The page is listed before its links are followed, because they can lead back to it.
+        let index = self.linked.linked_pages.len();
+        self.linked.linked_pages.push(LinkedPage {
+            file: file.to_owned(),
+            place: place.clone(),
+            text: String::new(),
+        });
+        let text = self.follow_page(Source { file, place: &place, text, ..from });
+        self.linked.linked_pages[index].text = text;
+    }
+}
+
+impl Source<'_> {
+    /// Returns the blocks of the page that its audience may see.
+    fn visible_text(&self) -> String {
+        let blocks = Page::parse(self.text).blocks_for(self.audience.reader());
+        blocks.iter().filter(|block| !self.shows_withheld_lab(block)).map(|block| &*block.source).collect()
+    }
+
+    /// Whether a block is a figure with the run of a lab that is withheld.
+    fn shows_withheld_lab(&self, block: &Block<'_>) -> bool {
+        let Some(Directive::Figure { lab: Some(lab), .. }) = block.directive() else { return false };
+        self.withheld.iter().any(|path| path.ends_with('/') && path.rsplit('/').nth(1) == Some(lab))
+    }
 }
 
 /// Whether a file of the course contains answers, a solution or notes for lecturers.

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::Path;
 
 use labkit_sim::seed::fnv1a;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::disk::{cannot_write, list_files, read_file, write_file};
 use crate::error::BookError;
@@ -23,24 +23,47 @@ pub struct Engine {
     pub labs: BTreeMap<String, String>,
 }
 
+const EDITION_FILE: &str = "assets/engine/edition.json";
+
+/// The content of [`EDITION_FILE`]. All paths are relative to the site. The default is that of a book without an
+/// engine.
+#[derive(Default, Serialize)]
+struct Edition {
+    /// It changes whenever the module or one of the assets does.
+    id: String,
+    module: Option<Module>,
+    /// The path of each lab's file, by the name of the lab.
+    labs: BTreeMap<String, String>,
+    /// The files to store for offline visits.
+    assets: Vec<String>,
+    release: &'static str,
+}
+
+#[derive(Serialize)]
+struct Module {
+    path: String,
+    bytes: usize,
+}
+
 /// Completes a site that already has its scripts.
 pub(crate) fn write(site: &Path, engine: Option<&Engine>) -> Result<(), BookError> {
     let mut edition = match engine {
         Some(engine) => write_engine(site, engine)?,
-        None => json!({"id": "", "module": null, "labs": {}, "assets": []}),
+        None => Edition::default(),
     };
-    edition["release"] = json!(env!("CARGO_PKG_VERSION"));
-    write_file(&site.join("assets/engine/edition.json"), edition.to_string().as_bytes())
+    edition.release = env!("CARGO_PKG_VERSION");
+    write_file(&site.join(EDITION_FILE), &serde_json::to_vec(&edition).expect("an edition is plain data"))
 }
 
-fn write_engine(site: &Path, engine: &Engine) -> Result<serde_json::Value, BookError> {
+/// Writes the module and the labs under names that contain their hashes, and puts the service worker in its place.
+fn write_engine(site: &Path, engine: &Engine) -> Result<Edition, BookError> {
     let write_with_hash = |stem: &str, extension: &str, bytes: &[u8]| {
         let path = format!("assets/engine/{stem}-{:016x}.{extension}", fnv1a(bytes));
         write_file(&site.join(&path), bytes).map(|()| path)
     };
     let mut labs = BTreeMap::new();
     for (name, files) in &engine.labs {
-        labs.insert(name, write_with_hash(&format!("labs/{name}"), "json", files.as_bytes())?);
+        labs.insert(name.clone(), write_with_hash(&format!("labs/{name}"), "json", files.as_bytes())?);
     }
     // A service worker serves only the folder that it is in.
     let service_worker = site.join("assets/engine/service-worker.js");
@@ -54,10 +77,11 @@ fn write_engine(site: &Path, engine: &Engine) -> Result<serde_json::Value, BookE
     }
     // Some servers would treat a `.gz` file as an encoding of another file.
     let module = write_with_hash("module", "bin", &engine.module)?;
-    Ok(json!({
-        "id": format!("{:016x}", fnv1a(format!("{module} {assets:?}").as_bytes())),
-        "module": {"path": module, "bytes": engine.module.len()},
-        "labs": labs,
-        "assets": assets.keys().map(String::as_str).chain(["assets/engine/edition.json"]).collect::<Vec<_>>(),
-    }))
+    Ok(Edition {
+        id: format!("{:016x}", fnv1a(format!("{module} {assets:?}").as_bytes())),
+        module: Some(Module { path: module, bytes: engine.module.len() }),
+        labs,
+        assets: assets.into_keys().chain([EDITION_FILE.to_owned()]).collect(),
+        ..Edition::default()
+    })
 }

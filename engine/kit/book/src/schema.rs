@@ -112,15 +112,28 @@ fn only_value(schema: &Value) -> Option<String> {
     constant.or_else(|| if values.len() == 1 { values.pop().map(|only| only.value) } else { None })
 }
 
+/// Marks the place of a type's name in a translated text such as `list of …`. The name may be a link, so the template
+/// needs the text before and after it separately.
+const NAME_MARK: char = '\0';
+
+/// Prefixes of the formats that only give the size of a number in memory.
+const NUMBER_FORMATS: [&str; 4] = ["int", "uint", "float", "double"];
+
+impl Kind {
+    fn named(name: &str) -> Kind {
+        Kind { name: name.to_owned(), ..Kind::default() }
+    }
+
+    /// A type of JSON or a format, with its name in a language.
+    fn primitive(name: &str, language: Language) -> Kind {
+        Kind::named(type_name(name).for_language(language))
+    }
+}
+
+/// Returns the types that a schema allows, apart from null.
 fn kinds(schema: &Value, context: Context<'_>) -> Vec<Kind> {
-    let kind = |name: &str| Kind { name: name.to_owned(), ..Kind::default() };
-    let plain_kind = |name: &str| kind(type_name(name).for_language(context.language));
     if let Some(reference) = schema.get("$ref").and_then(Value::as_str) {
-        let name = reference.rsplit('/').next().unwrap_or_default();
-        return match context.definitions.get(name).and_then(only_value) {
-            Some(value) => vec![Kind { literal: true, ..kind(&value) }],
-            None => vec![Kind { linked: true, ..kind(name) }],
-        };
+        return vec![referenced_kind(reference, context)];
     }
     let alternatives: Vec<Kind> = ["anyOf", "oneOf", "allOf"]
         .iter()
@@ -131,33 +144,52 @@ fn kinds(schema: &Value, context: Context<'_>) -> Vec<Kind> {
     if !alternatives.is_empty() {
         return alternatives;
     }
-    // The name may be a link, so the text is split where the name would be.
-    let within = |of: Text, key: &str| {
-        let inner = schema.get(key).filter(|inner| inner.is_object());
-        let inner = inner.map_or_else(|| vec![plain_kind("any")], |inner| kinds(inner, context));
-        let (before, behind) = of.for_language(context.language).split_once('\0').unwrap_or_default();
-        let around = |inner: Kind| Kind {
-            prefix: format!("{before}{}", inner.prefix),
-            suffix: format!("{}{behind}", inner.suffix),
-            ..inner
-        };
-        inner.into_iter().map(around).collect()
-    };
-    // The format of a number only gives its size in memory.
-    let format = schema.get("format").and_then(Value::as_str);
-    let format = format
-        .filter(|format| !["int", "uint", "float", "double"].iter().any(|size| format.starts_with(size)));
+    let primitive = |name: &str| Kind::primitive(name, context.language);
     match schema.get("type") {
-        Some(Value::String(of)) if of == "array" => within(text!("list of {name}", name = '\0'), "items"),
-        Some(Value::String(of)) if of == "object" => {
-            within(text!("map of {name}", name = '\0'), "additionalProperties")
+        Some(Value::String(name)) if name == "array" => {
+            collection_kinds(&text!("list of {name}", name = NAME_MARK), schema.get("items"), context)
         }
-        Some(Value::String(of)) => vec![plain_kind(format.unwrap_or(of))],
-        Some(Value::Array(several)) => {
-            several.iter().filter_map(Value::as_str).filter(|of| *of != "null").map(plain_kind).collect()
+        Some(Value::String(name)) if name == "object" => collection_kinds(
+            &text!("map of {name}", name = NAME_MARK),
+            schema.get("additionalProperties"),
+            context,
+        ),
+        Some(Value::String(name)) => vec![primitive(format_of(schema).unwrap_or(name))],
+        Some(Value::Array(names)) => {
+            names.iter().filter_map(Value::as_str).filter(|name| *name != "null").map(primitive).collect()
         }
-        _ => vec![plain_kind("any")],
+        _ => vec![primitive("any")],
     }
+}
+
+/// Returns a link to the definition that a `$ref` names, or its value if it allows only one.
+fn referenced_kind(reference: &str, context: Context<'_>) -> Kind {
+    let name = reference.rsplit('/').next().unwrap_or_default();
+    match context.definitions.get(name).and_then(only_value) {
+        Some(value) => Kind { literal: true, ..Kind::named(&value) },
+        None => Kind { linked: true, ..Kind::named(name) },
+    }
+}
+
+/// Returns one type such as `list of Step` for each type of the items. `phrase` contains [`NAME_MARK`].
+fn collection_kinds(phrase: &Text, items: Option<&Value>, context: Context<'_>) -> Vec<Kind> {
+    let mut item_kinds = match items {
+        Some(items) if items.is_object() => kinds(items, context),
+        _ => vec![Kind::primitive("any", context.language)],
+    };
+    let (before, after) = phrase.for_language(context.language).split_once(NAME_MARK).unwrap_or_default();
+    for kind in &mut item_kinds {
+        kind.prefix.insert_str(0, before);
+        kind.suffix.push_str(after);
+    }
+    item_kinds
+}
+
+/// Returns the format of a schema, such as `duration`, if it means something to a reader.
+fn format_of(schema: &Value) -> Option<&str> {
+    let format = schema.get("format")?.as_str()?;
+    let is_size = NUMBER_FORMATS.iter().any(|prefix| format.starts_with(prefix));
+    if is_size { None } else { Some(format) }
 }
 
 fn type_name(name: &str) -> Text {

@@ -45,65 +45,103 @@ pub(crate) fn write(book: &Book, language: Language, site: &Path) -> Result<(), 
     write_file(&site.join(format!("assets/search-{}.js", language.code())), script.as_bytes())
 }
 
+/// Splits a chapter at its headings of the first three levels.
 fn sections(chapter: &Chapter) -> Vec<Section> {
     let Some(path) = &chapter.path else { return Vec::new() };
-    let url = path.display().to_string();
-    let page = &chapter.name;
-    let mut sections = Vec::new();
-    let mut section =
-        Section { url: url.clone(), page: page.clone(), title: page.clone(), text: String::new() };
-    // The id that the author gave to the current heading.
-    let mut heading_id = None;
-    // The length of the section's text before that heading.
-    let mut heading_start = 0;
-    let mut ids = BTreeSet::new();
-    let mut concealed_depth = 0_usize;
+    let mut splitter = Splitter::new(path.display().to_string(), &chapter.name);
     let options = Options::ENABLE_TABLES | Options::ENABLE_HEADING_ATTRIBUTES | Options::ENABLE_FOOTNOTES;
     for (event, range) in Parser::new_ext(&chapter.content, options).into_offset_iter() {
+        if event == Event::Start(Tag::HtmlBlock) {
+            splitter.add_html(&chapter.content[range]);
+        } else if splitter.concealed_depth == 0 {
+            splitter.add_markdown(event);
+        }
+    }
+    splitter.finish()
+}
+
+/// Collects the sections of one page while it is parsed.
+#[derive(Default)]
+struct Splitter {
+    page_url: String,
+    finished: Vec<Section>,
+    current: Section,
+    /// The id that the author gave to the current heading.
+    heading_id: Option<String>,
+    /// The length of the current section's text before that heading.
+    heading_start: usize,
+    /// The ids that mdBook has generated for the headings so far.
+    generated_ids: BTreeSet<String>,
+    /// The number of open elements whose content is left out.
+    concealed_depth: usize,
+}
+
+impl Splitter {
+    fn new(page_url: String, title: &str) -> Splitter {
+        let current = Section {
+            url: page_url.clone(),
+            page: title.to_owned(),
+            title: title.to_owned(),
+            text: String::new(),
+        };
+        Splitter { page_url, current, ..Splitter::default() }
+    }
+
+    fn add_html(&mut self, html: &str) {
+        if self.concealed_depth == 0 && !CONCEALING.is_match(html) && !CONTROLS.is_match(html) {
+            self.current.text.push_str(&text_of(html));
+        }
+        for tag in CONCEALING.captures_iter(html) {
+            let is_opening = tag[1].is_empty();
+            if is_opening {
+                self.concealed_depth += 1;
+            } else {
+                self.concealed_depth = self.concealed_depth.saturating_sub(1);
+            }
+        }
+    }
+
+    fn add_markdown(&mut self, event: Event<'_>) {
         match event {
-            Event::Start(Tag::HtmlBlock) => {
-                let html = &chapter.content[range];
-                if concealed_depth == 0 && !CONCEALING.is_match(html) && !CONTROLS.is_match(html) {
-                    section.text.push_str(&text_of(html));
-                }
-                for tag in CONCEALING.captures_iter(html) {
-                    let is_opening = tag[1].is_empty();
-                    concealed_depth =
-                        if is_opening { concealed_depth + 1 } else { concealed_depth.saturating_sub(1) };
-                }
-            }
-            _ if concealed_depth > 0 => {}
             Event::Start(Tag::Heading { id, .. }) => {
-                heading_id = id;
-                heading_start = section.text.len();
+                self.heading_id = id.map(String::from);
+                self.heading_start = self.current.text.len();
             }
-            Event::End(TagEnd::Heading(level)) => {
-                let title = section.text[heading_start..].trim().to_owned();
-                let id = heading_id.take().map_or_else(|| new_id(&title, &mut ids), String::from);
-                if level <= HeadingLevel::H3 {
-                    section.text.truncate(heading_start);
-                    let next = Section {
-                        url: format!("{url}#{id}"),
-                        page: page.clone(),
-                        title,
-                        text: String::new(),
-                    };
-                    sections.push(std::mem::replace(&mut section, next));
-                }
-                section.text.push(' ');
-            }
-            Event::Text(text) | Event::Code(text) => section.text.push_str(&text),
+            Event::End(TagEnd::Heading(level)) => self.end_heading(level),
+            Event::Text(text) | Event::Code(text) => self.current.text.push_str(&text),
+            // These can end in the middle of a word.
             Event::End(TagEnd::Emphasis | TagEnd::Strong | TagEnd::Link) => {}
-            Event::End(_) | Event::SoftBreak | Event::HardBreak => section.text.push(' '),
+            Event::End(_) | Event::SoftBreak | Event::HardBreak => self.current.text.push(' '),
             _ => {}
         }
     }
-    sections.push(section);
-    for section in &mut sections {
-        section.text = section.text.split_whitespace().collect::<Vec<_>>().join(" ");
+
+    /// Begins a new section, unless the heading is a minor one. That stays in the text, but still uses up its id.
+    fn end_heading(&mut self, level: HeadingLevel) {
+        let title = self.current.text[self.heading_start..].trim().to_owned();
+        let id = match self.heading_id.take() {
+            Some(id) => id,
+            None => new_id(&title, &mut self.generated_ids),
+        };
+        if level <= HeadingLevel::H3 {
+            self.current.text.truncate(self.heading_start);
+            let url = format!("{}#{id}", self.page_url);
+            let next = Section { url, page: self.current.page.clone(), title, text: String::new() };
+            self.finished.push(std::mem::replace(&mut self.current, next));
+        }
+        self.current.text.push(' ');
     }
-    sections.retain(|section| section.url != url || !section.text.is_empty());
-    sections
+
+    /// Returns all sections. The one before the first heading is left out if it is empty.
+    fn finish(self) -> Vec<Section> {
+        let mut sections = self.finished;
+        sections.push(self.current);
+        for section in &mut sections {
+            section.text = section.text.split_whitespace().collect::<Vec<_>>().join(" ");
+        }
+        sections.retain(|section| section.url != self.page_url || !section.text.is_empty());
+        sections
+    }
 }
 
 /// Returns the id that mdBook gives to a heading.

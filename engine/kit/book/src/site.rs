@@ -8,6 +8,7 @@ use mdbook_driver::MDBook;
 use mdbook_driver::config::Config;
 use mdbook_preprocessor::book::Book;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
+use serde::Serialize;
 use serde_json::json;
 
 use crate::Language;
@@ -24,6 +25,7 @@ const PREPROCESSOR: &str = "labkit";
 /// File that marks a folder as a book. Other folders are never replaced.
 const MARKER: &str = ".labkit-book";
 
+/// Builds the book in `out` from the chapters in `root`, and returns its start page.
 pub(crate) fn build(
     root: &Path,
     out: &Path,
@@ -40,10 +42,10 @@ pub(crate) fn build(
     remove(&old)?;
     fs::create_dir_all(fresh.join("assets")).map_err(cannot_write(&fresh))?;
     let written = write(root, &fresh, languages).and_then(|()| playable::write(&fresh, engine));
-    if written.is_err() {
+    if let Err(error) = written {
         remove(&fresh)?;
+        return Err(error);
     }
-    written?;
     if out.exists() {
         fs::rename(&out, &old).map_err(cannot_write(&out))?;
     }
@@ -52,10 +54,11 @@ pub(crate) fn build(
     Ok(out.join("index.html"))
 }
 
+/// Writes the books of all languages and their shared files into the empty folder `fresh`.
 fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookError> {
     let languages: Vec<Language> = contents.iter().map(|contents| contents.language).collect();
     let sources: Vec<Language> = contents.iter().map(|contents| contents.chapters_in).collect();
-    let custom_course = contents.first().filter(|contents| contents.pages.is_some());
+    let custom_course = contents.first().filter(|contents| contents.is_custom_course());
     let is_custom_course = custom_course.is_some();
     let title = custom_course.map_or("labkit", |contents| &contents.course.title).to_owned();
     let mut files: Vec<(PathBuf, Vec<u8>)> = Vec::new();
@@ -84,11 +87,27 @@ fn write(root: &Path, fresh: &Path, contents: Vec<Contents>) -> Result<(), BookE
         write_file(&path, &bytes)?;
     }
     assets::write(root, fresh, &languages)?;
-    let languages: Vec<_> =
-        languages.iter().map(|language| json!({"tag": language.code(), "name": language.name()})).collect();
-    let index = json!({"title": title, "languages": languages});
-    write_file(&fresh.join("index.html"), Templates::new(Language::En).render("index", &index).as_bytes())?;
+    write_start_page(fresh, &title, &languages)?;
     write_file(&fresh.join(MARKER), b"")
+}
+
+/// The data for the template `index`.
+#[derive(Serialize)]
+struct StartPage<'a> {
+    title: &'a str,
+    languages: Vec<LanguageLink>,
+}
+
+#[derive(Serialize)]
+struct LanguageLink {
+    tag: String,
+    name: String,
+}
+
+fn write_start_page(site: &Path, title: &str, languages: &[Language]) -> Result<(), BookError> {
+    let link = |language: &Language| LanguageLink { tag: language.code().to_owned(), name: language.name() };
+    let page = StartPage { title, languages: languages.iter().map(link).collect() };
+    write_file(&site.join("index.html"), Templates::new(Language::En).render("index", &page).as_bytes())
 }
 
 /// Copies pictures from one language to another, unless they exist there already.
@@ -119,6 +138,7 @@ fn remove_omitted_chapters(source: &Path, built: &Path) -> Result<(), BookError>
     Ok(())
 }
 
+/// Runs mdBook for one language.
 fn build_language(root: &Path, fresh: &Path, contents: Contents) -> Result<(), BookError> {
     let mut config = config(root, fresh, &contents).map_err(BookError::MdBook)?;
     let theme = fresh.join("theme");
@@ -138,20 +158,21 @@ fn build_language(root: &Path, fresh: &Path, contents: Contents) -> Result<(), B
     remove(&theme)
 }
 
+/// Reads `book.toml`, and adapts it to one language.
 fn config(root: &Path, fresh: &Path, contents: &Contents) -> anyhow::Result<Config> {
     let tag = contents.language.code();
     let mut config = Config::from_disk(root.join("book.toml"))?;
     config.book.language = Some(tag.to_owned());
     config.book.src = ["src", contents.chapters_in.code()].iter().collect();
     config.book.title = Some(contents.course.title.clone());
-    if contents.pages.is_some() {
+    if contents.is_custom_course() {
         // The description in book.toml is about labkit's own course.
         config.book.description = None;
     }
     config.build.build_dir = fresh.join(tag);
     let source = root.join(&config.book.src);
     let is_kept =
-        |chapter: &str| contents.pages.is_none() || custom_course::has_student_chapters(chapter.as_ref());
+        |chapter: &str| !contents.is_custom_course() || custom_course::has_student_chapters(chapter.as_ref());
     redirects::select(&mut config, |chapter| is_kept(chapter) && source.join(chapter).is_file())?;
     Ok(config)
 }

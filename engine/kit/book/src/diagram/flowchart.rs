@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use regex::{Captures, Regex};
 
 use super::label_lines;
-use super::layers::{self, Place};
+use super::layers::{self, GraphEdge, GraphNode, Layout, Place};
 use super::svg::{Point, Svg, text_size};
 
 /// Mermaid lays out larger charts better.
@@ -15,13 +15,22 @@ const MARGIN: f64 = 4.0;
 /// Space around the nodes of a subgraph, and for its title.
 const GROUP_PADDING: f64 = 12.0;
 const GROUP_TITLE: f64 = 20.0;
+/// The font size of an edge's label, relative to that of a node.
+const LABEL_SCALE: f64 = 0.93;
+/// The radius of a box's corners. Edges do not attach there.
+const BOX_RADIUS: f64 = 8.0;
+/// The line of an edge ends this far before the tip of its arrowhead.
+const HEAD_GAP: f64 = 8.0;
 
+/// Matches a node. The groups are its id, and its label as a box, as a cylinder or as a decision.
 static NODE: LazyLock<Regex> = LazyLock::new(|| {
     let label = r#"("[^"]*"|[^"\[\](){}/][^"\[\](){}]*)"#;
     Regex::new(&format!(r"^\s*(\w+)(?:\[{label}\]|\[\({label}\)\]|\{{{label}\}})?"))
         .expect("the pattern is valid")
 });
 
+/// Matches an edge. Groups 1 and 2 are the arrow and the label of `-->|label|`; 3 and 4 are the label and the arrow of
+/// `-- label -->`.
 static EDGE: LazyLock<Regex> = LazyLock::new(|| {
     let label = r#"("[^"]*"|[^"|]+?)"#;
     let arrow = r"(-->|--- |-\.->)";
@@ -44,9 +53,11 @@ struct Node {
     group: Option<usize>,
 }
 
-#[derive(Debug, Clone)]
+/// An edge between the nodes with two indexes.
+#[derive(Debug)]
 struct Edge {
-    ends: (usize, usize),
+    from: usize,
+    to: usize,
     lines: Vec<String>,
     is_dotted: bool,
     has_head: bool,
@@ -90,12 +101,12 @@ impl Direction {
     }
 }
 
+/// Parses and draws the lines that follow the header of a flowchart.
+///
 /// Returns `None` if the chart has other syntax, or if the frame of a subgraph would cover anything outside it.
 pub(super) fn draw<'a>(lines: impl Iterator<Item = &'a str>, direction: Direction) -> Option<Svg> {
     let chart = Chart::parse(lines)?;
-    let nodes: Vec<_> = chart.nodes.iter().map(|node| (direction.turn(node.size()), node.group)).collect();
-    let edges: Vec<_> = chart.edges.iter().map(|edge| (edge.ends, direction.turn(edge.size()))).collect();
-    let (mut places, routes) = layers::lay_out(&nodes, &edges);
+    let Layout { mut places, routes } = chart.lay_out(direction);
 
     // Move the top left corner of the chart to the margin.
     let boxes = direction.turn_all(&places);
@@ -117,7 +128,7 @@ pub(super) fn draw<'a>(lines: impl Iterator<Item = &'a str>, direction: Directio
         subgraph.draw(&mut svg, frame);
     }
     for (edge, route) in chart.edges.iter().zip(&routes) {
-        chart.draw_edge(&mut svg, edge, route, &places, |point| direction.turn(point));
+        chart.draw_edge(&mut svg, edge, route, &places, direction);
     }
     for (edge, route) in chart.edges.iter().zip(&routes).filter(|(edge, _)| !edge.lines.is_empty()) {
         let label = &boxes[route[layers::label_index(route.len())]];
@@ -131,6 +142,19 @@ pub(super) fn draw<'a>(lines: impl Iterator<Item = &'a str>, direction: Directio
 }
 
 impl Chart {
+    fn lay_out(&self, direction: Direction) -> Layout {
+        let graph_node = |node: &Node| GraphNode { size: direction.turn(node.size()), group: node.group };
+        let graph_edge = |edge: &Edge| GraphEdge {
+            from: edge.from,
+            to: edge.to,
+            label_size: direction.turn(edge.label_size()),
+        };
+        let nodes: Vec<GraphNode> = self.nodes.iter().map(graph_node).collect();
+        let edges: Vec<GraphEdge> = self.edges.iter().map(graph_edge).collect();
+        layers::lay_out(&nodes, &edges)
+    }
+
+    /// Parses the lines after the header. Returns `None` for syntax that this module does not draw.
     fn parse<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Chart> {
         let mut chart = Chart::default();
         let mut group = None;
@@ -151,7 +175,7 @@ impl Chart {
         }
         let is_group = |node: &Node| chart.groups.iter().any(|subgraph| subgraph.id == node.id);
         let is_plain =
-            !chart.nodes.iter().any(is_group) && chart.edges.iter().all(|edge| edge.ends.0 != edge.ends.1);
+            !chart.nodes.iter().any(is_group) && chart.edges.iter().all(|edge| edge.from != edge.to);
         (is_plain && group.is_none() && !chart.nodes.is_empty()).then_some(chart)
     }
 
@@ -162,25 +186,39 @@ impl Chart {
             let edge = take(&EDGE, &mut rest)?;
             let arrow = edge.get(1).or(edge.get(4))?.as_str();
             let lines = label_lines(edge.get(2).or(edge.get(3)).map_or("", |label| label.as_str()))?;
-            let edge =
-                Edge { ends: (0, 0), lines, is_dotted: arrow.contains('.'), has_head: arrow.ends_with('>') };
+            let is_dotted = arrow.contains('.');
+            let has_head = arrow.ends_with('>');
             let targets = self.parse_nodes(&mut rest, group)?;
-            let pairs = sources.iter().flat_map(|from| targets.iter().map(|to| (*from, *to)));
-            self.edges.extend(pairs.map(|ends| Edge { ends, ..edge.clone() }));
+            for &from in &sources {
+                for &to in &targets {
+                    self.edges.push(Edge { from, to, lines: lines.clone(), is_dotted, has_head });
+                }
+            }
             sources = targets;
         }
         (self.edges.len().max(self.nodes.len()) <= EDGES_MAX).then_some(())
     }
 
+    /// Returns the index of the node with an id, and adds the node if it is new.
+    fn declare(&mut self, id: &str) -> usize {
+        if let Some(index) = self.nodes.iter().position(|node| node.id == id) {
+            return index;
+        }
+        self.nodes.push(Node {
+            id: id.to_owned(),
+            lines: vec![id.to_owned()],
+            shape: Shape::Box,
+            group: None,
+        });
+        self.nodes.len() - 1
+    }
+
+    /// Parses `a & b[Label]` at the start of `rest`, and returns the indexes of the nodes.
     fn parse_nodes(&mut self, rest: &mut &str, group: Option<usize>) -> Option<Vec<usize>> {
         let mut indexes = Vec::new();
         loop {
             let found = take(&NODE, rest)?;
-            let index = self.nodes.iter().position(|node| node.id == found[1]).unwrap_or_else(|| {
-                let id = found[1].to_owned();
-                self.nodes.push(Node { lines: vec![id.clone()], id, shape: Shape::Box, group });
-                self.nodes.len() - 1
-            });
+            let index = self.declare(&found[1]);
             let node = &mut self.nodes[index];
             node.group = node.group.or(group);
             for (label, shape) in found.iter().skip(2).zip([Shape::Box, Shape::Cylinder, Shape::Decision]) {
@@ -220,39 +258,42 @@ impl Chart {
     }
 
     /// Draws curves from the side of one node, straight through the places on the way, to the side of the other node.
-    fn draw_edge(
-        &self,
-        svg: &mut Svg,
-        edge: &Edge,
-        route: &[usize],
-        places: &[Place],
-        turn: impl Fn(Point) -> Point,
-    ) {
-        let direction = (places[edge.ends.1].centre.0 - places[edge.ends.0].centre.0).signum();
+    fn draw_edge(&self, svg: &mut Svg, edge: &Edge, route: &[usize], places: &[Place], direction: Direction) {
+        // It is -1 for an edge that points back to an earlier layer.
+        let sign = (places[edge.to].centre.0 - places[edge.from].centre.0).signum();
         let stops: Vec<&Place> =
             route.iter().map(|item| &places[*item]).filter(|place| place.size.0 > 0.0).collect();
-        let port = |node: usize, toward: &Place, side: f64| {
-            let Place { centre: (x, y), size: (length, breadth) } = places[node];
-            let reach = if self.nodes[node].shape == Shape::Box { breadth / 2.0 - 8.0 } else { 0.0 };
-            (x + side * length / 2.0, y + ((toward.centre.1 - y) / 4.0).clamp(-reach, reach))
-        };
-        let tip = port(edge.ends.1, stops[stops.len() - 2], -direction);
-        let mut points = vec![port(edge.ends.0, stops[1], direction)];
+        let start = self.nodes[edge.from].port(&places[edge.from], stops[1], sign);
+        let (tip_x, tip_y) = self.nodes[edge.to].port(&places[edge.to], stops[stops.len() - 2], -sign);
+
+        let mut points = vec![start];
         for Place { centre: (x, y), size: (length, _) } in &stops[1..stops.len() - 1] {
-            points.extend([(x - direction * length / 2.0, *y), (x + direction * length / 2.0, *y)]);
+            points.extend([(x - sign * length / 2.0, *y), (x + sign * length / 2.0, *y)]);
         }
-        points.push((tip.0 - if edge.has_head { 8.0 * direction } else { 0.0 }, tip.1));
-        let text = |point: Point| format!("{:.0} {:.0}", turn(point).0, turn(point).1);
-        let curves = points.windows(2).map(|pair| {
-            let middle = pair[0].0.midpoint(pair[1].0);
-            format!("C{} {} {}", text((middle, pair[0].1)), text((middle, pair[1].1)), text(pair[1]))
-        });
+        let end_x = if edge.has_head { tip_x - HEAD_GAP * sign } else { tip_x };
+        points.push((end_x, tip_y));
+
         let class = if edge.is_dotted { "line edge dotted" } else { "line edge" };
-        svg.path(class, &format!("M{}{}", text(points[0]), curves.collect::<String>()));
+        svg.path(class, &curve_through(&points, direction));
         if edge.has_head {
-            svg.arrowhead("edge", turn(tip), turn((direction, 0.0)));
+            svg.arrowhead("edge", direction.turn((tip_x, tip_y)), direction.turn((sign, 0.0)));
         }
     }
+}
+
+/// Returns the data of an SVG path that passes each point of a layout in the direction of the layers.
+fn curve_through(points: &[Point], direction: Direction) -> String {
+    let coordinates = |point: Point| {
+        let (x, y) = direction.turn(point);
+        format!("{x:.0} {y:.0}")
+    };
+    let mut path = format!("M{}", coordinates(points[0]));
+    for (&(from_x, from_y), &(to_x, to_y)) in points.iter().zip(&points[1..]) {
+        let middle = from_x.midpoint(to_x);
+        let controls = [(middle, from_y), (middle, to_y), (to_x, to_y)];
+        path += &format!("C{}", controls.map(coordinates).join(" "));
+    }
+    path
 }
 
 impl Subgraph {
@@ -277,6 +318,16 @@ impl Subgraph {
 }
 
 impl Node {
+    /// Returns the point at which an edge meets the node, on its left side (-1) or its right side (1) in the layout. On
+    /// a box, the point moves towards the next stop of the edge, so that edges fan out.
+    fn port(&self, place: &Place, next_stop: &Place, side: f64) -> Point {
+        let Place { centre: (x, y), size: (length, breadth) } = *place;
+        let shift_max = if self.shape == Shape::Box { breadth / 2.0 - BOX_RADIUS } else { 0.0 };
+        let shift = ((next_stop.centre.1 - y) / 4.0).clamp(-shift_max, shift_max);
+        (x + side * length / 2.0, y + shift)
+    }
+
+    /// The size of the text, with the padding that its shape needs.
     fn size(&self) -> Point {
         let (width, height) = text_size(&self.lines);
         match self.shape {
@@ -292,7 +343,7 @@ impl Node {
         let top = y - height / 2.0;
         let half = height / 2.0;
         match self.shape {
-            Shape::Box => svg.rect("box", place.centre, place.size, 8.0),
+            Shape::Box => svg.rect("box", place.centre, place.size, BOX_RADIUS),
             Shape::Cylinder => {
                 let arc = |sweep: u8, dx: f64| format!("a{:.1} 7 0 0 {sweep} {dx:.1} 0", width / 2.0);
                 let side = height - 14.0;
@@ -311,9 +362,9 @@ impl Node {
 }
 
 impl Edge {
-    fn size(&self) -> Point {
+    fn label_size(&self) -> Point {
         let (width, height) = text_size(&self.lines);
-        if self.lines.is_empty() { (0.0, 0.0) } else { (width * 0.93 + 8.0, height + 2.0) }
+        if self.lines.is_empty() { (0.0, 0.0) } else { (width * LABEL_SCALE + 8.0, height + 2.0) }
     }
 }
 

@@ -1,5 +1,5 @@
-//! Places the nodes of a graph in layers from left to right, after Sugiyama. Nodes are in the even layers. An edge has a
-//! place in each layer that it crosses, and one of these holds its label.
+//! Places the nodes of a graph in layers from left to right, with Sugiyama's method. Nodes are in the even layers. An
+//! edge gets a waypoint in each layer that it crosses, and one of these holds its label.
 
 use super::svg::Point;
 
@@ -7,8 +7,14 @@ use super::svg::Point;
 const GAP: f64 = 22.0;
 /// Further space at the border of a subgraph.
 const GROUP_GAP: f64 = 34.0;
+/// Further space between two layers if there are subgraphs, for their frames.
+const FRAME_GAP: f64 = 6.0;
+/// Number of passes over all layers.
 const ROUNDS: usize = 200;
+/// How much harder an edge pulls if it should be straight.
+const STRONG_PULL: f64 = 8.0;
 
+/// A rectangle in a diagram.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(super) struct Place {
     pub centre: Point,
@@ -16,6 +22,7 @@ pub(super) struct Place {
 }
 
 impl Place {
+    /// Returns the smallest rectangle that contains all others.
     pub fn around<'a>(places: impl Iterator<Item = &'a Place>) -> Place {
         let mut least = (f64::MAX, f64::MAX);
         let mut most = (f64::MIN, f64::MIN);
@@ -35,7 +42,31 @@ impl Place {
     }
 }
 
-#[derive(Debug, Default)]
+/// A node of the graph.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct GraphNode {
+    pub size: Point,
+    /// The index of its subgraph.
+    pub group: Option<usize>,
+}
+
+/// An edge between the nodes with two indexes.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct GraphEdge {
+    pub from: usize,
+    pub to: usize,
+    pub label_size: Point,
+}
+
+pub(super) struct Layout {
+    /// The places of the nodes, followed by those of the waypoints.
+    pub places: Vec<Place>,
+    /// For each edge, the indexes of the places that it passes, including both ends.
+    pub routes: Vec<Vec<usize>>,
+}
+
+/// A node, or a waypoint of an edge.
+#[derive(Debug)]
 struct Item {
     place: Place,
     layer: usize,
@@ -43,43 +74,57 @@ struct Item {
     neighbours: Vec<usize>,
 }
 
-/// Takes the size and the subgraph of each node, and the ends and the label's size of each edge. Returns all places,
-/// beginning with those of the nodes, and for each edge the indexes of its places.
-pub(super) fn lay_out(
-    nodes: &[(Point, Option<usize>)],
-    edges: &[((usize, usize), Point)],
-) -> (Vec<Place>, Vec<Vec<usize>>) {
-    let ranks = ranks(nodes.len(), edges.iter().map(|(ends, _)| *ends));
-    let item = |size, layer, group| Item {
-        place: Place { centre: (0.0, 0.0), size },
-        layer,
-        group,
-        neighbours: Vec::new(),
-    };
-    let mut items: Vec<Item> =
-        nodes.iter().zip(&ranks).map(|((size, group), rank)| item(*size, 2 * rank, *group)).collect();
-    let mut routes = Vec::new();
-    for &((from, to), label) in edges {
-        let first = items[from].layer;
-        let last = items[to].layer;
-        let group = if items[from].group == items[to].group { items[from].group } else { None };
-        let mut route = vec![from];
-        for step in 1..first.abs_diff(last) {
-            let size = if step == label_index(first.abs_diff(last) + 1) { label } else { (0.0, 0.0) };
-            route.push(items.len());
-            items.push(item(size, if first < last { first + step } else { first - step }, group));
-        }
-        route.push(to);
-        for pair in route.windows(2) {
-            items[pair[0]].neighbours.push(pair[1]);
-            items[pair[1]].neighbours.push(pair[0]);
-        }
-        routes.push(route);
+impl Item {
+    fn new(size: Point, layer: usize, group: Option<usize>) -> Item {
+        Item { place: Place { centre: (0.0, 0.0), size }, layer, group, neighbours: Vec::new() }
     }
-    let mut layers = vec![Vec::new(); items.iter().map(|item| item.layer + 1).max().unwrap_or(0)];
+}
+
+/// Finds a place for each node and a route for each edge.
+pub(super) fn lay_out(nodes: &[GraphNode], edges: &[GraphEdge]) -> Layout {
+    let ranks = ranks(nodes.len(), edges.iter().map(|edge| (edge.from, edge.to)));
+    let mut items: Vec<Item> =
+        nodes.iter().zip(&ranks).map(|(node, rank)| Item::new(node.size, 2 * rank, node.group)).collect();
+    let mut routes = Vec::new();
+    for edge in edges {
+        routes.push(add_route(&mut items, edge));
+    }
+
+    let layer_count = items.iter().map(|item| item.layer + 1).max().unwrap_or(0);
+    let mut layers = vec![Vec::new(); layer_count];
     for (index, item) in items.iter().enumerate() {
         layers[item.layer].push(index);
     }
+    place_vertically(&mut items, &mut layers);
+    let has_groups = nodes.iter().any(|node| node.group.is_some());
+    place_horizontally(&mut items, &layers, if has_groups { GAP + FRAME_GAP } else { GAP });
+    Layout { places: items.into_iter().map(|item| item.place).collect(), routes }
+}
+
+/// Adds the waypoints of an edge to the items, and returns its route.
+fn add_route(items: &mut Vec<Item>, edge: &GraphEdge) -> Vec<usize> {
+    let GraphEdge { from, to, label_size } = *edge;
+    let first_layer = items[from].layer;
+    let last_layer = items[to].layer;
+    let distance = first_layer.abs_diff(last_layer);
+    let group = if items[from].group == items[to].group { items[from].group } else { None };
+    let mut route = vec![from];
+    for step in 1..distance {
+        let size = if step == label_index(distance + 1) { label_size } else { (0.0, 0.0) };
+        let layer = if first_layer < last_layer { first_layer + step } else { first_layer - step };
+        route.push(items.len());
+        items.push(Item::new(size, layer, group));
+    }
+    route.push(to);
+    for pair in route.windows(2) {
+        items[pair[0]].neighbours.push(pair[1]);
+        items[pair[1]].neighbours.push(pair[0]);
+    }
+    route
+}
+
+/// Orders the items of each layer and moves them towards their neighbours, in passes that alternate in direction.
+fn place_vertically(items: &mut [Item], layers: &mut [Vec<usize>]) {
     for round in 0..ROUNDS {
         // The first rounds look at one side only, which untangles the edges. The others straighten them.
         let pull = match round {
@@ -87,13 +132,11 @@ pub(super) fn lay_out(
             1 => Pull::Later,
             _ => Pull::Both,
         };
-        let count = layers.len();
-        for layer in (0..count).map(|layer| if round % 2 == 0 { layer } else { count - 1 - layer }) {
-            align(&mut items, &mut layers[layer], pull);
+        for position in 0..layers.len() {
+            let layer = if round % 2 == 0 { position } else { layers.len() - 1 - position };
+            align(items, &mut layers[layer], pull);
         }
     }
-    spread(&mut items, &layers, nodes.iter().any(|(_, group)| group.is_some()));
-    (items.into_iter().map(|item| item.place).collect(), routes)
 }
 
 /// The place of the label in a route of this length: in the middle, between two layers of nodes.
@@ -103,6 +146,7 @@ pub(super) fn label_index(length: usize) -> usize {
 
 /// Gives each node the length of the longest path to it. An edge that would close a cycle is reversed.
 fn ranks(count: usize, edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize> {
+    // `reaches[a][b]` says that the edges so far form a path from `a` to `b`.
     let mut reaches = vec![vec![false; count]; count];
     let mut forward = Vec::new();
     for (from, to) in edges {
@@ -119,8 +163,11 @@ fn ranks(count: usize, edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize
         forward.push((from, to));
     }
     let mut ranks: Vec<usize> = vec![0; count];
-    for (from, to) in (0..count).flat_map(|_| &forward) {
-        ranks[*to] = ranks[*to].max(ranks[*from] + 1);
+    // No path has more edges than the graph has nodes.
+    for _ in 0..count {
+        for (from, to) in &forward {
+            ranks[*to] = ranks[*to].max(ranks[*from] + 1);
+        }
     }
     // A node without incoming edges moves up to its nearest successor.
     for node in (0..count).filter(|node| forward.iter().all(|(_, to)| to != node)) {
@@ -165,7 +212,7 @@ fn preferred_y(items: &[Item], index: usize, pull: Pull) -> f64 {
         // Edges within a subgraph, and the inner parts of long edges, pull harder.
         let is_inner = item.place.size.1 + neighbour.place.size.1 == 0.0;
         let is_in_group = item.group.is_some() && item.group == neighbour.group;
-        let weight = if is_inner || is_in_group { 8.0 } else { 1.0 };
+        let weight = if is_inner || is_in_group { STRONG_PULL } else { 1.0 };
         sum += weight * neighbour.place.centre.1;
         total_weight += weight;
     }
@@ -209,7 +256,7 @@ fn align(items: &mut [Item], layer: &mut [usize], pull: Pull) {
 }
 
 /// Places the layers side by side. An edge that passes a layer of nodes does so in a straight line.
-fn spread(items: &mut [Item], layers: &[Vec<usize>], has_groups: bool) {
+fn place_horizontally(items: &mut [Item], layers: &[Vec<usize>], gap: f64) {
     let mut x = 0.0;
     for (number, layer) in layers.iter().enumerate() {
         let length = layer.iter().map(|index| items[*index].place.size.0).fold(0.0, f64::max);
@@ -220,7 +267,7 @@ fn spread(items: &mut [Item], layers: &[Vec<usize>], has_groups: bool) {
                 place.size.0 = length;
             }
         }
-        x += length + if has_groups { GAP + 6.0 } else { GAP };
+        x += length + gap;
     }
 }
 
@@ -230,9 +277,13 @@ mod tests {
 
     #[test]
     fn nodes_and_labels_do_not_overlap_even_with_cycles() {
-        let nodes = [((80.0, 40.0), None); 5];
-        let edges = [(0, 1), (0, 2), (1, 3), (2, 3), (3, 0), (4, 3), (0, 3)].map(|ends| (ends, (50.0, 20.0)));
-        let (places, routes) = lay_out(&nodes, &edges);
+        let nodes = [GraphNode { size: (80.0, 40.0), group: None }; 5];
+        let edges = [(0, 1), (0, 2), (1, 3), (2, 3), (3, 0), (4, 3), (0, 3)].map(|(from, to)| GraphEdge {
+            from,
+            to,
+            label_size: (50.0, 20.0),
+        });
+        let Layout { places, routes } = lay_out(&nodes, &edges);
         for (index, place) in places.iter().enumerate() {
             assert!(!places[..index].iter().any(|other| other.overlaps(place)), "{index}: {places:?}");
         }

@@ -35,10 +35,8 @@ pub struct Diagram {
 impl Diagram {
     pub fn of_picture(picture: &Picture, language: Language) -> Diagram {
         let sequence = Sequence::of_picture(picture, language);
-        let svg = lifelines::draw(&sequence)
-            .finish(text!("Sequence diagram. Its text follows.").for_language(language));
         Diagram {
-            svg: Some(svg),
+            svg: Some(sequence_svg(&sequence, language)),
             mermaid: sequence.to_mermaid(),
             counts: Some([picture.shown, picture.messages]),
         }
@@ -49,10 +47,7 @@ impl Diagram {
         let header: Vec<&str> = lines.next().unwrap_or_default().split_whitespace().collect();
         let lines = lines.filter(|line| !line.starts_with("%% "));
         let svg = match header[..] {
-            ["sequenceDiagram"] => Sequence::parse(lines).map(|sequence| {
-                lifelines::draw(&sequence)
-                    .finish(text!("Sequence diagram. Its text follows.").for_language(language))
-            }),
+            ["sequenceDiagram"] => Sequence::parse(lines).map(|sequence| sequence_svg(&sequence, language)),
             ["flowchart" | "graph", direction @ ("LR" | "TB" | "TD")] => {
                 let direction = if direction == "LR" { Direction::Right } else { Direction::Down };
                 flowchart::draw(lines, direction)
@@ -62,6 +57,10 @@ impl Diagram {
         };
         Diagram { svg, mermaid: source.to_owned(), counts: None }
     }
+}
+
+fn sequence_svg(sequence: &Sequence, language: Language) -> String {
+    lifelines::draw(sequence).finish(text!("Sequence diagram. Its text follows.").for_language(language))
 }
 
 /// Splits a label of Mermaid into its lines. Returns `None` if it contains other markup.

@@ -1,5 +1,5 @@
-//! A sequence diagram. In that of a run, the components are ordered along the path of a request, the messages have
-//! numbers and times, and the time of a fault is shaded.
+//! The content of a sequence diagram, from a run or from Mermaid's syntax. For a run, the components are ordered along
+//! the path of a request, the messages have numbers and times, and the rows during a fault are shaded.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -36,16 +36,32 @@ static STATEMENT: LazyLock<Regex> = LazyLock::new(|| {
 
 #[derive(Debug, Default)]
 pub(super) struct Sequence {
-    /// The name of each participant, and the lines of its heading.
-    pub participants: Vec<(String, Vec<String>)>,
+    pub participants: Vec<Participant>,
     pub rows: Vec<Row>,
+}
+
+/// A column of the diagram.
+#[derive(Debug)]
+pub(super) struct Participant {
+    pub name: String,
+    /// The lines in the box above its lifeline.
+    pub heading: Vec<String>,
+}
+
+impl Participant {
+    /// A participant whose heading is its name.
+    fn named(name: &str) -> Participant {
+        Participant { name: name.to_owned(), heading: vec![name.to_owned()] }
+    }
 }
 
 /// An arrow between two participants, or a note over them. The kind `Change` is a wait.
 #[derive(Debug, Default)]
 pub(super) struct Row {
     pub kind: FrameKind,
-    pub ends: (usize, usize),
+    /// The indexes of the participants at its two ends.
+    pub from: usize,
+    pub to: usize,
     pub lines: Vec<String>,
     pub number: Option<usize>,
     /// Set if it differs from that of the row before.
@@ -55,18 +71,19 @@ pub(super) struct Row {
 }
 
 impl Row {
+    /// Returns Mermaid's arrow for the row, or `None` if it is a note.
     pub fn arrow(&self) -> Option<&'static str> {
-        let arrow = ARROWS.iter().find(|(kind, _)| *kind == self.kind && self.ends.0 != self.ends.1);
+        let arrow = ARROWS.iter().find(|(kind, _)| *kind == self.kind && self.from != self.to);
         arrow.map(|(_, arrow)| *arrow)
     }
 }
 
 impl Sequence {
+    /// Converts the frames of a run to rows.
     pub fn of_picture(picture: &Picture, language: Language) -> Sequence {
         let mut sequence = Sequence { participants: participants(picture, language), rows: Vec::new() };
-        let all_columns = (0, sequence.participants.len() - 1);
         let mut active_faults = 0_usize;
-        let mut count = 0;
+        let mut message_count = 0;
         let mut last_ms = None;
         let mut scene = picture.scene.clone();
         for frame in &picture.frames {
@@ -76,42 +93,47 @@ impl Sequence {
             }
             let wait_ms = last_ms.map_or(0, |last_ms| frame.at_ms.saturating_sub(last_ms));
             if wait_ms >= WAIT_MS {
-                let lines =
-                    vec![text!("{time} later", time = duration(wait_ms, language)).in_language(language)];
-                sequence.rows.push(Row {
-                    ends: all_columns,
-                    lines,
-                    is_shaded: active_faults > 0,
-                    ..Row::default()
-                });
+                let wait = Row { is_shaded: active_faults > 0, ..sequence.wait_row(wait_ms, language) };
+                sequence.rows.push(wait);
             }
             match frame.kind {
                 FrameKind::Fault => active_faults += 1,
                 FrameKind::Healed => active_faults = active_faults.saturating_sub(1),
-                kind => count += usize::from(kind.is_message()),
+                _ => {}
             }
-            let ends = match (sequence.index(&column(&frame.from)), sequence.index(&column(&frame.to))) {
-                (from, Some(to)) => (from.unwrap_or(to), to),
-                _ => all_columns,
-            };
+
+            let mut row = Row { is_shaded: active_faults > 0, ..sequence.frame_row(frame, language) };
+            if frame.kind.is_message() {
+                message_count += 1;
+                row.number = Some(message_count);
+            }
             let time = duration(frame.at_ms, language);
-            let mut kind = frame.kind;
-            let mut lines = label(frame, language);
-            if scene.values().any(|part| part.status == "partition" && separates(&part.on, frame)) {
-                kind = FrameKind::Failure;
-                lines = vec![format!("{} ({})", lines[0], text!("lost").for_language(language))];
+            if last_ms.is_none_or(|last_ms| duration(last_ms, language) != time) {
+                row.time = Some(time);
             }
-            sequence.rows.push(Row {
-                kind,
-                ends,
-                lines,
-                number: frame.kind.is_message().then_some(count),
-                time: last_ms.is_none_or(|last_ms| duration(last_ms, language) != time).then_some(time),
-                is_shaded: active_faults > 0,
-            });
+            if scene.values().any(|part| part.status == "partition" && separates(&part.on, frame)) {
+                row.kind = FrameKind::Failure;
+                row.lines = vec![format!("{} ({})", row.lines[0], text!("lost").for_language(language))];
+            }
+            sequence.rows.push(row);
             last_ms = Some(frame.at_ms);
         }
         sequence
+    }
+
+    /// Returns a note over all columns that says how much time has passed.
+    fn wait_row(&self, wait_ms: u64, language: Language) -> Row {
+        let line = text!("{time} later", time = duration(wait_ms, language)).in_language(language);
+        Row { from: 0, to: self.participants.len() - 1, lines: vec![line], ..Row::default() }
+    }
+
+    /// Returns the row for a frame. It spans all columns if the frame's target has none.
+    fn frame_row(&self, frame: &Frame, language: Language) -> Row {
+        let (from, to) = match self.index(&column(&frame.to)) {
+            Some(to) => (self.index(&column(&frame.from)).unwrap_or(to), to),
+            None => (0, self.participants.len() - 1),
+        };
+        Row { kind: frame.kind, from, to, lines: label(frame, language), ..Row::default() }
     }
 
     /// Parses participants, arrows and notes. Returns `None` if there is any other statement.
@@ -122,28 +144,28 @@ impl Sequence {
             let part = |name: &str| statement.name(name).map(|part| part.as_str());
             if let Some(id) = part("id") {
                 let index = sequence.declare(id);
-                sequence.participants[index].1 = label_lines(part("name").unwrap_or(id))?;
+                sequence.participants[index].heading = label_lines(part("name").unwrap_or(id))?;
                 continue;
             }
-            let from = part("from").or(part("first"))?;
-            let ends =
-                (sequence.declare(from), sequence.declare(part("to").or(part("last")).unwrap_or(from)));
+            let sender = part("from").or(part("first"))?;
+            let receiver = part("to").or(part("last")).unwrap_or(sender);
+            let from = sequence.declare(sender);
+            let to = sequence.declare(receiver);
             let arrow = ARROWS.iter().find(|(_, arrow)| Some(*arrow) == part("arrow"));
-            if arrow.is_some() && ends.0 == ends.1 {
+            if arrow.is_some() && from == to {
                 return None;
             }
             let kind = arrow.map_or(FrameKind::Event, |(kind, _)| *kind);
-            sequence.rows.push(Row { kind, ends, lines: label_lines(part("label")?)?, ..Row::default() });
+            sequence.rows.push(Row { kind, from, to, lines: label_lines(part("label")?)?, ..Row::default() });
         }
         (!sequence.participants.is_empty()).then_some(sequence)
     }
 
     pub fn to_mermaid(&self) -> String {
         let mut lines = vec!["sequenceDiagram".to_owned()];
-        let participants = self.participants.iter().enumerate();
-        lines.extend(
-            participants.map(|(index, (name, _))| format!("participant p{index} as {}", escape(name))),
-        );
+        for (index, participant) in self.participants.iter().enumerate() {
+            lines.push(format!("participant p{index} as {}", escape(&participant.name)));
+        }
         for rows in self.rows.chunk_by(|a, b| a.is_shaded == b.is_shaded) {
             let is_shaded = rows[0].is_shaded;
             if is_shaded {
@@ -158,17 +180,20 @@ impl Sequence {
     }
 
     fn index(&self, name: &str) -> Option<usize> {
-        self.participants.iter().position(|(participant, _)| participant == name)
+        self.participants.iter().position(|participant| participant.name == name)
     }
 
+    /// Returns the index of a participant, and adds the participant if it is new.
     fn declare(&mut self, name: &str) -> usize {
-        self.index(name).unwrap_or_else(|| {
-            self.participants.push((name.to_owned(), vec![name.to_owned()]));
-            self.participants.len() - 1
-        })
+        if let Some(index) = self.index(name) {
+            return index;
+        }
+        self.participants.push(Participant::named(name));
+        self.participants.len() - 1
     }
 }
 
+/// Formats a row in Mermaid's syntax.
 fn statement(row: &Row) -> String {
     let mark = match (row.number, row.kind) {
         (Some(number), _) => format!("{number}. "),
@@ -177,10 +202,11 @@ fn statement(row: &Row) -> String {
     };
     let label = row.lines.iter().map(|line| escape(line)).collect::<Vec<_>>().join("<br/>");
     let time = row.time.as_ref().map(|time| format!(" ({time})")).unwrap_or_default();
-    match (row.ends, row.arrow()) {
-        ((from, to), Some(arrow)) => format!("p{from}{arrow}p{to}: {mark}{label}{time}"),
-        ((first, last), None) if first == last => format!("Note over p{first}: {mark}{label}{time}"),
-        ((first, last), None) => format!("Note over p{first},p{last}: {mark}{label}{time}"),
+    let Row { from, to, .. } = *row;
+    match row.arrow() {
+        Some(arrow) => format!("p{from}{arrow}p{to}: {mark}{label}{time}"),
+        None if from == to => format!("Note over p{from}: {mark}{label}{time}"),
+        None => format!("Note over p{from},p{to}: {mark}{label}{time}"),
     }
 }
 
@@ -215,7 +241,7 @@ fn column(name: &str) -> String {
 }
 
 /// Returns the ends of all messages, in the order clients, API servers, etcd, controllers, schedulers, programs, nodes.
-fn participants(picture: &Picture, language: Language) -> Vec<(String, Vec<String>)> {
+fn participants(picture: &Picture, language: Language) -> Vec<Participant> {
     const ORDER: [&str; 13] = [
         "apiServer/",
         "etcd",
@@ -234,20 +260,25 @@ fn participants(picture: &Picture, language: Language) -> Vec<(String, Vec<Strin
     let messages = picture.frames.iter().filter(|frame| frame.kind.is_message());
     let names: BTreeSet<String> =
         messages.flat_map(|frame| [column(&frame.from), column(&frame.to)]).collect();
-    let heading = |name: &String| match name.split_once('/') {
-        Some((kind, "0"))
-            if !names.iter().any(|other| other != name && other.starts_with(&format!("{kind}/"))) =>
-        {
-            vec![component(kind, language)]
-        }
-        Some((kind, instance)) => vec![component(kind, language), instance.to_owned()],
-        None => vec![name.clone()],
+    let has_sibling = |name: &String, kind: &str| {
+        names.iter().any(|other| other != name && other.starts_with(&format!("{kind}/")))
     };
-    let mut participants: Vec<_> = names.iter().map(|name| (name.clone(), heading(name))).collect();
-    participants
-        .sort_by_key(|(name, _)| ORDER.iter().position(|kind| name.starts_with(kind) && name != "etcdctl"));
+    let mut participants = Vec::new();
+    for name in &names {
+        let heading = match name.split_once('/') {
+            // The only instance of a component needs no number.
+            Some((kind, "0")) if !has_sibling(name, kind) => vec![component(kind, language)],
+            Some((kind, instance)) => vec![component(kind, language), instance.to_owned()],
+            None => vec![name.clone()],
+        };
+        participants.push(Participant { name: name.clone(), heading });
+    }
+    // Clients have no position in the order, and so come first. etcdctl is one, although its name begins like etcd's.
+    participants.sort_by_key(|Participant { name, .. }| {
+        ORDER.iter().position(|kind| name.starts_with(kind) && name != "etcdctl")
+    });
     if participants.is_empty() {
-        participants.push(("labkit".to_owned(), vec!["labkit".to_owned()]));
+        participants.push(Participant::named("labkit"));
     }
     participants
 }

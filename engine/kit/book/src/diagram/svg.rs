@@ -4,10 +4,17 @@ use handlebars::html_escape;
 
 pub(super) const FONT_SIZE: f64 = 14.0;
 pub(super) const LINE_HEIGHT: f64 = 18.0;
+/// The distance from the middle of a line of text down to its baseline.
+const BASELINE_OFFSET: f64 = FONT_SIZE * 0.35;
+
+/// The size of an arrowhead.
+const HEAD_LENGTH: f64 = 9.0;
+const HEAD_HALF_WIDTH: f64 = 4.0;
 
 /// A wide diagram shrinks to this part of its size. Below that, it scrolls.
 const SCALE_MIN: f64 = 0.7;
 
+/// A position or a size in pixels: horizontal, then vertical.
 pub(super) type Point = (f64, f64);
 
 #[derive(Debug)]
@@ -25,6 +32,7 @@ impl Svg {
         self.body += &format!(r#"<path class="{class}" d="{data}"></path>"#);
     }
 
+    /// Draws a rectangle with rounded corners, centred on a point.
     pub fn rect(&mut self, class: &str, (x, y): Point, (width, height): Point, radius: f64) {
         let x = x - width / 2.0;
         let y = y - height / 2.0;
@@ -35,7 +43,7 @@ impl Svg {
 
     /// Writes lines of text, centred on a point.
     pub fn text(&mut self, class: &str, (x, y): Point, lines: &[impl AsRef<str>]) {
-        let mut y = y - (lines.len() as f64 - 1.0) * LINE_HEIGHT / 2.0 + FONT_SIZE * 0.35;
+        let mut y = y - (lines.len() as f64 - 1.0) * LINE_HEIGHT / 2.0 + BASELINE_OFFSET;
         for line in lines {
             self.body += &format!(
                 r#"<text class="{class}" x="{x:.0}" y="{y:.0}">{}</text>"#,
@@ -47,8 +55,13 @@ impl Svg {
 
     /// Draws an arrowhead that points along an axis, for example in the direction `(-1, 0)`.
     pub fn arrowhead(&mut self, class: &str, (x, y): Point, (dx, dy): Point) {
-        let corner = |side: f64| format!("{:.0} {:.0}", x - 9.0 * dx + side * dy, y - 9.0 * dy + side * dx);
-        self.path(&format!("head {class}"), &format!("M{}L{x:.0} {y:.0} {}", corner(4.0), corner(-4.0)));
+        let corner = |side: f64| {
+            format!("{:.0} {:.0}", x - HEAD_LENGTH * dx + side * dy, y - HEAD_LENGTH * dy + side * dx)
+        };
+        self.path(
+            &format!("head {class}"),
+            &format!("M{}L{x:.0} {y:.0} {}", corner(HEAD_HALF_WIDTH), corner(-HEAD_HALF_WIDTH)),
+        );
     }
 
     /// Returns the element, on one line. `title` is read to those who cannot see it.

@@ -10,26 +10,18 @@ use crate::Language;
 
 /// Number of resources that are named for a controller. The namespace controller deletes all kinds.
 const RESOURCES_MAX: usize = 5;
+const RESOURCES_PER_LINE: usize = 3;
 
 /// Draws each controller with its own resources. Other writers share one store, behind their receivers.
 pub fn of_component(writes: &[(&Writer, &BTreeSet<String>)], language: Language) -> Diagram {
-    let node = |name: &str| {
-        let title =
-            name.split_once('/').map(|(kind, instance)| format!("{} {instance}", component(kind, language)));
-        let id = name.replace(|c: char| !c.is_alphanumeric(), "_");
-        format!("{id}[{}]", label(&[title.as_deref().unwrap_or(name)]))
-    };
+    let node = |name: &str| writer_node(name, language);
     let mut source = "flowchart LR\n".to_owned();
     let mut receivers = BTreeSet::new();
     let mut stored = BTreeSet::new();
     for (index, (Writer { from, controller, to }, resources)) in writes.iter().enumerate() {
         if let Some(controller) = controller {
-            let mut names: Vec<&str> = resources.iter().map(String::as_str).take(RESOURCES_MAX).collect();
-            if resources.len() > RESOURCES_MAX {
-                names.push("…");
-            }
-            let lines: Vec<_> = names.chunks(3).map(|line| line.join(", ")).collect();
-            source += &format!("  {} --> resources{index}[{}]\n", node(controller), label(&lines));
+            source +=
+                &format!("  {} --> resources{index}[{}]\n", node(controller), resources_label(resources));
         } else {
             source += &format!("  {} --> {}\n", node(from), node(to));
             receivers.insert(node(to));
@@ -44,17 +36,39 @@ pub fn of_component(writes: &[(&Writer, &BTreeSet<String>)], language: Language)
     Diagram::of_mermaid(&source, language)
 }
 
+/// Returns Mermaid's node for a component such as `kubelet/worker1`, or for a client.
+fn writer_node(name: &str, language: Language) -> String {
+    let title = match name.split_once('/') {
+        Some((kind, instance)) => format!("{} {instance}", component(kind, language)),
+        None => name.to_owned(),
+    };
+    let id = name.replace(|letter: char| !letter.is_alphanumeric(), "_");
+    format!("{id}[{}]", label(&[title]))
+}
+
+/// Returns a label with the first few resources of a controller.
+fn resources_label(resources: &BTreeSet<String>) -> String {
+    let mut names: Vec<&str> = resources.iter().map(String::as_str).take(RESOURCES_MAX).collect();
+    if resources.len() > RESOURCES_MAX {
+        names.push("…");
+    }
+    let lines: Vec<_> = names.chunks(RESOURCES_PER_LINE).map(|line| line.join(", ")).collect();
+    label(&lines)
+}
+
 /// Draws the stages of a request. The results of a stage label the edge to the next one.
 pub fn of_request((request, stages): (String, RequestStages), language: Language) -> Diagram {
     let mut source = format!("flowchart TB\n  request[{}] --> stage0\n", label(&[request]));
     for (index, (name, results)) in stages.iter().enumerate() {
         let lines: Vec<_> =
             [name].into_iter().chain(results).map(|text| text.for_language(language)).collect();
-        source += &if index + 1 < stages.len() {
-            format!("  stage{index}[{}] -->|{}| stage{}\n", label(&lines[..1]), label(&lines[1..]), index + 1)
+        let next = index + 1;
+        if next < stages.len() {
+            source +=
+                &format!("  stage{index}[{}] -->|{}| stage{next}\n", label(&lines[..1]), label(&lines[1..]));
         } else {
-            format!("  stage{index}[{}]\n", label(&[lines.join(" ")]))
-        };
+            source += &format!("  stage{index}[{}]\n", label(&[lines.join(" ")]));
+        }
     }
     Diagram::of_mermaid(&source, language)
 }
