@@ -1,4 +1,5 @@
-//! Gives each run a cluster in real time, on a thread of its own.
+//! Schedules the runs of trials. Each run gets a cluster in real time and a thread of its own. A run that may have
+//! failed because of the machine is repeated with fewer others beside it.
 
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
@@ -16,9 +17,10 @@ use serde_json::Value;
 use crate::real_time::{Attempt, Finding, Subject};
 use crate::slots::{Slot, Slots};
 
+/// The default for the number of runs at once.
 pub const JOBS: usize = 24;
 
-/// Frameworks retry after up to a minute by default.
+/// The default for how long a silent command is waited for. Frameworks retry after up to a minute.
 pub const PATIENCE_SECONDS: u64 = 65;
 
 /// A run that has waited for a processor for longer than this may have failed for lack of time.
@@ -32,7 +34,7 @@ const START_MAX: Duration = Duration::from_secs(10);
 const STACK_BYTES: usize = 16 << 20;
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Go, Python, Rust, Java and Node.js all use these words.
+/// How a command says that its port is taken. Go, Python, Rust, Java and Node.js all use these words.
 const PORT_IS_TAKEN: &str = "address already in use";
 
 pub struct BenchOptions<'a> {
@@ -45,6 +47,7 @@ pub struct BenchOptions<'a> {
     pub progress: &'a (dyn Fn(Text) + Sync),
 }
 
+/// Runs trials against one command, and limits how many run at once.
 pub struct Bench<'a> {
     pub(crate) options: BenchOptions<'a>,
     slots: Slots,
@@ -63,8 +66,9 @@ pub(crate) trait RunCase: AsyncFn(Cluster, &Case) -> Attempt + Sync {}
 impl<T: AsyncFn(Cluster, &Case) -> Attempt + Sync> RunCase for T {}
 
 /// A run that has ended, and how the machine has affected it.
-struct Ended {
+struct RunResult {
     attempt: Attempt,
+    /// How long the command has waited for a processor.
     delay: Duration,
     has_found_port_taken: bool,
 }
@@ -129,14 +133,16 @@ impl<'a> Bench<'a> {
             has_failed.fetch_or(is_failure, Ordering::Relaxed);
             finding
         });
-        let open = findings.into_iter().filter(|finding| !finding.has_passed());
-        open.min_by_key(|finding| !matches!(finding, Finding::Decided(_)))
+        let unpassed = findings.into_iter().filter(|finding| !finding.has_passed());
+        unpassed.min_by_key(|finding| !matches!(finding, Finding::Decided(_)))
     }
 
     pub(crate) fn try_case(&self, setup: &Setup, case: &Case, play: &impl RunCase) -> Finding {
         self.try_unless(setup, case, play, &AtomicBool::new(false))
     }
 
+    /// Runs one case, unless it is cancelled.
+    ///
     /// Repeats a failed run beside fewer others if it was short of time, and alone if its port was taken.
     fn try_unless(&self, setup: &Setup, case: &Case, play: &impl RunCase, cancelled: &AtomicBool) -> Finding {
         let is_cancelled =
@@ -149,7 +155,7 @@ impl<'a> Bench<'a> {
             } else {
                 self.run(setup, case, play, &mut slot, &is_cancelled)
             };
-            let Ended { attempt, delay, has_found_port_taken } = match ended {
+            let RunResult { attempt, delay, has_found_port_taken } = match ended {
                 Ok(ended) => ended,
                 Err(why) => return Finding::Undecided(why),
             };
@@ -157,8 +163,10 @@ impl<'a> Bench<'a> {
             (self.options.progress)(text!("runs so far: {runs}"));
             if attempt.has_passed() {
                 return Finding::Decided(Box::new(attempt));
-            } else if has_found_port_taken && slot.is_shared {
-                self.needs_fixed_port.fetch_or(self.slots.allow_at_most(1), Ordering::Relaxed);
+            }
+            if has_found_port_taken && slot.is_shared {
+                let has_lowered_limit = self.slots.allow_at_most(1);
+                self.needs_fixed_port.fetch_or(has_lowered_limit, Ordering::Relaxed);
             } else if delay <= DELAY_MAX {
                 return Finding::Decided(Box::new(attempt));
             } else if let Some(jobs) = fewer_jobs.next() {
@@ -172,6 +180,7 @@ impl<'a> Bench<'a> {
         }
     }
 
+    /// Boots a cluster and runs one case in it. Fails if the run is cancelled, or if the cluster does not start.
     fn run(
         &self,
         setup: &Setup,
@@ -179,7 +188,7 @@ impl<'a> Bench<'a> {
         play: &impl RunCase,
         slot: &mut Slot<'_>,
         is_cancelled: &impl Fn() -> bool,
-    ) -> Result<Ended, Text> {
+    ) -> Result<RunResult, Text> {
         // Other users of this computer can reach the port, so the keys must not follow from the seed. Generated names must
         // differ between runs, so that a comparison recognizes them.
         let seed = RandomState::new().hash_one(0);
@@ -187,6 +196,7 @@ impl<'a> Bench<'a> {
         labkit_sim::run_with_secret(Pace::Wall, seed, secret, async |world| {
             let cluster = self.boot(&world, setup).await?;
             let watch = async {
+                // After the timeout, the next run may start although this command has not connected.
                 let _ = tokio::time::timeout(START_MAX, cluster.command_connected()).await;
                 slot.note_started();
                 std::future::pending::<()>().await;
@@ -204,7 +214,7 @@ impl<'a> Bench<'a> {
             let log = cluster.programs().log(&setup.subject.name);
             let has_found_port_taken =
                 log.iter().any(|line| line.text.en.to_lowercase().contains(PORT_IS_TAKEN));
-            Ok(Ended { attempt, delay: cluster.command_delay(), has_found_port_taken })
+            Ok(RunResult { attempt, delay: cluster.command_delay(), has_found_port_taken })
         })
     }
 

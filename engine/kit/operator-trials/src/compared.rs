@@ -10,36 +10,31 @@ use serde_json::json;
 use crate::bench::{Bench, Setup, in_parallel};
 use crate::findings::Findings;
 use crate::real_time::compared::Scenario;
-use crate::real_time::{Finding, Subject};
+use crate::real_time::{Attempt, Finding, Subject};
 
 const PROGRAM: &str = "operator";
 const UNDISTURBED: &str = "undisturbed";
 
+/// Each run has a single fault, so no faults are drawn at random.
+const RANDOM_SEEDS: u64 = 0;
+
+/// Runs a scenario twice without faults, and then with each kind of fault.
 pub fn compare(bench: &Bench<'_>, scenario: &Scenario) -> Findings {
     let setup = setup(bench);
     let mut task = task();
-    let undisturbed =
+    let play =
         async |cluster: Cluster, case: &Case| scenario.attempt(&setup.subject, cluster, case, None).await;
-    let first = in_parallel(0..2, |_| bench.try_case(&setup, &Case::default(), &undisturbed));
-    let disturbed = match &first[..] {
+    let undisturbed = in_parallel(0..2, |_| bench.try_case(&setup, &Case::default(), &play));
+    let fault_checks = &task.checks[1..];
+    let disturbed = match &undisturbed[..] {
         [Finding::Decided(one), Finding::Decided(other)] if one.has_passed() && other.has_passed() => {
-            let expected = scenario.expected(one, other);
-            let play = async |cluster: Cluster, case: &Case| {
-                scenario.attempt(&setup.subject, cluster, case, Some(&expected)).await
-            };
-            in_parallel(task.checks[1..].iter().flat_map(|check| &check.trial), |trial| {
-                let cases = one.cases(trial, 0);
-                if cases.is_empty() {
-                    return Finding::NothingToTest;
-                }
-                bench.first_failure(&setup, &cases, &play).unwrap_or_else(|| Finding::Decided(one.clone()))
-            })
+            try_faults(bench, &setup, scenario, fault_checks, [one, other])
         }
-        _ => task.checks[1..].iter().map(|_| Finding::NotTried).collect(),
+        _ => fault_checks.iter().map(|_| Finding::NotTried).collect(),
     };
     // The first check gets the worse of the two undisturbed runs.
-    let mut findings: Vec<Finding> = first.into_iter().min_by_key(Finding::has_passed).into_iter().collect();
-    findings.extend(disturbed);
+    let worse = undisturbed.into_iter().min_by_key(Finding::has_passed);
+    let findings: Vec<Finding> = worse.into_iter().chain(disturbed).collect();
     for (check, finding) in task.checks.iter_mut().zip(&findings) {
         if matches!(finding, Finding::NothingToTest) {
             check.points = 0;
@@ -53,6 +48,28 @@ pub fn compare(bench: &Bench<'_>, scenario: &Scenario) -> Findings {
         ..Report::default()
     };
     Findings::new(report, &[task], findings)
+}
+
+/// Returns a finding for each check. Its runs must end with the objects that both undisturbed runs have.
+fn try_faults(
+    bench: &Bench<'_>,
+    setup: &Setup,
+    scenario: &Scenario,
+    checks: &[Check],
+    undisturbed: [&Attempt; 2],
+) -> Vec<Finding> {
+    let [one, other] = undisturbed;
+    let expected = scenario.expected(one, other);
+    let play = async |cluster: Cluster, case: &Case| {
+        scenario.attempt(&setup.subject, cluster, case, Some(&expected)).await
+    };
+    in_parallel(checks.iter().flat_map(|check| &check.trial), |trial| {
+        let cases = one.cases(trial, RANDOM_SEEDS);
+        if cases.is_empty() {
+            return Finding::NothingToTest;
+        }
+        bench.first_failure(setup, &cases, &play).unwrap_or_else(|| Finding::Decided(Box::new(one.clone())))
+    })
 }
 
 /// The cluster has nodes and storage, because many operators wait for their pods.
@@ -71,6 +88,7 @@ fn setup(bench: &Bench<'_>) -> Setup {
     }
 }
 
+/// Returns a task with one check for the undisturbed runs, followed by one for each kind of fault.
 fn task() -> Task {
     let check = |id: &str, title: Text, faults: &[ProgramFault]| {
         let trial = TrialCheck {

@@ -13,6 +13,8 @@ use crate::running::{Surroundings, start};
 
 /// With the variables that begin like this, clients find a cluster without a kubeconfig.
 const CLUSTER_VARIABLES: [&str; 3] = ["KUBERNETES_", "KUBE_", "HELM_KUBE"];
+/// These are removed too, because not all clients can exempt an address from a proxy.
+const PROXY_VARIABLES: [&str; 2] = ["HTTPS_PROXY", "ALL_PROXY"];
 const KUBECONFIG: &str = ".kube/config";
 
 #[derive(Debug)]
@@ -47,26 +49,13 @@ impl LocalCommand {
     fn start(&self, access: &Access) -> io::Result<Launched> {
         let folder = tempfile::Builder::new().prefix("labkit-trial-").tempdir()?;
         let home = folder.path();
-        fs::set_permissions(home, fs::Permissions::from_mode(0o700))?;
-        fs::create_dir(home.join(".kube"))?;
-        fs::write(home.join(KUBECONFIG), &access.kubeconfig)?;
-        // Some programs read ~/.kube/config whatever KUBECONFIG says. Interpreters and compilers need the rest of the home.
-        if let Some(user_home) = env::var_os("HOME")
-            && let Ok(entries) = fs::read_dir(user_home)
-        {
-            for entry in entries.flatten() {
-                if entry.file_name() != ".kube" {
-                    symlink(entry.path(), home.join(entry.file_name()))?;
-                }
-            }
-        }
+        fill_home(home, &access.kubeconfig)?;
         let mut command = Command::new(&self.program);
         command.args(&self.arguments);
         for (name, _) in env::vars_os() {
             let upper = name.to_string_lossy().to_uppercase();
-            // Not all clients can exempt an address from a proxy.
             if CLUSTER_VARIABLES.iter().any(|start| upper.starts_with(start))
-                || ["HTTPS_PROXY", "ALL_PROXY"].contains(&upper.as_str())
+                || PROXY_VARIABLES.contains(&upper.as_str())
             {
                 command.env_remove(name);
             }
@@ -74,6 +63,21 @@ impl LocalCommand {
         command.env("HOME", home).env("KUBECONFIG", home.join(KUBECONFIG)).env("PYTHONUNBUFFERED", "1");
         start(&command, Surroundings { folder, memory_mib: None })
     }
+}
+
+/// Makes an empty folder a private home with the trial's kubeconfig. Some programs read `~/.kube/config` whatever
+/// `KUBECONFIG` says. Interpreters and compilers need the rest of the user's home, so it has links to that.
+fn fill_home(home: &Path, kubeconfig: impl AsRef<[u8]>) -> io::Result<()> {
+    fs::set_permissions(home, fs::Permissions::from_mode(0o700))?;
+    fs::create_dir(home.join(".kube"))?;
+    fs::write(home.join(KUBECONFIG), kubeconfig)?;
+    // What labkit cannot read in the user's home, the command could not read either.
+    let Some(user_home) = env::var_os("HOME") else { return Ok(()) };
+    let Ok(entries) = fs::read_dir(user_home) else { return Ok(()) };
+    for entry in entries.flatten().filter(|entry| entry.file_name() != ".kube") {
+        symlink(entry.path(), home.join(entry.file_name()))?;
+    }
+    Ok(())
 }
 
 impl Launcher for LocalCommand {

@@ -26,6 +26,8 @@ pub struct Selection<'a> {
     pub seed: Option<u64>,
 }
 
+/// Runs the selected trials of a lab side by side. A trial waits for those that it comes `after`.
+///
 /// `lab` has its variants filled in. The report has only the selected trials, but the points of the whole lab as its maximum.
 pub fn try_lab(bench: &Bench<'_>, lab: &Lab, selection: Selection<'_>) -> Result<Findings, Text> {
     let subject = subject(bench, lab, selection)?;
@@ -72,7 +74,7 @@ impl Trial<'_> {
     }
 }
 
-/// After a panic in one trial, the trials that wait for it must not wait for ever.
+/// Marks a trial as failed on drop, unless it has a result. Otherwise a panic would block the trials that wait for it.
 struct FailsUnlessSet<'a>(&'a OnceLock<bool>);
 
 impl Drop for FailsUnlessSet<'_> {
@@ -85,6 +87,7 @@ fn program_of(check: &Check) -> Option<&str> {
     check.trial.as_ref()?.program.as_deref()
 }
 
+/// Finds the program that the command replaces: the selected one, else that of the selected trial, else the first.
 fn subject(bench: &Bench<'_>, lab: &Lab, selection: Selection<'_>) -> Result<Subject, Text> {
     let is_selected = |check: &&Check| selection.trial.is_some_and(|id| id == check.id);
     let tried = lab.checks().filter(is_selected).chain(lab.checks()).filter_map(program_of);
@@ -119,6 +122,7 @@ fn selected_tasks(lab: &Lab, program: &str, id: Option<&str>) -> Result<Vec<Task
     Ok(tasks)
 }
 
+/// Runs a trial without faults and, if that passes, with each of its cases.
 fn try_check(bench: &Bench<'_>, setup: &Setup, check: &Check, selection: Selection<'_>) -> Finding {
     let trial = check.trial.as_ref().expect("only trials are selected");
     let play = async |cluster: Cluster, case: &Case| setup.subject.attempt(cluster, check, case).await;

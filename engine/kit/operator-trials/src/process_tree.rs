@@ -35,6 +35,7 @@ impl Activity {
     pub fn of_tree(pid: u32, processes_max: usize) -> Activity {
         let mut activity = Activity::default();
         for thread in tree(pid, processes_max).into_iter().flat_map(threads) {
+            // A thread that has ended meanwhile has no files, and counts as idle.
             let read = |name| fs::read_to_string(thread.join(name)).unwrap_or_default();
             activity.is_busy |=
                 read("stat").rsplit_once(") ").is_some_and(|(_, state)| state.starts_with(['R', 'D']));
@@ -81,6 +82,7 @@ fn children(pid: u32) -> Vec<u32> {
         .collect()
 }
 
+/// Returns the anonymous and shared memory of a process in KiB, or 0 if it has ended.
 fn memory(pid: u32) -> u64 {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
     let held = status.lines().filter_map(|line| {

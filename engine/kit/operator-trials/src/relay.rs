@@ -17,16 +17,19 @@ use tokio::sync::Semaphore;
 /// Further connections wait. A client with HTTP/1.1 needs one for each watch.
 const CONNECTIONS_MAX: usize = 128;
 
+/// A shell reports the end by a signal as this exit code plus the number of the signal.
+const SIGNAL_EXIT_BASE: i32 = 128;
+
 /// Outside the sandbox: passes the connections to `socket` on to `server`, until the current component ends.
 pub fn serve(socket: &Path, server: SocketAddr) -> io::Result<()> {
     let listener = UnixListener::bind(socket)?;
     labkit_sim::spawn(async move {
-        let places = Arc::new(Semaphore::new(CONNECTIONS_MAX));
-        while let Ok(place) = places.clone().acquire_owned().await
+        let permits = Arc::new(Semaphore::new(CONNECTIONS_MAX));
+        while let Ok(permit) = permits.clone().acquire_owned().await
             && let Ok((mut client, _)) = listener.accept().await
         {
             labkit_sim::spawn(async move {
-                let _place = place;
+                let _permit = permit;
                 let mut server = TcpStream::connect(server).await?;
                 server.set_nodelay(true)?;
                 copy_bidirectional(&mut client, &mut server).await
@@ -54,5 +57,5 @@ pub fn run(server: SocketAddr, socket: &Path, program: &OsString, arguments: &[O
     };
     thread::Builder::new().spawn(|| labkit_sim::run(Pace::Wall, 0, relay))?;
     let status = Command::new(program).args(arguments).status()?;
-    Ok(status.code().unwrap_or(128 + status.signal().unwrap_or_default()))
+    Ok(status.code().unwrap_or(SIGNAL_EXIT_BASE + status.signal().unwrap_or_default()))
 }

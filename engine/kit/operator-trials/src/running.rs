@@ -24,14 +24,15 @@ const UNREAD_LINES_MAX: usize = 256;
 /// By this variable, labkit finds the children that have left the process group.
 const MARK: &str = "LABKIT_TRIAL_FOLDER";
 
-/// Runs its arguments. Its standard input closes when labkit ends in any way, and then it kills its process group.
+/// A shell script that runs its arguments, and kills its process group when its standard input closes. That happens
+/// when labkit ends in any way.
 const LIFELINE: &str =
     r#"exec 3<&0 </dev/null; { read -r _ <&3; kill -KILL 0; } >/dev/null 2>&1 & exec "$@" 3<&-"#;
 
-/// What a process has beside its command.
+/// The temporary folder and the memory limit of a process.
 #[derive(Debug)]
 pub struct Surroundings {
-    /// The files of this process. They are deleted after it.
+    /// It is deleted when the process has ended.
     pub folder: TempDir,
     pub memory_mib: Option<u64>,
 }
@@ -39,6 +40,7 @@ pub struct Surroundings {
 struct Running {
     child: Child,
     surroundings: Surroundings,
+    /// How long the processes had waited for a processor at the last inspection.
     waited: Duration,
 }
 
@@ -64,6 +66,7 @@ pub fn start(command: &Command, surroundings: Surroundings) -> io::Result<Launch
     Ok(Launched { process, output })
 }
 
+/// Forwards the output line by line, until the pipe ends or fails, or nobody receives it any more.
 fn read_lines(pipe: PipeReader, lines: &Sender<String>) {
     let mut pipe = BufReader::new(pipe);
     let mut line = Vec::new();
@@ -102,7 +105,7 @@ impl Process for Running {
 impl Drop for Running {
     fn drop(&mut self) {
         let pid = |id: u32| Pid::from_raw(id.cast_signed());
-        // The processes may have ended.
+        // Errors are ignored, because they mean that a process has already ended.
         let _ = killpg(pid(self.child.id()), Signal::SIGKILL);
         let _ = self.child.kill();
         let _ = self.child.wait();

@@ -1,4 +1,5 @@
-//! Limits the runs that go on at once. Most of a run is waiting, so many can, but only as many start as there are processors.
+//! Limits the number of runs at once. A run mostly waits, so many can go on, but only as many may be starting as there
+//! are processors.
 
 use parking_lot::{Condvar, Mutex};
 
@@ -33,6 +34,7 @@ impl Slots {
         }
     }
 
+    /// Blocks until another run may start.
     pub fn acquire(&self) -> Slot<'_> {
         let mut state = self.state.lock();
         self.changed.wait_while(&mut state, |state| {
@@ -43,7 +45,7 @@ impl Slots {
         Slot { slots: self, is_starting: true, is_shared: state.running_max > 1 }
     }
 
-    /// Returns whether that is fewer than before.
+    /// Lowers the limit of runs at once, and returns whether it was higher.
     pub fn allow_at_most(&self, runs: usize) -> bool {
         let mut state = self.state.lock();
         let is_fewer = runs < state.running_max;
@@ -53,6 +55,7 @@ impl Slots {
 }
 
 impl Slot<'_> {
+    /// Notes that the run has started, so that the next one may.
     pub fn note_started(&mut self) {
         if std::mem::take(&mut self.is_starting) {
             self.slots.state.lock().starting -= 1;

@@ -13,10 +13,10 @@ use labkit_steps::{Apply, Delete, Manifest, Step, Templates, run_step};
 use labkit_text::{Text, text};
 use serde_json::Value;
 
-use crate::real_time::end_state::{EndState, Reference};
+use crate::real_time::end_state::{EndState, Phase, Reference};
 use crate::real_time::{Attempt, Subject};
 
-/// A run whose objects are as expected, and have then changed again, so often, has failed.
+/// How often the objects may be as expected and then change again, before the run counts as failed.
 const RELAPSES_MAX: usize = 3;
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -27,7 +27,7 @@ pub struct Samples {
     pub objects: Vec<Value>,
 }
 
-/// What happens in each run.
+/// The steps of each run: the definitions are applied, then the samples, and then the samples are deleted.
 #[derive(Debug)]
 pub struct Scenario {
     setup: Vec<Step>,
@@ -81,16 +81,21 @@ impl Scenario {
         let program = subject.program();
         let mut states = Vec::new();
         let tested = ProgramUnderTest { run: &run, name: &subject.name, program: &program, case };
-        let played = self.play(&tested, subject.patience, expected, &mut states).await;
+        let play_result = self.play(&tested, subject.patience, expected, &mut states).await;
         let end = run.simulation().programs().end(&subject.name);
         // A command that has ended is the better explanation for any failure.
         let checks = match end {
             Some(reason) => Err(reason),
-            None => played.map(|()| Vec::new()),
+            None => play_result.map(|()| Vec::new()),
         };
-        let does = [self.describe(states.len())].into_iter().chain(tested.happened()).collect::<Vec<_>>();
-        let outcome =
-            Outcome { run: Some(run.clone()), checks, does: Text::joined(&does, " "), lasting_error: None };
+        let description =
+            [self.describe(states.len())].into_iter().chain(tested.happened()).collect::<Vec<_>>();
+        let outcome = Outcome {
+            run: Some(run.clone()),
+            checks,
+            does: Text::joined(&description, " "),
+            lasting_error: None,
+        };
         let trial = TrialCheck { program: Some(subject.name.clone()), ..TrialCheck::default() };
         let mut attempt = Attempt::of(&run, &trial, &Check::default(), outcome).await;
         // Only the last group has several steps.
@@ -98,6 +103,7 @@ impl Scenario {
         Attempt { states, ..attempt }
     }
 
+    /// Runs the steps, and adds the objects after each group to `states`. Stops at the first group that fails.
     async fn play(
         &self,
         tested: &ProgramUnderTest<'_>,
@@ -119,10 +125,10 @@ impl Scenario {
             match expected {
                 None => tested.command_settled(self.settling_time).await?,
                 Some(Expected(references)) => {
-                    let is_last = index + 1 == self.groups.len();
+                    let phase = if index + 1 == self.groups.len() { Phase::Deleted } else { Phase::Applied };
                     let differences =
-                        || references[index].differences(&EndState::read(run.simulation(), booted), is_last);
-                    arrive(tested, self.settling_time, patience, differences).await?;
+                        || references[index].differences(&EndState::read(run.simulation(), booted), phase);
+                    await_expected_objects(tested, self.settling_time, patience, differences).await?;
                 }
             }
             states.push(EndState::read(run.simulation(), booted));
@@ -144,7 +150,7 @@ impl Scenario {
 }
 
 /// Waits until the objects are as expected and stay so. Fails if the command rests before that.
-async fn arrive(
+async fn await_expected_objects(
     tested: &ProgramUnderTest<'_>,
     settling_time: Duration,
     patience: Duration,
@@ -170,6 +176,7 @@ async fn arrive(
     verdict()
 }
 
+/// Fails an undisturbed run in which the command has written nothing.
 fn require_writes(run: &Arc<Run>, tested: &ProgramUnderTest<'_>) -> Result<(), Text> {
     let trial = TrialCheck { program: Some(tested.name.to_owned()), ..TrialCheck::default() };
     if tested.case.disruptions.is_empty() && labkit_checks::baseline(run, &trial).writes.is_empty() {

@@ -39,6 +39,9 @@ const ASSIGNED_FIELDS: [&str; 13] = [
     "uid",
 ];
 
+/// This field only says whether an object is being deleted, because its date differs in each run.
+const DELETION_FIELD: &str = "metadata.deletionTimestamp";
+
 const DIFFERENCES_MAX: usize = 5;
 const VALUE_LENGTH_MAX: usize = 80;
 
@@ -56,15 +59,26 @@ struct Group {
 #[derive(Debug, Clone, Default)]
 pub(super) struct EndState(BTreeMap<Group, BTreeMap<String, Fields>>);
 
-/// What two runs have in common.
+/// The last step before a comparison. It decides how surplus objects are described.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Phase {
+    Applied,
+    /// The samples were deleted.
+    Deleted,
+}
+
+/// What two undisturbed runs have in common.
 #[derive(Debug)]
 pub(super) struct Reference {
+    /// The objects that have the same name in both runs, with the fields that have the same value.
     named: EndState,
     /// The number of objects, unless the runs differ in it.
     counts: BTreeMap<Group, Option<usize>>,
 }
 
 impl EndState {
+    /// Reads the objects that have been written after the revision `booted`. Values that are not JSON are not objects,
+    /// and are skipped.
     pub fn read(cluster: &Cluster, booted: i64) -> EndState {
         let stored =
             cluster.etcd().peek(REGISTRY).into_iter().flatten().filter(|kv| kv.mod_revision > booted);
@@ -79,11 +93,8 @@ impl EndState {
             }
             let mut fields = Fields::new();
             flatten(&object, String::new(), &mut fields);
-            // The date differs in each run, so it is not among the fields.
-            fields.insert(
-                "metadata.deletionTimestamp".to_owned(),
-                object["metadata"]["deletionTimestamp"].is_string().into(),
-            );
+            let is_being_deleted = object["metadata"]["deletionTimestamp"].is_string();
+            fields.insert(DELETION_FIELD.to_owned(), is_being_deleted.into());
             let group =
                 Group { kind: object["kind"].text().to_owned(), namespace: object.namespace().to_owned() };
             state.0.entry(group).or_default().insert(object.name().to_owned(), fields);
@@ -110,7 +121,8 @@ impl EndState {
         state
     }
 
-    /// Keeps the objects that the other state has, too.
+    /// Keeps the objects that the other state has, too. `is_kept` selects their fields by path, value, and the fields
+    /// of the other object.
     fn retain_common(&mut self, other: &EndState, is_kept: impl Fn(&str, &Value, &Fields) -> bool) {
         for (group, objects) in &mut self.0 {
             objects.retain(|name, fields| {
@@ -128,7 +140,8 @@ impl EndState {
     }
 }
 
-/// The pods of a Deployment and the like follow from their owner.
+/// Whether an object counts in a comparison. The pods of a Deployment and the like do not: they follow from their
+/// owner.
 fn is_compared(object: &Value) -> bool {
     let kind = object["kind"].text();
     let mut owners = object["metadata"]["ownerReferences"].items().iter();
@@ -137,6 +150,7 @@ fn is_compared(object: &Value) -> bool {
     !kind.is_empty() && !ROUTINE_KINDS.contains(&kind) && !is_derived
 }
 
+/// Adds all scalars in a value to `fields`, except for timestamps and the fields that the cluster assigns.
 fn flatten(value: &Value, path: String, fields: &mut Fields) {
     match value {
         Value::Object(inner) => {
@@ -179,18 +193,19 @@ impl Reference {
         Reference { named, counts }
     }
 
-    /// Describes the first differences. `is_cleanup` is set after the samples were deleted.
-    pub fn differences(&self, state: &EndState, is_cleanup: bool) -> Option<Text> {
+    /// Describes the first differences between a run and the reference, if there are any.
+    pub fn differences(&self, state: &EndState, phase: Phase) -> Option<Text> {
         let state = state.with_generic_names(&self.named);
         let groups: BTreeSet<_> = self.counts.keys().chain(state.0.keys()).collect();
         let mut found: Vec<_> =
-            groups.iter().filter_map(|group| self.other_objects(group, &state, is_cleanup)).collect();
+            groups.iter().filter_map(|group| self.other_objects(group, &state, phase)).collect();
         found.extend(groups.iter().flat_map(|group| self.other_fields(group, &state)));
         found.truncate(DIFFERENCES_MAX);
         (!found.is_empty()).then(|| Text::joined(&found, "\n"))
     }
 
-    fn other_objects(&self, group: &Group, state: &EndState, is_cleanup: bool) -> Option<Text> {
+    /// Describes the objects of a group that are missing or surplus.
+    fn other_objects(&self, group: &Group, state: &EndState, phase: Phase) -> Option<Text> {
         let kind = &group.kind;
         let names = state.names(group);
         let named = self.named.names(group);
@@ -208,7 +223,7 @@ impl Reference {
             Some(text!("Missing: {kind}. There are {count} instead of {expected}."))
         } else if count == expected {
             None
-        } else if is_cleanup {
+        } else if phase == Phase::Deleted {
             Some(text!("Left behind: {kind} {others}."))
         } else {
             Some(text!("Doubled: {kind} {others}. There are {count} instead of {expected}."))
@@ -221,11 +236,11 @@ impl Reference {
             let fields = state.0.get(group)?.get(name)?;
             let (path, expected) = expected.iter().find(|(path, value)| fields.get(*path) != Some(value))?;
             let object = format!("{} {}", group.kind, qualified(group, name));
-            let expected = shown(expected);
-            Some(match fields.get(path).map(shown) {
-                _ if path == "metadata.deletionTimestamp" => {
-                    text!("Different: only one of the runs is deleting {object}.")
-                }
+            let expected = abbreviated(expected);
+            if path == DELETION_FIELD {
+                return Some(text!("Different: only one of the runs is deleting {object}."));
+            }
+            Some(match fields.get(path).map(abbreviated) {
                 Some(found) => text!("Different: {object} has {path}: {found} instead of {expected}."),
                 None => text!("Different: {object} lacks {path}: {expected}."),
             })
@@ -247,7 +262,7 @@ fn list_difference(group: &Group, names: &[&String], excluded: &[&String]) -> St
     difference.map(|name| qualified(group, name)).collect::<Vec<_>>().join(", ")
 }
 
-fn shown(value: &Value) -> String {
+fn abbreviated(value: &Value) -> String {
     let text = value.to_string();
     let rest = text.chars().nth(VALUE_LENGTH_MAX).map(|_| '…');
     text.chars().take(VALUE_LENGTH_MAX).chain(rest).collect()
@@ -269,37 +284,41 @@ mod tests {
     }
 
     #[track_caller]
-    fn check(found: EndState, is_cleanup: bool, expected: &str) {
+    fn check(found: EndState, phase: Phase, expected: &str) {
         let reference = Reference::of(&state(2, "a", &["a"]), &state(2, "b", &["b"]), &[]);
-        assert_eq!(reference.differences(&found, is_cleanup).unwrap_or_default().en, expected);
+        assert_eq!(reference.differences(&found, phase).unwrap_or_default().en, expected);
     }
 
     #[test]
     fn generated_names_and_values_do_not_count() {
-        check(state(2, "c", &["c"]), false, "");
+        check(state(2, "c", &["c"]), Phase::Applied, "");
     }
 
     #[test]
     fn objects_are_doubled_missing_or_left_behind() {
-        check(state(2, "c", &["c", "d"]), false, "Doubled: Secret c, d. There are 2 instead of 1.");
-        check(state(2, "c", &["c", "d"]), true, "Left behind: Secret c, d.");
+        check(state(2, "c", &["c", "d"]), Phase::Applied, "Doubled: Secret c, d. There are 2 instead of 1.");
+        check(state(2, "c", &["c", "d"]), Phase::Deleted, "Left behind: Secret c, d.");
         check(
             EndState::default(),
-            false,
+            Phase::Applied,
             "Missing: Deployment web.\nMissing: Secret. There are 0 instead of 1.",
         );
     }
 
     #[test]
     fn a_field_differs_and_a_reference_leads_nowhere() {
-        check(state(3, "c", &["c"]), false, "Different: Deployment web has spec.replicas: 3 instead of 2.");
+        check(
+            state(3, "c", &["c"]),
+            Phase::Applied,
+            "Different: Deployment web has spec.replicas: 3 instead of 2.",
+        );
         check(
             state(2, "x", &["c"]),
-            false,
+            Phase::Applied,
             r#"Different: Deployment web has spec.secret: "x" instead of "<Secret>"."#,
         );
         let reference =
             Reference::of(&state(2, "a", &["a"]), &state(2, "a", &["a"]), &["spec.replicas".to_owned()]);
-        assert_eq!(reference.differences(&state(3, "a", &["a"]), false), None);
+        assert_eq!(reference.differences(&state(3, "a", &["a"]), Phase::Applied), None);
     }
 }

@@ -21,6 +21,11 @@ use labkit_run::state::Run;
 use labkit_run::{CheckResult, findings};
 use labkit_text::{Text, text};
 
+/// While a command is idle, the clock jumps by this much at a time.
+const SKIP_STEP: Duration = Duration::from_secs(1);
+/// The real time between two jumps, in which the command can react.
+const SKIP_PAUSE: Duration = Duration::from_millis(5);
+
 /// The program that a command stands for.
 #[derive(Debug, Clone)]
 pub struct Subject {
@@ -41,7 +46,7 @@ pub struct Attempt {
     pub opened: Option<(OpenedTrial, Vec<TimelineEntry>)>,
 }
 
-/// The end of all runs of a trial.
+/// The result of a trial, over all of its runs.
 #[derive(Debug)]
 pub enum Finding {
     /// The run that has failed, or else the undisturbed one.
@@ -71,14 +76,15 @@ impl Subject {
     }
 }
 
-/// Lets the checks run out of time at once, when the command has finished its work.
+/// Fast-forwards the clock whenever the command has finished its work, so that checks reach their deadlines at once.
+/// It never returns.
 async fn skip_idle_time(cluster: Cluster, patience: Duration) {
     loop {
         cluster.command_silent_for(patience).await;
         let before = cluster.fingerprint();
         while cluster.fingerprint() == before {
-            cluster.world().clock().fast_forward(Duration::from_secs(1)).await;
-            tokio::time::sleep(Duration::from_millis(5)).await;
+            cluster.world().clock().fast_forward(SKIP_STEP).await;
+            tokio::time::sleep(SKIP_PAUSE).await;
         }
     }
 }
