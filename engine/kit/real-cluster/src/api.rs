@@ -76,13 +76,14 @@ impl ApiServer {
         let sent = self.0.send(request.map(kube::client::Body::from)).await;
         let mut response = sent.map_err(|error| match error {
             kube::Error::Auth(error) => ClusterError::Kubeconfig(error.to_string()),
-            error => unreachable(&error),
+            error => connection_error(&error),
         })?;
         if response.status() == StatusCode::UNAUTHORIZED {
             return Err(ClusterError::Unauthorized);
         }
         if response.status() == StatusCode::SWITCHING_PROTOCOLS {
-            let upgraded = hyper::upgrade::on(&mut response).await.map_err(|error| unreachable(&error))?;
+            let upgraded =
+                hyper::upgrade::on(&mut response).await.map_err(|error| connection_error(&error))?;
             return Ok(response.map(|_| Body::Upgraded(websocket_pipe(upgraded))));
         }
         let (parts, body) = response.into_parts();
@@ -90,7 +91,7 @@ impl ApiServer {
             let chunks = body.into_data_stream().scan((), |(), chunk| std::future::ready(chunk.ok()));
             return Ok(Response::from_parts(parts, Body::Stream(Box::pin(chunks.map(Chunk::from)))));
         }
-        let bytes = body.collect_bytes().await.map_err(|error| unreachable(&error))?;
+        let bytes = body.collect_bytes().await.map_err(|error| connection_error(&error))?;
         Ok(Response::from_parts(parts, Body::Full(bytes)))
     }
 
@@ -149,8 +150,11 @@ impl ApiServer {
         version: &str,
     ) -> Result<BoxStream<'static, WatchEvent<Value>>, ClusterError> {
         let request = request(Method::GET, &format!("{collection}?watch=true&resourceVersion={version}"));
-        let events =
-            self.0.request_events(request.map(|_| Vec::new())).await.map_err(|error| unreachable(&error))?;
+        let events = self
+            .0
+            .request_events(request.map(|_| Vec::new()))
+            .await
+            .map_err(|error| connection_error(&error))?;
         Ok(events.scan((), |(), event| std::future::ready(event.ok())).boxed())
     }
 
@@ -161,6 +165,8 @@ impl ApiServer {
     }
 }
 
+/// Builds a request without a body.
+///
 /// `target` must be a valid path and query.
 pub(crate) fn request(method: Method, target: &str) -> Request {
     let request =
@@ -190,7 +196,7 @@ pub(crate) fn has_option(request: &Request, name: &str) -> bool {
     })
 }
 
-/// Empty for a stream.
+/// Returns the body of a response. It is empty for a stream.
 pub(crate) fn body_of(response: &Response) -> Bytes {
     match response.body() {
         Body::Full(bytes) => bytes.clone(),
@@ -203,8 +209,8 @@ pub(crate) fn parse<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ClusterError
         .map_err(|error| ClusterError::Unreachable(format!("unexpected answer: {error}")))
 }
 
-/// Only the innermost error says what has happened.
-fn unreachable(error: &(dyn Error + 'static)) -> ClusterError {
+/// Converts a failure of the connection. Only its innermost error says what has happened.
+fn connection_error(error: &(dyn Error + 'static)) -> ClusterError {
     let innermost = std::iter::successors(Some(error), |error| (*error).source()).last();
     ClusterError::Unreachable(innermost.unwrap_or(error).to_string())
 }

@@ -18,12 +18,15 @@ impl Default for Components {
 }
 
 impl Components {
+    /// Notes the managers of an object's status as components.
     pub fn learn_from(&mut self, metadata: &ObjectMeta) {
         let of_status =
             entries(metadata).iter().filter(|entry| entry.subresource.as_deref() == Some("status"));
         self.0.extend(of_status.filter_map(|entry| entry.manager.clone()));
     }
 
+    /// Whether a person has made a change. A deletion leaves no trace of its author, so it counts as a person's if the
+    /// object is.
     pub fn is_by_person(&self, before: Option<&ObjectMeta>, after: Option<&ObjectMeta>) -> bool {
         let is_leaving = |metadata: &ObjectMeta| metadata.deletion_timestamp.is_some();
         match (before, after) {
@@ -48,6 +51,8 @@ impl Components {
     }
 }
 
+/// Returns the entries of the managers that have written a change.
+///
 /// A writer gets a new time, unless it only removes fields. The managers from which it takes fields keep theirs.
 fn writers<'a>(
     before: &'a [ManagedFieldsEntry],

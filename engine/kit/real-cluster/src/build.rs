@@ -87,12 +87,15 @@ impl BuildCommand {
             .map_err(not_started)?;
         let output = Output::read(reader);
         wait_until(self.time_max, || has_ended(&mut child) || interrupted.load(Ordering::Relaxed));
+        // If the status cannot be read, the command is stopped like one that is still running.
         let status = child.try_wait().ok().flatten();
         if status.is_none() {
             stop(&mut child);
         }
+        if interrupted.load(Ordering::Relaxed) {
+            return Err(BuildError::Interrupted);
+        }
         match status {
-            _ if interrupted.load(Ordering::Relaxed) => Err(BuildError::Interrupted),
             Some(status) if status.success() => Ok(BuiltImage { name: name.to_owned(), built: Some(built) }),
             Some(status) => Err(BuildError::Failed { status, output: output.last_lines() }),
             None => {

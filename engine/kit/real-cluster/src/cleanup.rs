@@ -22,6 +22,7 @@ use crate::reservation::Record;
 const PATIENCE: Duration = Duration::from_secs(15);
 const TIME_MAX: Duration = Duration::from_secs(120);
 const ROUND_INTERVAL: Duration = Duration::from_millis(500);
+const GRACE_PERIOD_SECONDS: i64 = 1;
 const REQUESTS_AT_ONCE: usize = 16;
 
 /// How long after the death of a run its controllers may still create objects. Later ones are somebody else's.
@@ -37,20 +38,22 @@ pub(crate) async fn clean(
     record: &Record,
 ) -> Result<(), ClusterError> {
     let began = Instant::now();
-    let mut is_confirmed = false;
+    // The mirror can lag behind, so the run's objects only count as gone right after a refresh.
+    let mut is_refreshed = false;
     loop {
         let (events, objects): (Vec<_>, Vec<_>) =
             objects_of_run(mirror, record).into_iter().partition(|object| object.kind.is("", "events"));
-        if objects.is_empty() && is_confirmed {
-            // A kubelet can still report on a pod that is gone, so Events get only one round.
-            remove_all(api, events, Finalizers::Wait).await?;
-            break;
-        }
-        is_confirmed = objects.is_empty();
-        if is_confirmed {
+        if objects.is_empty() {
+            if is_refreshed {
+                // A kubelet can still report on a pod that is gone, so Events get only one round.
+                remove_all(api, events, Finalizers::Wait).await?;
+                break;
+            }
             mirror.refresh().await?;
+            is_refreshed = true;
             continue;
         }
+        is_refreshed = false;
         if began.elapsed() > TIME_MAX {
             return Err(ClusterError::NotClean(objects.iter().map(ToString::to_string).collect()));
         }
@@ -82,10 +85,11 @@ async fn remove_all(
     stream::iter(removals).buffer_unordered(REQUESTS_AT_ONCE).try_collect().await
 }
 
+/// Takes the next step to remove an object: deletes it, waits for it, or removes its finalizers.
 async fn remove(api: &ApiServer, object: Arc<Mirrored>, finalizers: Finalizers) -> Result<(), ClusterError> {
     let metadata = &object.metadata;
-    let is_leaving =
-        metadata.deletion_timestamp.is_some() && metadata.deletion_grace_period_seconds <= Some(1);
+    let is_leaving = metadata.deletion_timestamp.is_some()
+        && metadata.deletion_grace_period_seconds <= Some(GRACE_PERIOD_SECONDS);
     let removed = match finalizers {
         Finalizers::Wait if is_leaving || is_left_to_provisioner(&object) => return Ok(()),
         Finalizers::Remove if is_leaving => {
@@ -96,9 +100,11 @@ async fn remove(api: &ApiServer, object: Arc<Mirrored>, finalizers: Finalizers) 
             }
         }
         _ => {
-            // Unlike with no grace period, a pod stays until its containers have really ended.
+            // With a grace period of 0, a pod would disappear before its containers have ended.
             let options = json!({
-                "gracePeriodSeconds": 1, "propagationPolicy": "Background", "preconditions": {"uid": metadata.uid},
+                "gracePeriodSeconds": GRACE_PERIOD_SECONDS,
+                "propagationPolicy": "Background",
+                "preconditions": {"uid": metadata.uid},
             });
             api.delete(&object.path(), &options).await
         }
@@ -120,7 +126,7 @@ async fn keep_only_built_in_finalizer(api: &ApiServer, object: &Mirrored) -> Res
     api.replace(&format!("{}/finalize", object.path()), &namespace).await
 }
 
-/// Without its object, a provisioner would not delete the volume's data.
+/// Whether an object is a volume that its provisioner deletes. If labkit deleted it, its data would stay.
 fn is_left_to_provisioner(object: &Mirrored) -> bool {
     let policy = volume_of(object).and_then(|volume| volume.spec?.persistent_volume_reclaim_policy);
     policy.as_deref() == Some("Delete")
@@ -138,6 +144,7 @@ pub(crate) fn objects_of_run(mirror: &Mirror, record: &Record) -> Vec<Arc<Mirror
     all.iter().filter(|object| ownership.is_of_run(object, OWNERS_MAX)).cloned().collect()
 }
 
+/// Decides which objects belong to a run.
 struct Ownership<'a> {
     record: &'a Record,
     by_uid: BTreeMap<&'a str, &'a Mirrored>,

@@ -1,5 +1,6 @@
-//! A reserved cluster behind the interface of checks and steps.
+//! A real cluster that is reserved for one run. It implements [`LabCluster`], through which checks and steps reach it.
 
+use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
@@ -48,6 +49,7 @@ users: [{name: lab, user: {token: none}}]
 
 /// The longest wait for a cluster that other runs are grading on.
 const QUEUE_TIME_MAX: Duration = Duration::from_secs(30 * 60);
+const POD_COUNT_INTERVAL: Duration = Duration::from_millis(500);
 
 /// What a cluster is reserved for.
 #[derive(Debug, Clone)]
@@ -127,17 +129,8 @@ impl RealCluster {
         let outage = Outage::default();
         component.spawn(reservation.clone().renew(outage.clone()));
         let mirror = Mirror::start(api.clone(), component.clone(), outage.clone()).await?;
-        let of_dead_run = reservation.read(Record::clone);
-        if of_dead_run.is_lost {
-            notify(Notice::LostRecord);
-        } else if of_dead_run.died_at.is_some() {
-            notify(Notice::CleaningUp);
-            clean(&api, &mirror, &of_dead_run).await?;
-            mirror.refresh().await?;
-        }
-        let is_in_reach = |object: &&Arc<Mirrored>| object.namespace().is_none_or(|name| name == DEFAULT);
-        let before =
-            mirror.with_prefix("").iter().filter(is_in_reach).map(|object| object.key.clone()).collect();
+        clean_up_after_dead_run(&api, &mirror, &reservation.read(Record::clone), notify).await?;
+        let before = keys_within_reach(&mirror);
         let (pod_security, image) = match purpose {
             Purpose::Grading { pod_security, image } => (Some(pod_security), image),
             Purpose::Practice => (None, None),
@@ -195,7 +188,7 @@ impl RealCluster {
     /// Waits until the run has more than [`PODS_MAX`] pods.
     pub(crate) async fn overloaded(&self) {
         while self.objects().iter().filter(|object| object.kind.is("", "pods")).count() <= PODS_MAX {
-            tokio::time::sleep(Duration::from_millis(500)).await;
+            tokio::time::sleep(POD_COUNT_INTERVAL).await;
         }
     }
 
@@ -222,6 +215,31 @@ impl RealCluster {
     }
 }
 
+/// Removes the objects in the record that a reservation has taken over, if it is that of a run that has died.
+async fn clean_up_after_dead_run(
+    api: &ApiServer,
+    mirror: &Arc<Mirror>,
+    record: &Record,
+    notify: &(dyn Fn(Notice) + Sync),
+) -> Result<(), ClusterError> {
+    if record.is_lost {
+        notify(Notice::LostRecord);
+    } else if record.died_at.is_some() {
+        notify(Notice::CleaningUp);
+        clean(api, mirror, record).await?;
+        mirror.refresh().await?;
+    }
+    Ok(())
+}
+
+/// Returns the keys of the objects in `default` and of those without a namespace, which steps could otherwise change.
+fn keys_within_reach(mirror: &Mirror) -> BTreeSet<String> {
+    let mut objects = mirror.with_prefix("");
+    objects.retain(|object| object.namespace().is_none_or(|name| name == DEFAULT));
+    objects.iter().map(|object| object.key.clone()).collect()
+}
+
+/// Reserves the cluster. For grading, it waits while another run has it; each attempt takes a second or more.
 async fn reserve(
     api: &ApiServer,
     world: &World,

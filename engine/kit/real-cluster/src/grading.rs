@@ -24,6 +24,8 @@ const STEPS_TIME: Duration = Duration::from_secs(3 * 60);
 /// The time for the checks of a task, which includes the downloads of images.
 const CHECKS_TIME: Duration = Duration::from_secs(15 * 60);
 
+const INTERRUPTION_POLL_INTERVAL: Duration = Duration::from_millis(100);
+
 /// A submission to grade on a real cluster. The lab and the steps must be portable.
 #[derive(Clone, Copy)]
 pub struct RealGrading<'a> {
@@ -75,6 +77,7 @@ impl RealGrading<'_> {
         Ok(report)
     }
 
+    /// Runs the lab on an open cluster. Fails instead of returning a low grade if the cluster may be to blame.
     async fn grade(self, cluster: &Arc<RealCluster>) -> Result<Report, ClusterError> {
         let RealGrading { lab, submission, options, .. } = self;
         let nodes = lab.lab.cluster.nodes.clone().unwrap_or_default();
@@ -110,9 +113,10 @@ impl RealGrading<'_> {
         Ok(report)
     }
 
+    /// Waits until the run is interrupted.
     async fn interruption(self) {
         while !self.interrupted.load(Ordering::Relaxed) {
-            tokio::time::sleep(Duration::from_millis(100)).await;
+            tokio::time::sleep(INTERRUPTION_POLL_INTERVAL).await;
         }
     }
 }

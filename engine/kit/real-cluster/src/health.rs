@@ -40,7 +40,8 @@ pub(crate) fn problem_of_nodes(mirror: &Mirror) -> Option<Text> {
 }
 
 impl Workloads {
-    /// `nodes` are those that the lab has in the simulation.
+    /// Describes a failure of the run's pods for which the cluster is to blame. `nodes` are those that the lab has in
+    /// the simulation.
     pub fn problem_of_cluster(&self, nodes: &NodesSpec) -> Option<Text> {
         self.failed_pull().or_else(|| self.lack_of_room(nodes)).or_else(|| self.failed_sandbox())
     }
@@ -58,6 +59,7 @@ impl Workloads {
         pulls.find(|pull| self.pod_of(pull).is_some() && !is_over(pull))?.message.as_deref()
     }
 
+    /// Describes an image that exists, but whose download has failed or not ended.
     fn failed_pull(&self) -> Option<Text> {
         let failures = self.events.iter().filter(|event| has_reason(event, "Failed"));
         let mut messages = failures.filter_map(|event| event.message.as_deref());
@@ -70,7 +72,8 @@ impl Workloads {
         failure.map(Text::plain).or_else(unfinished)
     }
 
-    /// Pods that would not fit on the lab's own nodes either are the student's mistake.
+    /// Describes a pod that fits no node. Pods that would not fit on the lab's own nodes either are the student's
+    /// mistake.
     fn lack_of_room(&self, nodes: &NodesSpec) -> Option<Text> {
         let lacks_room = |pod: &Pod| {
             let conditions = pod.status.as_ref()?.conditions.as_ref()?;
@@ -88,6 +91,7 @@ impl Workloads {
         self.would_fit(nodes).then_some(shortage)
     }
 
+    /// Whether the requests of all pods fit the simulated nodes, both one by one and in total.
     fn would_fit(&self, nodes: &NodesSpec) -> bool {
         let milli = |amount: &str| Quantity::parse(amount).map_or(0, |amount| amount.milli());
         let capacity = BTreeMap::from([("cpu", milli(&nodes.cpu)), ("memory", milli(&nodes.memory))]);
@@ -105,6 +109,7 @@ impl Workloads {
         true
     }
 
+    /// Describes a pod that has no address, because its sandbox could not be created.
     fn failed_sandbox(&self) -> Option<Text> {
         let is_pending = |pod: &Pod| pod.status.as_ref().is_some_and(|status| status.pod_ip.is_none());
         let mut failures = self.events.iter().filter(|event| has_reason(event, "FailedCreatePodSandBox"));

@@ -29,6 +29,10 @@ use crate::reservation::NAMESPACE;
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
+/// The length of one wait for a changed CustomResourceDefinition. The wait is then repeated.
+const DEFINITION_WAIT: Duration = Duration::from_secs(3600);
+const DISCOVERY_ATTEMPTS: usize = 2;
+
 /// An object of the cluster.
 #[derive(Debug)]
 pub(crate) struct Mirrored {
@@ -171,6 +175,7 @@ impl Mirror {
         self.add_new_kinds().await
     }
 
+    /// Lists and follows the kinds that the server has gained since the last call.
     async fn add_new_kinds(self: &Arc<Self>) -> Result<(), ClusterError> {
         let mut added = Vec::new();
         for kind in discover(&self.api).await?.into_iter().filter(|kind| kind.is_stored) {
@@ -189,6 +194,7 @@ impl Mirror {
         try_join_all(added.into_iter().map(start)).await.map(drop)
     }
 
+    /// Looks for new kinds whenever a CustomResourceDefinition changes. It never returns.
     async fn follow_definitions(self: Arc<Self>) {
         let newest = || {
             let definitions = self.with_prefix(StoredKind::definitions_folder());
@@ -196,12 +202,11 @@ impl Mirror {
         };
         let mut seen = newest();
         loop {
-            let changed =
-                self.wait_for(Duration::from_secs(3600), || newest().filter(|new| Some(*new) > seen));
+            let changed = self.wait_for(DEFINITION_WAIT, || newest().filter(|new| Some(*new) > seen));
             let Some(revision) = changed.await else { continue };
             seen = Some(revision);
             // Discovery lags behind the definition.
-            for _ in 0..2 {
+            for _ in 0..DISCOVERY_ATTEMPTS {
                 if let Err(error) = self.add_new_kinds().await {
                     self.outage.report(error);
                 }
@@ -213,18 +218,7 @@ impl Mirror {
     /// Watches a kind, and lists it again whenever the watch has ended. Ends when the kind is no longer served.
     async fn follow(self: Arc<Self>, kind: Arc<Kind>, mut version: Option<String>) {
         while let Some(start) = &version {
-            if let Ok(mut events) = self.api.watch(&kind.collection(), start).await {
-                while let Some(event) = events.next().await {
-                    match event {
-                        WatchEvent::Added(object) | WatchEvent::Modified(object) => {
-                            self.put(&kind, object);
-                        }
-                        WatchEvent::Deleted(object) => self.remove_version(&kind, &object),
-                        WatchEvent::Bookmark(_) => {}
-                        WatchEvent::Error(_) => break,
-                    }
-                }
-            }
+            self.apply_events(&kind, start).await;
             tokio::time::sleep(RETRY_DELAY).await;
             match self.list(&kind).await {
                 Ok(listed) => version = listed,
@@ -234,7 +228,24 @@ impl Mirror {
         self.state.lock().kinds.remove(&kind.folder);
     }
 
-    /// Returns the version of the list, or `None` if the kind is no longer served.
+    /// Applies the changes of a kind after a version, until the watch ends.
+    async fn apply_events(&self, kind: &Arc<Kind>, version: &str) {
+        // A watch that fails is not reported. The list that follows it shows whether the cluster is down.
+        let Ok(mut events) = self.api.watch(&kind.collection(), version).await else { return };
+        while let Some(event) = events.next().await {
+            match event {
+                WatchEvent::Added(object) | WatchEvent::Modified(object) => {
+                    self.put(kind, object);
+                }
+                WatchEvent::Deleted(object) => self.remove_version(kind, &object),
+                WatchEvent::Bookmark(_) => {}
+                WatchEvent::Error(_) => return,
+            }
+        }
+    }
+
+    /// Replaces the objects of a kind with those on the server. Returns the version of the list, or `None` if the kind
+    /// is no longer served.
     async fn list(&self, kind: &Arc<Kind>) -> Result<Option<String>, ClusterError> {
         let began = self.revision();
         let (version, items) = match self.api.get::<List>(&kind.collection()).await {
@@ -242,8 +253,10 @@ impl Mirror {
             Err(error) if error.has_code(StatusCode::NOT_FOUND) => (None, None),
             Err(error) => return Err(error),
         };
-        let listed: BTreeSet<String> =
-            items.into_iter().flatten().filter_map(|item| self.put(kind, item)).collect();
+        let mut listed = BTreeSet::new();
+        for item in items.unwrap_or_default() {
+            listed.extend(self.put(kind, item));
+        }
         for object in self.with_prefix(&kind.folder) {
             // A watch may have delivered a newer object in the meantime.
             if !listed.contains(&object.key) && object.stored.mod_revision <= began {
@@ -253,7 +266,8 @@ impl Mirror {
         Ok(version)
     }
 
-    /// Returns the key of the object, unless it is one of labkit's own records.
+    /// Stores an object, unless a newer version is known, and returns its key. labkit's own records and objects without
+    /// valid metadata are skipped.
     fn put(&self, kind: &Arc<Kind>, mut object: Value) -> Option<String> {
         let metadata = ObjectMeta::deserialize(&object["metadata"]).ok()?;
         if metadata.namespace.as_deref() == Some(NAMESPACE) {
@@ -280,6 +294,7 @@ impl Mirror {
         Some(key)
     }
 
+    /// Removes a deleted object, unless a new one has taken its name.
     fn remove_version(&self, kind: &Kind, object: &Value) {
         let Ok(metadata) = ObjectMeta::deserialize(&object["metadata"]) else { return };
         let key =
@@ -289,6 +304,7 @@ impl Mirror {
         }
     }
 
+    /// Sets or removes the object with a key, advances the revision, and tells the observers.
     fn change(&self, key: &str, after: Option<Mirrored>) {
         let revision = self.revision() + 1;
         let after = after.map(Arc::new);
@@ -305,7 +321,8 @@ impl Mirror {
         }
         let old = before.as_ref().map(|object| &object.metadata);
         let new = after.as_ref().map(|object| &object.metadata);
-        let is_person = state.written_by_steps.remove(key) || state.components.is_by_person(old, new);
+        let is_by_step = state.written_by_steps.remove(key);
+        let is_person = is_by_step || state.components.is_by_person(old, new);
         drop(state);
         let through = if is_person { Through::Api } else { Through::Component };
         let author = || Author { is_person, ..Author::without_request(through) };

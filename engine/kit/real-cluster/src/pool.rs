@@ -35,6 +35,7 @@ pub struct ClusterOptions {
     pub build: Option<BuildCommand>,
 }
 
+/// The clusters on which the submissions for one lab are graded.
 #[derive(Debug)]
 pub struct ClusterPool {
     lab: LabFolder,
@@ -72,6 +73,7 @@ pub enum NoGrade {
     Interrupted,
 }
 
+/// How the image of a lab is built.
 #[derive(Debug)]
 struct Build {
     command: BuildCommand,
@@ -79,6 +81,20 @@ struct Build {
     solution: Option<TempDir>,
 }
 
+/// The image with which a submission is graded.
+struct BuildOutcome {
+    image: BuiltImage,
+    /// Why the image is missing, if the student's program does not build.
+    warning: Option<Text>,
+}
+
+impl From<BuiltImage> for BuildOutcome {
+    fn from(image: BuiltImage) -> BuildOutcome {
+        BuildOutcome { image, warning: None }
+    }
+}
+
+/// Whether a cluster can take a job.
 #[derive(Debug, Clone)]
 enum State {
     Free,
@@ -217,6 +233,7 @@ impl ClusterPool {
         self.grade_on(&self.contexts[0], job)
     }
 
+    /// Waits for a free cluster. Fails if all clusters have failed.
     fn take_turn(&self) -> Result<Turn<'_>, NoGrade> {
         let mut states = self.states.lock();
         loop {
@@ -233,7 +250,8 @@ impl ClusterPool {
         }
     }
 
-    /// Only the failures of the cluster and of the build count, and not the solution's points.
+    /// Grades the lab's solution to see whether a cluster works. Only failures of the cluster or the build count, not
+    /// points.
     fn try_solution(&self, context: &str, job: PoolJob<'_>) -> Result<(), NoGrade> {
         let nothing = Submission::new(self.lab.name());
         let is_portable = require_portable_steps(&self.lab.solution).is_ok();
@@ -259,13 +277,12 @@ impl ClusterPool {
             return Err(NoGrade::Interrupted);
         }
         let built = self.build.as_ref().map(|build| build.run(context, job)).transpose()?;
-        let (image, warning) = built.unzip();
         let grading = RealGrading {
             lab: &self.lab,
             submission: job.submission,
             options: job.options,
             context,
-            image: image.as_ref(),
+            image: built.as_ref().map(|built| &built.image),
             interrupted: job.interrupted,
             notify: &|notice: Notice| (job.notify)(notice.message(context)),
         };
@@ -273,7 +290,7 @@ impl ClusterPool {
             ClusterError::Interrupted => NoGrade::Interrupted,
             error => NoGrade::Cluster { context: context.to_owned(), error },
         })?;
-        report.warnings.splice(0..0, warning.flatten());
+        report.warnings.splice(0..0, built.and_then(|built| built.warning));
         Ok(report)
     }
 }
@@ -288,26 +305,27 @@ impl Build {
     }
 
     /// Returns the image for a job. If the student's program does not build, the image is missing, and a warning says why.
-    fn run(&self, context: &str, job: PoolJob<'_>) -> Result<(BuiltImage, Option<Text>), NoGrade> {
+    fn run(&self, context: &str, job: PoolJob<'_>) -> Result<BuildOutcome, NoGrade> {
+        // The outer error ends the job. The inner one is a failed build, whose cause is still open.
         let build = |program: &Path| match self.command.run(&self.image, program, context, job.interrupted) {
             Err(BuildError::Interrupted) => Err(NoGrade::Interrupted),
             built => Ok(built),
         };
-        let Some(program) = job.program else { return Ok((self.missing_image(), None)) };
+        let Some(program) = job.program else { return Ok(self.missing_image().into()) };
         let mut error = match build(program)? {
-            Ok(image) => return Ok((image, None)),
+            Ok(image) => return Ok(image.into()),
             Err(error) => error,
         };
         let Some(solution) = self.solution() else { return Err(NoGrade::NotBuilt(error)) };
         match build(solution)? {
             Err(error) => return Err(NoGrade::SolutionNotBuilt { context: context.to_owned(), error }),
-            Ok(image) if program == solution => return Ok((image, None)),
+            Ok(image) if program == solution => return Ok(image.into()),
             Ok(_) => {}
         }
         // The first build may have met an outage that has ended since.
         if !matches!(error, BuildError::TimedOut { .. }) {
             error = match build(program)? {
-                Ok(image) => return Ok((image, None)),
+                Ok(image) => return Ok(image.into()),
                 Err(error) => error,
             };
         }
@@ -319,7 +337,7 @@ impl Build {
             image = &self.image,
             why = error.message()
         );
-        Ok((self.missing_image(), Some(warning)))
+        Ok(BuildOutcome { image: self.missing_image(), warning: Some(warning) })
     }
 }
 

@@ -26,6 +26,8 @@ pub fn obstacles_to_practice(lab: &LabFolder) -> Vec<SimulatedPart> {
     obstacles(lab, &Submission::new(lab.name()))
 }
 
+/// Returns the verbs that need the simulation. If there are none, it rehearses the lab with some work, and returns the
+/// steps whose writes the guard would refuse.
 fn obstacles(lab: &LabFolder, work: &Submission) -> Vec<SimulatedPart> {
     let declared = lab.lab.parts_with_simulated_verbs();
     if !declared.is_empty() {

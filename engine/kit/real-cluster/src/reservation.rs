@@ -51,6 +51,7 @@ pub(crate) struct Record {
     pub is_lost: bool,
 }
 
+/// The lock on a cluster, with a copy of its record.
 pub(crate) struct Reservation {
     api: ApiServer,
     holder: String,
@@ -93,7 +94,7 @@ impl Reservation {
             match api.patch(&path(), JSON_PATCH, &takeover).await {
                 Ok(_) => return reserved(record_of_dead_run(&first)),
                 // Another run has been quicker.
-                Err(error) if is_lost(&error) => {}
+                Err(error) if is_failed_precondition(&error) => {}
                 Err(error) => return Err(error),
             }
         }
@@ -130,13 +131,14 @@ impl Reservation {
         self.api.delete(&path(), &json!({})).await
     }
 
+    /// Sets a field of the ConfigMap, provided that this run still holds it.
     async fn set(&self, name: &str, value: String) -> Result<(), ClusterError> {
         let patch = json!([
             {"op": "test", "path": format!("/data/{HOLDER}"), "value": self.holder},
             {"op": "add", "path": format!("/data/{name}"), "value": Value::from(value)},
         ]);
         match self.api.patch(&path(), JSON_PATCH, &patch).await {
-            Err(error) if is_lost(&error) => {
+            Err(error) if is_failed_precondition(&error) => {
                 let current = self.api.find::<ConfigMap>(&path()).await?;
                 let holder = current.as_ref().map_or("labkit", |current| field(current, HOLDER));
                 Err(ClusterError::InUse { holder: holder.to_owned() })
@@ -146,6 +148,7 @@ impl Reservation {
     }
 }
 
+/// Watches a reservation until it expires. Returns false as soon as it is renewed or deleted.
 async fn stays_unchanged(api: &ApiServer, first: &ConfigMap) -> Result<bool, ClusterError> {
     let deadline = Instant::now() + EXPIRY;
     while Instant::now() < deadline {
@@ -169,7 +172,7 @@ fn record_of_dead_run(stored: &ConfigMap) -> Record {
 }
 
 /// Whether the `test` of a patch has failed, or its object is gone.
-fn is_lost(error: &ClusterError) -> bool {
+fn is_failed_precondition(error: &ClusterError) -> bool {
     error.has_code(StatusCode::UNPROCESSABLE_ENTITY) || error.has_code(StatusCode::NOT_FOUND)
 }
 

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use http::header::HOST;
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::discovery::v1::EndpointSlice;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use labkit_cluster::network::{ConnectError, Message, Reply};
 use labkit_cluster::node::PodContainer;
 use labkit_cluster::{CallEnd, CommandOutput, PreviewError, Unreachable};
@@ -32,7 +33,13 @@ struct Destination {
     endpoints: Vec<SocketAddrV4>,
 }
 
+struct EndpointReply {
+    endpoint: SocketAddrV4,
+    reply: Result<Reply, Unreachable>,
+}
+
 impl Containers {
+    /// Sends a message from a pod to a host and a port. For a Service, it returns one reply for each endpoint.
     pub async fn send(
         &self,
         from: &PodContainer,
@@ -42,31 +49,39 @@ impl Containers {
         let (host, port) = server;
         let first = self.ask(from, &format!("{host}:{port}"), message).await?;
         let is_resolved = !matches!(first, Err(Unreachable::UnknownHost));
-        let destination = self.destination(&from.pod.namespace, &host, port);
-        let Destination { address, endpoints } = match destination {
+        let Destination { address, endpoints } = match self.destination(&from.pod.namespace, &host, port) {
             Some(destination) if is_resolved => destination,
             _ => return Ok(Replies { replies: vec![first], exchanges: Vec::new() }),
         };
         let mut results = Vec::new();
         if endpoints.len() > 1 {
-            for endpoint in &endpoints {
-                results.push((*endpoint, self.ask(from, &endpoint.to_string(), message).await?));
+            for &endpoint in &endpoints {
+                let reply = self.ask(from, &endpoint.to_string(), message).await?;
+                results.push(EndpointReply { endpoint, reply });
             }
         }
         // The way through the Service can fail although each endpoint works.
-        if results.is_empty() || (first.is_err() && results.iter().all(|(_, reply)| reply.is_ok())) {
-            results = vec![(endpoints.first().copied().unwrap_or(address), first)];
+        let only_service_fails = first.is_err() && results.iter().all(|result| result.reply.is_ok());
+        if results.is_empty() || only_service_fails {
+            results =
+                vec![EndpointReply { endpoint: endpoints.first().copied().unwrap_or(address), reply: first }];
         }
-        let exchange = |(routed_to, reply): &(SocketAddrV4, Result<Reply, Unreachable>)| Exchange {
-            sent_to: address,
-            routed_to: *routed_to,
-            asked: None,
-            end: end_of(reply),
-        };
-        let exchanges = results.iter().map(exchange).collect();
-        Ok(Replies { replies: results.into_iter().map(|(_, reply)| reply).collect(), exchanges })
+        let mut replies = Vec::new();
+        let mut exchanges = Vec::new();
+        for EndpointReply { endpoint, reply } in results {
+            exchanges.push(Exchange {
+                sent_to: address,
+                routed_to: endpoint,
+                asked: None,
+                end: end_of(&reply),
+            });
+            replies.push(reply);
+        }
+        Ok(Replies { replies, exchanges })
     }
 
+    /// Runs curl once. The outer error means that curl could not run, and the inner one that the server was not
+    /// reached.
     async fn ask(
         &self,
         from: &PodContainer,
@@ -77,6 +92,8 @@ impl Containers {
         Ok(reply_of(&output, message))
     }
 
+    /// Looks up the address and the endpoints of a host.
+    ///
     /// Returns `None` for a name that is not that of a Service.
     fn destination(&self, own_namespace: &str, host: &str, port: u16) -> Option<Destination> {
         let Some(service) = self.service_at(own_namespace, host) else {
@@ -86,27 +103,15 @@ impl Containers {
         let spec = service.spec?;
         let named = spec.ports.iter().flatten().find(|candidate| candidate.port == i32::from(port));
         let cluster_ip = spec.cluster_ip?.parse::<Ipv4Addr>().ok();
-        let prefix = key_in(
-            &folder_of("discovery.k8s.io", "endpointslices"),
-            service.metadata.namespace.as_deref(),
-            "",
-        );
         let mut endpoints = Vec::new();
-        for slice in
-            self.mirror.with_prefix(&prefix).iter().filter_map(|slice| slice.decode::<EndpointSlice>())
-        {
-            let owner = slice.metadata.labels.as_ref().and_then(|labels| labels.get(SERVICE_NAME));
+        for slice in self.slices_of(&service.metadata) {
             // A headless Service does not translate ports.
             let target_port = match cluster_ip {
                 Some(_) => named.and_then(|named| port_of(&slice, named.name.as_deref())),
                 None => Some(port),
             };
-            if let Some(target_port) = target_port
-                && owner == service.metadata.name.as_ref()
-            {
-                endpoints
-                    .extend(ready_addresses(&slice).map(|address| SocketAddrV4::new(address, target_port)));
-            }
+            let Some(target_port) = target_port else { continue };
+            endpoints.extend(ready_addresses(&slice).map(|address| SocketAddrV4::new(address, target_port)));
         }
         endpoints.sort();
         let address =
@@ -114,6 +119,18 @@ impl Containers {
         Some(Destination { address, endpoints })
     }
 
+    /// Returns the EndpointSlices of a Service.
+    fn slices_of(&self, service: &ObjectMeta) -> Vec<EndpointSlice> {
+        let folder = folder_of("discovery.k8s.io", "endpointslices");
+        let in_namespace = self.mirror.with_prefix(&key_in(&folder, service.namespace.as_deref(), ""));
+        let is_of_service = |slice: &EndpointSlice| {
+            slice.metadata.labels.as_ref().and_then(|labels| labels.get(SERVICE_NAME))
+                == service.name.as_ref()
+        };
+        in_namespace.iter().filter_map(|slice| slice.decode()).filter(is_of_service).collect()
+    }
+
+    /// Finds the Service with a cluster IP or a DNS name.
     fn service_at(&self, own_namespace: &str, host: &str) -> Option<Service> {
         let folder = folder_of("", "services");
         if host.parse::<Ipv4Addr>().is_ok() {
@@ -149,6 +166,8 @@ fn ready_addresses(slice: &EndpointSlice) -> impl Iterator<Item = Ipv4Addr> {
     ready.filter_map(|endpoint| endpoint.addresses.first()?.parse().ok())
 }
 
+/// Returns the command that sends a message.
+///
 /// curl prints the body, and then the status code on a line of its own.
 fn curl_command(address: &str, message: &Message) -> Vec<String> {
     let options = [
@@ -174,6 +193,7 @@ fn curl_command(address: &str, message: &Message) -> Vec<String> {
     command
 }
 
+/// Interprets the exit code and the output of curl.
 fn reply_of(output: &CommandOutput, message: &Message) -> Result<Reply, Unreachable> {
     // curl has one code for all timeouts, and these words only for an open connection.
     let was_open = output.stderr.contains("Operation timed out after");

@@ -10,7 +10,7 @@ mod session;
 use std::sync::Arc;
 use std::time::Duration;
 
-use http::Method;
+use http::{Method, StatusCode};
 use k8s_openapi::api::core::v1::{ContainerStatus, Pod};
 use labkit_api::ObjectKey;
 use labkit_api::selector::LabelSelector;
@@ -41,7 +41,15 @@ pub(crate) struct Containers {
     pub probe_image: String,
 }
 
+/// Distinguishes the runs of a container, across restarts and across pods with the same name.
+#[derive(PartialEq, Eq)]
+struct ContainerRun {
+    pod_uid: Option<String>,
+    restart_count: i32,
+}
+
 impl Containers {
+    /// Returns one container of each scheduled pod with these labels: the named one, or else the pod's default.
     pub fn find(&self, namespace: &str, labels: &LabelSelector, name: Option<&str>) -> Vec<PodContainer> {
         let container = |pod: Pod| {
             let metadata = pod.metadata;
@@ -70,7 +78,9 @@ impl Containers {
         );
         match self.api.call(request(Method::GET, &target)).await {
             Ok(bytes) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
-            Err(ClusterError::Refused(status)) if status.code < 500 => {
+            Err(ClusterError::Refused(status))
+                if status.code < StatusCode::INTERNAL_SERVER_ERROR.as_u16() =>
+            {
                 Err(ReadLogError::Refused(status.message))
             }
             Err(error) => {
@@ -92,6 +102,7 @@ impl Containers {
         }
     }
 
+    /// Returns the value of an environment variable, or `None` if it is not set or the container does not run.
     pub async fn variable(&self, container: &PodContainer, name: &str) -> Option<String> {
         let output = self.exec(container, &["printenv".to_owned(), name.to_owned()]).await.ok()?;
         let value = output.stdout.strip_suffix('\n')?;
@@ -107,6 +118,7 @@ impl Containers {
         self.exec_in(&container.pod, &probe, command).await
     }
 
+    /// Runs a command in exactly this container. A lost connection is tried once more, and then counts as an outage.
     async fn exec_in(
         &self,
         pod: &ObjectKey,
@@ -142,10 +154,10 @@ impl Containers {
     }
 
     /// Identifies the current run of a container, if it is running.
-    fn running_id(&self, pod: &ObjectKey, container: &str) -> Option<String> {
+    fn running_id(&self, pod: &ObjectKey, container: &str) -> Option<ContainerRun> {
         let pod = self.pod(pod)?;
         let status = statuses(&pod).find(|status| status.name == container && is_running(status))?;
-        Some(format!("{:?} {}", pod.metadata.uid, status.restart_count))
+        Some(ContainerRun { pod_uid: pod.metadata.uid.clone(), restart_count: status.restart_count })
     }
 }
 

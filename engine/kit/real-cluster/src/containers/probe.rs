@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use k8s_openapi::api::core::v1::{Container, EphemeralContainer, Pod, PodSpec, SecurityContext};
+use labkit_api::ObjectKey;
 use labkit_cluster::PreviewError;
 use labkit_cluster::node::PodContainer;
 use labkit_text::text;
@@ -40,21 +41,29 @@ impl Containers {
                 Err(error) => return Err(self.fail(error)),
             }
         }
+        self.await_probe(key, &pod, &name).await?;
+        Ok(name)
+    }
+
+    /// Waits until the probe with this name runs. Fails if the pod ends or is replaced before that.
+    async fn await_probe(&self, key: &ObjectKey, pod: &Pod, name: &str) -> Result<(), PreviewError> {
         let outcome = || {
             let current = self.pod(key).filter(|current| current.metadata.uid == pod.metadata.uid);
             let Some(current) = current.filter(is_alive) else { return Some(Err(PreviewError::NotRunning)) };
-            statuses(&current)
-                .any(|status| status.name == name && is_running(status))
-                .then(|| Ok(name.clone()))
+            let has_started = statuses(&current).any(|status| status.name == name && is_running(status));
+            has_started.then_some(Ok(()))
         };
-        self.mirror.wait_for(START_MAX, outcome).await.unwrap_or_else(|| {
-            let image = &self.probe_image;
-            Err(self.fail(ClusterError::Unhealthy(text!(
-                "the image {image}, from which labkit tests connections, does not start; to choose another one, use labkit claim --probe-image"
-            ))))
-        })
+        if let Some(result) = self.mirror.wait_for(START_MAX, outcome).await {
+            return result;
+        }
+        let image = &self.probe_image;
+        let problem = text!(
+            "the image {image}, from which labkit tests connections, does not start; to choose another one, use labkit claim --probe-image"
+        );
+        Err(self.fail(ClusterError::Unhealthy(problem)))
     }
 
+    /// Reports an outage of the cluster, and returns the error for the check that has met it.
     fn fail(&self, error: ClusterError) -> PreviewError {
         self.outage.report(error);
         PreviewError::NotRunning
@@ -66,6 +75,7 @@ fn is_alive(pod: &Pod) -> bool {
     pod.metadata.deletion_timestamp.is_none() && !matches!(phase, Some("Succeeded" | "Failed"))
 }
 
+/// Returns the probe for a container of a pod. Its name is that of the existing probe, unless that has ended.
 fn probe_of(pod: &Pod, container: &str, image: &str) -> Option<EphemeralContainer> {
     let spec = pod.spec.as_ref()?;
     let mut containers = spec.containers.iter().chain(spec.init_containers.iter().flatten()).enumerate();

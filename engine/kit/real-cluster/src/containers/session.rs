@@ -25,6 +25,8 @@ pub(super) enum SessionError {
     DoesNotEnd,
 }
 
+/// Runs a command in a container, and waits for its end.
+///
 /// `pod` is the path of the pod.
 pub(super) async fn run(
     api: &ApiServer,
@@ -74,6 +76,7 @@ fn append(stream: &mut Vec<u8>, bytes: &[u8]) {
     stream.extend_from_slice(&bytes[..bytes.len().min(space)]);
 }
 
+/// Reads the exit code from the `Status` with which a session ends. Without one, the command has not started.
 fn exit_code(status: &[u8]) -> Result<i32, SessionError> {
     let status: Status =
         serde_json::from_slice(status).map_err(|error| SessionError::NoConnection(error.to_string()))?;

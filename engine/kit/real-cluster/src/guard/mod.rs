@@ -67,7 +67,7 @@ impl From<ClusterError> for Failure {
 }
 
 #[derive(Deserialize)]
-struct Written {
+struct ObjectWithMetadata {
     metadata: ObjectMeta,
 }
 
@@ -122,21 +122,28 @@ impl Guard {
             return self.send_as(actor, request).await;
         }
         let mut target = target.ok_or_else(|| Failure::Refused("this path names no object".to_owned()))?;
-        if let Ok(mut body) = serde_json::from_slice::<Value>(request.body()) {
-            rules::limit_replicas(&body).map_err(Failure::Refused)?;
-            if request.method() == Method::POST && target.name.is_none() {
-                let generated = || format!("{}*", body["metadata"]["generateName"].text());
-                target.name = Some(body["metadata"]["name"].as_str().map_or_else(generated, str::to_owned));
-            }
-            if let Some(image) = &self.image {
-                image.replace_in(&mut body);
-                request.headers_mut().remove(header::CONTENT_LENGTH);
-                *request.body_mut() = body.to_string().into();
-            }
-        }
+        self.apply_rules_to_body(&mut target, &mut request)?;
         self.write(actor, &target, request).await
     }
 
+    /// Refuses a body with too many replicas, names the target of a creation after it, and puts the student's built
+    /// image into it. A body that is not JSON is left as it is.
+    fn apply_rules_to_body(&self, target: &mut Target, request: &mut Request) -> Result<(), Failure> {
+        let Ok(mut body) = serde_json::from_slice::<Value>(request.body()) else { return Ok(()) };
+        rules::limit_replicas(&body).map_err(Failure::Refused)?;
+        if request.method() == Method::POST && target.name.is_none() {
+            let generated = || format!("{}*", body["metadata"]["generateName"].text());
+            target.name = Some(body["metadata"]["name"].as_str().map_or_else(generated, str::to_owned));
+        }
+        if let Some(image) = &self.image {
+            image.replace_in(&mut body);
+            request.headers_mut().remove(header::CONTENT_LENGTH);
+            *request.body_mut() = body.to_string().into();
+        }
+        Ok(())
+    }
+
+    /// Sends a write that the rules permit, and records what it creates.
     async fn write(&self, actor: Actor, target: &Target, request: Request) -> Result<Response, Failure> {
         let key = target.key();
         let mut exists = self.mirror.get(&key).is_some();
@@ -162,14 +169,17 @@ impl Guard {
         if has_option(&request, "dryRun") {
             return self.send_as(sender, request).await;
         }
-        if !exists && request.method() != Method::DELETE {
+        let method = request.method().clone();
+        if !exists && method != Method::DELETE {
             self.note_creation(target, key.clone()).await?;
         }
-        let is_deletion = request.method() == Method::DELETE;
         let send = async {
             let response = self.send_as(sender, request).await?;
             if response.status().is_success() {
-                self.follow_up(target, response.status(), body_of(&response), is_deletion).await?;
+                let written = self.await_mirror(target, &method, body_of(&response)).await;
+                if response.status() == StatusCode::CREATED && written.subresource.is_none() {
+                    self.adopt(&written).await?;
+                }
             }
             Ok(response)
         };
@@ -205,7 +215,7 @@ impl Guard {
         inspected.map_err(Failure::Refused)
     }
 
-    /// The objects in a namespace of the run need no entries of their own.
+    /// Adds a key to the run's record. The objects in a namespace of the run need no entries of their own.
     async fn note_creation(&self, target: &Target, key: String) -> Result<(), ClusterError> {
         let needs_entry = target.namespace.as_deref().is_none_or(|namespace| namespace == DEFAULT);
         if !needs_entry || self.reservation.read(|record| record.created.contains(&key)) {
@@ -214,15 +224,12 @@ impl Guard {
         self.reservation.update(|record| record.created.extend([key])).await
     }
 
-    /// Waits until the mirror has a write, and gives the student the rights for what it has created.
-    async fn follow_up(
-        &self,
-        target: &Target,
-        status: StatusCode,
-        body: Bytes,
-        is_deletion: bool,
-    ) -> Result<(), ClusterError> {
-        let written = serde_json::from_slice::<Written>(&body).ok().map(|written| written.metadata);
+    /// Waits until the mirror has a write. Returns its target, with the name that the body of the response has.
+    async fn await_mirror(&self, target: &Target, method: &Method, body: Bytes) -> Target {
+        let is_deletion = *method == Method::DELETE;
+        // Not every response is an object with metadata.
+        let written =
+            serde_json::from_slice::<ObjectWithMetadata>(&body).ok().map(|written| written.metadata);
         let name =
             written.as_ref().and_then(|metadata| metadata.name.clone()).or_else(|| target.name.clone());
         let target = Target { name, ..target.clone() };
@@ -236,12 +243,14 @@ impl Guard {
             (Some(_), _) => true,
         };
         self.mirror.wait_for(MIRROR_WAIT, || has_arrived().then_some(())).await;
-        let is_new = status == StatusCode::CREATED && target.subresource.is_none();
-        if !is_new {
-            return Ok(());
-        }
+        target
+    }
+
+    /// Records a new object. For a namespace or the definition of a kind, it also gives the student the rights to use
+    /// it.
+    async fn adopt(&self, target: &Target) -> Result<(), ClusterError> {
         let Some(name) = target.name.as_deref() else { return Ok(()) };
-        self.note_creation(&target, key).await?;
+        self.note_creation(target, target.key()).await?;
         if target.is("", "namespaces") {
             self.open_namespace(name).await?;
         } else if target.is("apiextensions.k8s.io", "customresourcedefinitions")
@@ -253,7 +262,7 @@ impl Guard {
         Ok(())
     }
 
-    /// The level is enforced before the student gets any right in the namespace.
+    /// Makes a namespace ready for the student's pods. The level is enforced before the student gets any right in it.
     async fn open_namespace(&self, name: &str) -> Result<(), ClusterError> {
         if let Some(level) = self.pod_security {
             if !self.enforced_level(name).is_some_and(|enforced| rules::is_at_least(&enforced, level)) {

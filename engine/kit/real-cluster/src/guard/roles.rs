@@ -50,6 +50,7 @@ pub(super) fn keys() -> [String; 3] {
         .map(|(plural, name)| key_in(&folder_of(GROUP, plural), None, name))
 }
 
+/// Creates the student's two ClusterRoles, and binds the one for the whole cluster.
 pub(super) async fn create(api: &ApiServer, kinds: &[Kind], level: PodSecurity) -> Result<(), ClusterError> {
     // A privileged pod has its node, so fewer rights would protect nothing.
     let everywhere = match level {
@@ -63,9 +64,9 @@ pub(super) async fn create(api: &ApiServer, kinds: &[Kind], level: PodSecurity) 
     in_namespace.extend(admin.and_then(|role| role.rules).unwrap_or_default());
     for (name, rules) in [(STUDENT, everywhere), (IN_NAMESPACE, in_namespace)] {
         let role = json!({"metadata": {"name": name}, "rules": rules});
-        api.create(&format!("{ROOT}/clusterroles"), &typed("ClusterRole", role)).await?;
+        api.create(&format!("{ROOT}/clusterroles"), &with_kind("ClusterRole", role)).await?;
     }
-    api.create(&format!("{ROOT}/clusterrolebindings"), &typed("ClusterRoleBinding", binding(STUDENT)))
+    api.create(&format!("{ROOT}/clusterrolebindings"), &with_kind("ClusterRoleBinding", binding(STUDENT)))
         .await?;
     Ok(())
 }
@@ -78,7 +79,8 @@ fn rules_everywhere(kinds: &[Kind]) -> Vec<PolicyRule> {
     reads.chain(writes).collect()
 }
 
-/// One rule for `*` would also cover the namespace itself, with its labels.
+/// Returns the rule for one namespaced kind. A single rule for `*` would also cover the namespace itself, with its
+/// labels.
 fn rule_in_namespace(kind: &Kind) -> PolicyRule {
     let subresources = kind.subresources.iter().map(|name| format!("{}/{name}", kind.plural));
     let verbs = if kind.gvk.group == GROUP { &READ_AND_WRITE[..] } else { &ALL[..] };
@@ -110,7 +112,7 @@ pub(super) fn creates_unbound_role(target: &Target, request: &Request, mirror: &
 
 pub(super) async fn grant_namespace(api: &ApiServer, namespace: &str) -> Result<(), ClusterError> {
     let collection = format!("{ROOT}/namespaces/{namespace}/rolebindings");
-    api.create(&collection, &typed("RoleBinding", binding(IN_NAMESPACE))).await?;
+    api.create(&collection, &with_kind("RoleBinding", binding(IN_NAMESPACE))).await?;
     await_permission(api, json!({"namespace": namespace, "verb": "create", "resource": "pods"})).await
 }
 
@@ -122,7 +124,7 @@ pub(super) async fn grant_kind(api: &ApiServer, group: &str, plural: &str) -> Re
     await_permission(api, json!({"verb": "create", "group": group, "resource": plural})).await
 }
 
-/// The authorizer learns of a new role a moment later.
+/// Waits until the student has a permission. The authorizer learns of a new role only a moment after it is stored.
 async fn await_permission(api: &ApiServer, attributes: Value) -> Result<(), ClusterError> {
     let review = json!({
         "apiVersion": "authorization.k8s.io/v1", "kind": "SubjectAccessReview",
@@ -155,7 +157,7 @@ fn binding(role: &str) -> Value {
     })
 }
 
-fn typed(kind: &str, mut object: Value) -> Value {
+fn with_kind(kind: &str, mut object: Value) -> Value {
     object["apiVersion"] = format!("{GROUP}/v1").into();
     object["kind"] = kind.into();
     object

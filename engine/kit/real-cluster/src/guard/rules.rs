@@ -50,6 +50,8 @@ pub(crate) fn is_allowed(actor: Actor, target: &Target, record: &Record) -> bool
     permit(actor, target, false, record).is_ok()
 }
 
+/// Decides how a write is sent, or returns the message with which it is refused.
+///
 /// `exists` tells whether the target is in the cluster now.
 pub(super) fn permit(actor: Actor, target: &Target, exists: bool, record: &Record) -> Result<Permit, String> {
     let key = target.key();
@@ -96,6 +98,8 @@ pub(super) fn limit_replicas(body: &Value) -> Result<(), String> {
     }
 }
 
+/// Refuses a namespace whose labels would lower the Pod Security level.
+///
 /// A new namespace without the label gets it afterwards.
 pub(super) fn inspect_namespace(
     namespace: &Namespace,
@@ -117,11 +121,13 @@ pub(super) fn inspect_namespace(
     ))
 }
 
+/// Whether a label's value names a level at least as strict as `level`. An unknown name does not.
 pub(super) fn is_at_least(name: &str, level: PodSecurity) -> bool {
     serde_json::from_value::<PodSecurity>(name.into()).is_ok_and(|named| named >= level)
 }
 
-/// Through a claim, such a volume would give a pod the files of its node, which Pod Security does not notice.
+/// Refuses a volume on a node's disk. Through a claim, it would give a pod the node's files, and Pod Security would not
+/// notice.
 pub(super) fn inspect_volume(volume: &PersistentVolume, level: PodSecurity) -> Result<(), String> {
     let is_of_node =
         volume.spec.as_ref().is_some_and(|spec| spec.host_path.is_some() || spec.local.is_some());
