@@ -3,17 +3,19 @@
 
 use std::collections::BTreeMap;
 
-use labkit_reports::groups::FindingGroup;
 use labkit_reports::report::Outcome;
 use labkit_text::Text;
-use serde_json::{Value, json};
+use serde::Serialize;
 
-use super::{Page, percent, students};
+use super::students::{StudentLink, shortened_to};
+use super::{Page, percent};
 use crate::gradebook::Change;
 
-/// The number of groups that are visible for a check, of checks, and of differences. The others are folded.
+/// Number of groups that are visible for a check. The others are folded.
 const GROUPS_SHOWN: usize = 3;
+/// Number of failed checks that are visible.
 const CHECKS_SHOWN: usize = 6;
+/// Number of differences from the solution that are visible.
 const DIFFERENCES_SHOWN: usize = 8;
 /// Maximum number of folded groups. `summary.json` has all.
 const GROUPS_FOLDED_MAX: usize = 30;
@@ -22,84 +24,136 @@ const STUDENTS_MAX: usize = 40;
 /// Maximum length of a summary, in characters.
 const SUMMARY_MAX: usize = 400;
 
-impl Page<'_> {
-    pub(super) fn findings(&self, lab: usize) -> Value {
-        let labels = self.labels(lab);
-        let class = &self.gradebook.labs[lab].class;
-        let graded = class.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded).count();
-        let group = |group: &FindingGroup| {
-            let mut row = self.group(&group.summary, &group.students, graded, &labels);
-            row["cause"] = json!(group.first_cause.as_ref().map(|cause| self.localize(cause)));
-            row
-        };
-        let mut checks = Vec::new();
-        for check in class.findings() {
-            checks.push(json!({
-                "id": check.check,
-                "title": self.localize(&check.title),
-                "failed": check.failed,
-                "groups": folded(check.groups.iter().map(group).collect(), GROUPS_SHOWN),
-            }));
-        }
-        let more = checks.split_off(checks.len().min(CHECKS_SHOWN));
-        json!({"shown": checks, "moreCount": more.len(), "more": more})
+/// A list whose end is hidden until the reader unfolds it.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Folded<T> {
+    shown: Vec<T>,
+    more: Vec<T>,
+    /// The number of items that are not shown, including those that are cut from `more`.
+    more_count: usize,
+    is_cut: bool,
+}
+
+impl<T> Folded<T> {
+    fn new(mut items: Vec<T>, shown_max: usize) -> Folded<T> {
+        let more = items.split_off(items.len().min(shown_max));
+        Folded { shown: items, more_count: more.len(), more, is_cut: false }
     }
 
-    pub(super) fn differences(&self, lab: usize) -> Value {
-        let labels = self.labels(lab);
-        let class = &self.gradebook.labs[lab].class;
-        let replayed = class.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded);
-        let full_marks = replayed.filter(|graded| graded.points == graded.points_max).count();
-        let groups = class.differences();
-        let groups =
-            groups.iter().map(|group| self.group(&group.summary, &group.students, full_marks, &labels));
-        json!({"fullMarks": full_marks, "groups": folded(groups.collect(), DIFFERENCES_SHOWN)})
-    }
-
-    pub(super) fn changes(&self, changes: &[Change]) -> Vec<Value> {
-        let row = |change: &Change| {
-            json!({
-                "lab": change.lab,
-                "student": change.student,
-                "points": change.describe(self.language),
-                "checks": change.describe_checks(self.language),
-            })
-        };
-        changes.iter().map(row).collect()
-    }
-
-    /// Returns the link to each student's row, by the ID in the lab's results.
-    pub(super) fn labels(&self, lab: usize) -> BTreeMap<&str, Value> {
-        let mut labels = BTreeMap::new();
-        for (number, row) in self.gradebook.rows.iter().enumerate() {
-            if let Some(graded) = self.gradebook.labs[lab].submission(&row.grades[lab]) {
-                labels.insert(graded.student.as_str(), students::label(number, row));
-            }
-        }
-        labels
-    }
-
-    fn group(
-        &self,
-        summary: &Text,
-        students: &[String],
-        whole: usize,
-        labels: &BTreeMap<&str, Value>,
-    ) -> Value {
-        let named = students.iter().take(STUDENTS_MAX).filter_map(|student| labels.get(student.as_str()));
-        json!({
-            "count": students.len(),
-            "percent": percent(students.len() as f64, whole as f64),
-            "summary": students::shortened_to(self.localize(summary), SUMMARY_MAX),
-            "students": named.collect::<Vec<_>>(),
-            "hasMoreStudents": students.len() > STUDENTS_MAX,
-        })
+    /// Limits the number of folded items.
+    fn cut_to(mut self, folded_max: usize) -> Folded<T> {
+        self.is_cut = self.more.len() > folded_max;
+        self.more.truncate(folded_max);
+        self
     }
 }
 
-fn folded(mut groups: Vec<Value>, shown: usize) -> Value {
-    let mut more = groups.split_off(groups.len().min(shown));
-    let count = more.len();
-    more.truncate(GROUPS_FOLDED_MAX);
-    json!({"shown": groups, "more": more, "moreCount": count, "isCut": count > GROUPS_FOLDED_MAX})
+/// A check that students have failed, grouped by what it found.
+#[derive(Serialize)]
+pub(super) struct FailedCheck<'a> {
+    id: String,
+    title: String,
+    groups: Folded<Group<'a>>,
+}
+
+/// How the submissions with full marks differ from the solution.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Differences<'a> {
+    full_marks: usize,
+    groups: Folded<Group<'a>>,
+}
+
+/// The students who share a finding or a difference: the data of `group.hbs`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Group<'a> {
+    count: usize,
+    percent: u32,
+    summary: String,
+    students: Vec<StudentLink<'a>>,
+    has_more_students: bool,
+    /// The cause of the finding for the first student.
+    cause: Option<String>,
+}
+
+/// A grade that differs from that of the previous run.
+#[derive(Serialize)]
+pub(super) struct ChangeView<'a> {
+    lab: &'a str,
+    student: &'a str,
+    points: String,
+    checks: String,
+}
+
+impl Page<'_> {
+    /// Returns the failed checks of a lab, those with the most failures first.
+    pub(super) fn findings(&self, lab: usize) -> Folded<FailedCheck<'_>> {
+        let links = self.student_links(lab);
+        let class = &self.gradebook.labs[lab].class;
+        let replayed = class.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded).count();
+        let mut checks = Vec::new();
+        for check in class.findings() {
+            let groups = check.groups.iter().map(|group| Group {
+                cause: group.first_cause.as_ref().map(|cause| self.localize(cause).to_owned()),
+                ..self.group(&group.summary, &group.students, replayed, &links)
+            });
+            let groups = Folded::new(groups.collect(), GROUPS_SHOWN).cut_to(GROUPS_FOLDED_MAX);
+            let title = self.localize(&check.title).to_owned();
+            checks.push(FailedCheck { id: check.check, title, groups });
+        }
+        Folded::new(checks, CHECKS_SHOWN)
+    }
+
+    pub(super) fn differences(&self, lab: usize) -> Differences<'_> {
+        let links = self.student_links(lab);
+        let class = &self.gradebook.labs[lab].class;
+        let replayed = class.submissions.iter().filter(|graded| graded.outcome == Outcome::Graded);
+        let full_marks = replayed.filter(|graded| graded.points == graded.points_max).count();
+        let mut groups = Vec::new();
+        for difference in class.differences() {
+            groups.push(self.group(&difference.summary, &difference.students, full_marks, &links));
+        }
+        Differences { full_marks, groups: Folded::new(groups, DIFFERENCES_SHOWN).cut_to(GROUPS_FOLDED_MAX) }
+    }
+
+    pub(super) fn change<'a>(&self, change: &'a Change) -> ChangeView<'a> {
+        ChangeView {
+            lab: &change.lab,
+            student: &change.student,
+            points: change.describe(self.language),
+            checks: change.describe_checks(self.language),
+        }
+    }
+
+    /// Returns the link to each student's row, by the ID in the lab's results.
+    pub(super) fn student_links(&self, lab: usize) -> BTreeMap<&str, StudentLink<'_>> {
+        let mut links = BTreeMap::new();
+        for (number, row) in self.gradebook.rows.iter().enumerate() {
+            if let Some(graded) = self.gradebook.labs[lab].submission(&row.grades[lab]) {
+                links.insert(graded.student.as_str(), StudentLink::new(number, &row.student));
+            }
+        }
+        links
+    }
+
+    /// Describes a group of `students`, out of `total`.
+    fn group<'a>(
+        &self,
+        summary: &Text,
+        students: &[String],
+        total: usize,
+        links: &BTreeMap<&str, StudentLink<'a>>,
+    ) -> Group<'a> {
+        let shown = students.iter().take(STUDENTS_MAX).filter_map(|student| links.get(student.as_str()));
+        Group {
+            count: students.len(),
+            percent: percent(students.len() as f64, total as f64),
+            summary: shortened_to(self.localize(summary), SUMMARY_MAX),
+            students: shown.copied().collect(),
+            has_more_students: students.len() > STUDENTS_MAX,
+            cause: None,
+        }
+    }
 }

@@ -19,13 +19,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use handlebars::Handlebars;
 use labkit_reports::copies::Finding;
 use labkit_text::{Language, Text};
 use labkit_work::Release;
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use crate::gradebook::{Change, Gradebook, Review};
 use crate::stored::write_together;
+use groups::ChangeView;
+use player::Player;
+use statistics::{LabView, OverviewView};
+use students::{StudentLink, shortened_to};
+
+/// Stands in place of a score or a mean that does not exist.
+const NO_NUMBER: &str = "–";
 
 const TEMPLATES: [(&str, &str); 6] = [
     ("group", include_str!("templates/group.hbs")),
@@ -36,13 +44,53 @@ const TEMPLATES: [(&str, &str); 6] = [
     ("student", include_str!("templates/student.hbs")),
 ];
 
-/// The content of a report.
+/// The sources from which the data of the templates is prepared.
 struct Page<'a> {
     gradebook: &'a Gradebook,
-    /// For each lab.
+    /// The possible copies in each lab.
     copies: Vec<Vec<Finding>>,
     reviews: Vec<Review>,
     language: Language,
+}
+
+/// The data of `report.hbs`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ReportView<'a> {
+    language: &'a str,
+    style: &'static str,
+    /// `None` if no student's run can be played.
+    player: Option<Player>,
+    title: &'a str,
+    release: String,
+    is_course: bool,
+    overview: OverviewView,
+    warnings: Vec<String>,
+    reviews: Vec<ReviewView<'a>>,
+    changes: Vec<ChangeView<'a>>,
+    copies: Vec<CopyView<'a>>,
+    labs: Vec<LabView<'a>>,
+    /// The rows of the students, as HTML.
+    students: String,
+}
+
+/// A reason why the instructor should look at some grades.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ReviewView<'a> {
+    lab: Option<&'a str>,
+    students: Vec<StudentLink<'a>>,
+    reason: String,
+    command: Option<&'a str>,
+    affects_grade: bool,
+}
+
+/// Submissions that may be copies.
+#[derive(Serialize)]
+struct CopyView<'a> {
+    lab: &'a str,
+    students: Vec<StudentLink<'a>>,
+    evidence: Vec<String>,
 }
 
 impl Gradebook {
@@ -67,29 +115,32 @@ impl Gradebook {
             language,
         };
         let templates = labkit_templates::templates(&TEMPLATES, language);
-        let render = |name: &str, data: &Value| {
-            templates.render(name, data).expect("the templates are checked by a test")
-        };
-        let students: String = page.students().map(|student| render("student", &student)).collect();
-        let labs: Vec<Value> = (0..self.labs.len()).map(|index| page.lab(index)).collect();
+        let students: String =
+            page.students().map(|student| render(&templates, "student", &student)).collect();
         let title = if let [only] = &self.labs[..] { &only.class.title } else { course };
-        let data = json!({
-            "language": language.code(),
-            "style": include_str!("templates/report.css"),
-            "player": students.contains("<button").then(|| json!({"style": player::STYLE, "script": player::script(language)})),
-            "title": page.localize(title),
-            "release": Release::current().to_string(),
-            "isCourse": page.is_course(),
-            "overview": page.overview(),
-            "warnings": self.warnings.iter().map(|warning| page.localize(warning).replace('`', "")).collect::<Vec<_>>(),
-            "reviews": page.reviews(),
-            "changes": page.changes(changes),
-            "copies": page.copies(),
-            "labs": labs,
-            "students": students,
-        });
-        render("report", &data)
+        // The only button in a student's row is the one that plays the run.
+        let has_pictures = students.contains("<button");
+        let report = ReportView {
+            language: language.code(),
+            style: include_str!("templates/report.css"),
+            player: has_pictures.then(|| Player::new(language)),
+            title: page.localize(title),
+            release: Release::current().to_string(),
+            is_course: page.is_course(),
+            overview: page.overview(),
+            warnings: self.warnings.iter().map(|warning| page.localize(warning).replace('`', "")).collect(),
+            reviews: page.reviews(),
+            changes: changes.iter().map(|change| page.change(change)).collect(),
+            copies: page.copies(),
+            labs: (0..self.labs.len()).map(|index| page.lab(index)).collect(),
+            students,
+        };
+        render(&templates, "report", &report)
     }
+}
+
+fn render(templates: &Handlebars<'_>, name: &str, data: &impl Serialize) -> String {
+    templates.render(name, data).expect("the templates are checked by a test")
 }
 
 impl Page<'_> {
@@ -113,44 +164,41 @@ impl Page<'_> {
         reviews.flat_map(|review| &review.students).chain(copies).map(String::as_str).collect()
     }
 
-    fn reviews(&self) -> Vec<Value> {
-        let rows = self.gradebook.rows.iter().enumerate();
-        let rows: BTreeMap<&String, Value> =
-            rows.map(|(number, row)| (&row.student.id, students::label(number, row))).collect();
-        let review = |review: &Review| {
+    fn reviews(&self) -> Vec<ReviewView<'_>> {
+        let mut links = BTreeMap::new();
+        for (number, row) in self.gradebook.rows.iter().enumerate() {
+            links.insert(&row.student.id, StudentLink::new(number, &row.student));
+        }
+        let mut views = Vec::new();
+        for review in &self.reviews {
             let lab = self.gradebook.labs.iter().find(|lab| lab.class.lab == review.lab);
-            json!({
-                "lab": lab.map(|lab| self.localize(&lab.class.title)),
-                "students": review.students.iter().map(|id| &rows[id]).collect::<Vec<_>>(),
-                "reason": students::shortened_to(&review.reason.replace('`', ""), Review::REASON_LENGTH_MAX),
-                "command": review.command,
-                "affectsGrade": review.affects_grade,
-            })
-        };
-        self.reviews.iter().map(review).collect()
+            views.push(ReviewView {
+                lab: lab.map(|lab| self.localize(&lab.class.title)),
+                students: review.students.iter().map(|id| links[id]).collect(),
+                reason: shortened_to(&review.reason.replace('`', ""), Review::REASON_LENGTH_MAX),
+                command: review.command.as_deref(),
+                affects_grade: review.affects_grade,
+            });
+        }
+        views
     }
 
-    /// Returns the findings of all labs, with links to the rows of their students.
-    fn copies(&self) -> Vec<Value> {
-        let mut all = Vec::new();
+    /// Returns the possible copies in all labs, with links to the rows of their students.
+    fn copies(&self) -> Vec<CopyView<'_>> {
+        let mut views = Vec::new();
         for (index, (lab, findings)) in self.gradebook.labs.iter().zip(&self.copies).enumerate() {
-            let labels = self.labels(index);
+            let links = self.student_links(index);
             for finding in findings {
-                let students: Vec<&Value> =
-                    finding.students.iter().filter_map(|id| labels.get(id.as_str())).collect();
-                let evidence: Vec<String> = finding
-                    .evidence
-                    .iter()
-                    .map(|evidence| evidence.text().in_language(self.language))
-                    .collect();
-                all.push(json!({
-                    "lab": self.localize(&lab.class.title),
-                    "students": students,
-                    "evidence": evidence,
-                }));
+                let students = finding.students.iter().filter_map(|id| links.get(id.as_str()));
+                let evidence = finding.evidence.iter().map(|item| item.text().in_language(self.language));
+                views.push(CopyView {
+                    lab: self.localize(&lab.class.title),
+                    students: students.copied().collect(),
+                    evidence: evidence.collect(),
+                });
             }
         }
-        all
+        views
     }
 }
 

@@ -11,7 +11,7 @@ use labkit_reports::picture::{Excerpt, Selection};
 use labkit_templates::catalogue_script;
 use labkit_text::Language;
 use regex::Regex;
-use serde_json::{Value, json};
+use serde::Serialize;
 use sha2::{Digest, Sha256};
 
 /// Maximum number of messages in a picture.
@@ -24,9 +24,9 @@ macro_rules! theme {
     ($($file:literal),*) => { concat!($(include_str!(concat!("../../../../../book/theme/", $file))),*) };
 }
 
-pub(super) const STYLE: &str = theme!("picture/standalone.css", "picture/picture.css");
+const STYLE: &str = theme!("picture/standalone.css", "picture/picture.css");
 
-/// Each module follows those that it imports.
+/// The player's JavaScript modules, each after those that it imports.
 const MODULES: &str = theme!(
     "book/particles.js",
     "book/messages.js",
@@ -59,11 +59,28 @@ pub(crate) fn pack(excerpt: &Excerpt) -> Option<String> {
     (!picture.frames.is_empty() && packed.len() <= PACKED_MAX).then_some(packed)
 }
 
-/// Returns the modules and their messages as one script, and the digest by which the report's security policy allows only this script.
-pub(super) fn script(language: Language) -> Value {
-    // Browsers compute the digest after they have converted the line ends.
-    let text = catalogue_script(MODULES, language) + &IMPORT.replace_all(&MODULES.replace('\r', ""), "");
-    json!({"digest": STANDARD.encode(Sha256::digest(&text)), "text": text})
+/// The style and the script of the player, for embedding in a report.
+#[derive(Serialize)]
+pub(super) struct Player {
+    style: &'static str,
+    script: Script,
+}
+
+/// The modules and their messages as one script.
+#[derive(Serialize)]
+struct Script {
+    text: String,
+    /// The report's security policy allows only the script with this digest.
+    digest: String,
+}
+
+impl Player {
+    pub(super) fn new(language: Language) -> Player {
+        // Browsers compute the digest after they have converted the line ends.
+        let text = catalogue_script(MODULES, language) + &IMPORT.replace_all(&MODULES.replace('\r', ""), "");
+        let digest = STANDARD.encode(Sha256::digest(&text));
+        Player { style: STYLE, script: Script { text, digest } }
+    }
 }
 
 #[cfg(test)]

@@ -6,143 +6,273 @@ use handlebars::html_escape;
 use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Verdict, WorkStep};
 use labkit_roster::Student;
 use labkit_text::text;
-use serde_json::{Value, json};
+use serde::Serialize;
 
-use super::{Page, decimal, percent};
+use super::{NO_NUMBER, Page, decimal, percent};
 use crate::gradebook::{Grade, GradedLab, Row, Status};
 use crate::results::read_picture;
 
-/// Total size of the steps, the pictures and the explanations of failed checks in a report, in bytes. Each submission has an equal
-/// share.
+/// Total size of the steps, the pictures and the explanations of failed checks in a report, in bytes. It is
+/// divided equally among the submissions.
 pub(super) const DETAILS_MAX: usize = 12 << 20;
 /// Size of the markup around a step or an explanation, in bytes.
 const MARKUP_SIZE: usize = 40;
 /// Maximum length of an explanation, in characters.
 const EXPLANATION_MAX: usize = 200;
+/// Maximum number of a submission's own problems and notes that are shown.
+const NOTES_MAX: usize = 3;
+/// A score below this percentage is coloured as failed.
+const PARTLY_PERCENT_MIN: u32 = 50;
 
-/// The bytes that a submission may still use for details.
-struct Budget(usize);
+/// A student's name, which links to the student's row.
+#[derive(Clone, Copy, Serialize)]
+pub(super) struct StudentLink<'a> {
+    row: usize,
+    name: &'a str,
+    /// `None` if the id is shown as the name.
+    id: Option<&'a str>,
+}
 
-impl Budget {
-    fn take(&mut self, texts: &[&str]) -> bool {
-        let size = MARKUP_SIZE + texts.iter().map(|text| html_escape(text).len()).sum::<usize>();
-        let fits = size <= self.0;
-        if fits {
-            self.0 -= size;
-        }
-        fits
+impl<'a> StudentLink<'a> {
+    pub(super) fn new(row: usize, student: &'a Student) -> StudentLink<'a> {
+        let Student { id, name, .. } = student;
+        let name = if name.is_empty() { id } else { name };
+        StudentLink { row, name, id: (id != name).then_some(id.as_str()) }
     }
 }
 
-/// Identifies a student by the number of the row, the name, and the id if it differs.
-pub(super) fn label(number: usize, row: &Row) -> Value {
-    let Student { id, name, .. } = &row.student;
-    let name = if name.is_empty() { id } else { name };
-    json!({"row": number, "name": name, "id": Some(id).filter(|id| *id != name)})
+/// The data of `student.hbs`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct StudentView<'a> {
+    student: StudentLink<'a>,
+    is_course: bool,
+    score: String,
+    percent: BarWidth,
+    hints: u64,
+    tries: u64,
+    is_flagged: bool,
+    grades: Vec<GradeView<'a>>,
+}
+
+/// The width of the bar beside a student's score, in percent.
+#[derive(Serialize)]
+#[serde(untagged)]
+enum BarWidth {
+    Lab(u32),
+    CourseTotal(f64),
+}
+
+/// A student's grade in one lab.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct GradeView<'a> {
+    title: &'a str,
+    score: String,
+    level: Level,
+    /// `None` for an ordinary grade.
+    status: Option<String>,
+    is_flagged: bool,
+    notes: Vec<String>,
+    checks: Vec<CheckView<'a>>,
+    steps: Vec<StepView<'a>>,
+    steps_omitted: usize,
+    picture: Option<String>,
+    is_picture_omitted: bool,
+}
+
+/// The CSS class that colours a grade.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+enum Level {
+    #[serde(rename = "none")]
+    NoScore,
+    Passed,
+    Partly,
+    Failed,
+}
+
+impl Level {
+    fn of(lab: &GradedLab, grade: &Grade) -> Level {
+        if grade.score.is_none() {
+            return Level::NoScore;
+        }
+        match score_percent(lab, grade) {
+            100 => Level::Passed,
+            PARTLY_PERCENT_MIN.. => Level::Partly,
+            _ => Level::Failed,
+        }
+    }
+}
+
+#[derive(Serialize)]
+struct CheckView<'a> {
+    verdict: Verdict,
+    title: &'a str,
+    points: String,
+    /// Why the check failed, if there is room for it.
+    why: Option<String>,
+}
+
+#[derive(Serialize)]
+struct StepView<'a> {
+    /// The time since the start, such as `1:05`.
+    at: String,
+    command: &'a str,
+    error: Option<&'a str>,
+}
+
+/// The room that a submission has left for details.
+#[derive(Clone, Copy)]
+struct Budget {
+    bytes: usize,
+}
+
+impl Budget {
+    /// Deducts the size of one detail with these texts. Returns false, and deducts nothing, if it does not fit.
+    fn try_spend(&mut self, texts: &[&str]) -> bool {
+        let size = MARKUP_SIZE + texts.iter().map(|text| html_escape(text).len()).sum::<usize>();
+        let Some(rest) = self.bytes.checked_sub(size) else { return false };
+        self.bytes = rest;
+        true
+    }
 }
 
 impl Page<'_> {
     /// Returns the rows one by one, so that only their HTML stays in memory.
-    pub(super) fn students(&self) -> impl Iterator<Item = Value> {
+    pub(super) fn students(&self) -> impl Iterator<Item = StudentView<'_>> {
         let labs = &self.gradebook.labs;
         let rows = &self.gradebook.rows;
-        let share = DETAILS_MAX / (labs.len() * rows.len()).max(1);
+        let budget = Budget { bytes: DETAILS_MAX / (labs.len() * rows.len()).max(1) };
         let flagged: Vec<BTreeSet<&str>> = (0..labs.len()).map(|lab| self.flagged(lab)).collect();
-        rows.iter().enumerate().map(move |(number, row)| self.student(number, row, &flagged, share))
+        rows.iter().enumerate().map(move |(number, row)| self.student(number, row, &flagged, budget))
     }
 
-    /// `flagged` has the students who need a review in each lab. `budget_bytes` applies to each submission.
-    fn student(&self, number: usize, row: &Row, flagged: &[BTreeSet<&str>], budget_bytes: usize) -> Value {
+    /// Prepares one row. `flagged` has the students who need a review in each lab. Each submission gets its own
+    /// copy of `budget`.
+    fn student<'a>(
+        &'a self,
+        number: usize,
+        row: &'a Row,
+        flagged: &[BTreeSet<&str>],
+        budget: Budget,
+    ) -> StudentView<'a> {
         let labs = &self.gradebook.labs;
         let id = row.student.id.as_str();
         let mut grades = Vec::new();
         let mut hints = 0;
         let mut tries = 0;
         for (index, (lab, grade)) in labs.iter().zip(&row.grades).enumerate() {
-            grades.push(self.grade(lab, grade, flagged[index].contains(id), Budget(budget_bytes)));
-            if let Some(work) = lab.submission(grade).and_then(|graded| graded.work.as_ref()) {
+            grades.push(self.grade(lab, grade, flagged[index].contains(id), budget));
+            if let Some(work) = lab.submission(grade).and_then(|submission| submission.work.as_ref()) {
                 hints += work.hints.values().copied().map(u64::from).sum::<u64>();
                 tries += work.tries.values().map(|tries| u64::from(tries.count)).sum::<u64>();
             }
         }
-        let (score, share) = if let ([lab], [grade]) = (&labs[..], &row.grades[..]) {
-            (score_text(lab, grade), json!(score_percent(lab, grade)))
+        let (score, percent) = if let ([lab], [grade]) = (&labs[..], &row.grades[..]) {
+            (score_text(lab, grade), BarWidth::Lab(score_percent(lab, grade)))
         } else {
-            let total = row.total_percent.map_or("–".to_owned(), |total| format!("{total:.1}%"));
-            (total, json!(row.total_percent.unwrap_or(0.0)))
+            let total = row.total_percent.map_or(NO_NUMBER.to_owned(), |total| format!("{total:.1}%"));
+            (total, BarWidth::CourseTotal(row.total_percent.unwrap_or(0.0)))
         };
-        json!({
-            "student": label(number, row),
-            "isCourse": self.is_course(),
-            "score": score,
-            "percent": share,
-            "hints": hints,
-            "tries": tries,
-            "isFlagged": flagged.iter().any(|students| students.contains(id)),
-            "grades": grades,
-        })
+        StudentView {
+            student: StudentLink::new(number, &row.student),
+            is_course: self.is_course(),
+            score,
+            percent,
+            hints,
+            tries,
+            is_flagged: grades.iter().any(|grade| grade.is_flagged),
+            grades,
+        }
     }
 
-    fn grade(&self, lab: &GradedLab, grade: &Grade, is_flagged: bool, mut budget: Budget) -> Value {
-        let submitted = lab.submission(grade);
-        let replayed = submitted.filter(|submitted| submitted.outcome == Outcome::Graded);
+    fn grade<'a>(
+        &'a self,
+        lab: &'a GradedLab,
+        grade: &'a Grade,
+        is_flagged: bool,
+        mut budget: Budget,
+    ) -> GradeView<'a> {
+        let submission = lab.submission(grade);
+        let work = submission.and_then(|submission| submission.work.as_ref());
+        let replayed = submission.filter(|submission| submission.outcome == Outcome::Graded);
 
-        let checks = replayed.into_iter().flat_map(GradedSubmission::checks);
-        let checks: Vec<Value> = checks.map(|(_, check)| self.check(check, &mut budget)).collect();
-        let work = submitted.and_then(|submitted| submitted.work.as_ref());
-        let fits =
-            |step: &&WorkStep| budget.take(&[&step.command, step.error.as_deref().unwrap_or_default()]);
-        let steps = work.iter().flat_map(|work| &work.steps).take_while(fits).map(|step| {
-            let seconds = step.at_ms / 1000;
-let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(step.error.as_deref());
-            json!({"at": format!("{}:{:02}", seconds / 60, seconds % 60), "command": step.command, "error": error})
-        });
-        let steps: Vec<Value> = steps.collect();
+        // The budget goes first to the failed checks, then to the steps, and last to the picture.
+        let mut checks = Vec::new();
+        for (_, check) in replayed.into_iter().flat_map(GradedSubmission::checks) {
+            checks.push(self.check(check, &mut budget));
+        }
+        let steps = match work {
+            Some(work) => self.steps(&work.steps, &mut budget),
+            None => Vec::new(),
+        };
         let picture = replayed.and_then(|replayed| read_picture(lab.folder.as_ref()?, &replayed.student));
-        let has_room = picture.as_ref().is_none_or(|picture| budget.take(&[picture]));
-        let share = score_percent(lab, grade);
-        json!({
-            "title": self.localize(&lab.class.title),
-            "score": score_text(lab, grade),
-            "percent": share,
-            "level": match (grade.score, share) {
-                (None, _) => "none",
-                (_, 100) => "passed",
-                (_, 50..) => "partly",
-                _ => "failed",
-            },
-            "status": (grade.status != Status::Graded).then(|| grade.status.word(self.language)),
-            "isFlagged": is_flagged,
-            "notes": self.notes(grade, submitted),
-            "stepsOmitted": work.map_or(0, |work| work.steps_total.saturating_sub(steps.len())),
-            "checks": checks,
-            "steps": steps,
-            "picture": if has_room { picture } else { None },
-            "isPictureOmitted": !has_room,
-        })
+        let is_picture_omitted = match &picture {
+            Some(picture) => !budget.try_spend(&[picture]),
+            None => false,
+        };
+
+        GradeView {
+            title: self.localize(&lab.class.title),
+            score: score_text(lab, grade),
+            level: Level::of(lab, grade),
+            status: (grade.status != Status::Graded).then(|| grade.status.word(self.language)),
+            is_flagged,
+            notes: self.notes(grade, submission),
+            checks,
+            steps_omitted: work.map_or(0, |work| work.steps_total.saturating_sub(steps.len())),
+            steps,
+            picture: if is_picture_omitted { None } else { picture },
+            is_picture_omitted,
+        }
     }
 
-    fn check(&self, check: &CheckReport, budget: &mut Budget) -> Value {
-        let why = (check.verdict == Verdict::Failed).then(|| {
-            let expected = shortened(check.expected_in(self.language));
-            let actual = shortened(check.actual_in(self.language));
-            let both = text!("expected {expected}; found {actual}");
-            if expected.is_empty() { actual } else { self.localize(&both).to_owned() }
-        });
-        json!({
-            "verdict": check.verdict,
-            "title": self.localize(&check.title),
-            "points": check.score(self.language),
-            "why": why.filter(|why| budget.take(&[why])),
-        })
+    /// Returns the steps up to the first that exceeds the budget.
+    fn steps<'a>(&self, steps: &'a [WorkStep], budget: &mut Budget) -> Vec<StepView<'a>> {
+        let mut views = Vec::new();
+        for step in steps {
+            let error = step.error.as_deref();
+            if !budget.try_spend(&[&step.command, error.unwrap_or_default()]) {
+                break;
+            }
+            let seconds = step.at_ms / 1000;
+            views.push(StepView {
+                at: format!("{}:{:02}", seconds / 60, seconds % 60),
+                command: &step.command,
+                error: step.localized_error.as_ref().map(|error| self.localize(error)).or(error),
+            });
+        }
+        views
+    }
+
+    fn check<'a>(&self, check: &'a CheckReport, budget: &mut Budget) -> CheckView<'a> {
+        let mut why = None;
+        if check.verdict == Verdict::Failed {
+            let explanation = self.explain_failure(check);
+            if budget.try_spend(&[&explanation]) {
+                why = Some(explanation);
+            }
+        }
+        let title = self.localize(&check.title);
+        CheckView { verdict: check.verdict, title, points: check.score(self.language), why }
+    }
+
+    fn explain_failure(&self, check: &CheckReport) -> String {
+        let expected = shortened(check.expected_in(self.language));
+        let actual = shortened(check.actual_in(self.language));
+        if expected.is_empty() {
+            return actual;
+        }
+        self.localize(&text!("expected {expected}; found {actual}")).to_owned()
     }
 
     /// Returns everything that explains a score besides the checks.
-    fn notes(&self, grade: &Grade, submitted: Option<&GradedSubmission>) -> Vec<String> {
+    fn notes(&self, grade: &Grade, submission: Option<&GradedSubmission>) -> Vec<String> {
         let days = grade.days_late;
         let penalty = decimal(grade.penalty_percent);
         let late = (days > 0).then(|| text!("days late: {days}; penalty: {penalty}%"));
-        let exam = submitted.and_then(|submitted| submitted.work.as_ref()?.exam).map(|exam| {
+        let exam = submission.and_then(|submission| submission.work.as_ref()?.exam).map(|exam| {
             let started = exam.started.strftime("%F %R UTC");
             let minutes = exam.minutes;
             text!("exam of {minutes} minutes, started at {started}")
@@ -150,11 +280,12 @@ let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(s
         let mut notes: Vec<String> =
             late.iter().chain(&exam).map(|note| self.localize(note).to_owned()).collect();
         notes.extend(grade.reason.as_deref().map(shortened));
-        if let Some(submitted) = submitted {
+        if let Some(submission) = submission {
             let refusal =
-                if submitted.outcome == Outcome::Graded { None } else { submitted.problems.first() };
+                if submission.outcome == Outcome::Graded { None } else { submission.problems.first() };
             let refusal = refusal.and_then(|problem| problem.lines().next());
-            notes.extend(refusal.into_iter().chain(submitted.notes(self.language)).take(3).map(shortened));
+            let remarks = refusal.into_iter().chain(submission.notes(self.language));
+            notes.extend(remarks.take(NOTES_MAX).map(shortened));
         }
         notes
     }
@@ -163,7 +294,7 @@ let error = step.localized_error.as_ref().map(|error| self.localize(error)).or(s
 fn score_text(lab: &GradedLab, grade: &Grade) -> String {
     match grade.score {
         Some(score) => format!("{} / {}", decimal(score), lab.points_max()),
-        None => "–".to_owned(),
+        None => NO_NUMBER.to_owned(),
     }
 }
 
@@ -175,6 +306,7 @@ fn shortened(text: &str) -> String {
     shortened_to(text, EXPLANATION_MAX)
 }
 
+/// Cuts a text after `length_max` characters, and marks the cut with an ellipsis.
 pub(super) fn shortened_to(text: &str, length_max: usize) -> String {
     match text.char_indices().nth(length_max) {
         Some((end, _)) => format!("{}…", &text[..end]),
