@@ -74,7 +74,7 @@ pub(crate) fn grade_in_process(
             return Ok(None);
         }
         if let Some(why) = exceeded {
-            return Ok(Some(Answer::Failed(Outcome::OverLimit, vec![why.in_language(language)])));
+            return Ok(Some(Answer::failed(Outcome::OverLimit, &why, language)));
         }
         serde_json::from_slice(&output.stdout)
             .map(Some)
@@ -101,7 +101,7 @@ pub fn serve_command(lab: &LabFolder, language: Language) -> io::Result<()> {
         INTERRUPTED.store(true, Ordering::Relaxed);
     })?;
     let answer = grade(lab, job, &INTERRUPTED)
-        .unwrap_or_else(|(outcome, why)| Answer::Failed(outcome, vec![why.in_language(language)]));
+        .unwrap_or_else(|(outcome, why)| Answer::failed(outcome, &why, language));
     Ok(serde_json::to_writer(io::stdout(), &answer)?)
 }
 

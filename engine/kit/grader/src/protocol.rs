@@ -1,5 +1,5 @@
-//! The protocol between the grader and its worker processes: one JSON document per line, requests on the worker's
-//! stdin, answers on its stdout.
+//! The protocol between the grader and its worker processes: one JSON document per line, a [`GradeRequest`] on
+//! the worker's stdin, a [`Message`] on its stdout.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -8,6 +8,7 @@ use labkit_course::Submission;
 use labkit_reports::copies::Fingerprint;
 use labkit_reports::report::Outcome;
 use labkit_submission_files::kept::Kept;
+use labkit_text::{Language, Text};
 use labkit_work::Version;
 use serde::{Deserialize, Serialize};
 
@@ -15,54 +16,69 @@ use crate::grade_result::Replay;
 use crate::history::History;
 use crate::variants::Assignment;
 
-/// Maximum size of an answer, in bytes.
-pub const ANSWER_MAX: u64 = 64 << 20;
+/// Maximum size of a message, in bytes.
+pub const MESSAGE_BYTES_MAX: u64 = 64 << 20;
 
 /// A request to grade one submission.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct GradeRequest {
-    /// Path of the folder or file, as bytes because it need not be valid UTF-8. It may lead into a ZIP file.
-    pub folder: Vec<u8>,
-    /// Names of the student's other files beside `folder`.
+    /// The submitted folder or file. The path may lead into a ZIP file. Unlike a `PathBuf`, an `OsString` can be
+    /// serialized even if it is not valid UTF-8.
+    pub path: OsString,
+    /// Names of the student's other files beside `path`.
     pub beside: Vec<OsString>,
     pub origin: Origin,
     /// The version to replay, if the submission has a history.
     pub version: Option<Version>,
     pub student: String,
-    /// Without the ids of the class if the worker has received them before.
+    /// The variants of the lab that the student gets. The ids of the class are sent only once to each worker.
     pub assignment: Assignment,
     /// Whether the report keeps its timeline and all evidence.
     pub full_report: bool,
     /// Whether to ignore the observations that the submission reports from the student's own run.
     pub replay_only: bool,
-    /// Whether the grader runs a portable submission on a real cluster, so that the worker only reads it.
-    pub has_clusters: bool,
-    /// The submission that the script has produced. It is graded instead of the script.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub played: Option<String>,
-    /// The submission of [`WithProgram`] or [`PortableWork`]. The worker reads no file, and runs the submission's programs.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub loaded: Option<String>,
+    pub action: Action,
 }
 
-/// Where a submission comes from, which decides whether its receipts count.
+/// What a worker does with the submission of a request.
+#[derive(Debug, Serialize, Deserialize)]
+pub enum Action {
+    /// Reads the student's files. Replays the submission unless it needs a sandbox or a real cluster.
+    Read {
+        target: Target,
+        /// If the submission is a script that has been run: the `submission.yaml` that it has produced.
+        script_output: Option<String>,
+    },
+    /// Replays a submission that a worker has read before, including its programs. No file is read.
+    Replay { submission_json: String },
+}
+
+/// Where the instructor wants the submissions to be graded.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Target {
+    Simulation,
+    RealCluster,
+}
+
+/// Where a submission comes from. The times of receipt in it are trusted only if a class server has written them.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Origin {
+    /// The student has handed in the files.
     Upload,
-    /// These folders of students in the folder of a class.
+    /// A class server has saved the work in these folders.
     Class(Vec<OsString>),
-    /// The grader's own copy of such work.
+    /// An earlier run of the grader has copied the work from a class server.
     CopyOfClass,
 }
 
 /// A valid submission that has a program. It needs a process of its own.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct WithProgram {
-    /// The submission as JSON, with the content of its files.
-    pub submission: String,
+    /// The submission with the content of its files. The grader passes it on to [`Action::Replay`] unparsed.
+    pub submission_json: String,
     /// Notes for the student about the submitted files.
     pub notes: Vec<String>,
-    /// The process in the sandbox cannot compute this, because it lacks the lab's solution.
+    /// For detecting copies. The process in the sandbox cannot compute it, because it lacks the lab's solution.
     pub fingerprint: Fingerprint,
 }
 
@@ -74,11 +90,12 @@ pub struct PortableWork {
     pub notes: Vec<String>,
 }
 
-/// A controller in another language.
+/// A controller that is written in a language other than JavaScript, and so runs as a command.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct CommandWork {
-    /// The program that it stands for, and the command that the lab names for it.
+    /// The name of the lab's program that the controller implements.
     pub program: String,
+    /// The command line that starts the controller.
     pub run: Vec<String>,
     /// The text files, by their paths below the folder of the main one.
     pub files: BTreeMap<String, String>,
@@ -86,26 +103,58 @@ pub struct CommandWork {
     pub notes: Vec<String>,
 }
 
+/// A line that a worker writes.
+#[derive(Debug, Serialize, Deserialize)]
+pub enum Message {
+    /// The first line: the worker has read the lab and accepts requests.
+    Ready {
+        /// The resource limits that the system has not let the worker set.
+        refused_limits: Vec<String>,
+    },
+    /// A copy of the submitted files, for the grader to store. It precedes the answer.
+    Files(Kept),
+    /// The submission is a long run, so its time limit is multiplied. This precedes the answer.
+    LongRun {
+        time_factor: u32,
+    },
+    Answer(Answer),
+}
+
+/// A worker's final reply to a request.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Answer {
-    /// The worker has read the lab and accepts requests. It lists the limits that the system has refused.
-    Ready(Vec<String>),
-    /// The files of the submission. Another answer follows.
-    Kept(Kept),
-    /// The submission is a long run, so its time limit is multiplied by this number. Another answer follows.
-    Long(u32),
-    /// The submission has a history, and the request names no version.
+    /// The submission has several versions, and the request names none.
     History(Box<History>),
+    /// The submission was replayed.
     Report(Box<Replay>),
-    /// The student has submitted only other labs, with an explanation.
-    Absent(String),
-    /// The submission is this script. It must be run first.
-    Script(String),
+    /// The student has submitted only other labs, or the unchanged handout.
+    Absent {
+        explanation: String,
+    },
+    /// The submission is a script, which must be run first.
+    Script {
+        source: String,
+    },
     Program(Box<WithProgram>),
     Command(Box<CommandWork>),
     Portable(Box<PortableWork>),
-    /// The submission is invalid, with the problems and their positions.
-    Refused(Vec<String>),
-    /// There is no report, with the outcome and its reasons.
-    Failed(Outcome, Vec<String>),
+    /// The submission is invalid.
+    Refused {
+        problems: Vec<String>,
+    },
+    /// There is no report, for the reason that `outcome` classifies.
+    Failed {
+        outcome: Outcome,
+        problems: Vec<String>,
+    },
+}
+
+impl Answer {
+    pub fn refused(problem: &Text, language: Language) -> Answer {
+        Answer::Refused { problems: vec![problem.in_language(language)] }
+    }
+
+    pub fn failed(outcome: Outcome, problem: &Text, language: Language) -> Answer {
+        Answer::Failed { outcome, problems: vec![problem.in_language(language)] }
+    }
 }

@@ -3,9 +3,7 @@
 //! A worker is reused because loading the course usually takes longer than grading a submission.
 
 use std::collections::BTreeSet;
-use std::ffi::{OsStr, OsString};
 use std::io::{self, BufRead, Write};
-use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
@@ -32,16 +30,26 @@ use crate::grade_result::Replay;
 use crate::history::{SavedWork, Unreadable};
 use crate::html::player;
 use crate::limits::{self, Limits};
-use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, PortableWork, WithProgram};
+use crate::protocol::{
+    Action, Answer, CommandWork, GradeRequest, Message, Origin, PortableWork, Target, WithProgram,
+};
 use crate::results::content::is_forbidden;
 use crate::variants::Claim;
 
-/// A memory limit that is not tried out first, because usual labs need far less.
+const SUBMISSION_FILE: &str = "submission.yaml";
+/// With a lower memory limit than this, a worker first tests that the lab itself fits.
 const SUFFICIENT_MEMORY_MIB: u64 = 256;
 /// Maximum number of problems in a report.
 const PROBLEMS_MAX: usize = 20;
 /// Maximum length of a problem, in bytes.
 const PROBLEM_LENGTH_MAX: usize = 1000;
+
+/// A submission that was found among a student's files.
+struct FoundSubmission {
+    submission: Submission,
+    /// Notes for the student about the files.
+    notes: Vec<Text>,
+}
 
 /// A worker process whose limits are in force.
 #[derive(Debug)]
@@ -62,7 +70,7 @@ impl Worker {
             // If the lab itself does not fit, the worker must fail here. Later the failure would count against a student.
             drop(grade(lab, &lab.start, &GradeOptions::default()));
         }
-        send(&Answer::Ready(self.refused_limits.iter().map(|limit| limit.in_language(language)).collect()))?;
+        send(&Message::Ready { refused_limits: localize(&self.refused_limits, language) })?;
         let mut class_ids = Arc::default();
         for line in io::stdin().lock().lines() {
             let mut request: GradeRequest = serde_json::from_str(&line?)?;
@@ -70,223 +78,238 @@ impl Worker {
                 request.assignment.class_ids = class_ids;
             }
             class_ids = Arc::clone(&request.assignment.class_ids);
-            // A refusal was reported at the start. The pool's timeout still applies.
-            let _ = limits::allow_cpu_seconds(self.limits.cpu_seconds);
+            renew_cpu_time(self.limits);
             let answer = catch_unwind(AssertUnwindSafe(|| answer(lab, request, self.limits, language)));
-            send(&answer.unwrap_or_else(|_| {
+            let answer = answer.unwrap_or_else(|_| {
                 let problem = text!("labkit panicked while reading the submission");
-                Answer::Failed(Outcome::EngineBug, vec![problem.in_language(language)])
-            }))?;
+                Answer::failed(Outcome::EngineBug, &problem, language)
+            });
+            send(&Message::Answer(answer))?;
         }
         Ok(())
     }
 }
 
-fn answer(lab: &LabFolder, mut request: GradeRequest, limits: Limits, language: Language) -> Answer {
-    if let Some(loaded) = request.loaded.take() {
-        return match serde_json::from_str::<Submission>(&loaded) {
-            Ok(submission) => Answer::Report(Box::new(replay(lab, &submission, request, limits))),
-            Err(error) => Answer::Failed(Outcome::EngineBug, vec![error.to_string()]),
-        };
-    }
-    let (mut submission, notes) = match read(lab, &request, language) {
+/// Gives the process its full CPU time again.
+fn renew_cpu_time(limits: Limits) {
+    // If the system refuses the limit, that was reported at the start. The pool's timeout still applies.
+    let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
+}
+
+fn answer(lab: &LabFolder, request: GradeRequest, limits: Limits, language: Language) -> Answer {
+    let (target, script_output) = match &request.action {
+        Action::Read { target, script_output } => (*target, script_output.as_deref()),
+        Action::Replay { submission_json } => {
+            return match serde_json::from_str::<Submission>(submission_json) {
+                Ok(submission) => Answer::Report(Box::new(replay(lab, &submission, request, limits))),
+                Err(error) => {
+                    Answer::Failed { outcome: Outcome::EngineBug, problems: vec![error.to_string()] }
+                }
+            };
+        }
+    };
+    let FoundSubmission { mut submission, notes } = match read(lab, &request, language) {
         Ok(found) => found,
-        Err(Answer::Refused(problems))
-            if is_forbidden(Path::new(OsStr::from_bytes(&request.folder)), &request.beside) =>
-        {
-            return Answer::Failed(Outcome::Unreadable, problems);
+        Err(Answer::Refused { problems }) if is_forbidden(Path::new(&request.path), &request.beside) => {
+            return Answer::Failed { outcome: Outcome::Unreadable, problems };
         }
         Err(answer) => return answer,
     };
-    let mut notes: Vec<String> = notes.iter().map(|note| note.in_language(language)).collect();
+    let mut notes = localize(&notes, language);
     if request.replay_only {
         submission.observed.clear();
     }
-    if request.has_clusters {
+    if target == Target::RealCluster {
         match require_portable_steps(&submission) {
             Ok(()) => return Answer::Portable(Box::new(PortableWork { submission, notes })),
             // The simulation would award the points without running the real images.
             Err(why) if lab.lab.real_cluster.is_some() => {
-                return Answer::Failed(Outcome::NotPortable, vec![why.in_language(language)]);
+                return Answer::failed(Outcome::NotPortable, &why, language);
             }
             Err(why) => notes.push(text!("graded in the simulation: {why}").in_language(language)),
         }
     }
     let is_script = submission.script.is_some();
-    if let Some(script) = submission.script.take() {
-        let Some(played) = request.played.take() else { return Answer::Script(script) };
-        let played = MemoryFiles([("submission.yaml".to_owned(), played.into_bytes())].into());
-        submission = match load_submission(&played, "", &lab.lab) {
-            // Answers in the submission itself are kept, and the script's answers take precedence.
-            Ok(played) => Submission {
-                answers: submission.answers.into_iter().chain(played.answers).collect(),
-                ..played
-            },
-            Err(problems) => return Answer::Refused(list_problems(&problems, language)),
+    if let Some(source) = submission.script.take() {
+        let Some(output) = script_output else { return Answer::Script { source } };
+        submission = match load_script_output(lab, submission, output) {
+            Ok(submission) => submission,
+            Err(problems) => return Answer::Refused { problems: list_problems(&problems, language) },
         };
-        submission.script = None;
         if request.replay_only {
             submission.observed.clear();
         }
     }
+    // A script ran on this machine, so its run does not identify the student and gets no fingerprint.
     if submission.programs().next().is_some() {
         let fingerprint = if is_script {
             Fingerprint::default()
         } else {
             summarize_work(lab, &submission, &Report::default()).fingerprint
         };
-        let submission = serde_json::to_string(&submission).expect("a submission is plain data");
-        return Answer::Program(Box::new(WithProgram { submission, notes, fingerprint }));
+        let submission_json = serde_json::to_string(&submission).expect("a submission is plain data");
+        return Answer::Program(Box::new(WithProgram { submission_json, notes, fingerprint }));
     }
-    let mut replayed = Replay { notes, ..replay(lab, &submission, request, limits) };
+    let mut result = Replay { notes, ..replay(lab, &submission, request, limits) };
     if is_script {
-        // The run took place on this machine, so it does not identify the student.
-        replayed.work.fingerprint = Fingerprint::default();
+        result.work.fingerprint = Fingerprint::default();
     }
-    Answer::Report(Box::new(replayed))
+    Answer::Report(Box::new(result))
 }
 
-/// Returns the submission with the notes about its files, or else the answer.
-fn read(
+/// Loads the submission that a script has produced. The answers of the `original` stay unless the script gives others.
+fn load_script_output(
     lab: &LabFolder,
-    request: &GradeRequest,
-    language: Language,
-) -> Result<(Submission, Vec<Text>), Answer> {
-    let folder = PathBuf::from(OsString::from_vec(request.folder.clone()));
+    original: Submission,
+    output: &str,
+) -> Result<Submission, Vec<Diagnostic>> {
+    let files = MemoryFiles([(SUBMISSION_FILE.to_owned(), output.as_bytes().to_vec())].into());
+    let submission = load_submission(&files, "", &lab.lab)?;
+    let answers = original.answers.into_iter().chain(submission.answers).collect();
+    Ok(Submission { answers, script: None, ..submission })
+}
+
+/// Finds the submission in whichever form the student has handed it in, and sends a copy of its files to the grader.
+/// If there is nothing to replay, the error is the answer to the request.
+fn read(lab: &LabFolder, request: &GradeRequest, language: Language) -> Result<FoundSubmission, Answer> {
+    let path = Path::new(&request.path);
     let beside = &request.beside;
 
-    let of_class = match &request.origin {
+    let class_work = match &request.origin {
         Origin::Upload => Ok(None),
         Origin::Class(folders) => {
             let folders: Vec<PathBuf> = folders.iter().map(PathBuf::from).collect();
             SavedWork::of_class(&folders, lab.name()).map(Some)
         }
-        Origin::CopyOfClass => SavedWork::of_kept(&folder, lab.name()),
+        Origin::CopyOfClass => SavedWork::of_kept(path, lab.name()),
     };
-    if let Some(saved) = of_class.map_err(|error| failed(&error, language))? {
+    if let Some(work) = class_work.map_err(|error| unreadable(&error, language))? {
         if request.version.is_none()
-            && let Some(kept) = saved.to_kept()
+            && let Some(kept) = work.to_kept()
         {
-            keep(kept);
+            send_progress(&Message::Files(kept));
         }
-        return Ok((read_version(lab, &saved, request, language)?, Vec::new()));
+        let submission = read_version(lab, &work, request, language)?;
+        return Ok(FoundSubmission { submission, notes: Vec::new() });
     }
-    if let Some(found) = find_command(&folder, beside, lab) {
-        let found = found.map_err(|problem| Answer::Refused(vec![problem.in_language(language)]))?;
+    if let Some(found) = find_command(path, beside, lab) {
+        let found = found.map_err(|problem| Answer::refused(&problem, language))?;
         let kept = found.files.iter().map(|(path, text)| {
             let file = KeptFile { path: path.into(), content: text.clone().into_bytes() };
             (path.clone(), file)
         });
-        keep(Kept::of(&kept.collect()));
-        let notes = found.notes.iter().map(|note| note.in_language(language)).collect();
+        send_progress(&Message::Files(Kept::of(&kept.collect())));
+        let notes = localize(&found.notes, language);
         let work = CommandWork { program: found.program, run: found.command.run, files: found.files, notes };
         return Err(Answer::Command(Box::new(work)));
     }
-    if let Some(found) = find_sources(&folder, beside, lab) {
-        let (submission, notes) =
-            found.map_err(|problem| Answer::Refused(vec![problem.in_language(language)]))?;
+    if let Some(found) = find_sources(path, beside, lab) {
+        let (submission, notes) = found.map_err(|problem| Answer::refused(&problem, language))?;
         let file = KeptFile { path: PathBuf::new(), content: submission.to_yaml().into_bytes() };
-        let mut kept = Kept::of_file("submission.yaml", file);
+        let mut kept = Kept::of_file(SUBMISSION_FILE, file);
         kept.paths = student_programs(lab).iter().map(|name| format!("*{name}.js")).collect();
-        keep(kept);
-        return Ok((submission, notes));
+        send_progress(&Message::Files(kept));
+        return Ok(FoundSubmission { submission, notes });
     }
-    if let Some(found) = FoundHomework::find(&folder, beside, lab) {
+    if let Some(found) = FoundHomework::find(path, beside, lab) {
         let notes = found.notes();
-        keep(found.kept);
+        send_progress(&Message::Files(found.kept));
         if found.homework.submission.steps.is_empty() {
-            return Err(Answer::Refused(notes.iter().map(|note| note.in_language(language)).collect()));
+            return Err(Answer::Refused { problems: localize(&notes, language) });
         }
-        return Ok((found.homework.submission, notes));
+        return Ok(FoundSubmission { submission: found.homework.submission, notes });
     }
-    read_submission_file(lab, &folder, request, language)
-}
-
-/// Sends the copy of a submission to the grader. A closed pipe is reported when the next answer is sent.
-fn keep(kept: Kept) {
-    let _ = send(&Answer::Kept(kept));
+    read_submission_file(lab, request, language)
 }
 
 /// Like [`read`], for a `submission.yaml` or an export.
 fn read_submission_file(
     lab: &LabFolder,
-    folder: &Path,
     request: &GradeRequest,
     language: Language,
-) -> Result<(Submission, Vec<Text>), Answer> {
+) -> Result<FoundSubmission, Answer> {
+    let path = Path::new(&request.path);
     let beside = &request.beside;
-    let refused = |problems: Vec<String>| match no_work(&survey(folder, beside), lab.name()) {
-        Some(why) => Answer::Absent(why.in_language(language)),
-        None => Answer::Refused(problems),
+    let absent_or_refused = |problems: Vec<String>| match explain_absence(&survey(path, beside), lab.name()) {
+        Some(why) => Answer::Absent { explanation: why.in_language(language) },
+        None => Answer::Refused { problems },
     };
-    let files = SubmissionFiles::find_with(folder, beside, lab.name())
-        .map_err(|problem| refused(vec![problem.in_language(language)]))?;
+    let files = SubmissionFiles::find_with(path, beside, lab.name())
+        .map_err(|problem| absent_or_refused(vec![problem.in_language(language)]))?;
     if let Some(file) = files.read_export()
-        && let Some(saved) = SavedWork::of_export(&file.content, lab.name()).transpose()
+        && let Some(work) = SavedWork::of_export(&file.content, lab.name()).transpose()
     {
         if request.version.is_none() {
-            keep(Kept::of_file("submission.yaml", file));
+            send_progress(&Message::Files(Kept::of_file(SUBMISSION_FILE, file)));
         }
-        let saved = saved.map_err(|error| failed(&error, language))?;
-        return Ok((read_version(lab, &saved, request, language)?, files.notes));
+        let work = work.map_err(|error| unreadable(&error, language))?;
+        let submission = read_version(lab, &work, request, language)?;
+        return Ok(FoundSubmission { submission, notes: files.notes });
     }
-    let loaded = load_submission(&files, "", &lab.lab);
-    keep(Kept::of(&files.read_files()));
-    match loaded {
+    let submission = load_submission(&files, "", &lab.lab);
+    send_progress(&Message::Files(Kept::of(&files.read_files())));
+    match submission {
         Ok(submission) if submission == lab.start && files.is_starting_point_of(lab.name()) => {
-            Err(Answer::Absent(untouched().in_language(language)))
+            Err(Answer::Absent { explanation: unchanged_handout().in_language(language) })
         }
-        Ok(submission) => Ok((submission, files.notes)),
-        Err(problems) if is_from_newer_release(&files) => Err(Answer::Failed(
-            Outcome::NewerRelease,
-            list_problems(&files.with_found_paths(problems), language),
-        )),
-        Err(problems) if files.is_starting_point_of(lab.name()) => {
-            Err(Answer::Refused(list_problems(&files.with_found_paths(problems), language)))
+        Ok(submission) => Ok(FoundSubmission { submission, notes: files.notes }),
+        Err(problems) => {
+            let problems = list_problems(&files.with_found_paths(problems), language);
+            if is_from_newer_release(&files) {
+                Err(Answer::Failed { outcome: Outcome::NewerRelease, problems })
+            } else if files.is_starting_point_of(lab.name()) {
+                Err(Answer::Refused { problems })
+            } else {
+                Err(absent_or_refused(problems))
+            }
         }
-        Err(problems) => Err(refused(list_problems(&files.with_found_paths(problems), language))),
     }
 }
 
 /// Returns the requested version. If the request names none, the answer lists them.
 fn read_version(
     lab: &LabFolder,
-    saved: &SavedWork,
+    work: &SavedWork,
     request: &GradeRequest,
     language: Language,
 ) -> Result<Submission, Answer> {
     let Some(version) = request.version else {
-        let history = saved.history(lab, language).map_err(|error| failed(&error, language))?;
+        let history = work.history(lab, language).map_err(|error| unreadable(&error, language))?;
         return Err(Answer::History(Box::new(history)));
     };
-    let files = saved.files_of(version).map_err(|error| failed(&error, language))?;
+    let files = work.files_of(version).map_err(|error| unreadable(&error, language))?;
     load_submission(&files, "", &lab.lab).map_err(|problems| {
         let outcome = if is_from_newer_release(&files) { Outcome::NewerRelease } else { Outcome::Refused };
-        Answer::Failed(outcome, list_problems(&problems, language))
+        Answer::Failed { outcome, problems: list_problems(&problems, language) }
     })
 }
 
-fn failed(error: &Unreadable, language: Language) -> Answer {
-    Answer::Failed(error.outcome, vec![error.problem.in_language(language)])
+fn unreadable(error: &Unreadable, language: Language) -> Answer {
+    Answer::failed(error.outcome, &error.problem, language)
+}
+
+fn localize(texts: &[Text], language: Language) -> Vec<String> {
+    texts.iter().map(|text| text.in_language(language)).collect()
 }
 
 fn is_from_newer_release(files: &dyn Files) -> bool {
-    let Ok(bytes) = files.read("submission.yaml") else { return false };
+    let Ok(bytes) = files.read(SUBMISSION_FILE) else { return false };
     decode("", &bytes).is_ok_and(|text| newer_release_of(&text).is_some())
 }
 
+/// Grades a submission in the simulation, and collects what the reports need.
 fn replay(lab: &LabFolder, submission: &Submission, request: GradeRequest, limits: Limits) -> Replay {
     let half_hours = submission.half_hours();
     let limits = limits.with_time_multiplied(half_hours);
     if half_hours > 1 {
-        // A closed pipe is reported when the next answer is sent.
-        let _ = send(&Answer::Long(half_hours)).and(limits::allow_cpu_seconds(limits.cpu_seconds));
+        send_progress(&Message::LongRun { time_factor: half_hours });
+        renew_cpu_time(limits);
     }
     let options = GradeOptions { submission: request.student, ..GradeOptions::default() };
     let (mut report, (excerpt, observation)) =
         request.assignment.grade(lab, submission, options, |options| {
             // Each replay has the full time.
-            let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
+            renew_cpu_time(limits);
             let mut graded = Grading::of(lab, submission, options).run(Keep::Picture);
             let observation = std::mem::take(&mut graded.observation);
             let (report, excerpt) = graded.into_excerpt(lab, options);
@@ -309,11 +332,12 @@ fn replay(lab: &LabFolder, submission: &Submission, request: GradeRequest, limit
     Replay { report, notes: Vec::new(), claim, points_as_played, work, picture }
 }
 
-/// A worker has one lab, and replays its solution once, when the first submission has full marks.
+/// Returns the objects that the solution leaves in the cluster. They are computed once, because a worker has only
+/// one lab.
 fn solution_objects(lab: &LabFolder, limits: Limits) -> Option<&'static SolutionObjects> {
     static OBJECTS: OnceLock<Option<SolutionObjects>> = OnceLock::new();
     let replay = || {
-        let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
+        renew_cpu_time(limits);
         SolutionObjects::of(lab)
     };
     OBJECTS.get_or_init(replay).as_ref()
@@ -331,7 +355,7 @@ fn points_as_played(
     if seed == report.seed || report.points == report.points_max {
         return None;
     }
-    let _ = limits::allow_cpu_seconds(limits.cpu_seconds);
+    renew_cpu_time(limits);
     let points = grade(lab, submission, &GradeOptions { seed, ..GradeOptions::default() }).points;
     let most = report.points_max;
     if points <= report.points {
@@ -341,22 +365,24 @@ fn points_as_played(
     Some(points)
 }
 
-fn untouched() -> Text {
+fn unchanged_handout() -> Text {
     text!("the upload has only the handout of this lab, without any change")
 }
 
 /// Explains that a student has submitted a handout or other labs, but not this one. A single file for another lab is more
 /// likely the wrong upload, unless it is in that lab's folder.
-fn no_work(outlines: &[Outline], lab: &str) -> Option<Text> {
+fn explain_absence(outlines: &[Outline], lab: &str) -> Option<Text> {
     let has_handout =
         outlines.iter().any(|outline| outline.is_handed_out && outline.lab.as_deref() == Some(lab));
     if has_handout && !outlines.iter().any(|outline| outline.is_work_for(lab)) {
-        return Some(untouched());
+        return Some(unchanged_handout());
     }
-    let other = |outline: &Outline| outline.lab.clone().filter(|name| name != lab && outline.folder != lab);
-    let labs: BTreeSet<String> = outlines.iter().map(other).collect::<Option<_>>()?;
-    let is_filed = outlines.iter().any(|outline| outline.lab.as_ref() == Some(&outline.folder));
-    (labs.len() > 1 || is_filed).then(|| {
+    // A single outline that may belong to this lab ends the search.
+    let other_lab =
+        |outline: &Outline| outline.lab.clone().filter(|name| name != lab && outline.folder != lab);
+    let labs: BTreeSet<String> = outlines.iter().map(other_lab).collect::<Option<_>>()?;
+    let is_in_its_labs_folder = outlines.iter().any(|outline| outline.lab.as_ref() == Some(&outline.folder));
+    (labs.len() > 1 || is_in_its_labs_folder).then(|| {
         let labs: Vec<String> = labs.into_iter().collect();
         let mut labs = readable(labs.join(", ").as_ref());
         labs.truncate(labs.floor_char_boundary(PROBLEM_LENGTH_MAX));
@@ -381,8 +407,14 @@ fn format_problem(problem: &Diagnostic, language: Language) -> String {
     text.trim_end().chars().map(plain).collect()
 }
 
-fn send(answer: &Answer) -> io::Result<()> {
+/// Sends a message that precedes the answer.
+fn send_progress(message: &Message) {
+    // A closed pipe is reported when the answer is sent.
+    let _ = send(message);
+}
+
+fn send(message: &Message) -> io::Result<()> {
     let mut stdout = io::stdout().lock();
-    stdout.write_all(format!("{}\n", serde_json::to_string(answer)?).as_bytes())?;
+    stdout.write_all(format!("{}\n", serde_json::to_string(message)?).as_bytes())?;
     stdout.flush()
 }

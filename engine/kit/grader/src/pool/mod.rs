@@ -5,9 +5,8 @@
 mod process;
 
 use std::ffi::OsString;
-use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::CommandExt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -26,13 +25,15 @@ use crate::commands::{Job, grade_in_process};
 use crate::grade_result::GradeResult;
 use crate::history::{Assessment, Response, assess};
 use crate::limits::Limits;
-use crate::protocol::{Answer, CommandWork, GradeRequest, Origin, PortableWork, WithProgram};
+use crate::protocol::{
+    Action, Answer, CommandWork, GradeRequest, Message, Origin, PortableWork, Target, WithProgram,
+};
 use crate::sandbox::command::SandboxedCommand;
 use crate::sandbox::{Sandbox, ScriptResult};
-use process::{Worker, WorkerExit, WorkerReply};
+use process::{Worker, WorkerEvent, WorkerExit};
 
-/// The steps of a submission take at most eight hours.
-const HALF_HOURS_MAX: u32 = 16;
+/// The most by which a long run multiplies its time limit: once for each half hour of at most eight hours.
+const TIME_FACTOR_MAX: u32 = 16;
 
 /// The stack of a job, which runs the checks on a real cluster. It is as large as that of a worker.
 const STACK_BYTES: usize = 8 << 20;
@@ -46,7 +47,27 @@ pub(crate) enum Notice<'a> {
 
 type Notify<'a> = &'a (dyn Fn(Notice<'_>) + Sync);
 
-type Done<'a> = &'a (dyn Fn(usize, Assessment, Option<Kept>) + Sync);
+/// Receives the index, the result and the files of a submission.
+type OnGraded<'a> = &'a (dyn Fn(usize, Assessment, Option<Kept>) + Sync);
+
+/// How a request to a worker has ended.
+enum Reply {
+    Answer(Answer),
+    /// The worker has sent a message that does not belong at this point.
+    Unexpected,
+    Exited,
+    TimedOut,
+    Interrupted,
+}
+
+/// All that a worker has sent for one request.
+struct Exchange {
+    reply: Reply,
+    /// The copy of the submitted files.
+    files: Option<Kept>,
+    /// The number by which the submission's time limit was multiplied.
+    time_factor: u32,
+}
 
 /// Why a job takes no further submission.
 enum Stop {
@@ -107,17 +128,17 @@ pub struct Pool {
 }
 
 impl Pool {
-    /// Grades all submissions, `jobs` at a time. Calls `done` with the index, the result and the files of each, in any order.
+    /// Grades all submissions, `jobs` at a time. Calls `on_graded` for each, in any order.
     /// Returns early when interrupted.
     pub(crate) fn grade(
         &self,
         class: &[&StudentSubmission],
         interrupted: &AtomicBool,
         notify: Notify<'_>,
-        done: Done<'_>,
+        on_graded: OnGraded<'_>,
     ) -> Result<(), StartError> {
         let next = AtomicUsize::new(0);
-        let work = || match self.run_job(class, &next, interrupted, notify, done) {
+        let work = || match self.run_job(class, &next, interrupted, notify, on_graded) {
             Ok(()) => Ok(()),
             Err(stop) => {
                 // The other jobs take no further submission.
@@ -144,7 +165,7 @@ impl Pool {
         next: &AtomicUsize,
         interrupted: &AtomicBool,
         notify: Notify<'_>,
-        done: Done<'_>,
+        on_graded: OnGraded<'_>,
     ) -> Result<(), Stop> {
         let mut worker = None;
         loop {
@@ -159,7 +180,7 @@ impl Pool {
                 let kept = if submission.folder == submitted.folder { &mut kept } else { &mut None };
                 self.grade_one(&mut worker, submission, version, kept, interrupted, notify)
             })?;
-            done(index, assessment, kept);
+            on_graded(index, assessment, kept);
         }
     }
 
@@ -173,46 +194,54 @@ impl Pool {
         interrupted: &AtomicBool,
         notify: Notify<'_>,
     ) -> Result<Response, Stop> {
-        let mut played = None;
+        let mut script_output = None;
         let mut problems = Vec::new();
         loop {
-            let mut worker = match idle.take().filter(|worker| worker.graded < self.renewed_after) {
+            let mut worker = match idle.take().filter(|worker| worker.graded_count < self.renewed_after) {
                 Some(worker) => worker,
                 None => Worker::start(self, None, interrupted, notify)?.ok_or(Stop::Interrupted)?,
             };
-            let mut request = GradeRequest { played: played.clone(), ..self.request(submitted, version) };
-            if worker.graded > 0 {
+            let mut request = self.read_request(submitted, version, script_output.clone());
+            if worker.graded_count > 0 {
+                // The worker remembers the ids from its first request.
                 request.assignment.class_ids = Arc::default();
             }
-            let (reply, factor) = self.ask(&mut worker, &request, kept, interrupted);
+            let Exchange { reply, files, time_factor } = self.ask(&mut worker, &request, interrupted);
+            if files.is_some() {
+                *kept = files;
+            }
+            // The request may be passed on to a new process, which needs the ids.
             request.assignment = submitted.assignment();
             let answer = match reply {
-                WorkerReply::Answer(answer) => answer,
-                WorkerReply::Interrupted => return Err(Stop::Interrupted),
-                WorkerReply::TimedOut => return Ok(Response::Result(self.timed_out(factor))),
-                WorkerReply::Exited => match self.crash_result(&mut worker, factor) {
+                Reply::Answer(answer) => answer,
+                Reply::Unexpected => return Ok(Response::Result(self.unexpected_response())),
+                Reply::Interrupted => return Err(Stop::Interrupted),
+                Reply::TimedOut => return Ok(Response::Result(self.timed_out(time_factor))),
+                Reply::Exited => match self.crash_result(&mut worker, time_factor) {
                     Some(result) => return Ok(Response::Result(result)),
                     None => continue,
                 },
             };
-            if let Answer::Script(script) = &answer
-                && played.is_none()
+            if let Answer::Script { source } = &answer
+                && script_output.is_none()
             {
                 *idle = Some(worker);
-                match self.run_script(script, submitted, interrupted).ok_or(Stop::Interrupted)? {
-                    Ok(done) => {
-                        played = Some(done.submission);
-                        problems.extend(done.problem.map(|problem| problem.in_language(self.language)));
+                match self.run_script(source, submitted, interrupted).ok_or(Stop::Interrupted)? {
+                    Ok(run) => {
+                        script_output = Some(run.submission);
+                        problems.extend(run.problem.map(|problem| problem.in_language(self.language)));
                         continue;
                     }
                     Err((outcome, problem)) => return Ok(Response::Result(self.failed(outcome, &problem))),
                 }
             }
-            worker.graded += 1;
+            worker.graded_count += 1;
             *idle = Some(worker);
             let result = match answer {
                 Answer::History(history) if version.is_none() => return Ok(Response::History(history)),
-                Answer::Program(found) => self.grade_alone(request, *found, problems, interrupted, notify)?,
+                Answer::Program(found) => {
+                    self.grade_program(request, *found, problems, interrupted, notify)?
+                }
                 Answer::Command(work) => self.grade_command(&work, submitted, interrupted),
                 Answer::Portable(work) if let Some(clusters) = &self.clusters => {
                     let notify = |notice| notify(Notice::Cluster(notice));
@@ -230,14 +259,15 @@ impl Pool {
         }
     }
 
-    /// Returns `None` if an earlier submission may have caused the crash, so that a new process must grade this one.
-    fn crash_result(&self, worker: &mut Worker, factor: u32) -> Option<GradeResult> {
+    /// Returns the result of a submission whose worker has died. Returns `None` if an earlier submission may have
+    /// caused the crash, so that a new process must grade this one.
+    fn crash_result(&self, worker: &mut Worker, time_factor: u32) -> Option<GradeResult> {
         let exit = worker.end();
         let used_up_its_time = exit.signal() == Some(Signal::SIGXCPU as i32);
-        if worker.graded > 0 && !used_up_its_time {
+        if worker.graded_count > 0 && !used_up_its_time {
             return None;
         }
-        let (outcome, message) = Self::explain(&exit, self.limits.with_time_multiplied(factor));
+        let (outcome, message) = Self::explain_exit(&exit, self.limits.with_time_multiplied(time_factor));
         Some(self.failed(outcome, &message))
     }
 
@@ -251,15 +281,20 @@ impl Pool {
         interrupted: &AtomicBool,
     ) -> Vec<Difference> {
         let Some(mut worker) = idle.take() else { return Vec::new() };
-        let loaded = serde_json::to_string(&work.submission).expect("a submission is plain data");
-        let request = GradeRequest { loaded: Some(loaded), ..request };
-        let (reply, _) = self.ask(&mut worker, &request, &mut None, interrupted);
-        let WorkerReply::Answer(Answer::Report(replay)) = reply else { return Vec::new() };
+        let submission_json = serde_json::to_string(&work.submission).expect("a submission is plain data");
+        let request = GradeRequest { action: Action::Replay { submission_json }, ..request };
+        let reply = self.ask(&mut worker, &request, interrupted).reply;
+        let Reply::Answer(Answer::Report(replay)) = reply else { return Vec::new() };
         *idle = Some(worker);
         replay.work.differences
     }
 
-    fn request(&self, submitted: &StudentSubmission, version: Option<Version>) -> GradeRequest {
+    fn read_request(
+        &self,
+        submitted: &StudentSubmission,
+        version: Option<Version>,
+        script_output: Option<String>,
+    ) -> GradeRequest {
         let origin = if !submitted.is_of_class() {
             Origin::Upload
         } else if submitted.is_kept {
@@ -267,8 +302,9 @@ impl Pool {
         } else {
             Origin::Class(submitted.class_folders.iter().map(OsString::from).collect())
         };
+        let target = if self.clusters.is_some() { Target::RealCluster } else { Target::Simulation };
         GradeRequest {
-            folder: submitted.folder.as_os_str().as_bytes().to_vec(),
+            path: submitted.folder.clone().into_os_string(),
             beside: submitted.beside.clone(),
             origin,
             version,
@@ -276,14 +312,12 @@ impl Pool {
             assignment: submitted.assignment(),
             full_report: self.full_reports,
             replay_only: self.replay_only,
-            has_clusters: self.clusters.is_some(),
-            played: None,
-            loaded: None,
+            action: Action::Read { target, script_output },
         }
     }
 
     /// Replays a submission with a program in a new process, which grades no other. Returns `None` when interrupted.
-    fn grade_alone(
+    fn grade_program(
         &self,
         request: GradeRequest,
         found: WithProgram,
@@ -310,27 +344,30 @@ impl Pool {
             }
             Err(error) => return Err(error),
         };
-        let request = GradeRequest { played: None, loaded: Some(found.submission), ..request };
-        let (reply, factor) = self.ask(&mut worker, &request, &mut None, interrupted);
+        let action = Action::Replay { submission_json: found.submission_json };
+        let request = GradeRequest { action, ..request };
+        let Exchange { reply, time_factor, .. } = self.ask(&mut worker, &request, interrupted);
         notes.extend(found.notes);
         Ok(Some(match reply {
-            WorkerReply::Answer(Answer::Report(mut replay)) => {
+            Reply::Answer(Answer::Report(mut replay)) => {
                 // The name selects the files of the report. A program that escapes the engine must not choose it.
                 replay.report.submission = request.student;
                 replay.work.fingerprint = found.fingerprint;
                 self.to_result(Answer::Report(replay), notes)
             }
-            WorkerReply::Answer(answer) => self.to_result(answer, notes),
-            WorkerReply::Interrupted => return Ok(None),
-            WorkerReply::TimedOut => self.timed_out(factor),
-            WorkerReply::Exited => {
-                let (outcome, why) = Self::explain(&worker.end(), self.limits.with_time_multiplied(factor));
+            Reply::Answer(answer) => self.to_result(answer, notes),
+            Reply::Unexpected => self.unexpected_response(),
+            Reply::Interrupted => return Ok(None),
+            Reply::TimedOut => self.timed_out(time_factor),
+            Reply::Exited => {
+                let (outcome, why) =
+                    Self::explain_exit(&worker.end(), self.limits.with_time_multiplied(time_factor));
                 self.failed(outcome, &why)
             }
         }))
     }
 
-    /// Returns `None` when interrupted.
+    /// Grades a controller that runs as a command in the sandbox. Returns `None` when interrupted.
     fn grade_command(
         &self,
         work: &CommandWork,
@@ -343,7 +380,7 @@ impl Pool {
             );
             return Some(self.failed(Outcome::NoSandbox, &why));
         };
-        let job = |folder: &std::path::Path| Job {
+        let job = |folder: &Path| Job {
             program: work.program.clone(),
             student: submitted.student.clone(),
             seed: submitted.seed,
@@ -366,32 +403,32 @@ impl Pool {
         }
     }
 
-    /// Returns a worker's reply, and the factor by which the submission's time limit is multiplied.
-    fn ask(
-        &self,
-        worker: &mut Worker,
-        request: &GradeRequest,
-        kept: &mut Option<Kept>,
-        interrupted: &AtomicBool,
-    ) -> (WorkerReply, u32) {
-        let reply = match worker.ask(request, self.answer_timeout, interrupted) {
-            WorkerReply::Answer(Answer::Kept(files)) => {
-                *kept = Some(files);
-                worker.receive(self.answer_timeout, interrupted)
-            }
-            reply => reply,
-        };
-        match reply {
-            WorkerReply::Answer(Answer::Long(factor)) => {
-                let factor = factor.min(HALF_HOURS_MAX);
-                (worker.receive(self.answer_timeout.saturating_mul(factor), interrupted), factor)
-            }
-            reply => (reply, 1),
+    /// Sends a request, and collects the worker's messages up to its answer.
+    fn ask(&self, worker: &mut Worker, request: &GradeRequest, interrupted: &AtomicBool) -> Exchange {
+        let mut event = worker.ask(request, self.answer_timeout, interrupted);
+        // Each message may come only once, so that a worker cannot prolong its time by repeating it.
+        let mut files = None;
+        if let WorkerEvent::Message(Message::Files(kept)) = event {
+            files = Some(kept);
+            event = worker.receive(self.answer_timeout, interrupted);
         }
+        let mut time_factor = 1;
+        if let WorkerEvent::Message(Message::LongRun { time_factor: requested }) = event {
+            time_factor = requested.min(TIME_FACTOR_MAX);
+            event = worker.receive(self.answer_timeout.saturating_mul(time_factor), interrupted);
+        }
+        let reply = match event {
+            WorkerEvent::Message(Message::Answer(answer)) => Reply::Answer(answer),
+            WorkerEvent::Message(_) => Reply::Unexpected,
+            WorkerEvent::Exited => Reply::Exited,
+            WorkerEvent::TimedOut => Reply::TimedOut,
+            WorkerEvent::Interrupted => Reply::Interrupted,
+        };
+        Exchange { reply, files, time_factor }
     }
 
-    fn timed_out(&self, factor: u32) -> GradeResult {
-        let seconds = self.answer_timeout.saturating_mul(factor).as_secs();
+    fn timed_out(&self, time_factor: u32) -> GradeResult {
+        let seconds = self.answer_timeout.saturating_mul(time_factor).as_secs();
         self.failed(Outcome::OverLimit, &text!("no response within {seconds} s"))
     }
 
@@ -413,7 +450,8 @@ impl Pool {
         GradeResult::Failed(outcome, vec![problem.for_language(self.language).to_owned()])
     }
 
-    fn explain(exit: &WorkerExit, limits: Limits) -> (Outcome, Text) {
+    /// Tells from the signal and the stderr of a dead worker which limit it has exceeded, if any.
+    fn explain_exit(exit: &WorkerExit, limits: Limits) -> (Outcome, Text) {
         let stderr_has = |text: &str| exit.stderr_tail.contains(text);
         let Limits { cpu_seconds: seconds, memory_mib: mib } = limits;
         let over = |message: Text| (Outcome::OverLimit, message);
@@ -439,28 +477,25 @@ impl Pool {
         }
     }
 
-    fn to_result(&self, answer: Answer, problems: Vec<String>) -> GradeResult {
+    /// Converts an answer that needs no further work. `notes` are those of the steps that led to it.
+    fn to_result(&self, answer: Answer, notes: Vec<String>) -> GradeResult {
         match answer {
             Answer::Report(mut replay) => {
-                replay.notes.extend(problems);
+                replay.notes.extend(notes);
                 GradeResult::Report(replay)
             }
-            Answer::Absent(why) => GradeResult::Failed(Outcome::Absent, vec![why]),
-            Answer::Refused(reasons) => {
-                GradeResult::Failed(Outcome::Refused, problems.into_iter().chain(reasons).collect())
-            }
-            Answer::Failed(outcome, reasons) => GradeResult::Failed(outcome, reasons),
-            Answer::Ready(_)
-            | Answer::History(_)
-            | Answer::Kept(_)
-            | Answer::Long(_)
-            | Answer::Script(_)
+            Answer::Absent { explanation } => GradeResult::Failed(Outcome::Absent, vec![explanation]),
+            Answer::Refused { problems } => GradeResult::Failed(Outcome::Refused, [notes, problems].concat()),
+            Answer::Failed { outcome, problems } => GradeResult::Failed(outcome, problems),
+            Answer::History(_)
+            | Answer::Script { .. }
             | Answer::Command(_)
             | Answer::Portable(_)
-            | Answer::Program(_) => {
-                let message = text!("the grading process sent an unexpected response");
-                self.failed(Outcome::EngineBug, &message)
-            }
+            | Answer::Program(_) => self.unexpected_response(),
         }
+    }
+
+    fn unexpected_response(&self) -> GradeResult {
+        self.failed(Outcome::EngineBug, &text!("the grading process sent an unexpected response"))
     }
 }
