@@ -6,7 +6,7 @@ use labkit_text::{Text, text};
 
 use crate::file_tree::FileTree;
 use crate::found_file::{FoundFile, display_path, list_paths};
-use crate::limits::FILE_MAX;
+use crate::limits::FILE_BYTES_MAX;
 use crate::names::{is_export, match_name};
 use crate::recognition::{SUBMISSION, candidates, has_line};
 use crate::survey;
@@ -33,7 +33,7 @@ pub(crate) fn choose_submission(
         folders.entry(file.folder()).or_default().push(file);
     }
     let here = folders.remove("").or_else(|| folders.remove(lab));
-    let content = |file: &FoundFile| tree.read(&file.at, FILE_MAX).ok();
+    let content = |file: &FoundFile| tree.read(&file.at, FILE_BYTES_MAX).ok();
     let mut beside = match here {
         Some(here) => here,
         None if folders.len() <= 1 => folders.into_values().next().unwrap_or_default(),

@@ -15,7 +15,7 @@ use labkit_text::{Text, text};
 
 use crate::found_file::{display_path, list_paths, unreadable};
 use crate::kept::{Kept, KeptFile};
-use crate::limits::{FILES_MAX, FILES_READ_MAX, SUBMISSION_MAX};
+use crate::limits::{FILES_MAX, FILES_READ_MAX, SUBMISSION_BYTES_MAX};
 use crate::located::Located;
 use crate::printable::readable;
 use crate::recognition::is_submission_name;
@@ -25,8 +25,8 @@ use crate::survey::survey;
 /// Maximum number of notes about the files of one student.
 const NOTES_MAX: usize = 100;
 
-/// Maximum length of a chain of bases that are outside the folder of their lab.
-const BASES_MAX: usize = 8;
+/// Maximum length of a chain of kustomize bases that are outside the folder of their lab.
+const BASE_CHAIN_MAX: usize = 8;
 
 /// The number of bytes that show whether a file with another ending is a manifest.
 const BEGINNING_BYTES: u64 = 1024;
@@ -48,17 +48,17 @@ impl FoundHomework {
         {
             return None;
         }
-        let mut search = Search::of(path, beside);
-        search.keep_folders_of(lab.name());
-        let files = search.read_with_needed_files();
-        let misnamed = search.misnamed_manifests();
+        let mut upload = UploadFiles::of(path, beside);
+        upload.keep_folders_of(lab.name());
+        let files = upload.read_with_needed_files();
+        let misnamed = upload.misnamed_manifests();
         let mut homework = match Homework::of(&lab.lab, &files) {
             Some(homework) => homework,
             None if misnamed.is_empty() => return None,
             None => Homework::empty(&lab.lab),
         };
-        homework.notes.splice(0..0, misnamed.into_iter().chain(search.notes.clone()));
-        Some(FoundHomework { homework, kept: search.kept(&files), files })
+        homework.notes.splice(0..0, misnamed.into_iter().chain(upload.notes.clone()));
+        Some(FoundHomework { homework, kept: upload.kept(&files), files })
     }
 
     /// Says what is not applied, broken files first.
@@ -77,7 +77,7 @@ impl FoundHomework {
     }
 }
 
-/// The manifests at a path of an author, read as those of a student.
+/// The manifests at a path that a lab's author has given, found by the same rules as a student's.
 pub struct FoundManifests {
     /// Their paths are relative to the folder or the ZIP file.
     pub files: Vec<ManifestFile>,
@@ -87,16 +87,16 @@ pub struct FoundManifests {
 
 impl FoundManifests {
     pub fn at(path: &Path) -> FoundManifests {
-        let mut search = Search::of(path, &[]);
-        let mut files = search.read_with_needed_files();
+        let mut upload = UploadFiles::of(path, &[]);
+        let mut files = upload.read_with_needed_files();
         if path.is_file() {
             let archive = format!("{}/", readable(path.file_name().unwrap_or_default()));
             for file in &mut files {
                 file.path = file.path.strip_prefix(&archive).unwrap_or(&file.path).to_owned();
             }
         }
-        let mut notes = search.misnamed_manifests();
-        notes.append(&mut search.notes);
+        let mut notes = upload.misnamed_manifests();
+        notes.append(&mut upload.notes);
         FoundManifests { files, notes }
     }
 }
@@ -107,16 +107,16 @@ pub fn labs_with_manifests<'a>(
     beside: &[OsString],
     labs: impl Iterator<Item = &'a str>,
 ) -> Vec<&'a str> {
-    let found = Search::of(path, beside).manifests;
-    labs.filter(|lab| found.iter().any(|located| is_named_after(&located.file.path, lab))).collect()
+    let found = UploadFiles::of(path, beside).manifests;
+    labs.filter(|lab| found.iter().any(|located| is_in_folder_of(&located.file.path, lab))).collect()
 }
 
 /// Returns the kinds and names of the first objects at a path, without parsing YAML. Two students define the same
 /// objects, whereas two folders of one student do not.
 pub fn object_names(path: &Path) -> BTreeSet<String> {
-    let found = Search::of(path, &[]).manifests;
+    let found = UploadFiles::of(path, &[]).manifests;
     let mut names = BTreeSet::new();
-    for bytes in found.iter().rev().take(FILES_READ_MAX).filter_map(|located| content(located).ok()) {
+    for bytes in found.iter().rev().take(FILES_READ_MAX).filter_map(|located| read_manifest(located).ok()) {
         for rest in String::from_utf8_lossy(&bytes).split("\nkind:").skip(1) {
             let name = rest.split_once("name:").and_then(|(_, name)| name.split_whitespace().next());
             let kind = rest.split_whitespace().next();
@@ -126,12 +126,12 @@ pub fn object_names(path: &Path) -> BTreeSet<String> {
     names
 }
 
-fn is_named_after(path: &str, lab: &str) -> bool {
+fn is_in_folder_of(path: &str, lab: &str) -> bool {
     path.rsplit('/').skip(1).any(|folder| folder.trim_end_matches(".zip") == lab)
 }
 
 /// The files of an upload, divided by whether they are read.
-struct Search {
+struct UploadFiles {
     /// In the order of their [`precedence`], after the files that they need.
     manifests: Vec<Located>,
     /// The files that are read only if a kustomization or a chart needs them.
@@ -139,34 +139,36 @@ struct Search {
     notes: Vec<Text>,
 }
 
-impl Search {
-    fn of(path: &Path, beside: &[OsString]) -> Search {
+impl UploadFiles {
+    fn of(path: &Path, beside: &[OsString]) -> UploadFiles {
         let Repository { files, notes } = Repository::list(path, beside);
         let (manifests, others) =
             files.into_iter().partition(|located| has_manifest_ending(located.file.name()));
-        let mut search = Search { manifests, others, notes };
-        if let Some(first) = search.manifests.get(FILES_MAX) {
+        let mut upload = UploadFiles { manifests, others, notes };
+        if let Some(first) = upload.manifests.get(FILES_MAX) {
             let path = display_path(&first.file.path);
-            search.notes.push(text!(
+            upload.notes.push(text!(
                 "labkit reads at most {FILES_MAX} YAML and JSON files, and has stopped at {path}"
             ));
-            search.manifests.truncate(FILES_MAX);
+            upload.manifests.truncate(FILES_MAX);
         }
-        search.leave_out_labkit_folders();
-        search.manifests.sort_by_cached_key(|located| precedence(&located.file.path));
-        search
+        upload.leave_out_labkit_folders();
+        upload.manifests.sort_by_cached_key(|located| precedence(&located.file.path));
+        upload
     }
 
-    /// The manifests beside a file of labkit belong to a handout, or to the submission of another lab.
+    /// Drops the folders that have a `lab.yaml` or a `submission.yaml`. Their manifests belong to a handout, or to
+    /// the submission for another lab.
     fn leave_out_labkit_folders(&mut self) {
-        let owners = self.manifests.iter().filter(|located| is_of_labkit(located));
+        let owners = self.manifests.iter().filter(|located| is_lab_or_submission(located));
         let mut owners: Vec<_> = owners.map(|located| located.file.clone()).collect();
         owners.sort_by_key(|owner| owner.folder().len());
         for owner in owners {
             let is_owned = |located: &mut Located| Path::new(&located.file.path).starts_with(owner.folder());
-            let owned = self.manifests.extract_if(.., is_owned).count();
+            let removed_count = self.manifests.extract_if(.., is_owned).count();
             self.others.retain_mut(|located| !is_owned(located));
-            if owned > 1 {
+            // The count includes the owner itself.
+            if removed_count > 1 {
                 let path = display_path(&owner.path);
                 self.notes.push(text!(
                     "the manifests in the folder of {path} belong to that file, so they are not applied"
@@ -175,13 +177,14 @@ impl Search {
         }
     }
 
-    /// A student may keep the work for all labs in one repository.
+    /// If a folder is named after the lab, sets the manifests outside it aside. A student may keep the work for all
+    /// labs in one repository.
     fn keep_folders_of(&mut self, lab: &str) {
-        if !self.manifests.iter().any(|located| is_named_after(&located.file.path, lab)) {
+        if !self.manifests.iter().any(|located| is_in_folder_of(&located.file.path, lab)) {
             return;
         }
         let outside: Vec<Located> =
-            self.manifests.extract_if(.., |located| !is_named_after(&located.file.path, lab)).collect();
+            self.manifests.extract_if(.., |located| !is_in_folder_of(&located.file.path, lab)).collect();
         if !outside.is_empty() {
             let files = list_paths(outside.iter().rev().map(|located| &located.file));
             self.notes.push(text!("only the manifests in the folder {lab} are applied, not {files}"));
@@ -189,11 +192,11 @@ impl Search {
         self.others.extend(outside);
     }
 
-    /// Also reads the other files that kustomizations and charts need.
+    /// Reads the manifests, and the other files that their kustomizations and charts need.
     fn read_with_needed_files(&mut self) -> Vec<ManifestFile> {
-        let mut files = read(&self.manifests);
+        let mut files = read_within_limits(&self.manifests);
         // A base can name further files.
-        for _ in 0..BASES_MAX {
+        for _ in 0..BASE_CHAIN_MAX {
             let missing = NeededFiles::of(&files);
             if missing.is_empty() {
                 break;
@@ -205,7 +208,7 @@ impl Search {
             }
             // The first files are read last, so these cannot use up the limit of the manifests.
             self.manifests.splice(0..0, needed);
-            files = read(&self.manifests);
+            files = read_within_limits(&self.manifests);
         }
         files
     }
@@ -221,6 +224,7 @@ impl Search {
         misnamed.map(note).collect()
     }
 
+    /// Returns the copy of the readable files that the grader stores.
     fn kept(&self, files: &[ManifestFile]) -> Kept {
         let places =
             self.manifests.iter().map(|located| (readable(located.file.path.as_ref()), &located.file.at));
@@ -236,10 +240,10 @@ impl Search {
     }
 }
 
-fn is_of_labkit(located: &Located) -> bool {
+fn is_lab_or_submission(located: &Located) -> bool {
     let name = located.file.name();
     (name == "lab.yaml" || is_submission_name(name))
-        && text_of(located, SUBMISSION_MAX).contains("labkit.dev/")
+        && text_of(located, SUBMISSION_BYTES_MAX).contains("labkit.dev/")
 }
 
 fn begins_as_manifest(located: &Located) -> bool {
@@ -249,29 +253,30 @@ fn begins_as_manifest(located: &Located) -> bool {
         && !text.contains("labkit.dev/")
 }
 
-/// A file that cannot be read has no text.
+/// Returns the beginning of a file as text. It is empty if the file cannot be read, so that such a file is not
+/// recognized as anything.
 fn text_of(located: &Located, bytes_max: u64) -> String {
     let bytes = located.tree.read(&located.file.at, bytes_max).unwrap_or_default();
     decode_leniently("", &bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned())
 }
 
-fn content(located: &Located) -> Result<Vec<u8>, Text> {
+fn read_manifest(located: &Located) -> Result<Vec<u8>, Text> {
     located.tree.read(&located.file.at, MANIFEST_BYTES_MAX as u64 + 1).map_err(|error| unreadable(&error))
 }
 
-/// The data of an application has a limit of its own, so that it cannot use up that of the manifests. Data beyond it is left
-/// out.
-fn read(found: &[Located]) -> Vec<ManifestFile> {
+/// Reads files up to the size limit of a submission. Files without objects, such as an application's data, have a
+/// limit of their own, so that they cannot displace manifests. Data beyond it is left out.
+fn read_within_limits(found: &[Located]) -> Vec<ManifestFile> {
     let mut manifest_bytes = 0;
     let mut data_bytes = 0;
     let mut files = Vec::new();
     // The files that take precedence are read first.
     for located in found.iter().rev() {
-        let mut content = content(located);
+        let mut content = read_manifest(located);
         if let Ok(bytes) = &content {
             let is_data = !mentions_object(bytes);
             let total = if is_data { &mut data_bytes } else { &mut manifest_bytes };
-            if *total + bytes.len() as u64 <= SUBMISSION_MAX {
+            if *total + bytes.len() as u64 <= SUBMISSION_BYTES_MAX {
                 *total += bytes.len() as u64;
             } else if is_data {
                 continue;

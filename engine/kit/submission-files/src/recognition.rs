@@ -7,7 +7,7 @@ use labkit_notation::document::decode_leniently;
 
 use crate::file_tree::FileTree;
 use crate::found_file::FoundFile;
-use crate::limits::{FILE_MAX, FILES_READ_MAX};
+use crate::limits::{FILE_BYTES_MAX, FILES_READ_MAX};
 use crate::names::{is_export, match_name};
 
 pub(crate) const SUBMISSION: &str = "submission.yaml";
@@ -32,7 +32,7 @@ fn starts_like_export(tree: &FileTree, file: &Path) -> bool {
 /// Reads a file up to its limit, which is higher for an export because of its history.
 pub(crate) fn read_submission(tree: &FileTree, file: &Path) -> io::Result<Vec<u8>> {
     let bytes_max =
-        if starts_like_export(tree, file) { labkit_work::FILE_BYTES_MAX as u64 } else { FILE_MAX };
+        if starts_like_export(tree, file) { labkit_work::FILE_BYTES_MAX as u64 } else { FILE_BYTES_MAX };
     tree.read(file, bytes_max)
 }
 
@@ -56,7 +56,7 @@ pub(crate) fn candidates<'a>(tree: &FileTree, files: &'a [FoundFile]) -> Vec<&'a
 
 /// A student may well name a manifest `submission.yaml`.
 fn is_manifest(tree: &FileTree, file: &Path) -> bool {
-    let bytes = tree.read(file, FILE_MAX).unwrap_or_default();
+    let bytes = tree.read(file, FILE_BYTES_MAX).unwrap_or_default();
     let text = decode_leniently("", &bytes).unwrap_or_default();
     !text.contains("labkit.dev/") && text.lines().any(|line| line.starts_with("metadata:"))
 }
@@ -64,7 +64,7 @@ fn is_manifest(tree: &FileTree, file: &Path) -> bool {
 /// Whether a file contains a line, ignoring blanks, quotes, commas and comments. Ignoring NUL bytes makes it work for
 /// UTF-16, too.
 pub(crate) fn has_line(tree: &FileTree, file: &Path, line: &str) -> bool {
-    let bytes = tree.read(file, FILE_MAX).unwrap_or_default();
+    let bytes = tree.read(file, FILE_BYTES_MAX).unwrap_or_default();
     let plain = bytes.into_iter().filter(|byte| !matches!(byte, 0 | b' ' | b'\t' | b'"' | b'\'' | b','));
     let plain: Vec<u8> = plain.collect();
     let mut lines = plain.split(|byte| matches!(byte, b'\n' | b'\r'));

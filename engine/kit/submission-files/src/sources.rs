@@ -13,12 +13,19 @@ use crate::names::match_name;
 use crate::survey::survey;
 
 /// Number of bytes that are read from a file. This exceeds the limit of a source in any encoding.
-const READ_MAX: u64 = 1 << 20;
+const READ_BYTES_MAX: u64 = 1 << 20;
 
 /// A source file with its text.
 struct Source {
     file: FoundFile,
     text: Result<String, Text>,
+}
+
+/// How well a file fits as a student's program. The fields are compared in this order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    differs_from_skeleton: bool,
+    has_programs_name: bool,
 }
 
 /// Returns the names of the programs that students write. If some of a lab's programs have a skeleton, the others are a
@@ -50,7 +57,7 @@ pub fn find_sources(
     let is_named = |file: &FoundFile| programs.iter().any(|name| is_file_of(name, file));
     // Beside the submission of another lab, a file with another name is probably for that lab.
     let takes_any_name = programs.len() == 1 && outlines.is_empty();
-    let mut files = list(path, beside);
+    let mut files = located::list(path, beside, is_source);
     files.retain(|found| is_named(&found.file) || (outlines.is_empty() && !found.is_in_lab));
     files.sort_by_key(|found| !is_named(&found.file));
     let mut sources = Vec::new();
@@ -98,18 +105,15 @@ fn is_file_of(program: &str, file: &FoundFile) -> bool {
     match_name(&format!("{program}.js"), file.name()).is_some()
 }
 
-fn list(path: &Path, beside: &[OsString]) -> Vec<Located> {
-    located::list(path, beside, is_source)
-}
-
 fn read(Located { tree, file, .. }: Located) -> Source {
     let name = display_path(&file.path);
-    let bytes = tree.read(&file.at, READ_MAX).map_err(|error| unreadable(&error));
+    let bytes = tree.read(&file.at, READ_BYTES_MAX).map_err(|error| unreadable(&error));
     let text =
         bytes.and_then(|bytes| decode_source(&name, &bytes)).map_err(|problem| text!("{name}: {problem}"));
     Source { file, text }
 }
 
+/// Builds a submission with the best source file for each program. Fails if no program has one.
 fn assemble(
     lab: &LabFolder,
     programs: &[String],
@@ -129,7 +133,8 @@ fn assemble(
     if submission.steps.is_empty() { Err(Text::joined(&notes, "\n")) } else { Ok((submission, notes)) }
 }
 
-/// Chooses the file of a program. A file that differs from the skeleton comes first, and then one with the program's name.
+/// Chooses the file of a program by [`Rank`]. Files of equal rank that differ are an error, unless they are
+/// downloads of one name in one folder, such as `web.js` and `web (1).js`.
 fn choose<'a>(
     name: &str,
     skeleton: Option<&String>,
@@ -137,8 +142,10 @@ fn choose<'a>(
     takes_any_name: bool,
     notes: &mut Vec<Text>,
 ) -> Result<Option<&'a Source>, Text> {
-    let is_changed = |source: &Source| !source.text.as_ref().is_ok_and(|text| Some(text) == skeleton);
-    let rank = |source: &Source| (is_changed(source), is_file_of(name, &source.file));
+    let rank = |source: &Source| Rank {
+        differs_from_skeleton: !source.text.as_ref().is_ok_and(|text| Some(text) == skeleton),
+        has_programs_name: is_file_of(name, &source.file),
+    };
     let mut candidates: Vec<&Source> =
         sources.iter().filter(|source| takes_any_name || is_file_of(name, &source.file)).collect();
     let best = candidates.iter().map(|source| rank(source)).max();

@@ -14,7 +14,7 @@ use crate::choice::{choose_submission, not_found};
 use crate::file_tree::{EntryKind, FileTree, Location};
 use crate::found_file::{FoundFile, display_path, is_archive, join, list_files, unreadable, walk};
 use crate::kept::KeptFile;
-use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILE_MAX, SUBMISSION_MAX};
+use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILE_BYTES_MAX, SUBMISSION_BYTES_MAX};
 use crate::names::{match_name, to_nfc};
 use crate::recognition::{SUBMISSION, read_submission};
 use crate::survey;
@@ -70,7 +70,7 @@ impl SubmissionFiles {
             owns_folder: false,
             submission,
             notes,
-            bytes_left: Cell::new(SUBMISSION_MAX),
+            bytes_left: Cell::new(SUBMISSION_BYTES_MAX),
             read: RefCell::default(),
         }
     }
@@ -133,9 +133,9 @@ impl Files for SubmissionFiles {
             None if self.owns_folder => self.submission.at.parent().unwrap_or(Path::new("")).join(path),
             None => return Err(io::Error::new(io::ErrorKind::NotFound, "no such file")),
         };
-        let bytes = self.tree.read(&at, FILE_MAX + 1)?;
+        let bytes = self.tree.read(&at, FILE_BYTES_MAX + 1)?;
         let size = bytes.len() as u64;
-        if size > FILE_MAX {
+        if size > FILE_BYTES_MAX {
             return refused(text!("larger than 8 MiB, the limit per file"));
         }
         let Some(bytes_left) = self.bytes_left.get().checked_sub(size) else {

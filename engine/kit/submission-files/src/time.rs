@@ -25,6 +25,7 @@ const MONTHS: [&str; 12] = [
     "dec déc dez dic gru pro дек гру ara des",
 ];
 
+/// A date in any form, followed by the time of day and perhaps a zone.
 static CLOCK: LazyLock<Regex> = LazyLock::new(|| {
     let clock = r"(?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(?::(?<second>[0-9]{2})(?:\.[0-9]+)?)?";
     let zone = r"(?<utc>z|utc|gmt)?\s*(?:(?<sign>[+-])(?<hours>[0-9]{1,2}):?(?<minutes>[0-9]{2})?)?";
@@ -49,28 +50,18 @@ impl WrittenTime {
             if text.ends_with(|c: char| c.is_ascii_alphabetic()) {
                 return None;
             }
-            let day = date(&text)?;
+            let day = parse_date(&text)?;
             return Some(WrittenTime { civil: day.at(23, 59, 0, 0), offset: None });
         }
         let parts = CLOCK.captures(&text)?;
-        let number =
-            |name: &str| parts.name(name).and_then(|part| part.as_str().parse::<i8>().ok()).unwrap_or(0);
-        let half = parts.name("half").map_or(&parts["date"], |half| half.as_str());
-        let is_pm = half == "pm" || ["오후", "午後", "下午"].iter().any(|word| half.contains(word));
-        let is_am = half == "am" || ["오전", "午前", "上午"].iter().any(|word| half.contains(word));
-        let mut hour = match number("hour") {
-            hour @ 1..=11 if is_pm => hour + 12,
-            12 if is_am => 0,
-            hour => hour,
-        };
-        let mut day = date(&parts["date"])?;
-        if hour == 24 && number("minute") == 0 {
+        let mut hour = hour_of_day(&parts);
+        let mut day = parse_date(&parts["date"])?;
+        if hour == 24 && number(&parts, "minute") == 0 {
             day = day.tomorrow().ok()?;
             hour = 0;
         }
-        let time = Time::new(hour, number("minute"), number("second"), 0).ok()?;
-        let seconds = i32::from(number("hours")) * 3600 + i32::from(number("minutes")) * 60;
-        Some(WrittenTime { civil: day.to_datetime(time), offset: offset(&parts, seconds).ok()? })
+        let time = Time::new(hour, number(&parts, "minute"), number(&parts, "second"), 0).ok()?;
+        Some(WrittenTime { civil: day.to_datetime(time), offset: offset(&parts).ok()? })
     }
 
     /// Returns a number that orders the times of one platform.
@@ -85,14 +76,35 @@ impl WrittenTime {
     }
 }
 
-fn offset(parts: &Captures<'_>, seconds: i32) -> Result<Option<Offset>, jiff::Error> {
+/// Returns a number that [`CLOCK`] has captured, or 0 if the text leaves it out.
+fn number(parts: &Captures<'_>, name: &str) -> i8 {
+    parts.name(name).and_then(|part| part.as_str().parse().ok()).unwrap_or(0)
+}
+
+/// Returns the hour on the 24-hour clock.
+fn hour_of_day(parts: &Captures<'_>) -> i8 {
+    // Korean, Japanese and Chinese put the half of the day before the time, where it is captured with the date.
+    let half = parts.name("half").map_or(&parts["date"], |half| half.as_str());
+    let is_pm = half == "pm" || ["오후", "午後", "下午"].iter().any(|word| half.contains(word));
+    let is_am = half == "am" || ["오전", "午前", "上午"].iter().any(|word| half.contains(word));
+    match number(parts, "hour") {
+        hour @ 1..=11 if is_pm => hour + 12,
+        12 if is_am => 0,
+        hour => hour,
+    }
+}
+
+/// Returns the offset from UTC, if the text has one.
+fn offset(parts: &Captures<'_>) -> Result<Option<Offset>, jiff::Error> {
+    let seconds = i32::from(number(parts, "hours")) * 3600 + i32::from(number(parts, "minutes")) * 60;
     match parts.name("sign") {
         Some(sign) => Offset::from_seconds(if sign.as_str() == "-" { -seconds } else { seconds }).map(Some),
         None => Ok(parts.name("utc").map(|_| Offset::UTC)),
     }
 }
 
-fn date(text: &str) -> Option<Date> {
+/// Parses a date in any unambiguous order, with the month as a number or as a name.
+fn parse_date(text: &str) -> Option<Date> {
     let numbers = text.split(|c: char| !c.is_ascii_digit()).filter(|number| !number.is_empty());
     let numbers: Vec<i16> = numbers.map(|number| number.parse().ok()).collect::<Option<_>>()?;
     // The day of the week comes first, and may look like a month: `martes`.
