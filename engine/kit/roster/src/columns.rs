@@ -1,6 +1,7 @@
 //! Finds the header of a roster, and the meaning of its columns. Platforms translate their headers, so a column that no
 //! known header names is recognized by its cells.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -37,6 +38,19 @@ static STUDENT_NUMBER: LazyLock<Regex> =
 /// Gradescope lists the staff, too.
 const STAFF_ROLES: [&str; 4] = ["instructor", "teacher", "ta", "reader"];
 
+/// The length of a SHA-1 digest in hexadecimal digits.
+const SHA1_LENGTH: usize = 40;
+
+/// A name without a known header is looked for in this many of the first columns.
+const NAME_COLUMNS_MAX: usize = 3;
+
+/// The row of a table that is its header.
+pub(crate) struct HeaderRow {
+    pub index: usize,
+    /// The number of its cells that name a known field.
+    pub known_headers: usize,
+}
+
 /// The index of each field's column.
 #[derive(Debug, Default)]
 pub(crate) struct Columns {
@@ -57,20 +71,26 @@ pub(crate) struct Columns {
 }
 
 impl Columns {
-    /// Returns the index of the row with the most known headers, and their number. Without any, the header is the row
-    /// above the first email address or student number.
-    pub fn find_header(records: &[Record]) -> Option<(usize, usize)> {
-        let first = &records[..records.len().min(TITLE_ROWS_MAX + 1)];
-        let counts = first.iter().map(|record| Columns::of_header(record).count());
-        let known = counts.enumerate().rev().max_by_key(|(_, count)| *count).filter(|(_, count)| *count > 0);
-        known.or_else(|| {
-            let has_id =
-                |record: &Record| record.cells.iter().any(|cell| is_address(cell) || is_number(cell));
-            let is_full =
-                |record: &Record| record.cells.iter().take(2).filter(|cell| !cell.is_empty()).count() == 2;
-            let student = first.iter().position(|record| is_full(record) && has_id(record))?;
-            Some((first[..student].iter().rposition(is_full)?, 0))
-        })
+    /// Returns the first row with the most known headers. Without any, the header is the row above the first email
+    /// address or student number.
+    pub fn find_header(records: &[Record]) -> Option<HeaderRow> {
+        let top_rows = &records[..records.len().min(TITLE_ROWS_MAX + 1)];
+        let candidates = top_rows.iter().enumerate().map(|(index, row)| HeaderRow {
+            index,
+            known_headers: Columns::of_header(row).identifying_count(),
+        });
+        if let Some(best) = candidates.min_by_key(|row| Reverse(row.known_headers))
+            && best.known_headers > 0
+        {
+            return Some(best);
+        }
+        let has_id = |row: &Record| row.cells.iter().any(|cell| is_address(cell) || is_number(cell));
+        // A title has only one cell.
+        let has_two_cells =
+            |row: &Record| matches!(&row.cells[..], [a, b, ..] if !a.is_empty() && !b.is_empty());
+        let first_student = top_rows.iter().position(|row| has_two_cells(row) && has_id(row))?;
+        let index = top_rows[..first_student].iter().rposition(has_two_cells)?;
+        Some(HeaderRow { index, known_headers: 0 })
     }
 
     /// Reads the header, and looks for the other fields in the cells of the columns `searched`.
@@ -80,35 +100,46 @@ impl Columns {
         columns.number = columns.number.filter(|column| *column >= searched.start);
         let rows: Vec<&Record> =
             rows.iter().filter(|row| !row.cell(Some(1)).is_empty() || row.cells.len() == 1).collect();
-        // A column identifies students if most of its cells have the right form and differ from each other.
-        let find = |columns: &Columns, fits: fn(&str) -> bool| {
-            searched.clone().filter(|column| !columns.known().any(|known| known == *column)).find(|column| {
-                let cells = rows.iter().map(|row| row.cell(Some(*column))).filter(|cell| fits(cell));
-                cells.collect::<BTreeSet<_>>().len() * 2 > rows.len()
-            })
-        };
-        columns.email = columns.email.or_else(|| find(&columns, is_address));
+        columns.email = columns.email.or_else(|| columns.find_ids(&rows, searched.clone(), is_address));
         // Canvas and GitHub Classroom never translate their headers, and have numbers of their own.
         if columns.canvas_id.is_none() && columns.github.is_none() {
             let is_before_email = |column: &usize| columns.email.is_none_or(|email| *column < email);
-            columns.number = columns.number.or_else(|| find(&columns, is_number).filter(is_before_email));
+            columns.number = columns
+                .number
+                .or_else(|| columns.find_ids(&rows, searched.clone(), is_number).filter(is_before_email));
         }
         if columns.has_ids() && columns.name.or(columns.first_name).or(columns.last_name).is_none() {
-            // Family names repeat, so these columns need not have different cells.
-            let mut names = searched.take(3).filter(|column| {
-                let named = rows.iter().filter(|row| is_name(row.cell(Some(*column)))).count();
-                !columns.known().any(|known| known == *column) && named * 2 > rows.len()
-            });
-            let first = names.next();
-            let second = names.next();
-            columns.name = first;
-            if first == Some(0) && second == Some(1) {
-                columns.last_name = second;
-            }
+            columns.guess_names(&rows, searched);
         }
         columns
     }
 
+    /// Finds an unassigned column in which most cells have the form of an id and differ from each other.
+    fn find_ids(&self, rows: &[&Record], searched: Range<usize>, is_id: fn(&str) -> bool) -> Option<usize> {
+        searched.filter(|column| !self.is_assigned(*column)).find(|column| {
+            let cells = rows.iter().map(|row| row.cell(Some(*column)));
+            let distinct: BTreeSet<&str> = cells.filter(|cell| is_id(cell)).collect();
+            distinct.len() * 2 > rows.len()
+        })
+    }
+
+    /// Takes the first unassigned column in which most cells look like names for the name. If the table begins with two
+    /// such columns, the second has the family name.
+    fn guess_names(&mut self, rows: &[&Record], searched: Range<usize>) {
+        // Family names repeat, so these columns need not have different cells.
+        let mut name_columns = searched.take(NAME_COLUMNS_MAX).filter(|column| {
+            let name_count = rows.iter().filter(|row| is_name(row.cell(Some(*column)))).count();
+            !self.is_assigned(*column) && name_count * 2 > rows.len()
+        });
+        let first = name_columns.next();
+        let second = name_columns.next();
+        self.name = first;
+        if first == Some(0) && second == Some(1) {
+            self.last_name = second;
+        }
+    }
+
+    /// Finds the columns that have a known header.
     fn of_header(header: &Record) -> Columns {
         let plain =
             |cell: &String| cell.nfc().filter(|c| c.is_alphanumeric()).collect::<String>().to_lowercase();
@@ -139,16 +170,23 @@ impl Columns {
         }
     }
 
-    /// Number of columns that identify a student.
-    fn count(&self) -> usize {
-        let ids = [self.number, self.login, self.email, self.github, self.canvas_id];
-        ids.into_iter().chain([self.name, self.first_name, self.last_name]).flatten().count()
+    fn ids(&self) -> [Option<usize>; 5] {
+        [self.number, self.login, self.email, self.github, self.canvas_id]
     }
 
-    fn known(&self) -> impl Iterator<Item = usize> {
-        let ids = [self.number, self.login, self.email, self.github, self.canvas_id];
+    /// Number of columns that identify a student.
+    fn identifying_count(&self) -> usize {
+        self.ids().into_iter().chain([self.name, self.first_name, self.last_name]).flatten().count()
+    }
+
+    fn is_assigned(&self, column: usize) -> bool {
+        self.assigned().any(|assigned| assigned == column)
+    }
+
+    /// Returns the columns that describe the student.
+    fn assigned(&self) -> impl Iterator<Item = usize> {
         let others = [self.name, self.first_name, self.last_name, self.section, self.team, self.role];
-        ids.into_iter().chain(others).flatten()
+        self.ids().into_iter().chain(others).flatten()
     }
 
     /// The fields that the table has a column for.
@@ -168,14 +206,16 @@ impl Columns {
 
     /// Whether the table identifies students by more than their names.
     pub fn has_ids(&self) -> bool {
-        [self.number, self.login, self.email, self.github, self.canvas_id].iter().any(Option::is_some)
+        self.ids().iter().any(Option::is_some)
     }
 
     /// Whether a row directly below the header describes the assignments, as in the gradebooks of Canvas and Google
     /// Classroom. It has a label at most where a student has a name and an id.
     pub fn is_about_assignments(&self, row: &Record) -> bool {
-        let has_only_label = self.known().all(|column| column == 0 || row.cell(Some(column)).is_empty());
-        self.count() > 2 && has_only_label && row.cells.iter().skip(1).any(|cell| !cell.is_empty())
+        let has_only_label = self.assigned().all(|column| column == 0 || row.cell(Some(column)).is_empty());
+        self.identifying_count() > 2
+            && has_only_label
+            && row.cells.iter().skip(1).any(|cell| !cell.is_empty())
     }
 
     /// Whether a row describes a student, and not the staff or Canvas's test student, whose login is a SHA-1 digest.
@@ -183,7 +223,7 @@ impl Columns {
         let is_staff = STAFF_ROLES.contains(&row.cell(self.role).to_lowercase().as_str());
         let login = row.cell(self.login);
         let is_test_student = ["Student, Test", "Test Student"].contains(&self.name(row).as_str())
-            || (login.len() == 40
+            || (login.len() == SHA1_LENGTH
                 && login.bytes().all(|byte| byte.is_ascii_hexdigit())
                 && row.cell(self.number).is_empty());
         let has_words = row.cells.iter().any(|cell| cell.contains(char::is_alphanumeric));

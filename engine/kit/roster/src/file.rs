@@ -7,7 +7,7 @@ use labkit_text::{Text, text};
 
 use crate::Receipt;
 use crate::assignment::Assignment;
-use crate::columns::Columns;
+use crate::columns::{Columns, HeaderRow};
 use crate::id_key;
 use crate::student::{Column, Student};
 use crate::table::{ROWS_MAX, Record, SEPARATORS, Table, parse_number};
@@ -15,6 +15,9 @@ use crate::worksheet::{Worksheet, participant};
 
 /// Maximum number of problems that are reported for a file.
 pub(crate) const PROBLEMS_MAX: usize = 20;
+
+/// Maximum number of rows below the header that describe the assignments, such as Canvas's "Points Possible".
+const ASSIGNMENT_ROWS_MAX: usize = 3;
 
 /// The content of a roster file.
 pub(crate) struct RosterFile<'a> {
@@ -39,23 +42,25 @@ pub(crate) struct RosterEntry {
 impl<'a> RosterFile<'a> {
     pub fn read(file: &'a str, bytes: &[u8]) -> Result<RosterFile<'a>, Vec<Diagnostic>> {
         let table = Table::decode(file, bytes).map_err(|problem| vec![problem])?;
-        let (records, worksheet) = from_header(file, &table).map_err(|problem| vec![problem])?;
+        let (records, worksheet) = read_records(file, &table).map_err(|problem| vec![problem])?;
         let header = &records[0];
         let rows = &records[1..];
-        let searched = worksheet.as_ref().map_or(0..header.cells.len(), |worksheet| 1..worksheet.grade - 1);
+        // In a worksheet, the columns that identify a student lie between the participant number and the grade.
+        let searched =
+            worksheet.as_ref().map_or(0..header.cells.len(), |worksheet| 1..worksheet.grade_column - 1);
         let mut columns = Columns::of(header, rows, searched);
         if let Some(worksheet) = &worksheet {
-            columns.submitted = Some(worksheet.submitted);
+            columns.submitted = Some(worksheet.submission_time_column);
         }
-        // Up to three rows below the header describe the assignments, such as Canvas's "Points Possible".
-        let about_count = rows.iter().take(3).take_while(|row| columns.is_about_assignments(row)).count();
-        let (about, rows) = rows.split_at(about_count);
+        let assignment_row_count =
+            rows.iter().take(ASSIGNMENT_ROWS_MAX).take_while(|row| columns.is_about_assignments(row)).count();
+        let (assignment_rows, rows) = rows.split_at(assignment_row_count);
         let entries = rows
             .iter()
             .filter(|row| columns.is_student(row))
-            .map(|row| entry(row, &columns, worksheet.as_ref()));
+            .map(|row| read_entry(row, &columns, worksheet.as_ref()));
         let entries: Vec<RosterEntry> = entries.collect();
-        let problems = problems(&table, header, &columns, &entries);
+        let problems = validate(&table, header, &columns, &entries);
         if !problems.is_empty() {
             return Err(problems);
         }
@@ -65,7 +70,7 @@ impl<'a> RosterFile<'a> {
         let mut assignments = Vec::new();
         if is_of_brightspace || columns.canvas_id.is_some() {
             for column in 0..header.cells.len() {
-                assignments.extend(Assignment::of_column(header, column, about, &students));
+                assignments.extend(Assignment::of_column(header, column, assignment_rows, &students));
             }
         }
         Ok(RosterFile {
@@ -79,7 +84,7 @@ impl<'a> RosterFile<'a> {
     }
 }
 
-fn entry(row: &Record, columns: &Columns, worksheet: Option<&Worksheet>) -> RosterEntry {
+fn read_entry(row: &Record, columns: &Columns, worksheet: Option<&Worksheet>) -> RosterEntry {
     let filled = |column| Some(row.cell(column)).filter(|cell| !matches!(*cell, "" | "-")).map(str::to_owned);
     let student = columns.student(row);
     let receipt = Receipt {
@@ -88,25 +93,31 @@ fn entry(row: &Record, columns: &Columns, worksheet: Option<&Worksheet>) -> Rost
         pseudonym: row.cell(Some(0)).trim_end_matches(|c: char| c.is_ascii_digit()).to_owned(),
         submitted: filled(columns.submitted),
         due: worksheet.and_then(|worksheet| worksheet.deadline(row)),
-        grade: worksheet.and_then(|worksheet| filled(Some(worksheet.grade))),
-        graded: worksheet.and_then(|worksheet| filled(Some(worksheet.graded))),
+        grade: worksheet.and_then(|worksheet| filled(Some(worksheet.grade_column))),
+        graded: worksheet.and_then(|worksheet| filled(Some(worksheet.grade_time_column))),
     };
     let submission =
         if worksheet.is_some() { participant(row).map(str::to_owned) } else { filled(columns.repository) };
     RosterEntry { record: row.clone(), student, submission, receipt }
 }
 
+/// How well a separator fits a table. The fields are compared in this order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Quality {
+    known_headers: usize,
+    columns: usize,
+}
+
 /// A table as it is read with one separator.
 struct Reading {
-    /// The number of known headers, and then that of all columns.
-    quality: (usize, usize),
+    quality: Quality,
     /// Includes the rows above the header.
     row_count: usize,
     from_header: Vec<Record>,
 }
 
 /// Returns the header and the rows below it, with the separator that yields the most known headers.
-fn from_header(file: &str, table: &Table<'_>) -> Result<(Vec<Record>, Option<Worksheet>), Diagnostic> {
+fn read_records(file: &str, table: &Table<'_>) -> Result<(Vec<Record>, Option<Worksheet>), Diagnostic> {
     let mut best: Option<Reading> = None;
     for separator in SEPARATORS {
         let mut records = table.records(separator);
@@ -116,8 +127,10 @@ fn from_header(file: &str, table: &Table<'_>) -> Result<(Vec<Record>, Option<Wor
         {
             return Ok((worksheet.records.clone(), Some(worksheet)));
         }
-        let Some((header, known)) = Columns::find_header(&records) else { continue };
-        let quality = (known, records[header].cells.len());
+        let Some(HeaderRow { index: header, known_headers }) = Columns::find_header(&records) else {
+            continue;
+        };
+        let quality = Quality { known_headers, columns: records[header].cells.len() };
         if best.as_ref().is_none_or(|best| quality > best.quality) {
             best = Some(Reading { quality, row_count, from_header: records.split_off(header) });
         }
@@ -135,7 +148,8 @@ fn no_header(file: &str) -> Diagnostic {
         .with_help(text!("name the columns id, name and email; one of them is enough"))
 }
 
-fn problems(
+/// Returns the problems of the rows, such as a missing or a repeated id.
+fn validate(
     table: &Table<'_>,
     header: &Record,
     columns: &Columns,
@@ -170,7 +184,7 @@ fn problems(
     problems
 }
 
-/// A student who is in two sections has two rows.
+/// Whether two rows with a common id describe the same student, as for one who is in two sections.
 fn is_same_student(first: &RosterEntry, second: &RosterEntry, columns: &Columns) -> bool {
     let is_repeated = columns.has_ids() && first.student.name == second.student.name;
     std::ptr::eq(first, second) || (is_repeated && !first.student.contradicts(&second.student))

@@ -29,6 +29,12 @@ pub use labkit_submission_files::names::id_key;
 pub use student::{Column, Enrollment, Student, contains_name, is_same_alias, is_same_name, team_key};
 pub use worksheet::Worksheet;
 
+/// A shorter part of a file name is more likely the number of a lab or a copy than an id.
+const ID_LENGTH_MIN: usize = 3;
+/// Minimum length of a number within a word that is taken for an id.
+const NUMBER_LENGTH_MIN: usize = 5;
+
+/// The students of a course, with indexes to find them. A student is referred to by the position in [`Roster::students`].
 #[derive(Debug, Default)]
 pub struct Roster {
     /// In a class: the key of the member who has each ID.
@@ -39,7 +45,7 @@ pub struct Roster {
     by_id: BTreeMap<String, usize>,
     by_canvas_id: BTreeMap<String, usize>,
     by_name: BTreeMap<String, BTreeSet<usize>>,
-    /// By the key of a team's name, or of a section's.
+    /// By the [`team_key`] of the name, as is `by_section`.
     by_team: BTreeMap<String, BTreeSet<usize>>,
     by_section: BTreeMap<String, BTreeSet<usize>>,
     /// By Moodle's participant number, or by the name of the repository in GitHub Classroom.
@@ -52,6 +58,7 @@ pub struct Roster {
 /// A platform's record of one submission.
 #[derive(Debug)]
 pub struct Receipt {
+    /// The index of the student, if the roster has them.
     pub student: Option<usize>,
     /// Empty if Moodle hides it.
     name: String,
@@ -95,9 +102,10 @@ impl Roster {
     /// grades of GitHub Classroom. Its students are added only if `enrolls` is set.
     pub fn add_receipts(&mut self, file: &str, bytes: &[u8], enrolls: bool) -> Result<bool, Vec<Diagnostic>> {
         match RosterFile::read(file, bytes) {
-            Ok(read) if read.entries.iter().any(|entry| entry.submission.is_some()) => {
-                self.merge(read, enrolls).map(|()| true)
+            Ok(parsed) if parsed.entries.iter().any(|entry| entry.submission.is_some()) => {
+                self.merge(parsed, enrolls).map(|()| true)
             }
+            // A download may contain any CSV file, so one that is not a valid roster is no error.
             _ => Ok(false),
         }
     }
@@ -105,7 +113,7 @@ impl Roster {
     /// Whether a file is an export of Canvas or Brightspace with grades that no roster has.
     pub fn lacks_grades_of(&self, file: &str, bytes: &[u8]) -> bool {
         let is_new = |assignment: &Assignment| !self.assignments.contains(assignment);
-        RosterFile::read(file, bytes).is_ok_and(|read| read.assignments.iter().any(is_new))
+        RosterFile::read(file, bytes).is_ok_and(|parsed| parsed.assignments.iter().any(is_new))
     }
 
     /// Adds the students of an earlier run who are not listed in any file. Returns their number.
@@ -120,11 +128,15 @@ impl Roster {
         count
     }
 
-    /// Replaces the students by the members of a class. `places` has the new index of each current student.
-    pub fn replace_students(&mut self, students: impl Iterator<Item = Student>, places: &[Option<usize>]) {
+    /// Replaces the students by the members of a class. `new_indexes` has the new index of each current student.
+    pub fn replace_students(
+        &mut self,
+        students: impl Iterator<Item = Student>,
+        new_indexes: &[Option<usize>],
+    ) {
         let Roster { mut receipts, worksheets, assignments, is_of_brightspace, .. } = std::mem::take(self);
         for receipt in receipts.values_mut() {
-            receipt.student = receipt.student.and_then(|index| places[index]);
+            receipt.student = receipt.student.and_then(|index| new_indexes[index]);
         }
         *self = Roster { receipts, worksheets, assignments, is_of_brightspace, ..Roster::default() };
         for student in students {
@@ -170,6 +182,8 @@ impl Roster {
         self.columns.contains(&(index, column))
     }
 
+    /// Adds the rows of a file to the students whom they describe. Other rows become new students if `enrolls` is
+    /// set.
     fn merge(&mut self, file: RosterFile<'_>, enrolls: bool) -> Result<(), Vec<Diagnostic>> {
         let known_before = self.students.len();
         let mut problems = Vec::new();
@@ -187,12 +201,14 @@ impl Roster {
                 Match::Id(index) => Some(self.complete(index, student)),
                 // Within one file, equal names belong to different students.
                 Match::Name(index) if index < known_before => Some(self.complete(index, student)),
+                // The receipt belongs to one of several known students, so it must not add another.
                 Match::Unclear(namesakes)
                     if submission.is_some() && namesakes.iter().any(|index| *index < known_before) =>
                 {
                     None
                 }
-                _ => (enrolls && !student.id.is_empty()).then(|| self.insert(student)),
+                _ if enrolls && !student.id.is_empty() => Some(self.insert(student)),
+                _ => None,
             };
             if let Some(index) = index {
                 self.columns.extend(file.columns.iter().map(|column| (index, *column)));
@@ -290,23 +306,29 @@ impl Roster {
         if let Some(index) = self.by_id(label) {
             return Match::Id(index);
         }
-        let by_name = self.find(&Student { name: label.to_owned(), ..Student::default() });
+        let by_name = self.find_name(label);
         if by_name != Match::Unclear(Vec::new()) {
             return by_name;
         }
-        let endings = label.match_indices('-').map(|(at, _)| &label[at + 1..]);
-        // Short parts are more likely the number of a lab or a copy.
-        let words =
-            label.split([' ', '_', '(', ')', '[', ']']).chain(label.split(|c: char| !c.is_alphanumeric()));
-        let numbers = label.split(|c: char| !c.is_numeric()).filter(|number| number.len() > 4);
-        let by_id = endings
-            .chain(words)
-            .chain(numbers)
-            .filter(|part| part.len() > 2)
-            .find_map(|part| self.by_id(part));
         // Brightspace and Google Classroom put the name between dashes.
-        let named = |part: &str| self.find(&Student { name: part.to_owned(), ..Student::default() }).index();
-        by_id.or_else(|| label.split(" - ").find_map(named)).map_or(by_name, Match::Name)
+        let by_name_part = || label.split(" - ").find_map(|part| self.find_name(part).index());
+        // An id within a longer label is no more certain than a name.
+        self.find_id_within(label).or_else(by_name_part).map_or(by_name, Match::Name)
+    }
+
+    fn find_name(&self, name: &str) -> Match {
+        self.find(&Student { name: name.to_owned(), ..Student::default() })
+    }
+
+    /// Finds an id that is a part of a label: its end after a hyphen, a word, or a number.
+    fn find_id_within(&self, label: &str) -> Option<usize> {
+        let endings = label.match_indices('-').map(|(hyphen, _)| &label[hyphen + 1..]);
+        let words = label.split([' ', '_', '(', ')', '[', ']']);
+        let plain_words = label.split(|c: char| !c.is_alphanumeric());
+        let numbers =
+            label.split(|c: char| !c.is_numeric()).filter(|number| number.len() >= NUMBER_LENGTH_MIN);
+        let parts = endings.chain(words).chain(plain_words).chain(numbers);
+        parts.filter(|part| part.len() >= ID_LENGTH_MIN).find_map(|part| self.by_id(part))
     }
 }
 

@@ -28,6 +28,10 @@ static EXTENSION: LazyLock<Regex> =
 static OWN_COMMENT: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"<p>\[labkit: [^\]]*\]</p>|\[labkit: [^\]]*\]").expect("a constant"));
 
+/// The identifier, the status, the grade and its maximum come before any column of modification times.
+const FIRST_TIME_COLUMN: usize = 4;
+
+/// The grading worksheet of one assignment.
 #[derive(Debug)]
 pub struct Worksheet {
     pub file_name: String,
@@ -35,49 +39,42 @@ pub struct Worksheet {
     pub points_max: Option<f64>,
     /// The header, followed by the participants.
     pub(crate) records: Vec<Record>,
-    pub(crate) grade: usize,
-    /// The columns with the times of the last submission and of the last grade.
-    pub(crate) submitted: usize,
-    pub(crate) graded: usize,
-    due: Option<usize>,
+    pub(crate) grade_column: usize,
+    /// The column `Last modified (submission)`.
+    pub(crate) submission_time_column: usize,
+    /// The column `Last modified (grade)`.
+    pub(crate) grade_time_column: usize,
+    due_column: Option<usize>,
     /// The participants' numbers by each value of the columns that can have their team.
     teams: BTreeMap<String, Vec<String>>,
 }
 
 impl Worksheet {
+    /// Returns `None` if a table does not have the shape of a worksheet.
     pub(crate) fn recognize(file: &str, records: &[Record]) -> Option<Worksheet> {
-        let first = records
-            .iter()
-            .rposition(|row| participant(row).is_none())
-            .filter(|header| *header <= TITLE_ROWS_MAX)?;
-        let (header, rows) = records[first..].split_first().filter(|(_, rows)| !rows.is_empty())?;
-        let is_time_column = |column: &usize| all_cells(rows, *column, |cell| cell == "-" || is_time(cell));
-        let mut times = (4..header.cells.len()).rev().filter(is_time_column);
-        let graded = times.next()?;
-        let submitted = times.next()?;
-        let maximum = find_maximum(rows, submitted)?;
-        let grade = maximum - 1;
-        // The due date is the middle one of three columns of dates.
-        let has_dates = |column: usize| all_cells(rows, column, |cell| cell.is_empty() || is_time(cell));
-        let due = (2..grade - 1)
-            .find(|&due| (due - 1..=due + 1).all(has_dates) && !all_cells(rows, due, str::is_empty));
-        // The group is one of the two columns before the grade.
-        let mut teams: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for row in rows {
-            for column in grade.saturating_sub(2).max(2)..grade {
-                let members = teams.entry(team_key(row.cell(Some(column)))).or_default();
-                members.extend(participant(row).map(str::to_owned));
-            }
+        // All rows below the header are participants.
+        let header_index = records.iter().rposition(|row| participant(row).is_none())?;
+        let header = &records[header_index];
+        let rows = &records[header_index + 1..];
+        if header_index > TITLE_ROWS_MAX || rows.is_empty() {
+            return None;
         }
+        let is_time_column = |column: &usize| all_cells(rows, *column, |cell| cell == "-" || is_time(cell));
+        let mut time_columns = (FIRST_TIME_COLUMN..header.cells.len()).rev().filter(is_time_column);
+        let grade_time_column = time_columns.next()?;
+        let submission_time_column = time_columns.next()?;
+        let maximum_column = find_maximum(rows, submission_time_column)?;
+        let grade_column = maximum_column - 1;
+        let maximum = constant_cell(rows, maximum_column).and_then(parse_number);
         Some(Worksheet {
             file_name: file.rsplit('/').next().unwrap_or(file).to_owned(),
-            points_max: constant_cell(rows, maximum).and_then(parse_number).filter(|points| *points > 0.0),
-            records: records[first..].to_vec(),
-            grade,
-            submitted,
-            graded,
-            due,
-            teams,
+            points_max: maximum.filter(|points| *points > 0.0),
+            records: records[header_index..].to_vec(),
+            grade_column,
+            submission_time_column,
+            grade_time_column,
+            due_column: find_due_date(rows, grade_column),
+            teams: possible_teams(rows, grade_column),
         })
     }
 
@@ -96,16 +93,16 @@ impl Worksheet {
 
     /// Returns a participant's extension, which is a part of the status, or else the due date.
     pub(crate) fn deadline(&self, row: &Record) -> Option<String> {
-        let details = row.cells.iter().take(self.grade).flat_map(|cell| cell.split(" - ").skip(1));
+        let details = row.cells.iter().take(self.grade_column).flat_map(|cell| cell.split(" - ").skip(1));
         let extension =
             details.filter_map(|detail| EXTENSION.find(detail)).last().map(|found| found.as_str());
-        Some(extension.unwrap_or(row.cell(self.due)).trim().to_owned()).filter(|time| !time.is_empty())
+        Some(extension.unwrap_or(row.cell(self.due_column)).trim().to_owned()).filter(|time| !time.is_empty())
     }
 
     /// Returns the worksheet with a grade and a comment in HTML for each participant number. It has only the columns that
     /// Moodle imports. An empty comment would erase the one in Moodle, so labkit's is added to it.
     pub fn with_grades(&self, grade_of: impl Fn(&str) -> (String, Option<String>)) -> String {
-        let comment_column = self.graded + 1;
+        let comment_column = self.grade_time_column + 1;
         let has_comments = comment_column < self.records[0].cells.len();
         let mut table = String::new();
         for (index, record) in self.records.iter().enumerate() {
@@ -115,9 +112,10 @@ impl Worksheet {
             };
             let (grade, comment) = match participant(record) {
                 Some(number) if index > 0 => grade_of(number),
-                _ => (cell(self.grade), None),
+                _ => (cell(self.grade_column), None),
             };
-            let mut cells = vec![cell(0), cell(1), grade, cell(self.grade + 1), cell(self.graded)];
+            let mut cells =
+                vec![cell(0), cell(1), grade, cell(self.grade_column + 1), cell(self.grade_time_column)];
             if has_comments {
                 let existing = record.cell(Some(comment_column));
                 cells.push(match comment {
@@ -137,10 +135,30 @@ fn with_comment(existing: &str, comment: &str) -> String {
     format!("<p>[labkit: {comment}]</p>{}", OWN_COMMENT.replace_all(existing, ""))
 }
 
+/// Finds the column of the due date, which is the middle one of three columns of dates.
+fn find_due_date(rows: &[Record], grade_column: usize) -> Option<usize> {
+    let has_dates = |column: usize| all_cells(rows, column, |cell| cell.is_empty() || is_time(cell));
+    (2..grade_column - 1)
+        .find(|&column| (column - 1..=column + 1).all(has_dates) && !all_cells(rows, column, str::is_empty))
+}
+
+/// Groups the participants by each of the two columns before the grade, one of which may be the group.
+fn possible_teams(rows: &[Record], grade_column: usize) -> BTreeMap<String, Vec<String>> {
+    let mut teams: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for row in rows {
+        for column in grade_column.saturating_sub(2).max(2)..grade_column {
+            let members = teams.entry(team_key(row.cell(Some(column)))).or_default();
+            members.extend(participant(row).map(str::to_owned));
+        }
+    }
+    teams
+}
+
 /// Finds the column with the maximum grade or the scale, which has one line for each of its grades.
-fn find_maximum(rows: &[Record], submitted: usize) -> Option<usize> {
+fn find_maximum(rows: &[Record], submission_time_column: usize) -> Option<usize> {
     // The workflow state may be between the two.
-    let mut columns = [submitted - 2, submitted - 3].into_iter().filter(|column| *column > 2);
+    let mut columns =
+        [submission_time_column - 2, submission_time_column - 3].into_iter().filter(|column| *column > 2);
     let is_maximum = |cell: &str| parse_number(cell).is_some() || cell.contains('\n');
     let found = columns.clone().find(|column| constant_cell(rows, *column).is_some_and(is_maximum));
     found.or_else(|| columns.find(|column| constant_cell(rows, *column).is_some()))
@@ -156,6 +174,7 @@ fn all_cells(rows: &[Record], column: usize, fits: impl Fn(&str) -> bool) -> boo
     rows.iter().all(|row| fits(row.cell(Some(column))))
 }
 
+/// Whether a cell looks like a date with a time, in any language. A status has ` - `, and an online text has HTML.
 fn is_time(cell: &str) -> bool {
     cell.contains(':') && cell.contains("20") && !cell.contains(" - ") && !cell.contains('<')
 }
