@@ -11,9 +11,10 @@ use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
 use serde::Serialize;
 
+const INDENT: &str = "    ";
 const FINDING_INDENT: &str = "      ";
 
-/// What a real cluster has made of a submission.
+/// The result of grading a submission on a real cluster.
 #[derive(Debug)]
 pub enum RealRun {
     Graded(Box<Report>),
@@ -23,6 +24,7 @@ pub enum RealRun {
     Failed(Text),
 }
 
+/// How the verdicts of one lab differ between the simulation and a real cluster.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClusterComparison {
@@ -43,7 +45,7 @@ struct ComparedSubmission {
     simulated_points: u32,
     real_points: u32,
     differences: Vec<DifferentCheck>,
-    /// Those of the real run, such as the output of a failed build.
+    /// The warnings of the real run, such as the output of a failed build.
     warnings: Vec<Text>,
 }
 
@@ -68,7 +70,7 @@ impl ClusterComparison {
         executor: Executor<'_>,
         on_cluster: &(dyn Fn(&Submission, &GradeOptions) -> RealRun + Sync),
     ) -> ClusterComparison {
-        let submissions = own_submissions(lab);
+        let submissions = example_submissions(lab);
         let runs = executor::map(executor, &submissions, |(name, submission)| {
             on_cluster(submission, &for_verdicts(name, SEED))
         });
@@ -113,10 +115,10 @@ impl ClusterComparison {
             compared.print_details(screen);
         }
         for Uncompared { name, reason } in &self.not_graded {
-            screen.print_indented("    ", text!("{name} has no result: {reason}"));
+            screen.print_indented(INDENT, text!("{name} has no result: {reason}"));
         }
         for Uncompared { name, reason } in &self.left_out {
-            screen.print_indented("    ", screen.paint(Style::Dim, text!("{name} is left out: {reason}")));
+            screen.print_indented(INDENT, screen.paint(Style::Dim, text!("{name} is left out: {reason}")));
         }
     }
 
@@ -146,11 +148,12 @@ impl ClusterComparison {
                 compared.differences.len().to_string(),
             ]
         };
-        screen.print_table("    ", &header, self.submissions.iter().map(row).collect(), 1);
+        screen.print_table(INDENT, &header, self.submissions.iter().map(row).collect(), 1);
     }
 }
 
-fn own_submissions(lab: &LabFolder) -> Vec<(String, &Submission)> {
+/// Returns the submissions that come with a lab, each with its name.
+fn example_submissions(lab: &LabFolder) -> Vec<(String, &Submission)> {
     let mut named = vec![("start".to_owned(), &lab.start)];
     if !lab.is_students_copy {
         named.push(("solution".to_owned(), &lab.solution));
@@ -188,7 +191,7 @@ impl ComparedSubmission {
                 in_simulation = simulated.verdict.word(screen.language),
                 on_cluster = real.verdict.word(screen.language)
             );
-            screen.print_indented("    ", screen.paint(Style::Red, line));
+            screen.print_indented(INDENT, screen.paint(Style::Red, line));
             // A check that has passed has no finding.
             print_finding(screen, if real.verdict.is_good() { simulated } else { real });
         }
@@ -196,7 +199,7 @@ impl ComparedSubmission {
             return;
         }
         for warning in &self.warnings {
-            screen.print_indented("    ", text!("{name}, on the real cluster: {warning}"));
+            screen.print_indented(INDENT, text!("{name}, on the real cluster: {warning}"));
         }
     }
 }

@@ -17,7 +17,11 @@ const CANDIDATES_MAX: usize = 12;
 /// Maximum length of a value that is shown, in characters.
 const VALUE_LENGTH_MAX: usize = 60;
 
-/// `variants` are the values that the solution has in place of the student's.
+/// Maximum length of a path that is shown, in characters.
+const PATH_LENGTH_MAX: usize = 120;
+
+/// Lists how a student's objects differ from the solution's. `variants` are the values of the lab's variants in the
+/// solution; a field that contains one may differ, because each student gets other values.
 pub(crate) fn compare(student: &[Value], solution: &[Value], variants: &[String]) -> Vec<Difference> {
     let kinds: BTreeSet<&str> = student.iter().chain(solution).map(|object| object["kind"].text()).collect();
     let student_names = names(student);
@@ -26,7 +30,7 @@ pub(crate) fn compare(student: &[Value], solution: &[Value], variants: &[String]
     for kind in kinds {
         let comparison =
             Comparison { kind, student_names: &student_names, solution_names: &solution_names, variants };
-        for difference in comparison.of_items("", of_kind(student, kind), of_kind(solution, kind)) {
+        for difference in comparison.compare_lists("", of_kind(student, kind), of_kind(solution, kind)) {
             if !differences.contains(&difference) {
                 differences.push(difference);
             }
@@ -53,95 +57,97 @@ struct Comparison<'a> {
 
 /// An item of the student and one of the solution, by their positions in the lists.
 struct Pair {
-    found_index: usize,
-    wanted_index: usize,
+    student_index: usize,
+    solution_index: usize,
     differences: Vec<Difference>,
 }
 
 impl Comparison<'_> {
-    fn of_values(&self, path: &str, found: &Value, solution: &Value) -> Vec<Difference> {
+    fn compare_values(&self, path: &str, student: &Value, solution: &Value) -> Vec<Difference> {
         let is_list_of_maps = |value: &Value| value.items().first().is_some_and(Value::is_object);
-        if found == solution || (is_blank(found) && is_blank(solution)) {
+        if student == solution || (is_blank(student) && is_blank(solution)) {
             Vec::new()
-        } else if found.is_object() && solution.is_object() {
-            self.of_maps(path, found, solution)
-        } else if is_list_of_maps(found) && is_list_of_maps(solution) {
-            self.of_items(path, found.items().iter().collect(), solution.items().iter().collect())
-        } else if self.is_choice(path, found, solution) {
+        } else if student.is_object() && solution.is_object() {
+            self.compare_maps(path, student, solution)
+        } else if is_list_of_maps(student) && is_list_of_maps(solution) {
+            self.compare_lists(path, student.items().iter().collect(), solution.items().iter().collect())
+        } else if self.is_free_choice(path, student, solution) {
             Vec::new()
         } else {
-            vec![self.difference(path, found, solution)]
+            vec![self.difference(path, student, solution)]
         }
     }
 
-    fn of_maps(&self, path: &str, found: &Value, solution: &Value) -> Vec<Difference> {
+    fn compare_maps(&self, path: &str, student: &Value, solution: &Value) -> Vec<Difference> {
         let keys: BTreeSet<&str> =
-            found.entries().into_iter().chain(solution.entries()).map(|(key, _)| key).collect();
+            student.entries().into_iter().chain(solution.entries()).map(|(key, _)| key).collect();
         let mut differences = Vec::new();
         for key in keys.into_iter().filter(|key| !LABEL_FIELDS.contains(key)) {
-            differences.extend(self.of_values(&format!("{path}.{key}"), &found[key], &solution[key]));
+            differences.extend(self.compare_values(&format!("{path}.{key}"), &student[key], &solution[key]));
         }
         differences
     }
 
     /// Pairs each of the solution's items with the student's that has its name, or else with the most similar one.
-    fn of_items(&self, path: &str, mut found: Vec<&Value>, solution: Vec<&Value>) -> Vec<Difference> {
+    fn compare_lists(&self, path: &str, mut student: Vec<&Value>, solution: Vec<&Value>) -> Vec<Difference> {
         let mut differences = Vec::new();
         let mut unpaired = Vec::new();
         for wanted in solution {
             let is_same = |item: &&Value| {
                 *item == wanted || (identity(item).is_some() && identity(item) == identity(wanted))
             };
-            match found.iter().position(is_same) {
-                Some(index) => {
-                    differences.extend(self.of_values(&item_path(path, wanted), found.remove(index), wanted))
-                }
+            match student.iter().position(is_same) {
+                Some(index) => differences.extend(self.compare_values(
+                    &item_path(path, wanted),
+                    student.remove(index),
+                    wanted,
+                )),
                 None => unpaired.push(wanted),
             }
         }
-        while let Some(pair) = self.most_similar(path, &found, &unpaired) {
-            found.remove(pair.found_index);
-            unpaired.remove(pair.wanted_index);
+        while let Some(pair) = self.most_similar(path, &student, &unpaired) {
+            student.remove(pair.student_index);
+            unpaired.remove(pair.solution_index);
             differences.extend(pair.differences);
         }
         for missing in unpaired {
             differences.push(self.difference(&item_path(path, missing), &Value::Null, missing));
         }
-        for added in found {
+        for added in student {
             differences.push(self.difference(&item_path(path, added), added, &Value::Null));
         }
         differences
     }
 
     /// Returns the pair with the fewest differences.
-    fn most_similar(&self, path: &str, found: &[&Value], solution: &[&Value]) -> Option<Pair> {
+    fn most_similar(&self, path: &str, student: &[&Value], solution: &[&Value]) -> Option<Pair> {
         let mut pairs = Vec::new();
-        for (found_index, item) in candidates(found) {
-            for (wanted_index, wanted) in candidates(solution) {
-                let differences = self.of_values(&item_path(path, wanted), item, wanted);
-                pairs.push(Pair { found_index, wanted_index, differences });
+        for (student_index, item) in candidates(student) {
+            for (solution_index, wanted) in candidates(solution) {
+                let differences = self.compare_values(&item_path(path, wanted), item, wanted);
+                pairs.push(Pair { student_index, solution_index, differences });
             }
         }
         pairs.into_iter().min_by_key(|pair| pair.differences.len())
     }
 
     /// Whether two values differ only because of a name or a variant.
-    fn is_choice(&self, path: &str, found: &Value, solution: &Value) -> bool {
+    fn is_free_choice(&self, path: &str, student: &Value, solution: &Value) -> bool {
         if path.ends_with(".name") || path.ends_with(".namespace") {
             return true;
         }
-        if found.is_null() || solution.is_null() {
+        if student.is_null() || solution.is_null() {
             return false;
         }
         let is_reference =
-            self.student_names.contains(found.text()) && self.solution_names.contains(solution.text());
+            self.student_names.contains(student.text()) && self.solution_names.contains(solution.text());
         let text = plain_text(solution);
         let has_variant = self.variants.iter().any(|variant| contains_variant(&text, variant));
         is_reference || has_variant
     }
 
-    fn difference(&self, path: &str, found: &Value, solution: &Value) -> Difference {
-        let how = if is_blank(found) {
+    fn difference(&self, path: &str, student: &Value, solution: &Value) -> Difference {
+        let how = if is_blank(student) {
             DifferenceKind::Missing
         } else if is_blank(solution) {
             DifferenceKind::Added
@@ -150,15 +156,16 @@ impl Comparison<'_> {
         };
         Difference {
             kind: self.kind.to_owned(),
-            path: path.chars().filter(|letter| !letter.is_control()).take(2 * VALUE_LENGTH_MAX).collect(),
+            path: path.chars().filter(|letter| !letter.is_control()).take(PATH_LENGTH_MAX).collect(),
             how,
-            found: self.shown(path, found),
-            solution: self.shown(path, solution),
+            found: self.display_value(path, student),
+            solution: self.display_value(path, solution),
         }
     }
 
-    /// An object is shown as its name.
-    fn shown(&self, path: &str, value: &Value) -> Option<String> {
+    /// Formats a value for the report, and a whole object as its name. Returns `None` for a blank or long value,
+    /// and for a Secret's data.
+    fn display_value(&self, path: &str, value: &Value) -> Option<String> {
         let value = if path.is_empty() { &value["metadata"]["name"] } else { value };
         let is_secret = self.kind == "Secret" && path.starts_with(".data");
         let text = Literal::of(value).text;
@@ -166,10 +173,17 @@ impl Comparison<'_> {
     }
 }
 
+/// Returns the items that may be paired by similarity, with their indexes. Environment variables pair only by name.
 fn candidates<'a>(items: &'a [&'a Value]) -> impl Iterator<Item = (usize, &'a Value)> {
-    items.iter().copied().enumerate().filter(|(_, item)| variable_name(item).is_none()).take(CANDIDATES_MAX)
+    items
+        .iter()
+        .copied()
+        .enumerate()
+        .filter(|(_, item)| env_variable_name(item).is_none())
+        .take(CANDIDATES_MAX)
 }
 
+/// Whether a value counts as absent: null, an empty list, or a map that has only labels.
 fn is_blank(value: &Value) -> bool {
     match value {
         Value::Object(fields) => {
@@ -186,20 +200,23 @@ fn identity(item: &Value) -> Option<(&str, &str)> {
     Some((item.namespace(), name))
 }
 
-/// The name of an environment variable is a part of its meaning. No other name in an object can have capitals.
-fn variable_name(item: &Value) -> Option<&str> {
+/// Returns the name of an item that is an environment variable. No other name in an object can have capitals.
+fn env_variable_name(item: &Value) -> Option<&str> {
     item["name"].as_str().filter(|name| name.contains(char::is_uppercase))
 }
 
+/// Returns the path of an item in the list at `path`. Whole objects have the empty path.
 fn item_path(path: &str, item: &Value) -> String {
-    match variable_name(item) {
-        _ if path.is_empty() => String::new(),
+    if path.is_empty() {
+        return String::new();
+    }
+    match env_variable_name(item) {
         Some(name) => format!("{path}[{name}]"),
         None => format!("{path}[]"),
     }
 }
 
-/// A number may have a unit, as in `200Mi`.
+/// Whether a text contains the value of a variant. A number must match whole, but may have a unit, as in `200Mi`.
 fn contains_variant(text: &str, variant: &str) -> bool {
     if variant.bytes().all(|byte| byte.is_ascii_digit()) {
         text.split(|letter: char| !letter.is_ascii_digit()).any(|number| number == variant)

@@ -3,8 +3,6 @@
 //! before, but reading the file reveals no answer. This is not real protection: students can evaluate the expression or
 //! try answers.
 
-use std::fmt::Write as _;
-
 use labkit_course::{Lab, LabFolder, parse_lab};
 use labkit_notation::cel::Cel;
 use labkit_notation::document::to_yaml;
@@ -15,10 +13,10 @@ use serde_json::Value;
 /// they may contain the answers.
 pub(crate) fn obfuscate(text: &str) -> Option<String> {
     let mut lab = parse_lab(text)?;
-    let found = obfuscate_answers(&mut lab);
+    let has_constants = obfuscate_answers(&mut lab);
     let schema = text.lines().next().filter(|line| line.starts_with("# yaml-language-server:"));
     let schema = schema.map(|line| format!("{line}\n")).unwrap_or_default();
-    found.then(|| format!("{schema}{}", to_yaml(&lab)))
+    has_constants.then(|| format!("{schema}{}", to_yaml(&lab)))
 }
 
 /// Returns the lab as students load it from a handout for practice.
@@ -28,9 +26,9 @@ pub fn practice_lab(lab: &LabFolder) -> Option<Lab> {
     })
 }
 
-/// Returns whether the lab has constant answers.
+/// Replaces the constant answers in a lab's document. Returns whether there were any.
 fn obfuscate_answers(lab: &mut Value) -> bool {
-    let mut found = false;
+    let mut has_constants = false;
     let tasks = lab.get_mut("tasks").and_then(Value::as_array_mut).into_iter().flatten();
     let checks = tasks.filter_map(|task| task.get_mut("checks")?.as_array_mut()).flatten();
     for answer in checks.filter_map(|check| check.get_mut("answer")) {
@@ -44,22 +42,23 @@ fn obfuscate_answers(lab: &mut Value) -> bool {
             let expression = source.as_str().map_or_else(|| source.to_string(), str::to_owned);
             if let Some(obfuscated) = obfuscate_expression(&expression) {
                 *source = Value::String(obfuscated);
-                found = true;
+                has_constants = true;
             }
         }
     }
-    found
+    has_constants
 }
 
 /// Obfuscates a constant expression. Returns `None` for one that depends on the run or on a variant.
 fn obfuscate_expression(source: &str) -> Option<String> {
-    let value = constant(source)?;
+    let value = evaluate_constant(source)?;
     let expression = expression_for(&value);
     // The original stays if the result exceeds the limits of an expression.
-    (constant(&expression) == Some(value)).then_some(expression)
+    (evaluate_constant(&expression) == Some(value)).then_some(expression)
 }
 
-fn constant(source: &str) -> Option<Value> {
+/// Returns the value of an expression that is constant. An invalid one is left for the loader of the lab to report.
+fn evaluate_constant(source: &str) -> Option<Value> {
     if source.contains("${") {
         return None;
     }
@@ -92,12 +91,10 @@ fn expression_for(value: &Value) -> String {
 /// Returns an expression that evaluates to the text.
 fn obfuscated(text: &str) -> String {
     let alphabet = shuffled(text);
-    let mut places = String::new();
-    for letter in text.chars() {
-        let place =
-            alphabet.iter().position(|other| *other == letter).expect("it has every letter of the text");
-        let _ = write!(places, "{}{place}", if places.is_empty() { "" } else { "," });
-    }
+    let index_of = |letter: char| {
+        alphabet.iter().position(|other| *other == letter).expect("it has every letter of the text")
+    };
+    let indexes: Vec<String> = text.chars().map(|letter| index_of(letter).to_string()).collect();
     let mut letters = String::new();
     for letter in alphabet {
         match letter {
@@ -107,7 +104,7 @@ fn obfuscated(text: &str) -> String {
             other => letters.push(other),
         }
     }
-    format!("[{places}].map(i, '{letters}'.charAt(i)).join()")
+    format!("[{}].map(i, '{letters}'.charAt(i)).join()", indexes.join(","))
 }
 
 /// Returns letters, digits and the characters of the text in an order that depends only on the text, so that packing a
