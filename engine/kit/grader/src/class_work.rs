@@ -30,13 +30,14 @@ const ASIDE_COMPUTER: &str = "journal-aside";
 
 const RECORDS_SUFFIX: &str = ".work.jsonl";
 const JOURNAL_SUFFIX: &str = ".labkit.json";
-const OTHER: &str = "other";
+const OTHER_FOLDER: &str = "other";
 const LATEST: &str = "latest";
 
 const STAMP_START: &[u8] = br#"{"class":"#;
 /// More than the size of a stamp, in bytes.
-const STAMP_MAX: u64 = 512;
+const STAMP_BYTES_MAX: u64 = 512;
 
+/// A student's work in one lab, as the folder of a class has it.
 #[derive(Debug)]
 pub struct ClassWork {
     pub work: Work,
@@ -116,6 +117,7 @@ pub fn import(
     Ok(changes)
 }
 
+/// Reads the file of records, and describes any damage to it.
 fn read_records(file: &WorkFile, lab: &str) -> io::Result<ClassWork> {
     let mut work = Work::new(lab);
     let merged = merge_file(file, &mut work)?;
@@ -153,10 +155,11 @@ fn merge_file(file: &WorkFile, work: &mut Work) -> io::Result<Merged> {
     })
 }
 
-/// Returns `None` for a journal that the instructor has copied into the folder.
+/// Reads the receipt that the server has stamped into a journal's first line. Returns `None` for a journal that the
+/// instructor has copied into the folder.
 fn read_stamp(path: &Path) -> io::Result<Option<Receipt>> {
     let mut start = Vec::new();
-    File::open(path)?.take(STAMP_MAX).read_to_end(&mut start)?;
+    File::open(path)?.take(STAMP_BYTES_MAX).read_to_end(&mut start)?;
     let line = start.split(|byte| *byte == b'\n').next();
     let stamp = line.and_then(|line| line.strip_prefix(STAMP_START)?.strip_suffix(b","));
     Ok(stamp.and_then(|stamp| serde_json::from_slice(stamp).ok()))
@@ -167,7 +170,7 @@ fn journal_files(student_folder: &Path) -> io::Result<Vec<JournalFile>> {
     for (lab, path) in files_ending_in(student_folder, JOURNAL_SUFFIX)? {
         files.push(JournalFile { lab, path, is_from_conflict: false });
     }
-    for (stem, path) in files_ending_in(&student_folder.join(OTHER), JOURNAL_SUFFIX)? {
+    for (stem, path) in files_ending_in(&student_folder.join(OTHER_FOLDER), JOURNAL_SUFFIX)? {
         if let Some((lab, version)) = stem.rsplit_once('.') {
             files.push(JournalFile { lab: lab.to_owned(), path, is_from_conflict: version != LATEST });
         }

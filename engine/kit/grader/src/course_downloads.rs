@@ -39,12 +39,23 @@ pub struct CourseDownloads {
     pub class: Option<ClassTerms>,
 }
 
-/// An entry of the folder that is not named after a lab.
+/// A folder with this many submissions is taken for the download of a class.
+const CLASS_SIZE_MIN: usize = 3;
+
+/// An upload that is in the download of one lab, but has only work for others.
+struct Misplaced {
+    /// A lab that it has work for.
+    lab: String,
+    path: PathBuf,
+}
+
+/// What an entry of the folder contains, if it is not named after a lab.
 enum Content {
+    /// The submissions of many students.
     Class(Download),
     OneStudent,
     /// `stragglers/kim/submission.yaml` cannot be told from `kim/homework/submission.yaml`.
-    Either(Download),
+    Ambiguous(Download),
 }
 
 /// Whether an upload is for the labs of a handout that it contains.
@@ -55,6 +66,7 @@ enum Handouts {
 }
 
 impl CourseDownloads {
+    /// Sorts the entries of a folder or a ZIP file by lab.
     pub fn open(path: &Path, labs: &[KnownLab], roster: &Roster) -> io::Result<CourseDownloads> {
         let Download { uploads, ignored } = Download::of_entries(path)?;
         let mut course = CourseDownloads { ignored, ..CourseDownloads::default() };
@@ -65,28 +77,29 @@ impl CourseDownloads {
             {
                 course.add_lab_folder(&lab.name, download, roster);
             } else {
-                others.push((content(&entry, labs, roster), entry));
+                others.push((classify(&entry, labs, roster), entry));
             }
         }
         let has_class = others.iter().any(|(content, _)| matches!(content, Content::Class(_)));
         let student_count =
             others.iter().filter(|(content, _)| matches!(content, Content::OneStudent)).count();
+        // Where most entries are folders of single students, an ambiguous one probably is too.
         let has_only_students = course.by_lab.is_empty() && !has_class && student_count * 2 > others.len();
         let mut students = Vec::new();
-        let mut extras = Vec::new();
+        let mut for_other_labs = Vec::new();
         let mut misplaced = Vec::new();
         for (content, entry) in others {
             match content {
                 Content::OneStudent => students.push(entry),
-                Content::Either(_) if has_only_students => students.push(entry),
-                Content::Class(download) | Content::Either(download) => {
-                    extras.extend(course.add_class(&entry, download, labs, &mut misplaced))
+                Content::Ambiguous(_) if has_only_students => students.push(entry),
+                Content::Class(download) | Content::Ambiguous(download) => {
+                    for_other_labs.extend(course.add_class(&entry, download, labs, &mut misplaced))
                 }
             }
         }
         // Students also upload their earlier labs. Those must not replace what they submitted for these labs.
-        extras.retain(|(lab, _)| !course.by_lab.contains_key(lab));
-        for (lab, download) in extras {
+        for_other_labs.retain(|(lab, _)| !course.by_lab.contains_key(lab));
+        for (lab, download) in for_other_labs {
             course.add(&lab, download);
         }
         course.add_students(students, labs);
@@ -97,7 +110,7 @@ impl CourseDownloads {
     /// Reads the Moodle worksheets and GitHub Classroom grades among the ignored files. Without another roster, they are
     /// the roster.
     pub fn read_receipts(&mut self, roster: &mut Roster) -> Result<(), Vec<Diagnostic>> {
-        let enrolls = roster.students().is_empty();
+        let is_only_roster = roster.students().is_empty();
         // The last file counts, so `grades (1).csv` must follow `grades.csv`.
         self.ignored.sort_by_cached_key(|path| {
             let name = readable(path.file_name().unwrap_or_default());
@@ -115,7 +128,7 @@ impl CourseDownloads {
             if roster.lacks_grades_of(&path.to_string_lossy(), &bytes) {
                 let name = readable(path.file_name().unwrap_or_default());
                 self.warnings.push(text!("{name} has grades from your platform, which labkit reads only from a roster; pass it as --roster, or the import may replace grades that you entered by hand"));
-            } else if !roster.add_receipts(&path.to_string_lossy(), &bytes, enrolls)? {
+            } else if !roster.add_receipts(&path.to_string_lossy(), &bytes, is_only_roster)? {
                 self.ignored.push(path);
             }
         }
@@ -152,48 +165,56 @@ impl CourseDownloads {
         entry: &Upload,
         download: Download,
         labs: &[KnownLab],
-        misplaced: &mut Vec<(String, PathBuf)>,
+        misplaced: &mut Vec<Misplaced>,
     ) -> BTreeMap<String, Download> {
         let contents: Vec<BTreeSet<&str>> =
             download.uploads.iter().map(|upload| labs_in(upload, labs, Handouts::Ignore)).collect();
         let votes =
-            |lab: &KnownLab| contents.iter().filter(|contained| contained.contains(&*lab.name)).count();
+            |lab: &KnownLab| contents.iter().filter(|upload_labs| upload_labs.contains(&*lab.name)).count();
         let most_common = labs.iter().max_by_key(|lab| votes(lab)).filter(|lab| votes(lab) > 0);
-        let mut extras: BTreeMap<String, Download> = BTreeMap::new();
-        let Some(KnownLab { name: main, .. }) = most_common else {
-            // The students may have edited the files of a handout.
-            let handed_out: BTreeSet<&str> =
-                download.uploads.iter().flat_map(|upload| labs_in(upload, labs, Handouts::Count)).collect();
-            for lab in &handed_out {
-                self.add(lab, Download { uploads: download.uploads.clone(), ignored: Vec::new() });
-            }
-            if handed_out.is_empty() {
-                self.skip(entry);
-            }
-            return extras;
+        let mut for_other_labs: BTreeMap<String, Download> = BTreeMap::new();
+        let Some(KnownLab { name: main_lab, .. }) = most_common else {
+            self.add_by_handouts(entry, &download, labs);
+            return for_other_labs;
         };
-        for (upload, contained) in download.uploads.iter().zip(&contents) {
-            if !contained.contains(main.as_str()) {
-                misplaced.extend(contained.iter().map(|lab| ((*lab).to_owned(), upload.path.clone())));
+        for (upload, upload_labs) in download.uploads.iter().zip(&contents) {
+            if !upload_labs.contains(main_lab.as_str()) {
+                for lab in upload_labs {
+                    misplaced.push(Misplaced { lab: (*lab).to_owned(), path: upload.path.clone() });
+                }
             }
-            let is_deliberate = contained.len() > 1 || upload.source.platform.is_none();
-            for lab in contained.iter().filter(|lab| is_deliberate && **lab != main.as_str()) {
-                extras.entry((*lab).to_owned()).or_default().uploads.push(upload.clone());
+            // On a platform, a single submission for another lab is more likely the wrong file.
+            let is_deliberate = upload_labs.len() > 1 || upload.source.platform.is_none();
+            for lab in upload_labs.iter().filter(|lab| is_deliberate && **lab != main_lab.as_str()) {
+                for_other_labs.entry((*lab).to_owned()).or_default().uploads.push(upload.clone());
             }
         }
-        self.add(main, download);
-        extras
+        self.add(main_lab, download);
+        for_other_labs
+    }
+
+    /// Adds a download without recognizable work to each lab whose handout it contains, since the students may have
+    /// edited those files.
+    fn add_by_handouts(&mut self, entry: &Upload, download: &Download, labs: &[KnownLab]) {
+        let handed_out: BTreeSet<&str> =
+            download.uploads.iter().flat_map(|upload| labs_in(upload, labs, Handouts::Count)).collect();
+        for lab in &handed_out {
+            self.add(lab, Download { uploads: download.uploads.clone(), ignored: Vec::new() });
+        }
+        if handed_out.is_empty() {
+            self.skip(entry);
+        }
     }
 
     /// Adds the students' own folders as the newest download of each lab that they contain.
     fn add_students(&mut self, students: Vec<Upload>, labs: &[KnownLab]) {
         let mut by_lab: BTreeMap<&str, Download> = BTreeMap::new();
         for upload in students {
-            let contained = labs_in(&upload, labs, Handouts::Count);
-            for lab in &contained {
+            let upload_labs = labs_in(&upload, labs, Handouts::Count);
+            for lab in &upload_labs {
                 by_lab.entry(*lab).or_default().uploads.push(upload.clone());
             }
-            if contained.is_empty() {
+            if upload_labs.is_empty() {
                 self.skip(&upload);
             }
         }
@@ -203,13 +224,13 @@ impl CourseDownloads {
     }
 
     /// Warns about the uploads that are not graded for the lab that they contain.
-    fn report_misplaced(&mut self, misplaced: &[(String, PathBuf)]) {
+    fn report_misplaced(&mut self, misplaced: &[Misplaced]) {
         let mut graded = BTreeSet::new();
         for (lab, downloads) in &self.by_lab {
             let uploads = downloads.iter().flat_map(|download| &download.uploads);
             graded.extend(uploads.map(|upload| (lab, &upload.path)));
         }
-        for (lab, path) in misplaced {
+        for Misplaced { lab, path } in misplaced {
             if !graded.contains(&(lab, path)) {
                 let path = readable(path.as_os_str());
                 self.warnings.push(text!("{lab}: {path} was skipped because it is in the download of another lab; to grade it, move it into a folder named {lab}"));
@@ -240,10 +261,12 @@ fn is_from_platform(download: &Download) -> bool {
     download.uploads.iter().any(|upload| upload.source.platform.is_some() || upload.is_anonymous)
 }
 
-fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
+/// Guesses whether an entry is the work of one student or the download of a class.
+fn classify(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
     if belongs_to_student(entry, roster) {
         return Content::OneStudent;
     }
+    // An entry that cannot be listed is a single file, or is reported when it is read as a submission.
     let Ok(download) = Download::of_any_lab(&entry.path) else { return Content::OneStudent };
     // `labkit submit` writes `submission.yaml`, by default in a folder named after the lab.
     let is_own_work = |upload: &Upload| {
@@ -264,10 +287,10 @@ fn content(entry: &Upload, labs: &[KnownLab], roster: &Roster) -> Content {
         || roster.find_label(&entry.source.name).index().is_some()
     {
         Content::OneStudent
-    } else if with_submissions.take(3).count() == 3 {
+    } else if with_submissions.take(CLASS_SIZE_MIN).count() == CLASS_SIZE_MIN {
         Content::Class(download)
     } else {
-        Content::Either(download)
+        Content::Ambiguous(download)
     }
 }
 

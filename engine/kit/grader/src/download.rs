@@ -66,6 +66,24 @@ struct Folder {
     command_endings: Vec<String>,
 }
 
+/// What the files of one submission have in common, if a platform saves those of all students in one folder.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct UploadKey {
+    name: String,
+    number: Option<String>,
+    submitted: Option<String>,
+}
+
+impl UploadKey {
+    fn of(source: &Source) -> UploadKey {
+        UploadKey {
+            name: source.name.clone(),
+            number: source.number.clone(),
+            submitted: source.submitted.clone(),
+        }
+    }
+}
+
 /// Why a folder cannot be graded.
 #[derive(Debug)]
 pub enum ClassError {
@@ -97,13 +115,13 @@ impl Download {
     fn of_folder(folder: Folder, lab: &str, student: Option<&str>) -> Result<Download, ClassError> {
         if folder.is_single_submission(lab, student.is_some())? {
             let source =
-                student.map_or_else(|| folder.source(), |student| named(&readable(student.as_ref())));
+                student.map_or_else(|| folder.source(), |student| source_named(&readable(student.as_ref())));
             return Ok(Download { uploads: vec![Upload::new(source, folder.path)], ignored: Vec::new() });
         }
         if student.is_some() {
             return Err(ClassError::SeveralStudents);
         }
-        let download = folder.skip_outer_folders(lab)?.list()?;
+        let download = folder.skip_outer_folders(Some(lab))?.list()?;
         if download.uploads.is_empty() { Err(ClassError::NoSubmissions) } else { Ok(download) }
     }
 
@@ -123,7 +141,7 @@ impl Download {
 
     /// Lists a folder or ZIP file, whatever labs it is for. Outer folders are skipped if they contain a whole class.
     pub(crate) fn of_any_lab(path: &Path) -> io::Result<Download> {
-        Folder::open(path)?.skip_outer_folders("")?.list()
+        Folder::open(path)?.skip_outer_folders(None)?.list()
     }
 
     /// Lists a folder or ZIP file as it is.
@@ -163,7 +181,7 @@ impl Upload {
     }
 }
 
-fn named(name: &str) -> Source {
+fn source_named(name: &str) -> Source {
     Source { name: name.to_owned(), ..Source::default() }
 }
 
@@ -198,13 +216,13 @@ impl Folder {
         let name = self.path.file_name().map(readable).unwrap_or_else(|| "submission".to_owned());
         match (PlatformName::of_folder(&name), &self.tree) {
             (Some(parts), _) => parts.source,
-            (None, FileTree::Archive(_)) => named(student_of_file(&name)),
-            (None, FileTree::Folder(_)) => named(&name),
+            (None, FileTree::Archive(_)) => source_named(student_of_file(&name)),
+            (None, FileTree::Folder(_)) => source_named(&name),
         }
     }
 
     /// Skips outer folders that unpacking an archive has created.
-    fn skip_outer_folders(self, lab: &str) -> io::Result<Folder> {
+    fn skip_outer_folders(self, lab: Option<&str>) -> io::Result<Folder> {
         let mut path = self.path.clone();
         let mut at = self.at.clone();
         let mut entries = self.entries.clone();
@@ -212,12 +230,9 @@ impl Folder {
             path.push(name);
             at.push(name);
             entries = self.tree.entries(&at)?;
-            // Without a lab, a student's folder is recognized by any lab in it.
+            // Without a lab, a student's folder is recognized by taking one of its several subfolders for the lab.
             let mut folders = entries.iter().filter(|entry| entry.kind == EntryKind::Folder);
-            let lab = match folders.nth(1) {
-                Some(second) if lab.is_empty() => second.name.to_str().unwrap_or(lab),
-                _ => lab,
-            };
+            let lab = lab.or_else(|| folders.nth(1)?.name.to_str()).unwrap_or_default();
             let is_named_by_platform =
                 PlatformName::of_folder(&readable(at.file_name().unwrap_or_default())).is_some();
             if is_named_by_platform
@@ -236,15 +251,14 @@ impl Folder {
     fn is_class(&self, at: &Path, entries: &[Entry]) -> io::Result<bool> {
         let has_owner =
             |entry: &Entry| entry.name == METADATA || PlatformName::of_file(&readable(&entry.name)).is_some();
+        let is_program = |name: &str| is_source(name) || self.has_command_ending(name);
         let is_work = |entry: &&Entry| {
             let name = entry.name.to_string_lossy().to_lowercase();
             entry.kind == EntryKind::File
                 && (name.ends_with(".zip")
-                    || is_source(&name)
-                    || self.has_command_ending(&name)
+                    || is_program(&name)
                     || is_submission_file(&self.tree, &at.join(&entry.name)))
         };
-        let is_program = |name: &str| is_source(name) || self.has_command_ending(name);
         Ok(entries.iter().any(has_owner)
             || has_submissions(&self.tree, at)?
             || is_in_several_folders(&self.tree, at, is_program)?
@@ -252,7 +266,8 @@ impl Folder {
             || self.repeats_objects(at, entries))
     }
 
-    /// Whether most of the first entries define an object that another one defines, too.
+    /// Whether most of the first entries define a Kubernetes object that another one defines, too. That is so for
+    /// the homework of several students, but not for the files of one.
     fn repeats_objects(&self, at: &Path, entries: &[Entry]) -> bool {
         let folder = self.path.join(at.strip_prefix(&self.at).unwrap_or(at));
         let names =
@@ -272,26 +287,25 @@ impl Folder {
         let mut uploads = Vec::new();
         let mut ignored = Vec::new();
         // A platform may save several files of one student beside each other. They are one submission.
-        let mut by_student: BTreeMap<_, Upload> = BTreeMap::new();
+        let mut by_student: BTreeMap<UploadKey, Upload> = BTreeMap::new();
         let has_several_authors = has_several_authors(&self.tree, &self.at, &self.entries);
         for entry in self.entries.iter().filter(|entry| entry.name != METADATA) {
             let name = readable(&entry.name);
             let path = self.path.join(&entry.name);
             let is_folder = matches!(entry.kind, EntryKind::Folder | EntryKind::Link);
-            let of_gradescope =
+            let gradescope_group =
                 gradescope.get(&name).map(|metadata| gradescope_uploads(metadata, &name, &path));
-            if let Some(group) = of_gradescope.filter(|group| !group.is_empty()) {
+            if let Some(group) = gradescope_group.filter(|group| !group.is_empty()) {
                 uploads.extend(group);
             } else if is_folder {
                 uploads.push(match PlatformName::of_folder(&name) {
                     Some(parts) => Upload { sequence: parts.upload, ..Upload::new(parts.source, path) },
-                    None => Upload::new(named(&name), path),
+                    None => Upload::new(source_named(&name), path),
                 });
             } else if let Some(PlatformName { source, upload: sequence, file }) = PlatformName::of_file(&name)
             {
-                let student = (source.name.clone(), source.number.clone(), source.submitted.clone());
                 let upload = by_student
-                    .entry(student)
+                    .entry(UploadKey::of(&source))
                     .and_modify(|upload| upload.beside.push(entry.name.clone()))
                     .or_insert_with(|| Upload::new(source, path));
                 if is_submission_name(file) {
@@ -301,7 +315,7 @@ impl Folder {
             } else if entry.kind == EntryKind::File
                 && (has_submission_ending(&name) || self.has_command_ending(&name))
             {
-                let mut upload = Upload::new(named(student_of_file(&name)), path);
+                let mut upload = Upload::new(source_named(student_of_file(&name)), path);
                 if has_several_authors && is_submission_name(&name) {
                     upload.name_after_its_author();
                 }
@@ -320,10 +334,14 @@ impl Folder {
         self.command_endings.iter().any(|ending| name.to_lowercase().ends_with(ending))
     }
 
+    /// Reads the metadata of a Gradescope export, by the name of each submission's folder. It is empty for any
+    /// other download.
     fn gradescope_metadata(&self) -> io::Result<BTreeMap<String, Metadata>> {
-        let is_export =
+        let is_submission_folder =
             |entry: &Entry| entry.name.to_string_lossy().starts_with("submission_") && entry.name != METADATA;
-        if !self.entries.iter().any(|entry| entry.name == METADATA) || !self.entries.iter().any(is_export) {
+        if !self.entries.iter().any(|entry| entry.name == METADATA)
+            || !self.entries.iter().any(is_submission_folder)
+        {
             return Ok(BTreeMap::new());
         }
         Metadata::parse(&self.tree.read(&self.at.join(METADATA), METADATA_MAX)?)
@@ -365,10 +383,11 @@ fn mark_hidden_names(uploads: &mut [Upload]) {
 
 /// Removes the folders that Moodle creates for its online text field, for students who have submitted files, too.
 fn without_text_fields(mut uploads: Vec<Upload>) -> Vec<Upload> {
-    let is_typed = |upload: &Upload| upload.file_name().contains("_assignsubmission_onlinetext");
+    let is_text_field = |upload: &Upload| upload.file_name().contains("_assignsubmission_onlinetext");
     let student = |upload: &Upload| (upload.source.name.clone(), upload.source.number.clone());
-    let with_files: BTreeSet<_> = uploads.iter().filter(|upload| !is_typed(upload)).map(student).collect();
-    uploads.retain(|upload| !is_typed(upload) || !with_files.contains(&student(upload)));
+    let with_files: BTreeSet<_> =
+        uploads.iter().filter(|upload| !is_text_field(upload)).map(student).collect();
+    uploads.retain(|upload| !is_text_field(upload) || !with_files.contains(&student(upload)));
     uploads
 }
 

@@ -6,7 +6,7 @@ use std::sync::{Once, OnceLock};
 
 use labkit_course::LabFolder;
 use labkit_replay::report::empty;
-use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source};
+use labkit_reports::report::{ClassReport, GradedSubmission, Outcome, Source, Work};
 use labkit_submission_files::kept::Kept;
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
@@ -129,15 +129,19 @@ impl<'a> Grading<'a> {
 
 /// If the class took an exam, marks the submissions that do not come from its handout.
 fn warn_about_practice(submissions: &mut [GradedSubmission]) {
-    let is_exam = |graded: &GradedSubmission| {
-        graded.work.as_ref().filter(|work| !work.is_only_source).map(|work| work.exam.is_some())
-    };
-    if !submissions.iter().any(|graded| is_exam(graded) == Some(true)) {
+    let took_exam = |graded: &GradedSubmission| live_work(graded).is_some_and(|work| work.exam.is_some());
+    let practised = |graded: &GradedSubmission| live_work(graded).is_some_and(|work| work.exam.is_none());
+    if !submissions.iter().any(took_exam) {
         return;
     }
-    for graded in submissions.iter_mut().filter(|graded| is_exam(graded) == Some(false)) {
+    for graded in submissions.iter_mut().filter(|graded| practised(graded)) {
         graded.warnings.push(text!("unlike others in the class, this submission does not come from the exam handout; it may have been made with hints and without a time limit"));
     }
+}
+
+/// Returns the work of a submission, unless it is only a source file, which cannot show how it was made.
+fn live_work(graded: &GradedSubmission) -> Option<&Work> {
+    graded.work.as_ref().filter(|work| !work.is_only_source)
 }
 
 /// Summarizes a result and writes its reports. Returns the error if they cannot be written.

@@ -50,7 +50,8 @@ impl Claim {
 }
 
 impl Assignment {
-    /// Grades a student's submission with `replay`, which gets `options` with the chosen seed and student.
+    /// Grades a student's submission with the variants that apply. `replay` gets `options` with the chosen seed and
+    /// student, and returns the report with whatever else the caller needs from that replay.
     pub fn grade<T>(
         &self,
         lab: &LabFolder,
@@ -66,27 +67,27 @@ impl Assignment {
             None => (student_seed(lab.name(), id), None),
         };
         let options = GradeOptions { seed, student: Some(student.clone()), ..options };
-        let (mut report, rest) = replay(&options);
+        let (mut report, by_product) = replay(&options);
         report.warnings.extend(warning);
         if !self.is_required && report.points < report.points_max && has_unknown_variants(lab, submission) {
-            let (mut other, rest) =
+            let (mut other, by_product) =
                 replay(&GradeOptions { seed: starting_seed(lab.name(), None), ..options });
             if other.points > report.points {
                 other.warnings.push(graded_as_made(id));
-                return (other, rest);
+                return (other, by_product);
             }
         }
-        (report, rest)
+        (report, by_product)
     }
 
     /// Returns the seed to grade with, and the warning for the report.
     pub(crate) fn choose(&self, lab: &str, claim: &Claim) -> (u64, Option<Text>) {
-        let selects_claimed = |id: &str| student_seed(lab, id) == claim.seed;
-        if self.aliases.iter().any(|alias| selects_claimed(alias)) {
+        let has_claimed_seed = |id: &str| student_seed(lab, id) == claim.seed;
+        if self.aliases.iter().any(|alias| has_claimed_seed(alias)) {
             return (claim.seed, None);
         }
         let entered = claim.student.as_deref();
-        if let Some(spelling) = entered.filter(|entered| selects_claimed(entered))
+        if let Some(spelling) = entered.filter(|entered| has_claimed_seed(entered))
             && let Some(id) = self.own_id(spelling)
         {
             let warning =
@@ -94,9 +95,9 @@ impl Assignment {
             return (claim.seed, Some(warning));
         }
         let id = &self.aliases[0];
-        let foreign = entered.filter(|entered| self.own_id(entered).is_none());
+        let foreign_id = entered.filter(|entered| self.own_id(entered).is_none());
         let classmate = self.class_ids.iter().find(|other| {
-            selects_claimed(other) || foreign.is_some_and(|entered| is_same_alias(other, entered))
+            has_claimed_seed(other) || foreign_id.is_some_and(|entered| is_same_alias(other, entered))
         });
         let warning = match classmate {
             Some(other) => text!(

@@ -109,14 +109,52 @@ pub struct Class {
     pub warnings: Vec<Text>,
 }
 
-/// An upload on its way to a student.
+/// An upload with its presumed student. It may still lose against another upload.
 #[derive(Debug)]
 struct Candidate {
     upload: Upload,
-    /// Index of its download.
-    download: usize,
+    /// Later downloads have higher indexes.
+    download_index: usize,
     owner: Owner,
     notes: Vec<Text>,
+}
+
+/// Orders the uploads of a student from the oldest to the newest. The fields are compared in this order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Recency {
+    bypassed_platform: bool,
+    sequence: u64,
+    download_index: usize,
+}
+
+impl Candidate {
+    fn recency(&self) -> Recency {
+        Recency {
+            bypassed_platform: self.upload.source.platform.is_none(),
+            sequence: self.upload.sequence,
+            download_index: self.download_index,
+        }
+    }
+
+    /// Returns the digest of each submission for a lab in the upload.
+    fn work_digests(&self, lab: &str) -> Vec<u64> {
+        let outlines = self.upload.survey().into_iter();
+        outlines.filter(|outline| outline.is_work_for(lab)).map(|outline| outline.digest).collect()
+    }
+
+    fn has_work_for(&self, lab: &str) -> bool {
+        !self.work_digests(lab).is_empty()
+    }
+
+    fn has_handout(&self) -> bool {
+        self.upload.survey().iter().any(|outline| outline.is_handed_out)
+    }
+
+    /// Names the upload with its folder, for a message.
+    fn location(&self) -> String {
+        let folder = self.upload.path.parent().and_then(|folder| folder.file_name()).unwrap_or_default();
+        format!("{}/{}", readable(folder), self.upload.file_name())
+    }
 }
 
 impl Class {
@@ -128,20 +166,13 @@ impl Class {
         rules: &Rules,
         language: Language,
     ) -> Class {
-        let mut candidates = Vec::new();
-        for (download, Download { uploads, .. }) in downloads.into_iter().enumerate() {
-            for (mut upload, owner) in
-                uploads.into_iter().flat_map(|upload| with_owners(upload, roster, rules))
-            {
-                if let Some(receipt) = roster.receipt_of(&upload.source) {
-                    receipt.complete(&mut upload.source);
-                }
-                candidates.push(Candidate { upload, download, owner, notes: Vec::new() });
-            }
+        let mut undisputed = Vec::new();
+        for group in by_student(find_owners(downloads, roster, rules)) {
+            undisputed.extend(without_conflicts(group, roster));
         }
-        let candidates = by_student(candidates).flat_map(|group| without_conflicts(group, roster));
+        // A conflict takes the student away from an upload, so the groups may have changed.
         let mut candidates: Vec<Candidate> =
-            by_student(candidates.collect()).flat_map(|group| latest(group, lab)).collect();
+            by_student(undisputed).flat_map(|group| latest(group, lab)).collect();
         if rules.has_teams(lab) {
             candidates = teams::share(candidates, roster);
         }
@@ -164,6 +195,8 @@ impl Class {
         class
     }
 
+    /// Turns a candidate into the submission that is graded under the name `student`, and warns if its owner is
+    /// unknown.
     fn add(&mut self, lab: &str, candidate: Candidate, student: String, roster: &Roster, language: Language) {
         let Candidate { upload, owner, mut notes, .. } = candidate;
         let listed = owner.index().map(|index| &roster.students()[index]);
@@ -192,6 +225,7 @@ impl Class {
         if upload.source.is_of_class() {
             terms.exam_end = upload.source.due.as_ref().and_then(|end| end.parse().ok());
         }
+        // A source that has only the name adds nothing to a report.
         let is_plain = upload.source == Source { name: student.clone(), ..Source::default() };
         self.submissions.push(StudentSubmission {
             student,
@@ -210,6 +244,22 @@ impl Class {
             notes: notes.iter().map(|note| note.for_language(language).to_owned()).collect(),
         });
     }
+}
+
+/// Returns a candidate for each upload and each student to whom it seems to belong.
+fn find_owners(downloads: Vec<Download>, roster: &Roster, rules: &Rules) -> Vec<Candidate> {
+    let mut candidates = Vec::new();
+    for (download_index, download) in downloads.into_iter().enumerate() {
+        for upload in download.uploads {
+            for (mut upload, owner) in with_owners(upload, roster, rules) {
+                if let Some(receipt) = roster.receipt_of(&upload.source) {
+                    receipt.complete(&mut upload.source);
+                }
+                candidates.push(Candidate { upload, download_index, owner, notes: Vec::new() });
+            }
+        }
+    }
+    candidates
 }
 
 /// Returns the ids that the work may have been done with. The first one selects the variants of a handwritten
@@ -249,11 +299,21 @@ fn with_owners(mut upload: Upload, roster: &Roster, rules: &Rules) -> Vec<(Uploa
     vec![(upload, owner)]
 }
 
+/// What the uploads of one student have in common.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum StudentKey {
+    RosterIndex(usize),
+    Label(String),
+}
+
 /// Groups uploads by their student on the roster, else by their name and number.
 fn by_student(candidates: Vec<Candidate>) -> impl Iterator<Item = Vec<Candidate>> {
-    let mut groups: BTreeMap<_, Vec<Candidate>> = BTreeMap::new();
+    let mut groups: BTreeMap<StudentKey, Vec<Candidate>> = BTreeMap::new();
     for candidate in candidates {
-        let student = candidate.owner.index().ok_or_else(|| owner::label(&candidate.upload));
+        let student = match candidate.owner.index() {
+            Some(index) => StudentKey::RosterIndex(index),
+            None => StudentKey::Label(owner::label(&candidate.upload)),
+        };
         groups.entry(student).or_default().push(candidate);
     }
     groups.into_values()
@@ -279,7 +339,7 @@ fn conflict(group: &[Candidate], index: usize, roster: &Roster) -> Option<Text> 
         let is_other_person = owner::label(&other.upload) != owner::label(&candidate.upload);
         // Brightspace lists every attempt.
         let is_attempt = candidate.upload.source.platform == Some(Platform::Brightspace) && !is_other_person;
-        let competes = (other.download == candidate.download && !is_attempt)
+        let competes = (other.download_index == candidate.download_index && !is_attempt)
             || (evidence == Evidence::Claim && is_other_person);
         let is_as_certain =
             matches!(other.owner, Owner::Known(_, other_evidence) if other_evidence >= evidence);
@@ -298,31 +358,17 @@ fn latest(mut group: Vec<Candidate>, lab: &str) -> Vec<Candidate> {
     if group.len() == 1 {
         return group;
     }
-    let digests = |candidate: &Candidate| -> Vec<u64> {
-        let outlines = candidate.upload.survey().into_iter();
-        outlines.filter(|outline| outline.is_work_for(lab)).map(|outline| outline.digest).collect()
-    };
-    if group.iter().any(|candidate| !digests(candidate).is_empty()) {
-        group.retain(|candidate| {
-            !digests(candidate).is_empty()
-                || !candidate.upload.survey().iter().any(|outline| outline.is_handed_out)
-        });
+    if group.iter().any(|candidate| candidate.has_work_for(lab)) {
+        group.retain(|candidate| candidate.has_work_for(lab) || !candidate.has_handout());
     }
-    let age = |candidate: &Candidate| {
-        (candidate.upload.source.platform.is_none(), candidate.upload.sequence, candidate.download)
-    };
-    let newest = group.iter().map(age).max();
+    let newest = group.iter().map(Candidate::recency).max();
     let (mut kept, older): (Vec<_>, Vec<_>) =
-        group.into_iter().partition(|candidate| Some(age(candidate)) == newest);
-    let location = |candidate: &Candidate| {
-        let folder = candidate.upload.path.parent().and_then(|folder| folder.file_name()).unwrap_or_default();
-        format!("{}/{}", readable(folder), candidate.upload.file_name())
-    };
+        group.into_iter().partition(|candidate| Some(candidate.recency()) == newest);
     for candidate in &mut kept {
-        let new = location(candidate);
+        let new = candidate.location();
         for replaced in &older {
-            if digests(replaced) != digests(candidate) {
-                let old = location(replaced);
+            if replaced.work_digests(lab) != candidate.work_digests(lab) {
+                let old = replaced.location();
                 candidate.notes.push(text!("{new} was graded instead of the earlier submission {old}"));
             }
         }

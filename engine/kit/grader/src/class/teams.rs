@@ -13,6 +13,7 @@ use super::Candidate;
 use super::owner::{self, Evidence, Owner};
 use crate::download::Upload;
 
+/// A member of a team.
 struct Member {
     /// The student's index on the roster.
     index: usize,
@@ -133,6 +134,7 @@ fn assignment_number(file_name: &str) -> Option<u64> {
     number.parse().ok()
 }
 
+/// Returns the copy of a team's upload that is graded for one member.
 fn for_member(upload: &Upload, member: &Member, team: &[Member], roster: &Roster) -> Upload {
     let mut copy = upload.clone();
     copy.source.group = Some(upload.source.name.clone());
@@ -167,7 +169,12 @@ pub(super) fn share(candidates: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
                 upload.source.number.clone_from(&latest.upload.source.number);
             }
             let notes = latest.notes.clone();
-            shared.push(Candidate { upload, download: latest.download, owner: member.owner(), notes });
+            shared.push(Candidate {
+                upload,
+                download_index: latest.download_index,
+                owner: member.owner(),
+                notes,
+            });
         }
     }
     shared
@@ -175,9 +182,10 @@ pub(super) fn share(candidates: Vec<Candidate>, roster: &Roster) -> Vec<Candidat
 
 /// Returns the latest upload, with a note for each different one that it replaces.
 fn latest_of_team(mut candidates: Vec<Candidate>) -> Option<Candidate> {
-    candidates.sort_by_key(|Candidate { upload, download, .. }| {
+    // A file that did not come through a platform counts as the latest.
+    candidates.sort_by_key(|Candidate { upload, download_index, .. }| {
         let time = upload.source.submitted.as_deref().and_then(WrittenTime::parse).map(WrittenTime::order);
-        (upload.source.platform.is_none(), time, upload.sequence, *download)
+        (upload.source.platform.is_none(), time, upload.sequence, *download_index)
     });
     let mut latest = candidates.pop()?;
     for Candidate { upload, .. } in candidates.extract_if(.., |other| other.upload.source.is_of_class()) {
@@ -199,7 +207,8 @@ fn digests(upload: &Upload) -> Vec<u64> {
     upload.survey().iter().map(|outline| outline.digest).collect()
 }
 
-/// Canvas gives a group's upload the id of one member. Without the group on a roster, the others would get nothing.
+/// Warns about an upload from Canvas that seems to be a group's. Canvas gives it the id of one member, so without
+/// the group on a roster the others would get nothing.
 pub(super) fn unknown_group(lab: &str, candidate: &Candidate, roster: &Roster) -> Option<Text> {
     let source = &candidate.upload.source;
     let student = &roster.students()[candidate.owner.index()?];

@@ -1,7 +1,7 @@
 //! Decides how the members of a class change with its roster, and with the instructor's corrections. Nothing here reads or
 //! writes.
 //!
-//! A field changes when the roster changes it. So a correction on the wall lasts while the roster repeats its mistake.
+//! A field changes when the roster changes it. So the instructor's correction lasts while the roster repeats its mistake.
 //! An empty cell empties its field, and a missing column keeps it.
 //!
 //! Invariants: following the same roster twice changes nothing. No two distinct members have the same ID.
@@ -31,6 +31,8 @@ pub enum Field {
     Section,
 }
 
+/// Updates the members from the rows of a roster. A row without a member adds one, and a member without a row is
+/// marked as having left.
 pub fn follow_roster(mut members: Vec<Member>, roster: &Roster) -> Enrolled {
     let rows = roster.students();
     let matches = match_rows(&members, rows);
@@ -40,9 +42,9 @@ pub fn follow_roster(mut members: Vec<Member>, roster: &Roster) -> Enrolled {
             member.student.enrollment = Enrollment::ListedEarlier;
         }
     }
-    for (number, index) in matches.iter().enumerate() {
+    for (row_index, index) in matches.iter().enumerate() {
         if let Some(index) = index {
-            members[*index].follow(&rows[number], |column| roster.has_cell(number, column));
+            members[*index].follow(&rows[row_index], |column| roster.has_cell(row_index, column));
         }
     }
     let mut work_ids: BTreeSet<_> = members.iter().map(|member| id_key(member.work_id())).collect();
@@ -80,10 +82,11 @@ impl Member {
         Member::new(Student { id, name, ..student }, &work_ids)
     }
 
+    /// Applies the instructor's correction of one field, and remembers what the roster said.
     pub fn correct(&mut self, field: Field, value: &str) {
         let mut student = self.student.clone();
         if student.enrollment != Enrollment::Unlisted {
-            self.row.get_or_insert_with(|| description(&student));
+            self.row.get_or_insert_with(|| as_roster_row(&student));
         }
         let value = value.to_owned();
         // A student without a number is identified by the name or the address, so the ID changes with it.
@@ -102,7 +105,7 @@ impl Member {
             Field::Email => student.email = value,
             Field::Section => student.section = value,
         }
-        self.describe_as(student);
+        self.set_student(student);
     }
 
     /// Takes over the IDs of another member, who is the same person.
@@ -115,29 +118,32 @@ impl Member {
         other.merged_into = Some(self.key().to_owned());
     }
 
+    /// Takes over the cells of a roster row. A field that the instructor can correct changes only if its cell has
+    /// changed.
     fn follow(&mut self, row: &Student, has_cell: impl Fn(Column) -> bool) {
-        let mut row = description(row);
-        let mut before = self.row.take().unwrap_or_else(|| description(&self.student));
+        let mut row = as_roster_row(row);
+        let mut before = self.row.take().unwrap_or_else(|| as_roster_row(&self.student));
         let mut student = Student { enrollment: Enrollment::Listed, ..self.student.clone() };
         let old_cells = before.cells().map(|(_, cell)| cell);
         let new_cells = row.cells().map(|(_, cell)| cell);
-        for ((column, field), (before, now)) in
+        for ((column, field), (old_cell, new_cell)) in
             student.cells().into_iter().zip(old_cells.into_iter().zip(new_cells))
         {
             let may_be_corrected =
                 matches!(column, Column::Number | Column::Name | Column::Email | Column::Section);
             if !has_cell(column) {
-                now.clone_from(before);
-            } else if before != now || !may_be_corrected {
-                field.clone_from(now);
+                new_cell.clone_from(old_cell);
+            } else if old_cell != new_cell || !may_be_corrected {
+                field.clone_from(new_cell);
             }
         }
         let student = student.with_id();
-        self.row = Some(row).filter(|row| *row != description(&student));
-        self.describe_as(student);
+        self.row = Some(row).filter(|row| *row != as_roster_row(&student));
+        self.set_student(student);
     }
 
-    fn describe_as(&mut self, mut student: Student) {
+    /// Replaces the member's data. If the ID changes, the work stays under the old one.
+    fn set_student(&mut self, mut student: Student) {
         if student.id != self.student.id {
             self.work_id.get_or_insert_with(|| self.student.id.clone());
             student.former_ids.retain(|former| *former != student.id);
@@ -148,10 +154,11 @@ impl Member {
 }
 
 /// A student as a row of a roster describes them.
-fn description(student: &Student) -> Student {
+fn as_roster_row(student: &Student) -> Student {
     Student { enrollment: Enrollment::Listed, former_ids: Vec::new(), ..student.clone() }
 }
 
+/// Returns the ID, or the first of `ID (2)`, `ID (3)` and so on that is not taken.
 fn unused_id(id: &str, taken: &BTreeSet<String>) -> String {
     let mut ids = [id.to_owned()].into_iter().chain((2..).map(|number| format!("{id} ({number})")));
     ids.find(|id| !taken.contains(&id_key(id))).expect("the numbers do not end")
@@ -164,7 +171,8 @@ fn separate_ids(members: &mut [Member]) {
     let mut all: BTreeSet<_> = distinct.iter().map(|member| member.student.key()).collect();
     let mut seen = BTreeSet::new();
     for member in distinct {
-        if !seen.insert(member.student.key()) {
+        let is_repeated = !seen.insert(member.student.key());
+        if is_repeated {
             let id = unused_id(&member.student.id, &all);
             all.insert(id_key(&id));
             member.correct(Field::Id, &id);
@@ -185,25 +193,25 @@ struct Pair {
 /// numbers were swapped keep their work.
 fn match_rows(members: &[Member], rows: &[Student]) -> Vec<Option<usize>> {
     let mut by_id: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
-    let mut names: BTreeMap<String, usize> = BTreeMap::new();
+    let mut names = BTreeSet::new();
     for (index, member) in members.iter().enumerate() {
         let ids = member.row.iter().chain([&member.student]).flat_map(keys);
         for id in ids.chain(member.student.former_ids.iter().map(|id| id_key(id))) {
             by_id.entry(id).or_default().insert(index);
         }
-        *names.entry(id_key(&member.student.name)).or_default() += 1;
+        names.insert(id_key(&member.student.name));
     }
     let mut pairs = Vec::new();
-    for (number, row) in rows.iter().enumerate() {
+    for (row_index, row) in rows.iter().enumerate() {
         let row_keys = keys(row);
-        let is_name_taken = names.contains_key(&id_key(&row.name));
+        let is_name_taken = names.contains(&id_key(&row.name));
         let lookups = row_keys.iter().cloned().chain([id_key(&row.name)]);
         let candidates: BTreeSet<_> = lookups.filter_map(|id| by_id.get(&id)).flatten().collect();
         for &index in candidates {
             let member = &members[index];
             if let Some(likeness) = likeness(member, row, &row_keys, is_name_taken) {
                 let is_merged = member.merged_into.is_some();
-                pairs.push(Pair { likeness: Reverse(likeness), is_merged, row: number, member: index });
+                pairs.push(Pair { likeness: Reverse(likeness), is_merged, row: row_index, member: index });
             }
         }
     }
@@ -211,19 +219,22 @@ fn match_rows(members: &[Member], rows: &[Student]) -> Vec<Option<usize>> {
     let mut matches = vec![None; rows.len()];
     let mut taken = BTreeSet::new();
     for pair in pairs {
-        if matches[pair.row].is_none() && taken.insert(pair.member) {
+        if matches[pair.row].is_none() && !taken.contains(&pair.member) {
+            taken.insert(pair.member);
             matches[pair.row] = Some(pair.member);
         }
     }
     matches
 }
 
+/// Returns the keys of everything that identifies a student.
 fn keys(student: &Student) -> BTreeSet<String> {
     let canvas = (!student.canvas_id.is_empty()).then(|| format!("canvas {}", student.canvas_id));
     student.identifiers().chain([&student.id]).map(|id| id_key(id)).chain(canvas).collect()
 }
 
-/// Returns `None` if a row is another person's. `is_name_taken` tells whether some member has the row's name.
+/// Rates how well a row fits a member: a shared identifier counts twice as much as the name. Returns `None` if the
+/// row is another person's. `is_name_taken` tells whether some member has the row's name.
 fn likeness(
     member: &Member,
     row: &Student,

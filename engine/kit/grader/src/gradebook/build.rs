@@ -15,6 +15,9 @@ use super::{Context, Grade, Gradebook, GradedLab, Row, Status};
 use crate::penalty::rounded;
 use crate::rules::{Exception, Rules};
 
+/// With more than this many absent students for each who has submitted, a lab is probably not due yet.
+const ABSENT_RATIO_MAX: usize = 3;
+
 impl Gradebook {
     /// Applies a policy to the results of the labs.
     pub fn build(mut labs: Vec<GradedLab>, roster: &Roster, rules: &Rules, context: &Context) -> Gradebook {
@@ -58,9 +61,10 @@ impl Gradebook {
     fn unused_rules(&self, rules: &Rules) -> impl Iterator<Item = Text> {
         let rows: BTreeMap<String, &Row> =
             self.rows.iter().map(|row| (id_key(&row.student.id), row)).collect();
-        rules.exceptions.iter().filter_map(move |((lab, key), exception)| {
+        rules.exceptions.iter().filter_map(move |(key, exception)| {
+            let lab = &key.lab;
             let id = &exception.student;
-            let Some(row) = rows.get(key) else {
+            let Some(row) = rows.get(&key.student) else {
                 return Some(text!(
                     "{lab}: the override for {id} has no effect, because no student has this id"
                 ));
@@ -84,20 +88,15 @@ fn rows(labs: &[GradedLab], roster: &Roster) -> Vec<Row> {
         roster.students().iter().map(|student| (student.id.clone(), empty_row(student.clone()))).collect();
     for (column, lab) in labs.iter().enumerate() {
         for id in &lab.class.not_reached {
-            let row = rows.entry(id.clone()).or_insert_with(|| empty_row(unlisted(id, None)));
+            let row = rows.entry(id.clone()).or_insert_with(|| empty_row(unlisted_student(id, None)));
             row.grades[column].status = Status::Pending;
         }
-        let present = lab.class.submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
-        let mut taken: BTreeSet<&String> = present.map(|graded| &graded.student).collect();
-        for (index, graded) in lab.class.submissions.iter().enumerate() {
-            // An earlier roster may have known the student only by another id, such as the email address.
-            let listed = roster.by_id(&graded.student).map(|index| &roster.students()[index].id);
-            let is_absent = graded.outcome == Outcome::Absent;
-            let id = listed.filter(|id| is_absent || taken.insert(id)).unwrap_or(&graded.student);
+        let ids = row_ids(&lab.class.submissions, roster);
+        for (index, (graded, id)) in lab.class.submissions.iter().zip(ids).enumerate() {
             let source = graded.source.as_ref();
-            let row = rows.entry(id.clone()).or_insert_with(|| empty_row(unlisted(id, source)));
+            let row = rows.entry(id.clone()).or_insert_with(|| empty_row(unlisted_student(id, source)));
             let grade = &mut row.grades[column];
-            if !is_absent {
+            if graded.outcome != Outcome::Absent {
                 grade.submission.get_or_insert(index);
             } else if graded.has_work() {
                 grade.uncounted = Some(index);
@@ -112,7 +111,30 @@ fn rows(labs: &[GradedLab], roster: &Roster) -> Vec<Row> {
     rows.into_values().collect()
 }
 
-fn unlisted(id: &str, source: Option<&Source>) -> Student {
+/// Returns the id of the row to which each submission belongs. An earlier roster may have known a student by another
+/// id, such as the email address. Such a submission moves to the current id, unless that has work already.
+fn row_ids<'a>(submissions: &'a [GradedSubmission], roster: &'a Roster) -> Vec<&'a String> {
+    let present = submissions.iter().filter(|graded| graded.outcome != Outcome::Absent);
+    let mut with_work: BTreeSet<&String> = present.map(|graded| &graded.student).collect();
+    let mut ids = Vec::new();
+    for graded in submissions {
+        let mut id = &graded.student;
+        if let Some(index) = roster.by_id(id) {
+            let current_id = &roster.students()[index].id;
+            if graded.outcome == Outcome::Absent {
+                id = current_id;
+            } else if !with_work.contains(current_id) {
+                with_work.insert(current_id);
+                id = current_id;
+            }
+        }
+        ids.push(id);
+    }
+    ids
+}
+
+/// Describes a student who is not on the roster.
+fn unlisted_student(id: &str, source: Option<&Source>) -> Student {
     let name = source.map_or(id, |source| &source.name);
     Student { id: id.to_owned(), name: name.to_owned(), ..Student::default() }
 }
@@ -122,6 +144,7 @@ struct LabNotes {
     warnings: Vec<Text>,
     /// The platform's export lacks a grade of the previous run.
     is_export_old: bool,
+    /// A score differs from that of the previous run.
     has_changed: bool,
     has_worksheet: bool,
 }
@@ -140,7 +163,7 @@ fn grade_lab(
     let column = PlatformColumn::of(lab, roster, rules);
     let mut deadlines = Deadlines::new(name, &lab.class.submissions, rules);
     let earlier_grades = earlier_grades(name, roster, context);
-    let submitted = rows.iter().filter(|row| row.grades[index].submission.is_some()).count();
+    let submitted_count = rows.iter().filter(|row| row.grades[index].submission.is_some()).count();
     let mut is_export_old = false;
     let mut has_changed = false;
     for Row { student, grades, .. } in rows.iter_mut() {
@@ -151,39 +174,49 @@ fn grade_lab(
         if let Some(graded) = lab.submission(grade) {
             grade.written = context.sheet.marks(name, graded, earlier_grade);
             deadlines.set_penalty(graded, exception, grade);
-            score(lab, graded, grade);
+            set_score(lab, graded, grade);
         } else if grade.status == Status::Absent {
             let is_due = deadlines.has_passed(exception, column.receipt(student), context.now)
                 && !has_sitting_ahead(name, student, context);
             // An override can bring in a lab that the class has not begun.
-            grade.status =
-                if is_due && (submitted > 0 || lab.due.is_some()) { Status::Absent } else { Status::NotDue };
+            grade.status = if is_due && (submitted_count > 0 || lab.due.is_some()) {
+                Status::Absent
+            } else {
+                Status::NotDue
+            };
         }
-        if exception.is_excused || exception.points.is_some() {
-            grade.status = if exception.is_excused { Status::Excused } else { Status::Overridden };
-            grade.score = exception.points;
-            grade.penalty_percent = 0.0;
-        }
-        grade.reason.clone_from(&exception.reason);
-        let last = earlier.and_then(PreviousGrade::percent);
+        apply_override(exception, grade);
+        let previous_percent = earlier.and_then(PreviousGrade::percent);
         if let Some(earlier) = earlier_grade {
             grade.earlier_written = context.sheet.replaced_marks(earlier, &grade.written);
-            grade.earlier_percents = earlier.earlier_percents.iter().copied().chain(last).collect();
+            grade.earlier_percents =
+                earlier.earlier_percents.iter().copied().chain(previous_percent).collect();
             let now = grade.score.map(|score| lab.percent(score));
             grade.earlier_percents.retain(|percent| Some(*percent) != now);
         }
-        column.compare(student, lab, grade, earlier_grade, last, context.may_replace_zeros);
-        is_export_old |= last.is_some_and(|last| column.lacks(student, lab, grade, last));
+        column.reconcile(student, lab, grade, earlier_grade, previous_percent, context.may_replace_zeros);
+        is_export_old |= previous_percent
+            .is_some_and(|previous_percent| column.predates_import(student, lab, grade, previous_percent));
         has_changed |= grade.score != earlier_grade.and_then(|earlier| earlier.score);
     }
     let mut warnings = deadlines.warnings();
     let count = rows.iter().filter(|row| row.grades[index].status == Status::Absent).count();
     let has_other_labs = rows.first().is_some_and(|row| row.grades.len() > 1);
-    if lab.due.is_none() && count > 3 * submitted && lab.weight > 0.0 && has_other_labs {
+    if lab.due.is_none() && count > ABSENT_RATIO_MAX * submitted_count && lab.weight > 0.0 && has_other_labs {
         warnings.push(text!("{name}: most students have submitted nothing ({count}), which counts as zero in their totals; if the lab is not due yet, set its `due` in the policy"));
     }
     warnings.extend(column.warnings(name));
     LabNotes { warnings, is_export_old, has_changed, has_worksheet: !column.worksheets.is_empty() }
+}
+
+/// Applies the instructor's excuse or points for one student, with the reason.
+fn apply_override(exception: &Exception, grade: &mut Grade) {
+    if exception.is_excused || exception.points.is_some() {
+        grade.status = if exception.is_excused { Status::Excused } else { Status::Overridden };
+        grade.score = exception.points;
+        grade.penalty_percent = 0.0;
+    }
+    grade.reason.clone_from(&exception.reason);
 }
 
 /// Returns the grades of the previous run, both by the ID at that time and by the current one.
@@ -202,24 +235,28 @@ fn earlier_grades<'a>(
 
 /// Whether a student can still take an exam that others have taken.
 fn has_sitting_ahead(lab: &str, student: &Student, context: &Context) -> bool {
-    let end =
-        context.class.as_ref().and_then(|class| class.exam_ends.get(&(lab.to_owned(), student.id.clone())));
-    end.zip(context.now).is_some_and(|(end, now)| end.is_none_or(|end| now < end))
+    let (Some(class), Some(now)) = (&context.class, context.now) else { return false };
+    match class.exam_ends.get(&(lab.to_owned(), student.id.clone())) {
+        Some(Some(end)) => now < *end,
+        // So far only other students have a sitting.
+        Some(None) => true,
+        None => false,
+    }
 }
 
 /// Sets the status, the points and the score of a submission, whose penalty and written answers are known.
-fn score(lab: &GradedLab, graded: &GradedSubmission, grade: &mut Grade) {
-    let after = |points: f64, penalty_percent: f64| points * (100.0 - penalty_percent) / 100.0;
+fn set_score(lab: &GradedLab, graded: &GradedSubmission, grade: &mut Grade) {
+    let penalized = |points: f64, penalty_percent: f64| points * (100.0 - penalty_percent) / 100.0;
     let choice = graded.choice.clone().unwrap_or_default();
     let written = grade.written.iter().map(|mark| {
-        Some(after(mark.valid_points()?, choice.penalty_of_answer(&mark.question, grade.penalty_percent)))
+        Some(penalized(mark.valid_points()?, choice.penalty_of_answer(&mark.question, grade.penalty_percent)))
     });
     let written: Option<f64> = written.sum();
     let is_comparable = graded.points_max == lab.class.points_max || graded.points == 0;
     grade.status = Status::of(graded.outcome);
     grade.lab_digest.clone_from(&graded.lab_digest);
     grade.points = (grade.status != Status::Pending && is_comparable).then_some(f64::from(graded.points));
-    let checks = grade.points.map(|points| after(points, grade.penalty_percent));
+    let checks = grade.points.map(|points| penalized(points, grade.penalty_percent));
     grade.score = checks.zip(written).map(|(checks, written)| rounded(checks + written));
     if grade.score.is_none() {
         grade.status = Status::Pending;
@@ -244,12 +281,15 @@ impl Status {
     }
 }
 
+/// Returns the weighted mean of the labs that are due. Returns `None` if there is none, or if a grade is pending.
 fn total_percent(labs: &[GradedLab], grades: &[Grade]) -> Option<f64> {
     let mut earned = 0.0;
     let mut weights = 0.0;
-    for (lab, grade) in
-        labs.iter().zip(grades).filter(|(lab, _)| lab.is_due && lab.weight > 0.0 && lab.points_max() > 0)
-    {
+    for (lab, grade) in labs.iter().zip(grades) {
+        let counts = lab.is_due && lab.weight > 0.0 && lab.points_max() > 0;
+        if !counts {
+            continue;
+        }
         match grade.status {
             Status::Pending => return None,
             Status::Excused | Status::NotDue => continue,

@@ -23,13 +23,13 @@ impl TeamTimes {
     fn new<'a>(members: impl Iterator<Item = (&'a str, Times)>) -> TeamTimes {
         let mut teams = TeamTimes(BTreeMap::new());
         for (team, times) in members {
-            teams.0.insert(team.to_owned(), teams.complete(times, Some(team)));
+            teams.0.insert(team.to_owned(), teams.with_partners(times, Some(team)));
         }
         teams
     }
 
     /// Adds the times of a student's partners.
-    fn complete(&self, times: Times, team: Option<&str>) -> Times {
+    fn with_partners(&self, times: Times, team: Option<&str>) -> Times {
         let Some(shared) = team.and_then(|team| self.0.get(team)) else { return times };
         Times {
             extension: deadline([times.extension, shared.extension]),
@@ -44,9 +44,9 @@ impl Rules {
         let members = submissions
             .iter()
             .filter_map(|submitted| Some((submitted.team()?, self.times(lab, &submitted.student))));
-        let of_teams = TeamTimes::new(members);
+        let team_times = TeamTimes::new(members);
         for submitted in submissions.iter_mut().filter(|submitted| submitted.is_of_class()) {
-            let times = of_teams.complete(self.times(lab, &submitted.student), submitted.team());
+            let times = team_times.with_partners(self.times(lab, &submitted.student), submitted.team());
             submitted.terms.extension = times.extension;
             submitted.terms.submitted = times.submitted;
             submitted.terms.due = self.of(lab).due.as_ref().map(Zoned::timestamp);
@@ -68,7 +68,7 @@ impl Rules {
     }
 }
 
-/// The deadlines of one lab.
+/// Applies the deadlines of one lab, and collects warnings about missing or doubtful times.
 pub(super) struct Deadlines<'a> {
     lab: &'a str,
     rules: &'a Rules,
@@ -77,11 +77,12 @@ pub(super) struct Deadlines<'a> {
     zone: TimeZone,
     /// Whether the platform's deadlines apply. An extension alone does not tell when the other students were due.
     uses_platform: bool,
-    of_teams: TeamTimes,
+    team_times: TeamTimes,
     /// The deadlines that the platform has given to the members of each team.
-    due_of_teams: BTreeMap<&'a str, Vec<&'a String>>,
-    /// Number of submissions that have a deadline but no time, and of those that have the time of a commit.
+    team_deadlines: BTreeMap<&'a str, Vec<&'a String>>,
+    /// Number of submissions that have a deadline but no time.
     without_time: usize,
+    /// Number of submissions whose time is that of a Git commit.
     with_commit_time: usize,
     /// The students whose penalty depends on Canvas's mark `LATE` alone.
     marked_late: Vec<String>,
@@ -91,18 +92,18 @@ pub(super) struct Deadlines<'a> {
 impl<'a> Deadlines<'a> {
     pub fn new(name: &'a str, submissions: &'a [GradedSubmission], rules: &'a Rules) -> Deadlines<'a> {
         let lab_rules = rules.of(name);
-        let of_teams = submissions.iter().filter_map(|graded| {
+        let members = submissions.iter().filter_map(|graded| {
             let team = graded.source.as_ref()?.group.as_deref()?;
             Some((team, rules.times(name, &graded.student)))
         });
-        let mut of_moodle = submissions
+        let mut moodle_sources = submissions
             .iter()
             .filter_map(|graded| graded.source.as_ref())
             .filter(|source| source.platform == Some(Platform::Moodle));
-        let mut due_of_teams: BTreeMap<&str, Vec<&String>> = BTreeMap::new();
+        let mut team_deadlines: BTreeMap<&str, Vec<&String>> = BTreeMap::new();
         for source in submissions.iter().filter_map(|graded| graded.source.as_ref()) {
             if let Some(team) = &source.group {
-                due_of_teams.entry(team).or_default().extend(&source.due);
+                team_deadlines.entry(team).or_default().extend(&source.due);
             }
         }
         let zone = rules.time_zone.as_ref().or(lab_rules.due.as_ref().map(Zoned::time_zone));
@@ -111,9 +112,9 @@ impl<'a> Deadlines<'a> {
             rules,
             lab_rules,
             zone: zone.cloned().unwrap_or(TimeZone::UTC),
-            uses_platform: lab_rules.due.is_some() || of_moodle.all(|source| source.due.is_some()),
-            of_teams: TeamTimes::new(of_teams),
-            due_of_teams,
+            uses_platform: lab_rules.due.is_some() || moodle_sources.all(|source| source.due.is_some()),
+            team_times: TeamTimes::new(members),
+            team_deadlines,
             without_time: 0,
             with_commit_time: 0,
             marked_late: Vec::new(),
@@ -128,8 +129,8 @@ impl<'a> Deadlines<'a> {
         receipt: Option<&Receipt>,
         now: Option<Timestamp>,
     ) -> bool {
-        let of_platform = receipt.and_then(|receipt| self.parse(receipt.due.as_ref()?));
-        let due = self.due(exception.times(), of_platform);
+        let platform_due = receipt.and_then(|receipt| self.parse(receipt.due.as_ref()?));
+        let due = self.due(exception.times(), platform_due);
         due.zip(now).is_none_or(|(due, now)| due < now)
     }
 
@@ -142,26 +143,20 @@ impl<'a> Deadlines<'a> {
         if source.is_of_class() && (is_accepted || graded.outcome.is_pending()) {
             return;
         }
-        let times = self.of_teams.complete(exception.times(), source.group.as_deref());
-        let of_platform = self.platform_deadline(&source, graded);
-        let due = self.due(times, of_platform);
-        // The choice of a version from a class has already applied the override.
-        let is_chosen =
-            source.is_of_class() && graded.choice.as_ref().is_some_and(|choice| choice.version.is_some());
-        let overridden = if is_chosen && source.submitted.is_some() { None } else { times.submitted };
-        // An unreadable time is reported only if it matters.
-        let mut submitted = overridden;
-        if due.is_some()
-            && submitted.is_none()
-            && let Some(written) = &source.submitted
-        {
-            submitted = self.read(written, graded);
-        }
+        let times = self.team_times.with_partners(exception.times(), source.group.as_deref());
+        let platform_due = self.platform_deadline(&source, graded);
+        let due = self.due(times, platform_due);
+        // An unreadable time is reported only if there is a deadline.
+        let submitted = if due.is_some() { self.submission_time(&source, times, graded) } else { None };
         let days = if let (Some(due), Some(submitted)) = (due, submitted) {
-            self.with_commit_time += usize::from(source.is_commit_time && times.submitted.is_none());
+            if source.is_commit_time && times.submitted.is_none() {
+                self.with_commit_time += 1;
+            }
             days_late(due, submitted, late)
         } else {
-            self.without_time += usize::from(due.is_some() && source.platform != Some(Platform::Canvas));
+            if due.is_some() && source.platform != Some(Platform::Canvas) {
+                self.without_time += 1;
+            }
             if source.late
                 && late.percent_per_day > 0.0
                 && !exception.is_excused
@@ -177,29 +172,48 @@ impl<'a> Deadlines<'a> {
         grade.penalty_percent = penalty_percent(days, late);
     }
 
+    /// Returns when the work was submitted. The time of an override takes precedence over the reported one.
+    fn submission_time(
+        &mut self,
+        source: &Source,
+        times: Times,
+        graded: &GradedSubmission,
+    ) -> Option<Timestamp> {
+        let Some(written) = &source.submitted else { return times.submitted };
+        // The choice of a version from a class has already applied the override.
+        let is_chosen =
+            source.is_of_class() && graded.choice.as_ref().is_some_and(|choice| choice.version.is_some());
+        if times.submitted.is_some() && !is_chosen {
+            return times.submitted;
+        }
+        self.parse_or_warn(written, graded)
+    }
+
     /// Returns the latest deadline that the platform has given to the student or to a partner.
     fn platform_deadline(&mut self, source: &Source, graded: &GradedSubmission) -> Option<Timestamp> {
         if !self.uses_platform {
             return None;
         }
-        let mut latest = source.due.as_ref().and_then(|due| self.read(due, graded));
-        if let Some(of_partners) = source.group.as_deref().and_then(|team| self.due_of_teams.get(team)) {
-            for due in of_partners {
+        let mut latest = source.due.as_ref().and_then(|due| self.parse_or_warn(due, graded));
+        if let Some(partner_deadlines) =
+            source.group.as_deref().and_then(|team| self.team_deadlines.get(team))
+        {
+            for due in partner_deadlines {
                 latest = latest.max(self.parse(due));
             }
         }
         latest
     }
 
-    fn due(&self, times: Times, of_platform: Option<Timestamp>) -> Option<Timestamp> {
-        deadline([self.lab_rules.due.as_ref().map(Zoned::timestamp), of_platform, times.extension])
+    fn due(&self, times: Times, platform_due: Option<Timestamp>) -> Option<Timestamp> {
+        deadline([self.lab_rules.due.as_ref().map(Zoned::timestamp), platform_due, times.extension])
     }
 
     fn parse(&self, written: &str) -> Option<Timestamp> {
         Some(WrittenTime::parse(written)?.in_zone(Some(&self.zone))?.timestamp())
     }
 
-    fn read(&mut self, written: &str, graded: &GradedSubmission) -> Option<Timestamp> {
+    fn parse_or_warn(&mut self, written: &str, graded: &GradedSubmission) -> Option<Timestamp> {
         let time = self.parse(written);
         let lab = self.lab;
         let student = &graded.student;

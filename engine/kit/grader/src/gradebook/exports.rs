@@ -21,6 +21,7 @@ use crate::rules::Rules;
 pub(super) const PLATFORMS: [(Platform, &str); 3] =
     [(Platform::Canvas, "canvas"), (Platform::Moodle, "moodle"), (Platform::Brightspace, "brightspace")];
 
+/// A file that a platform can import.
 pub(super) struct Export {
     pub name: String,
     pub text: String,
@@ -39,6 +40,13 @@ struct Column<'a> {
     platform: PlatformColumn<'a>,
 }
 
+/// The assignment that receives a lab's grades.
+struct ImportTarget<'a> {
+    /// The header of its column. `None` if the platform has no such assignment, and offers to create it.
+    header: Option<&'a str>,
+    points_max: f64,
+}
+
 /// A file for a platform's gradebook, in which each student has a grade for each lab.
 struct Table<'a> {
     file_name: String,
@@ -55,15 +63,14 @@ impl Gradebook {
             .iter()
             .filter(|row| row.student.enrollment == Enrollment::Listed || !has_roster)
             .collect();
-        let columns = self.labs.iter().enumerate().map(|(index, lab)| {
-            let title = rules
-                .of(&lab.class.lab)
-                .assignment
-                .as_deref()
-                .unwrap_or(lab.class.title.for_language(language));
-            Column { index, lab, title, platform: PlatformColumn::of(lab, roster, rules) }
-        });
-        let columns: Vec<Column<'_>> = columns.collect();
+        let mut columns = Vec::new();
+        for (index, lab) in self.labs.iter().enumerate() {
+            let title = match &rules.of(&lab.class.lab).assignment {
+                Some(title) => title,
+                None => lab.class.title.for_language(language),
+            };
+            columns.push(Column { index, lab, title, platform: PlatformColumn::of(lab, roster, rules) });
+        }
         let mut files = Vec::new();
         for (platform, name) in PLATFORMS {
             files.extend(self.platform_exports(platform, name, &columns, &rows, roster));
@@ -103,7 +110,7 @@ impl Gradebook {
         }
         let mut rows = rows.to_vec();
         if self.is_of_class && is_used && platform == Platform::Canvas {
-            // A student who was added on the wall is not in Canvas.
+            // A student who was added on the class server is not in Canvas.
             rows.retain(|row| !row.student.canvas_id.is_empty());
         }
         let has_cell = |grade: &Grade| {
@@ -125,7 +132,7 @@ impl Gradebook {
         files
     }
 
-    /// Uploads count only with a roster, which has the IDs that an import needs.
+    /// Whether any submission came through a platform. Without a roster none counts, because an import needs its IDs.
     fn has_uploads_from(&self, platform: Platform) -> bool {
         let submissions = self.labs.iter().flat_map(|lab| &lab.class.submissions);
         let mut sources = submissions.filter_map(|graded| graded.source.as_ref());
@@ -140,16 +147,18 @@ impl Grade {
 }
 
 impl Column<'_> {
-    /// Returns the header and the maximum of the assignment. If the platform has none, it offers to create it.
-    fn assignment(&self, platform: Platform) -> (Option<&str>, f64) {
+    fn target(&self, platform: Platform) -> ImportTarget<'_> {
         let existing = self.platform.assignment(platform);
-        let points_max =
-            existing.and_then(|assignment| assignment.points_max).unwrap_or(f64::from(self.lab.points_max()));
-        (existing.map(|assignment| assignment.header.as_str()), points_max)
+        let points_max = existing.and_then(|assignment| assignment.points_max);
+        ImportTarget {
+            header: existing.map(|assignment| assignment.header.as_str()),
+            points_max: points_max.unwrap_or(f64::from(self.lab.points_max())),
+        }
     }
 
+    /// Formats a student's grade, scaled to an assignment with this maximum.
     fn cell(&self, row: &Row, points_max: f64) -> String {
-        row.grades[self.index].cell(points_max / f64::from(self.lab.points_max().max(1)), "EX")
+        row.grades[self.index].cell(points_max / f64::from(self.lab.points_max().max(1)))
     }
 }
 
@@ -161,82 +170,94 @@ fn tables<'a>(
     rows: &[&'a Row],
     has_cell: &dyn Fn(&Grade) -> bool,
 ) -> Vec<Table<'a>> {
+    let is_listed = |row: &Row, column: &Column<'_>| has_cell(&row.grades[column.index]);
     let mut tables: Vec<Table<'a>> = Vec::new();
     for column in columns {
-        let is_listed = |row: &Row, column: &Column<'_>| has_cell(&row.grades[column.index]);
-        let fits = |table: &Table<'_>| {
-            rows.iter().all(|row| is_listed(row, column) == is_listed(row, table.columns[0]))
+        let listed: Vec<&Row> = rows.iter().copied().filter(|row| is_listed(row, column)).collect();
+        if listed.is_empty() {
+            continue;
+        }
+        if let Some(first) = tables.first_mut()
+            && rows.iter().all(|row| is_listed(row, column) == is_listed(row, first.columns[0]))
+        {
+            first.columns.push(column);
+            continue;
+        }
+        let file_name = if tables.is_empty() {
+            format!("{platform}.csv")
+        } else {
+            format!("{platform}-{}.csv", column.lab.class.lab)
         };
-        let rows: Vec<&Row> = rows.iter().copied().filter(|row| is_listed(row, column)).collect();
-        let file_name = match tables.first_mut() {
-            _ if rows.is_empty() => continue,
-            Some(first) if fits(first) => {
-                first.columns.push(column);
-                continue;
-            }
-            Some(_) => format!("{platform}-{}.csv", column.lab.class.lab),
-            None => format!("{platform}.csv"),
-        };
-        tables.push(Table { file_name, columns: vec![column], rows });
+        tables.push(Table { file_name, columns: vec![column], rows: listed });
     }
     tables
 }
 
-fn csv_line<'a>(first: impl IntoIterator<Item = &'a str>, rest: impl Iterator<Item = String>) -> String {
-    line(&first.into_iter().map(str::to_owned).chain(rest).collect::<Vec<_>>())
-}
-
-/// Canvas requires these five columns in this order. It finds a student by the id, else by the SIS ids, else by the
-/// name. `Points Possible` overwrites the maximum of an assignment, so an existing maximum is kept.
+/// Writes the file for Canvas, which requires the first five columns in this order. It finds a student by the id, else
+/// by the SIS ids, else by the name. `Points Possible` overwrites the maximum of an assignment, so an existing one is kept.
 fn canvas(table: &Table<'_>) -> String {
-    let columns = || table.columns.iter().map(|column| (column, column.assignment(Platform::Canvas)));
-    let titles = columns().map(|(column, (header, _))| header.unwrap_or(column.title).to_owned());
-    let header = csv_line(["Student", "ID", "SIS User ID", "SIS Login ID", "Section"], titles);
-    let maximums =
-        csv_line(["Points Possible", "", "", "", ""], columns().map(|(_, (_, most))| most.to_string()));
-    let students = table.rows.iter().map(|row| {
+    let mut header = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"].map(str::to_owned).to_vec();
+    let mut maximums = ["Points Possible", "", "", "", ""].map(str::to_owned).to_vec();
+    for column in &table.columns {
+        let target = column.target(Platform::Canvas);
+        header.push(target.header.unwrap_or(column.title).to_owned());
+        maximums.push(target.points_max.to_string());
+    }
+    let mut csv = line(&header);
+    csv.push_str(&line(&maximums));
+    for row in &table.rows {
         let Student { name, canvas_id, number, login, section, .. } = &row.student;
-        let ids = [name, canvas_id, number, login, section].map(String::as_str);
-        csv_line(ids, columns().map(|(column, (_, most))| column.cell(row, most)))
-    });
-    [header, maximums].into_iter().chain(students).collect()
+        let mut cells = [name, canvas_id, number, login, section].map(String::clone).to_vec();
+        for column in &table.columns {
+            cells.push(column.cell(row, column.target(Platform::Canvas).points_max));
+        }
+        csv.push_str(&line(&cells));
+    }
+    csv
 }
 
-/// The file for Moodle's gradebook, where the instructor chooses the column that identifies the students.
+/// Writes the file for Moodle's gradebook, where the instructor chooses the column that identifies the students.
 fn moodle(table: &Table<'_>) -> String {
-    let header = csv_line(
-        ["Email address", "ID number", "Username"],
-        table.columns.iter().map(|column| column.title.to_owned()),
-    );
-    let students = table.rows.iter().map(|row| {
+    let mut header = ["Email address", "ID number", "Username"].map(str::to_owned).to_vec();
+    header.extend(table.columns.iter().map(|column| column.title.to_owned()));
+    let mut csv = line(&header);
+    for row in &table.rows {
         let Student { email, number, login, .. } = &row.student;
-        let grades = table.columns.iter().map(|column| column.cell(row, f64::from(column.lab.points_max())));
-        csv_line([email, number, login].map(String::as_str), grades)
-    });
-    [header].into_iter().chain(students).collect()
+        let mut cells = vec![email.clone(), number.clone(), login.clone()];
+        for column in &table.columns {
+            cells.push(column.cell(row, f64::from(column.lab.points_max())));
+        }
+        csv.push_str(&line(&cells));
+    }
+    csv
 }
 
-/// Brightspace finds a student by the number or by the login, and requires a last column of `#`.
+/// Writes the file for Brightspace, which finds a student by the number or by the login, and requires a last column of `#`.
 fn brightspace(table: &Table<'_>) -> String {
-    let by_number = table.rows.iter().all(|row| !row.student.number.is_empty());
-    let columns = || table.columns.iter().map(|column| (column, column.assignment(Platform::Brightspace)));
-    let titles = columns().map(|(column, (header, _))| {
-        header.map_or_else(|| format!("{} Points Grade", column.title), str::to_owned)
-    });
-    let header = csv_line(
-        [if by_number { "OrgDefinedId" } else { "Username" }],
-        titles.chain(["End-of-Line Indicator".to_owned()]),
-    );
-    let students = table.rows.iter().map(|row| {
-        let id = format!("#{}", if by_number { &row.student.number } else { &row.student.login });
-        csv_line(
-            [id.as_str()],
-            columns().map(|(column, (_, most))| column.cell(row, most)).chain(["#".to_owned()]),
-        )
-    });
-    [header].into_iter().chain(students).collect()
+    let has_numbers = table.rows.iter().all(|row| !row.student.number.is_empty());
+    let id_header = if has_numbers { "OrgDefinedId" } else { "Username" };
+    let mut header = vec![id_header.to_owned()];
+    for column in &table.columns {
+        header.push(match column.target(Platform::Brightspace).header {
+            Some(existing) => existing.to_owned(),
+            None => format!("{} Points Grade", column.title),
+        });
+    }
+    header.push("End-of-Line Indicator".to_owned());
+    let mut csv = line(&header);
+    for row in &table.rows {
+        let id = if has_numbers { &row.student.number } else { &row.student.login };
+        let mut cells = vec![format!("#{id}")];
+        for column in &table.columns {
+            cells.push(column.cell(row, column.target(Platform::Brightspace).points_max));
+        }
+        cells.push("#".to_owned());
+        csv.push_str(&line(&cells));
+    }
+    csv
 }
 
+/// Fills a Moodle worksheet with the grades and comments of a lab.
 fn worksheet(
     worksheet: &Worksheet,
     column: &Column<'_>,

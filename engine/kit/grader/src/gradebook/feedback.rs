@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use handlebars::Handlebars;
 use labkit_replay::report::other_version_warning;
 use labkit_reports::report::{CheckReport, GradedSubmission, Outcome, Platform, Verdict};
 use labkit_submission_files::kept::zipped;
@@ -16,11 +17,34 @@ use super::exports::PLATFORMS;
 use super::{Grade, Gradebook, GradedLab, Row, Status};
 use crate::result_paths::file_name;
 
-/// The first is a web page. Canvas shows a file under the name of the student's upload, so it gets plain text.
-const TEMPLATES: [(&str, &str); 2] = [
-    ("page", include_str!("../html/templates/feedback.hbs")),
-    ("text", include_str!("../html/templates/feedback-text.hbs")),
-];
+/// The width at which the lines of a finding are wrapped.
+const FINDING_COLUMNS: usize = 76;
+
+/// Writes feedback as a web page or as plain text.
+struct Renderer {
+    html: Handlebars<'static>,
+    plain: Handlebars<'static>,
+}
+
+impl Renderer {
+    const TEMPLATE: &str = "feedback";
+
+    fn new(language: Language) -> Renderer {
+        let load = |source| labkit_templates::templates(&[(Renderer::TEMPLATE, source)], language);
+        let html = load(include_str!("../html/templates/feedback.hbs"));
+        let mut plain = load(include_str!("../html/templates/feedback-text.hbs"));
+        plain.register_escape_fn(handlebars::no_escape);
+        Renderer { html, plain }
+    }
+
+    /// Renders the file for a platform, or the page in the output folder if there is none.
+    fn render(&self, feedback: &Feedback, platform: Option<Platform>) -> Vec<u8> {
+        // Canvas shows a file under the name of the student's upload, so it gets plain text.
+        let templates = if platform == Some(Platform::Canvas) { &self.plain } else { &self.html };
+        let text = templates.render(Renderer::TEMPLATE, feedback);
+        text.expect("the templates are checked by a test").into_bytes()
+    }
+}
 
 /// The contents of files, by path or by name.
 type Files<N> = Vec<(N, Vec<u8>)>;
@@ -65,54 +89,60 @@ pub struct CheckFeedback {
 impl Gradebook {
     /// Returns each student's page, and the ZIP files by name. A grade that is pending has no feedback yet.
     pub(super) fn feedback(&self, language: Language) -> (Files<PathBuf>, Files<String>) {
-        let pages = labkit_templates::templates(&TEMPLATES[..1], language);
-        let mut texts = labkit_templates::templates(&TEMPLATES[1..], language);
-        texts.register_escape_fn(handlebars::no_escape);
-        let to_bytes = |rendered: Result<String, handlebars::RenderError>| {
-            rendered.expect("the templates are checked by a test").into_bytes()
-        };
-        let mut files = Vec::new();
+        let renderer = Renderer::new(language);
+        let mut pages = Vec::new();
         let mut zips = Vec::new();
         for (index, lab) in self.labs.iter().enumerate() {
-            let mut uploads: BTreeMap<(&str, String), Vec<&Row>> = BTreeMap::new();
-            for row in self.rows.iter().filter(|row| row.grades[index].score.is_some()) {
-                let Some(graded) = lab.submission(&row.grades[index]) else { continue };
-                if let Some(folder) = &lab.folder {
-                    let page = pages.render("page", &Feedback::of(lab, index, &[row], language));
+            let rows: Vec<&Row> = self.rows.iter().filter(|row| row.grades[index].score.is_some()).collect();
+            for &row in &rows {
+                if let Some(folder) = &lab.folder
+                    && lab.submission(&row.grades[index]).is_some()
+                {
                     let path = folder.join("feedback").join(file_name(&row.student.id) + ".html");
-                    files.push((path, to_bytes(page)));
-                }
-                if let Some(name) = name_in_zip(graded) {
-                    uploads.entry(name).or_default().push(row);
+                    pages.push((path, renderer.render(&Feedback::of(lab, index, &[row], language), None)));
                 }
             }
             for (platform, prefix) in PLATFORMS {
-                let mut contents = BTreeMap::new();
-                for ((_, name), rows) in uploads.iter().filter(|((uploaded_to, _), _)| *uploaded_to == prefix)
-                {
-                    let feedback = Feedback::of(lab, index, rows, language);
-                    let rendered = match platform {
-                        Platform::Canvas => texts.render("text", &feedback),
-                        _ => pages.render("page", &feedback),
-                    };
-                    contents.insert(name.as_str(), to_bytes(rendered));
+                let mut files = BTreeMap::new();
+                for (name, authors) in authors_by_file(lab, index, &rows, platform) {
+                    let feedback = Feedback::of(lab, index, &authors, language);
+                    files.insert(name, renderer.render(&feedback, Some(platform)));
                 }
-                if !contents.is_empty() {
-                    let entries =
-                        contents.iter().map(|(name, content)| (*name, content.as_slice())).collect();
-                    zips.push((format!("feedback/{prefix}-{}.zip", lab.class.lab), zipped(entries)));
+                if !files.is_empty() {
+                    let entries = files.iter().map(|(name, content)| (name.as_str(), content.as_slice()));
+                    zips.push((
+                        format!("feedback/{prefix}-{}.zip", lab.class.lab),
+                        zipped(entries.collect()),
+                    ));
                 }
             }
         }
-        (files, zips)
+        (pages, zips)
     }
 }
 
-/// Returns the platform's prefix, and the name under which it gives a file to the submission's authors.
-fn name_in_zip(graded: &GradedSubmission) -> Option<(&'static str, String)> {
-    let source = graded.source.as_ref()?;
-    let (platform, prefix) =
-        PLATFORMS.into_iter().find(|(platform, _)| source.platform == Some(*platform))?;
+/// Groups the students who submitted through a platform by the name of their feedback file. A team shares one file.
+fn authors_by_file<'a>(
+    lab: &GradedLab,
+    index: usize,
+    rows: &[&'a Row],
+    platform: Platform,
+) -> BTreeMap<String, Vec<&'a Row>> {
+    let mut authors: BTreeMap<String, Vec<&Row>> = BTreeMap::new();
+    for &row in rows {
+        if let Some(graded) = lab.submission(&row.grades[index])
+            && let Some(name) = name_in_zip(graded, platform)
+        {
+            authors.entry(name).or_default().push(row);
+        }
+    }
+    authors
+}
+
+/// Returns the name that a file must have for a platform to give it to the authors of a submission. Returns `None` if
+/// the submission did not come through that platform.
+fn name_in_zip(graded: &GradedSubmission, platform: Platform) -> Option<String> {
+    let source = graded.source.as_ref().filter(|source| source.platform == Some(platform))?;
     let upload = source.upload.as_deref()?;
     let own_name = PlatformName::of_file(upload)?.file;
     let start = upload.strip_suffix(own_name)?;
@@ -123,21 +153,21 @@ fn name_in_zip(graded: &GradedSubmission) -> Option<(&'static str, String)> {
         _ if own_name.is_empty() => format!("{start}/feedback.html"),
         _ => format!("{start}feedback.html"),
     };
-    Some((prefix, name))
+    Some(name)
 }
 
 impl Feedback {
     /// Describes the submission of one student or of a team. A team's page shows nothing that applies to only some members.
     pub(super) fn of(lab: &GradedLab, index: usize, rows: &[&Row], language: Language) -> Feedback {
         let grade = &rows[0].grades[index];
-        let nothing = GradedSubmission::absent("", lab.class.points_max, Vec::new());
-        let graded = lab.submission(grade).unwrap_or(&nothing);
+        let no_submission = GradedSubmission::absent("", lab.class.points_max, Vec::new());
+        let graded = lab.submission(grade).unwrap_or(&no_submission);
         let mut score = grade.score.unwrap_or(0.0);
-        let mut parts = lab.parts(grade);
-        let mut most = lab.points_max();
-        if rows.iter().any(|row| lab.parts(&row.grades[index]) != parts) {
+        let mut parts = lab.explain_score(grade);
+        let mut points_max = lab.points_max();
+        if rows.iter().any(|row| lab.explain_score(&row.grades[index]) != parts) {
             score = f64::from(graded.points);
-            most = graded.points_max;
+            points_max = graded.points_max;
             parts = vec![text!(
                 "These are the points of your team's checks. Your own grade is in the gradebook."
             )];
@@ -178,7 +208,7 @@ impl Feedback {
             language: language.code().to_owned(),
             title: lab.class.title.in_language(language),
             student: rows.iter().map(name).collect::<Vec<_>>().join(", "),
-            score: format!("{score} / {most}"),
+            score: format!("{score} / {points_max}"),
             parts: parts.iter().map(|part| part.in_language(language)).collect(),
             notes,
             written: written.collect(),
@@ -188,8 +218,6 @@ impl Feedback {
         }
     }
 }
-
-const FINDING_COLUMNS: usize = 76;
 
 impl CheckFeedback {
     fn of(check: &CheckReport, language: Language) -> CheckFeedback {
@@ -208,7 +236,7 @@ impl CheckFeedback {
 
 impl GradedLab {
     /// Explains a score, in sentences.
-    fn parts(&self, grade: &Grade) -> Vec<Text> {
+    fn explain_score(&self, grade: &Grade) -> Vec<Text> {
         let mut parts = Vec::new();
         let graded = self.submission(grade);
         if let Some(graded) = graded {
@@ -241,7 +269,7 @@ impl GradedLab {
 
     /// Explains a score in one line, for a platform's comment field.
     pub(super) fn comment(&self, grade: &Grade, language: Language) -> String {
-        Text::joined(&self.parts(grade), " ").in_language(language)
+        Text::joined(&self.explain_score(grade), " ").in_language(language)
     }
 }
 

@@ -21,7 +21,9 @@ use super::{
 use crate::rules::{KnownLab, Rules};
 use crate::stored::write_together;
 
-const JSON: &str = "gradebook.json";
+const JSON_FILE: &str = "gradebook.json";
+/// The cell of an excused student, as Canvas spells it.
+const EXCUSED: &str = "EX";
 
 /// The content of `gradebook.json`.
 #[derive(Debug, Serialize, Deserialize)]
@@ -86,7 +88,7 @@ impl PreviousGrade<'_> {
 
 impl StoredGradebook {
     pub fn path(out: &Path) -> PathBuf {
-        out.join(JSON)
+        out.join(JSON_FILE)
     }
 
     /// Reads the gradebook of an earlier run, if there is one.
@@ -160,11 +162,7 @@ impl Gradebook {
         let (pages, zips) = self.feedback(language);
         let (alternatives, exports): (Vec<_>, Vec<_>) =
             self.exports(roster, rules, language).into_iter().partition(|export| export.is_alternative);
-        let uncompared = exports.iter().filter(|export| !export.is_compared);
-        let names: Vec<&str> = uncompared.map(|export| export.name.as_str()).collect();
-        let warning = (!names.is_empty()).then(|| {
-            text!("{files}: importing also replaces the grades that you entered by hand, because labkit cannot see the platform's grades. To keep them, add each assignment's Moodle worksheet to the downloads, or pass the grades from Canvas or Brightspace as --roster, and grade again", files = names.join(", "))
-        });
+        let warning = warn_of_blind_imports(&exports);
         let file = |export: Export| (out.join("import").join(export.name), export.text.into_bytes());
         let zips = zips.into_iter().map(|(name, content)| (out.join(name), content));
         let mut files: Vec<_> = exports.into_iter().map(file).chain(zips).collect();
@@ -180,16 +178,26 @@ impl Gradebook {
         // Replaced last, so that a run that is killed here reports the same changes again.
         files.push((StoredGradebook::path(out), self.to_json(rules, changes, language).into_bytes()));
         let has_changed = write_together(&files)?;
-        let current: BTreeSet<&PathBuf> = files.iter().map(|(path, _)| path).collect();
-        // The files of an earlier run would bring old grades back.
-        let worksheets =
-            roster.worksheets.iter().map(|worksheet| out.join("import").join(&worksheet.file_name));
-        self.possible_files(out)
-            .chain(worksheets)
-            .filter(|path| !current.contains(path) && path.exists())
-            .try_for_each(fs::remove_file)?;
+        self.remove_stale_files(out, roster, &files.iter().map(|(path, _)| path).collect())?;
         let imports = files.into_iter().map(|(path, _)| path).zip(has_changed).take(import_count).collect();
         Ok(WrittenFiles { gradebook, answer_sheet, imports, warning })
+    }
+
+    /// Removes the files of an earlier run that this one has not written, because they would bring old grades back.
+    fn remove_stale_files(
+        &self,
+        out: &Path,
+        roster: &Roster,
+        current: &BTreeSet<&PathBuf>,
+    ) -> io::Result<()> {
+        let worksheets =
+            roster.worksheets.iter().map(|worksheet| out.join("import").join(&worksheet.file_name));
+        for path in self.possible_files(out).chain(worksheets) {
+            if !current.contains(&path) && path.exists() {
+                fs::remove_file(path)?;
+            }
+        }
+        Ok(())
     }
 
     /// Returns the tables and the feedback that any run for these labs may have written.
@@ -203,6 +211,7 @@ impl Gradebook {
             paths.push(out.join(format!("import/{platform}.csv")));
         }
         for folder in self.labs.iter().filter_map(|lab| lab.folder.as_ref()) {
+            // A lab without feedback has no such folder.
             let Ok(entries) = fs::read_dir(folder.join("feedback")) else { continue };
             let pages = entries.flatten().map(|entry| entry.path());
             paths.extend(pages.filter(|path| path.extension().is_some_and(|ending| ending == "html")));
@@ -211,33 +220,11 @@ impl Gradebook {
     }
 
     pub fn to_json(&self, rules: &Rules, changes: &[Change], language: Language) -> String {
-        let labs = self.labs.iter().map(|lab| StoredLab {
-            name: lab.class.lab.clone(),
-            title: lab.class.title.clone(),
-            points_max: lab.points_max(),
-            weight: lab.weight,
-            due: lab.due,
-            version: lab.version.clone(),
-            has_grades_of_other_release: lab
-                .class
-                .submissions
-                .iter()
-                .any(GradedSubmission::is_from_other_release),
-            has_provisional_grades: lab
-                .class
-                .submissions
-                .iter()
-                .any(|graded| graded.needs_retry() || graded.choice.is_some()),
-            clusters: lab.class.clusters(),
-            copies: lab.class.copies(),
-        });
-        let has_policy = rules.is_from_file;
-        let students = self.rows.clone();
         let stored = StoredGradebook {
             made_with: Release::current(),
-            has_policy,
-            labs: labs.collect(),
-            students,
+            has_policy: rules.is_from_file,
+            labs: self.labs.iter().map(StoredLab::of).collect(),
+            students: self.rows.clone(),
             changes: changes.to_vec(),
             to_review: self.reviews(language),
         };
@@ -258,7 +245,7 @@ impl Gradebook {
         for row in &self.rows {
             let Student { id, name, email, section, .. } = &row.student;
             let mut cells = vec![format_id(id), name.clone(), email.clone(), format_id(section)];
-            cells.extend(row.grades.iter().map(|grade| grade.cell(1.0, "EX")));
+            cells.extend(row.grades.iter().map(|grade| grade.cell(1.0)));
             cells.push(row.total_percent.map(|total| total.to_string()).unwrap_or_default());
             cells.push(self.notes(row, has_roster, language).join("; "));
             out.push_str(&line(&cells));
@@ -289,10 +276,43 @@ impl Gradebook {
     }
 }
 
+/// Names the imports that may replace grades which labkit has not seen.
+fn warn_of_blind_imports(exports: &[Export]) -> Option<Text> {
+    let uncompared = exports.iter().filter(|export| !export.is_compared);
+    let names: Vec<&str> = uncompared.map(|export| export.name.as_str()).collect();
+    if names.is_empty() {
+        return None;
+    }
+    let files = names.join(", ");
+    Some(text!(
+        "{files}: importing also replaces the grades that you entered by hand, because labkit cannot see the platform's grades. To keep them, add each assignment's Moodle worksheet to the downloads, or pass the grades from Canvas or Brightspace as --roster, and grade again"
+    ))
+}
+
+impl StoredLab {
+    fn of(lab: &GradedLab) -> StoredLab {
+        let submissions = &lab.class.submissions;
+        let is_provisional = |graded: &GradedSubmission| graded.needs_retry() || graded.choice.is_some();
+        StoredLab {
+            name: lab.class.lab.clone(),
+            title: lab.class.title.clone(),
+            points_max: lab.points_max(),
+            weight: lab.weight,
+            due: lab.due,
+            version: lab.version.clone(),
+            has_grades_of_other_release: submissions.iter().any(GradedSubmission::is_from_other_release),
+            has_provisional_grades: submissions.iter().any(is_provisional),
+            clusters: lab.class.clusters(),
+            copies: lab.class.copies(),
+        }
+    }
+}
+
 impl GradedLab {
+    /// Lists what is unusual about a grade, for the column `notes`.
     fn remarks(&self, grade: &Grade, language: Language) -> Vec<String> {
         let graded = self.submission(grade);
-        let as_played = graded.and_then(|graded| graded.points_as_played);
+        let points_as_played = graded.and_then(|graded| graded.points_as_played);
         let mut notes = Vec::new();
         if let Some(lowered) = LoweredGrade::of(self, grade) {
             notes.push(lowered.describe(language));
@@ -305,14 +325,14 @@ impl GradedLab {
             } else if graded.is_from_other_release() {
                 let release = &graded.made_with;
                 notes.push(text!("graded with labkit {release}"));
-            } else if as_played.is_none() && graded.notes(language).next().is_some() {
+            } else if points_as_played.is_none() && graded.notes(language).next().is_some() {
                 notes.push(text!("see the warning in the report"));
             }
         }
         if let Some(work) = self.unsettled(grade) {
             notes.extend(versions::notes(work));
         }
-        let mut remarks = grade.remarks(as_played, language);
+        let mut remarks = grade.remarks(points_as_played, language);
         remarks.extend(notes.iter().map(|note| note.in_language(language)));
         remarks
     }
@@ -320,15 +340,15 @@ impl GradedLab {
 
 impl Grade {
     /// Formats the score on another scale. The cell is empty if there is no score.
-    pub(super) fn cell(&self, scale: f64, excused: &str) -> String {
+    pub(super) fn cell(&self, scale: f64) -> String {
         match self.score {
             Some(score) => super::rounded(score * scale).to_string(),
-            None if self.status == Status::Excused => excused.to_owned(),
+            None if self.status == Status::Excused => EXCUSED.to_owned(),
             None => String::new(),
         }
     }
 
-    fn remarks(&self, as_played: Option<u32>, language: Language) -> Vec<String> {
+    fn remarks(&self, points_as_played: Option<u32>, language: Language) -> Vec<String> {
         let count = self.days_late;
         let percent = self.penalty_percent;
 
@@ -345,7 +365,7 @@ impl Grade {
             remarks.push(late.in_language(language));
         }
         if self.status == Status::Graded
-            && let Some(points) = as_played
+            && let Some(points) = points_as_played
         {
             remarks.push(text!("{points} points with the variants of another id").in_language(language));
         }

@@ -1,4 +1,5 @@
-//! Lists the grades that need a person. An override of the points settles a grade.
+//! Lists the grades that the instructor should look at, with the reasons. A grade whose points the instructor has
+//! overridden is never listed.
 
 use std::collections::BTreeMap;
 
@@ -43,7 +44,8 @@ impl Concern {
         Concern { lab: lab.class.lab.clone(), students, reason, affects_grade: true, remedy: None }
     }
 
-    /// It changes with the reason, so a concern that was settled returns if there is something new to it.
+    /// Returns the key under which the concern is remembered as settled. It changes with the reason, so a settled
+    /// concern returns if there is something new to it.
     pub fn id(&self) -> String {
         format!("{:016x}", fnv1a(format!("{}\0{:?}\0{}", self.lab, self.students, self.reason.en).as_bytes()))
     }
@@ -69,9 +71,10 @@ impl Review {
 }
 
 impl Gradebook {
-    /// Possible copies are not included, because [`labkit_reports::report::ClassReport::copies`] lists them with their evidence.
+    /// Groups the open concerns by lab and reason. Possible copies are not included, because
+    /// [`labkit_reports::report::ClassReport::copies`] lists them with their evidence.
     pub fn reviews(&self, language: Language) -> Vec<Review> {
-        // The keys sort the reviews by lab and reason.
+        // The keys put the reviews that affect a grade first, and then sort by lab and reason.
         let mut groups = BTreeMap::new();
         for (index, concern) in self.grade_concerns().filter(|(_, concern)| !self.is_settled(concern)) {
             let Concern { lab, students, reason, affects_grade, .. } = concern;
@@ -94,13 +97,13 @@ impl Gradebook {
     pub(super) fn grade_concerns(&self) -> impl Iterator<Item = (usize, Concern)> {
         let has_roster = self.has_roster();
         self.labs.iter().enumerate().flat_map(move |(index, lab)| {
-            let concerns = of_lab(lab, index, &self.rows, has_roster);
+            let concerns = lab_concerns(lab, index, &self.rows, has_roster);
             concerns.into_iter().map(move |concern| (index, concern))
         })
     }
 }
 
-fn of_lab(lab: &GradedLab, index: usize, rows: &[Row], has_roster: bool) -> Vec<Concern> {
+fn lab_concerns(lab: &GradedLab, index: usize, rows: &[Row], has_roster: bool) -> Vec<Concern> {
     // A student counts as absent with a reason if, for example, the upload has only other labs.
     let absent = lab.class.submissions.iter().filter(|graded| graded.outcome == Outcome::Absent);
     let reasons_of_absence: BTreeMap<&String, &String> =
@@ -114,18 +117,18 @@ fn of_lab(lab: &GradedLab, index: usize, rows: &[Row], has_roster: bool) -> Vec<
         if grade.status != Status::Excused
             && let Some(graded) = lab.submission(grade)
         {
-            concerns.extend(of_submission(lab, row, grade, graded, has_roster));
+            concerns.extend(submission_concerns(lab, row, grade, graded, has_roster));
         } else if grade.status == Status::Absent
             && let Some(reason) = reasons_of_absence.get(&row.student.id)
         {
             concerns.push(Concern::new(lab, row, Text::plain(*reason)));
         }
-        concerns.extend(in_platform(grade).map(|reason| Concern::new(lab, row, reason)));
+        concerns.extend(describe_platform_conflict(grade).map(|reason| Concern::new(lab, row, reason)));
     }
     concerns
 }
 
-fn of_submission(
+fn submission_concerns(
     lab: &GradedLab,
     row: &Row,
     grade: &Grade,
@@ -134,16 +137,19 @@ fn of_submission(
 ) -> Vec<Concern> {
     let concern = |reason: Text| Concern::new(lab, row, reason);
     let mut concerns = Vec::new();
-    concerns.extend(failure(graded).map(concern));
-    concerns.extend(unmarked(grade).map(|reason| Concern { remedy: Some(Remedy::Mark), ..concern(reason) }));
-    concerns.extend(urgent(lab, row, grade, graded, has_roster).map(concern));
+    concerns.extend(describe_failure(graded).map(concern));
+    concerns.extend(
+        describe_unmarked_answer(grade)
+            .map(|reason| Concern { remedy: Some(Remedy::Mark), ..concern(reason) }),
+    );
+    concerns.extend(grade_affecting_reasons(lab, row, grade, graded, has_roster).map(concern));
     concerns.extend(
         remarks(graded).into_iter().map(|reason| Concern { affects_grade: false, ..concern(reason) }),
     );
     concerns
 }
 
-fn unmarked(grade: &Grade) -> Option<Text> {
+fn describe_unmarked_answer(grade: &Grade) -> Option<Text> {
     let mark = grade.written.iter().find(|mark| mark.valid_points().is_none())?;
     let file = AnswerSheet::FILE;
     let most = mark.points_max;
@@ -153,7 +159,8 @@ fn unmarked(grade: &Grade) -> Option<Text> {
     })
 }
 
-fn urgent(
+/// Returns the reasons why the points of a submission may be wrong, or may not reach the student.
+fn grade_affecting_reasons(
     lab: &GradedLab,
     row: &Row,
     grade: &Grade,
@@ -162,15 +169,6 @@ fn urgent(
 ) -> impl Iterator<Item = Text> {
     let points = graded.points;
     let most = graded.points_max;
-    let now = grade.score.map(|score| lab.percent(score));
-    let best =
-        grade.earlier_percents.iter().copied().reduce(f64::max).zip(now).filter(|(best, now)| best > now);
-    // In a class, no work replaces better work. If a late score falls, the instructor has set a deadline or a penalty.
-    let is_by_policy = grade.penalty_percent > 0.0 && graded.source.as_ref().is_some_and(Source::is_of_class);
-    let fallen = match best {
-        Some((best, now)) if !is_by_policy => Some(text!("the score has fallen from {best}% to {now}%")),
-        _ => None,
-    };
     let lowered =
         LoweredGrade::of(lab, grade).map(|lowered| in_each_language(|language| lowered.describe(language)));
     let reasons = [
@@ -178,16 +176,26 @@ fn urgent(
         (has_roster && row.student.enrollment == Enrollment::Unlisted).then(|| text!("not on the roster")),
         graded.is_outdated.then(|| text!("{points}/{most} is from an earlier version of the lab; grade the submission again, or add an override")),
         graded.points_as_played.map(|points| text!("{points} points with the variants of another id")),
-        lowered.or(fallen),
+        lowered.or_else(|| describe_fall(lab, grade, graded)),
     ];
     reasons.into_iter().flatten()
+}
+
+/// Reports a score that is below the best one of the earlier runs.
+fn describe_fall(lab: &GradedLab, grade: &Grade, graded: &GradedSubmission) -> Option<Text> {
+    let now = lab.percent(grade.score?);
+    let best = grade.earlier_percents.iter().copied().reduce(f64::max)?;
+    // In a class, no work replaces better work. If a late score falls, the instructor has set a deadline or a penalty.
+    let is_by_policy = grade.penalty_percent > 0.0 && graded.source.as_ref().is_some_and(Source::is_of_class);
+    (best > now && !is_by_policy).then(|| text!("the score has fallen from {best}% to {now}%"))
 }
 
 fn in_each_language(write: impl Fn(Language) -> Text) -> Text {
     Text::from_fn(Language::built_in(), |language| write(language).in_language(language))
 }
 
-fn failure(graded: &GradedSubmission) -> Option<Text> {
+/// Explains why the grader has failed on a submission, and what the instructor can do.
+fn describe_failure(graded: &GradedSubmission) -> Option<Text> {
     let failure = graded.failure()?;
     let outcome = Text::from_fn(Language::built_in(), |language| failure.outcome.word(language));
     let why = failure.problem;
@@ -202,7 +210,8 @@ fn failure(graded: &GradedSubmission) -> Option<Text> {
     Some(Text::joined(&parts, ". "))
 }
 
-fn in_platform(grade: &Grade) -> Option<Text> {
+/// Explains what an import does to a grade that the learning platform has already.
+fn describe_platform_conflict(grade: &Grade) -> Option<Text> {
     match &grade.kept_in_platform {
         Some(there) if grade.status == Status::Excused => {
             Some(text!("excused, but the platform has the grade {there}, which no import can remove"))
@@ -219,7 +228,7 @@ fn in_platform(grade: &Grade) -> Option<Text> {
     }
 }
 
-/// The notes and warnings of a report, without those that [`urgent`] covers or that every student has after an edit of the lab.
+/// The notes and warnings of a report, without those that [`grade_affecting_reasons`] covers or that every student has after an edit of the lab.
 fn remarks(graded: &GradedSubmission) -> Vec<Text> {
     if graded.is_outdated || graded.points_as_played.is_some() {
         return Vec::new();

@@ -1,8 +1,8 @@
 //! `written-answers.csv`, in which the instructor enters points and comments for the written answers of the whole class.
 //!
 //! A row is identified by a digest of the lab, the question and the answer. So sorting the rows changes nothing, the
-//! members of a team share a row, and a changed answer needs new points. A class keeps its marks in its own folder, where the
-//! wall and every sheet of the class meet.
+//! members of a team share a row, and a changed answer needs new points. A class keeps its marks in its own folder, which
+//! collects those from the instructor's page and from every spreadsheet.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -23,9 +23,11 @@ use crate::stored::{lock, read_json, write_synced};
 /// The sheet in the folder of a class.
 pub const MARKS: &str = "marks.json";
 
+/// Maximum number of rows above the header.
 const TITLE_ROWS_MAX: usize = 5;
 const HEADER: [&str; 8] = ["lab", "question", "student", "answer", "points", "points_max", "comment", "key"];
-const STUDENT_COLUMN: usize = 2;
+/// Tells spreadsheets that the file is UTF-8.
+const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// The points and comments that the instructor has entered, by key.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -66,7 +68,7 @@ impl Grade {
     }
 }
 
-/// In a spreadsheet, an apostrophe keeps a comment from being taken for a formula.
+/// Removes the apostrophe that keeps a spreadsheet from taking a comment for a formula.
 fn without_apostrophe(comment: &str) -> &str {
     comment.strip_prefix('\'').filter(|rest| rest.starts_with(['=', '+', '-', '@'])).unwrap_or(comment)
 }
@@ -112,18 +114,15 @@ impl AnswerSheet {
         };
         let mut sheet = AnswerSheet::default();
         let mut problems = Vec::new();
-        let mut report = |row: &Record, message| problems.push(table.problem(row, message));
         for row in &rows {
             let cell = row.cell(Some(columns.points));
             let comment = row.cell(Some(columns.comment));
             let points = parse_number(cell).filter(|points| *points >= 0.0);
             if points.is_none() && !cell.is_empty() {
-                report(
-                    row,
-                    text!(
-                        "`{cell}` is not a number of points; enter a number such as 2.5, or leave the cell empty"
-                    ),
+                let message = text!(
+                    "`{cell}` is not a number of points; enter a number such as 2.5, or leave the cell empty"
                 );
+                problems.push(table.problem(row, message));
             }
             sheet.0.insert(
                 row.cell(Some(columns.key)).to_lowercase(),
@@ -158,26 +157,32 @@ impl AnswerSheet {
     }
 
     /// Adds what was entered into a spreadsheet since the run that wrote it, and the marks that only that run knows. Returns
-    /// their number. An empty row changes nothing, because the answer may have been marked on the wall in the meantime.
+    /// their number. An empty row changes nothing, because the answer may have been marked on the instructor's page in the meantime.
     pub fn take_over(&mut self, spreadsheet: &AnswerSheet, previous: Option<&StoredGradebook>) -> usize {
         let marks = previous.into_iter().flat_map(StoredGradebook::written_marks);
-        let written: BTreeMap<_, _> = marks.map(|mark| (&mark.key, mark.marking())).collect();
-        let unknown = written
-            .iter()
-            .map(|(key, marking)| (*key, marking))
-            .filter(|(key, _)| !self.0.contains_key(*key));
-        let is_as_written = |key: &String, marking: &Marking| {
-            written.get(key).is_some_and(|before| {
+        let exported: BTreeMap<&String, Marking> = marks.map(|mark| (&mark.key, mark.marking())).collect();
+        let empty = Marking::default();
+
+        let mut changes = BTreeMap::new();
+        for (&key, marking) in &exported {
+            if !self.0.contains_key(key) && *marking != empty {
+                changes.insert(key, marking);
+            }
+        }
+        for (key, marking) in &spreadsheet.0 {
+            let is_unedited = exported.get(key).is_some_and(|before| {
                 before.points == marking.points && without_apostrophe(&before.comment) == marking.comment
-            })
-        };
-        let edited = spreadsheet.0.iter().filter(|(key, marking)| !is_as_written(key, marking));
-        let mut new: BTreeMap<_, _> =
-            unknown.chain(edited).filter(|(_, marking)| **marking != Marking::default()).collect();
-        new.retain(|key, marking| self.0.get(*key) != Some(marking));
-        let count = new.len();
-        self.0.extend(new.into_iter().map(|(key, marking)| (key.clone(), marking.clone())));
-        count
+            });
+            if !is_unedited && *marking != empty {
+                changes.insert(key, marking);
+            }
+        }
+        changes.retain(|key, marking| self.0.get(*key) != Some(marking));
+
+        for (key, marking) in &changes {
+            self.set(key, (*marking).clone());
+        }
+        changes.len()
     }
 
     /// Returns the marks for a submission's answers. Those of the previous gradebook replace missing rows.
@@ -228,44 +233,65 @@ impl AnswerSheet {
     }
 }
 
+/// One answer in the sheet.
+struct SheetRow<'a> {
+    lab: &'a str,
+    question: String,
+    /// The ids of all students who gave the answer, separated by commas.
+    students: String,
+    answer: &'a str,
+    mark: &'a WrittenMark,
+}
+
+impl SheetRow<'_> {
+    /// Formats the cells in the order of [`HEADER`].
+    fn to_csv(&self) -> String {
+        line(&[
+            self.lab.to_owned(),
+            self.question.clone(),
+            self.students.clone(),
+            self.answer.to_owned(),
+            self.mark.points.map(|points| points.to_string()).unwrap_or_default(),
+            self.mark.points_max.to_string(),
+            self.mark.comment.clone(),
+            self.mark.key.clone(),
+        ])
+    }
+}
+
 impl Gradebook {
     /// Returns the sheet with the answers to each question next to each other, or `None` if there are no answers.
     pub(super) fn answer_sheet(&self, language: Language) -> Option<String> {
         let mut out = String::new();
         for (index, lab) in self.labs.iter().enumerate() {
-            out.extend(self.sheet_rows(index, lab, language).iter().map(|cells| line(cells)));
+            out.extend(self.sheet_rows(index, lab, language).iter().map(SheetRow::to_csv));
         }
-        (!out.is_empty()).then(|| format!("\u{feff}{}{out}", line(&HEADER.map(str::to_owned))))
+        (!out.is_empty()).then(|| format!("{BYTE_ORDER_MARK}{}{out}", line(&HEADER.map(str::to_owned))))
     }
 
-    /// Returns the cells for one lab, by question and then by student. Students with the same answer share a row.
-    fn sheet_rows(&self, index: usize, lab: &GradedLab, language: Language) -> Vec<Vec<String>> {
-        let mut rows: Vec<(&str, Vec<String>)> = Vec::new();
+    /// Returns the rows for one lab, by question and then by student. Students with the same answer share a row.
+    fn sheet_rows<'a>(&'a self, index: usize, lab: &'a GradedLab, language: Language) -> Vec<SheetRow<'a>> {
+        let mut rows: Vec<SheetRow<'a>> = Vec::new();
         let mut row_of_key: BTreeMap<&str, usize> = BTreeMap::new();
         for Row { student, grades, .. } in &self.rows {
             let grade = &grades[index];
             let Some(work) = lab.submission(grade).and_then(|graded| graded.work.as_ref()) else { continue };
             for (mark, answer) in grade.written.iter().zip(work.written.values()) {
                 if let Some(&shared) = row_of_key.get(mark.key.as_str()) {
-                    let (_, cells) = &mut rows[shared];
-                    cells[STUDENT_COLUMN] += &format!(", {}", student.id);
+                    rows[shared].students += &format!(", {}", student.id);
                     continue;
                 }
-                let cells = vec![
-                    lab.class.lab.clone(),
-                    answer.question.in_language(language),
-                    id_cell(&student.id),
-                    answer.text.clone(),
-                    mark.points.map(|points| points.to_string()).unwrap_or_default(),
-                    mark.points_max.to_string(),
-                    mark.comment.clone(),
-                    mark.key.clone(),
-                ];
                 row_of_key.insert(&mark.key, rows.len());
-                rows.push((&mark.question, cells));
+                rows.push(SheetRow {
+                    lab: &lab.class.lab,
+                    question: answer.question.in_language(language),
+                    students: id_cell(&student.id),
+                    answer: &answer.text,
+                    mark,
+                });
             }
         }
-        rows.sort_by_key(|(question, _)| *question);
-        rows.into_iter().map(|(_, cells)| cells).collect()
+        rows.sort_by(|a, b| a.mark.question.cmp(&b.mark.question));
+        rows
     }
 }

@@ -1,4 +1,7 @@
-//! Replays the versions that [`choose`] asks for, and describes its decision. The caller runs the replays.
+//! Decides which of a student's work counts, if there are several versions or a separately submitted file.
+//!
+//! [`choose`] names the versions to replay, and the caller runs the replays. This module turns the decision into an
+//! [`Assessment`].
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,29 +31,34 @@ pub struct Assessment {
     pub result: GradeResult,
     /// With the time of the work that counts.
     pub source: Option<Source>,
-    /// `None` if the submission has no history, or if its grade is pending.
+    /// Which version counts. `None` if the submission has no history, or if its grade is pending.
     pub choice: Option<WorkChoice>,
     /// The failure of other work, which might earn more.
     pub failed_replay: Option<FailedReplay>,
-    /// That of the version whose claim was not confirmed.
+    /// Where the replay departed from the student's own run, if a version earned fewer points than it claimed.
     pub divergence: Option<Divergence>,
     pub warnings: Vec<Text>,
-    /// The share of its points that the result keeps.
+    /// The share of its points that the result keeps after the late penalty.
     share: f64,
     /// The version that counts, if it has a penalty. It is listed if a separate file with fewer points displaces it.
-    penalized: Option<UncountedWork>,
-    /// Empty if the submission has no history.
+    late_version: Option<UncountedWork>,
+    /// The written answers that count. Empty if the submission has no history.
     written: Written,
 }
 
 /// Grades a submission, or one of its versions. An error stops grading.
-type Grade<'a, E> = dyn FnMut(&StudentSubmission, Option<Version>) -> Result<Response, E> + 'a;
+type GradeFn<'a, E> = dyn FnMut(&StudentSubmission, Option<Version>) -> Result<Response, E> + 'a;
 
-/// The versions that were replayed.
-type Replayed = BTreeMap<Version, (Candidate, GradeResult)>;
+/// A version with the result of its replay.
+struct ReplayedVersion {
+    candidate: Candidate,
+    result: GradeResult,
+}
+
+type ReplayedVersions = BTreeMap<Version, ReplayedVersion>;
 
 /// Grades the work that counts for a student.
-pub fn assess<E>(submitted: &StudentSubmission, grade: &mut Grade<'_, E>) -> Result<Assessment, E> {
+pub fn assess<E>(submitted: &StudentSubmission, grade: &mut GradeFn<'_, E>) -> Result<Assessment, E> {
     let mut assessment = match grade(submitted, None)? {
         Response::Result(result) => Assessment::of(submitted, result),
         Response::History(history) => assess_history(submitted, &history, grade)?,
@@ -58,7 +66,7 @@ pub fn assess<E>(submitted: &StudentSubmission, grade: &mut Grade<'_, E>) -> Res
     if let Some(upload) = &submitted.separate_upload
         && assessment.result.failure().is_none()
     {
-        assessment.compare_with(upload, assess(&upload.submission, grade)?);
+        assessment.weigh_against_upload(upload, assess(&upload.submission, grade)?);
     }
     if let (GradeResult::Report(replay), Some(choice)) = (&mut assessment.result, &mut assessment.choice) {
         let Written { answers, penalties, .. } = std::mem::take(&mut assessment.written);
@@ -70,18 +78,19 @@ pub fn assess<E>(submitted: &StudentSubmission, grade: &mut Grade<'_, E>) -> Res
     Ok(assessment)
 }
 
+/// Replays versions until [`choose`] has decided which one counts, or has found that it cannot decide yet.
 fn assess_history<E>(
     submitted: &StudentSubmission,
     history: &History,
-    grade: &mut Grade<'_, E>,
+    grade: &mut GradeFn<'_, E>,
 ) -> Result<Assessment, E> {
     let terms = &submitted.terms;
     let is_exam = terms.is_exam(&history.candidates);
     let share = |candidate: &Candidate| terms.share(candidate, is_exam);
     let policy = Policy { is_exam, points_max: history.points_max, share: &share, accepted: terms.accepted };
-    let mut replayed = Replayed::new();
+    let mut replayed = ReplayedVersions::new();
     let mut replays = BTreeMap::new();
-    let open = loop {
+    loop {
         match choose(&history.candidates, &policy, &replays) {
             Choice::Replay(candidate) => {
                 let Response::Result(result) = grade(submitted, Some(candidate.version))? else {
@@ -90,25 +99,26 @@ fn assess_history<E>(
                 let replay =
                     if result.failure().is_some() { Replay::Failed } else { Replay::Points(result.points()) };
                 replays.insert(candidate.version, replay);
-                replayed.insert(candidate.version, (candidate, result));
+                replayed.insert(candidate.version, ReplayedVersion { candidate, result });
             }
-            Choice::Open(candidate) => break candidate.version,
-            Choice::Decided(decision) => return Ok(describe(submitted, history, &decision, replayed)),
+            Choice::Open(candidate) => {
+                return Ok(Assessment::of(submitted, take_result(&mut replayed, candidate.version)));
+            }
+            Choice::Decided(decision) => return Ok(assess_decision(submitted, history, &decision, replayed)),
         }
-    };
-    Ok(Assessment::of(submitted, take(&mut replayed, open)))
+    }
 }
 
-fn take(replayed: &mut Replayed, version: Version) -> GradeResult {
-    let (_, result) = replayed.remove(&version).expect("a choice names only versions that were replayed");
-    result
+fn take_result(replayed: &mut ReplayedVersions, version: Version) -> GradeResult {
+    replayed.remove(&version).expect("a choice names only versions that were replayed").result
 }
 
-fn describe(
+/// Builds the assessment from the decision about a history.
+fn assess_decision(
     submitted: &StudentSubmission,
     history: &History,
     decision: &Decision,
-    mut replayed: Replayed,
+    mut replayed: ReplayedVersions,
 ) -> Assessment {
     let terms = &submitted.terms;
     let mut assessment = Assessment::of(submitted, GradeResult::Failed(Outcome::Absent, Vec::new()));
@@ -123,7 +133,7 @@ fn describe(
     if let Some(Confirmed { candidate, points, .. }) = decision.unconfirmed {
         let claimed = candidate.claimed.min(history.points_max);
         choice.unconfirmed = Some(UnconfirmedClaim { claimed, earned: points });
-        if let (_, GradeResult::Report(replay)) = &replayed[&candidate.version] {
+        if let GradeResult::Report(replay) = &replayed[&candidate.version].result {
             assessment.divergence.clone_from(&replay.report.divergence);
         }
     }
@@ -131,29 +141,21 @@ fn describe(
         assessment.warnings.push(text!("the version that the instructor has accepted is not in this work"));
     }
     if decision.counted.is_none_or(|counted| counted.points < history.points_max) {
-        // The student has sent the missing records, which may earn more.
+        // The class server has lost records that the student sent, which may earn more. So the grade stays pending.
         if submitted.is_of_class() && !history.damage.is_empty() {
             return Assessment::of(
                 submitted,
                 GradeResult::Failed(Outcome::Unreadable, history.damage.clone()),
             );
         }
-        assessment.failed_replay = replayed.values().find_map(|(_, result)| result.failure());
+        assessment.failed_replay = replayed.values().find_map(|version| version.result.failure());
     }
     if let Some(counted) = decision.counted {
         let Confirmed { candidate, share, .. } = counted;
-        assessment.result = take(&mut replayed, candidate.version);
+        assessment.result = take_result(&mut replayed, candidate.version);
         assessment.share = share;
-        assessment.penalized = (share < 1.0).then(|| uncounted(&counted, history, terms));
-        if let (Some(source), Some(receipt)) = (&mut assessment.source, candidate.receipt) {
-            source.submitted = terms.time(&candidate).map(|time| time.to_string());
-            source.due = terms.end_of_exam(&candidate).map(|end| end.to_string());
-            if receipt.is_after_exam() && !terms.accepts(&candidate) {
-                assessment.warnings.push(text!(
-                    "this work arrived after the exam, and counts because the time was extended afterwards"
-                ));
-            }
-        }
+        assessment.late_version = (share < 1.0).then(|| uncounted(&counted, history, terms));
+        assessment.set_times(&candidate, terms);
         if let GradeResult::Report(replay) = &mut assessment.result {
             choice.passed_elsewhere =
                 passed_elsewhere(&replay.report, &replayed, |other| terms.share(other, false) >= share);
@@ -174,11 +176,11 @@ fn describe(
 /// faulty check and does the next tasks has no single version with all that was right.
 fn passed_elsewhere(
     counted: &Report,
-    others: &Replayed,
+    others: &ReplayedVersions,
     is_in_time: impl Fn(&Candidate) -> bool,
 ) -> BTreeSet<String> {
     let mut checks = BTreeSet::new();
-    for (candidate, result) in others.values() {
+    for ReplayedVersion { candidate, result } in others.values() {
         let has_gained =
             candidate.is_outdated && !candidate.is_estimate && result.points() > candidate.claimed;
         if has_gained
@@ -193,8 +195,9 @@ fn passed_elsewhere(
     checks
 }
 
-fn uncounted(better: &Confirmed, history: &History, terms: &Terms) -> UncountedWork {
-    let Confirmed { candidate, points, .. } = *better;
+/// Says why a version, with the points that its replay has confirmed, does not count in full.
+fn uncounted(version: &Confirmed, history: &History, terms: &Terms) -> UncountedWork {
+    let Confirmed { candidate, points, .. } = *version;
     let reason = match candidate.receipt.map(|receipt| receipt.received) {
         Some(received) if terms.is_after_exam(&candidate) => UncountedReason::AfterExam { points, received },
         Some(received) if !terms.is_exam(&history.candidates) => UncountedReason::Late { points, received },
@@ -213,14 +216,26 @@ impl Assessment {
             divergence: None,
             warnings: Vec::new(),
             share: 1.0,
-            penalized: None,
+            late_version: None,
             written: Written::default(),
+        }
+    }
+
+    /// Records when the version that counts was received, and when its exam ended.
+    fn set_times(&mut self, candidate: &Candidate, terms: &Terms) {
+        let (Some(source), Some(receipt)) = (&mut self.source, candidate.receipt) else { return };
+        source.submitted = terms.time(candidate).map(|time| time.to_string());
+        source.due = terms.end_of_exam(candidate).map(|end| end.to_string());
+        if receipt.is_after_exam() && !terms.accepts(candidate) {
+            self.warnings.push(text!(
+                "this work arrived after the exam, and counts because the time was extended afterwards"
+            ));
         }
     }
 
     /// Counts a separately submitted file unless the work in the class earns more after penalties. A written answer that
     /// only one of them has counts in either case, with the penalty for its own time.
-    fn compare_with(&mut self, upload: &SeparateUpload, mut other: Assessment) {
+    fn weigh_against_upload(&mut self, upload: &SeparateUpload, mut other: Assessment) {
         if other.result.failure().is_some() {
             if self.result.points() == 0 {
                 self.result = other.result;
@@ -249,8 +264,9 @@ impl Assessment {
             let choice = self.choice.get_or_insert_default();
             choice.version = None;
             choice.other_answer = None;
+            // Other work stays worth mentioning only if it has more points than the file.
             let with_points = choice.uncounted.filter(|uncounted| uncounted.reason.points().is_some());
-            choice.uncounted = with_points.or(self.penalized);
+            choice.uncounted = with_points.or(self.late_version);
             choice.uncounted.take_if(|uncounted| uncounted.reason.points() <= Some(points));
             choice.unconfirmed.take_if(|unconfirmed| unconfirmed.claimed <= points);
         } else if points > self.result.points() {

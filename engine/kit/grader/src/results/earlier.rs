@@ -1,5 +1,5 @@
-//! Merges the grades of this run with those that earlier runs have stored, so that stragglers and further groups can be
-//! graded into the same folder. Grades of another version of the lab or of labkit are graded again, or marked.
+//! Merges the grades of this run with those that earlier runs have stored, so that late submissions and further groups
+//! can be graded into the same folder. Grades of another version of the lab or of labkit are graded again, or marked.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -36,7 +36,7 @@ impl Results {
     pub(super) fn separate_namesakes(&self, submissions: &mut [StudentSubmission]) {
         for submitted in submissions.iter_mut().filter(|submitted| !submitted.is_on_roster) {
             let Some(Source { platform, number: Some(number), .. }) = &submitted.source else { continue };
-            let stored: Option<StoredReport> = read_if_valid(&self.report(&submitted.student, "json"));
+            let stored: Option<StoredReport> = read_if_valid(&self.report_path(&submitted.student, "json"));
             let other = stored.and_then(|stored| stored.graded.source);
             if other.is_some_and(|other| other.platform == *platform && other.number.as_ref() != Some(number))
             {
@@ -55,10 +55,12 @@ impl Results {
         if keys.is_empty() || before == *keys {
             return Ok(());
         }
-        // A row of the roster has no key until a server has seen it.
-        let mut reassigned =
-            before.iter().filter(|(id, old)| !old.is_empty() && keys.get(*id).is_some_and(|new| new != *old));
-        reassigned.try_for_each(|(id, _)| self.remove_reports(id))?;
+        for (id, old_key) in &before {
+            // A row of the roster has no key until a server has seen it.
+            if !old_key.is_empty() && keys.get(id).is_some_and(|key| key != old_key) {
+                self.remove_reports(id)?;
+            }
+        }
         self.replace(&path, Some(&serde_json::to_vec(keys)?))
     }
 
@@ -77,18 +79,13 @@ impl Results {
         rules: &Rules,
     ) -> io::Result<Vec<StudentSubmission>> {
         let graded = class.submissions.iter().filter(|graded| graded.has_work());
-        let fresh = graded.map(|graded| &graded.student).chain(&class.not_reached);
-        let earlier = self.earlier_summary().into_iter().flat_map(|summary| summary.submissions);
-        let listed = roster.students().iter().flat_map(Student::aliases);
-        let class_ids: Arc<BTreeSet<String>> =
-            Arc::new(listed.chain(earlier.map(|graded| graded.student)).collect());
-        let options =
-            |made_with: &MadeWith| (made_with.scripts, made_with.replay_only, made_with.real_cluster);
+        let in_this_run = graded.map(|graded| &graded.student).chain(&class.not_reached);
+        let in_this_run: BTreeSet<&str> = in_this_run.map(String::as_str).collect();
+        let class_ids = Arc::new(self.known_ids(roster));
         let mut submissions = Vec::new();
         let mut reports = Vec::new();
-        let fresh: BTreeSet<_> = fresh.map(String::as_str).collect();
-        for stored in self.stored_reports(fresh.iter().copied())? {
-            if fresh.contains(current_member_id(&stored, roster)) {
+        for stored in self.stored_reports(in_this_run.iter().copied())? {
+            if in_this_run.contains(current_member_id(&stored, roster)) {
                 continue;
             }
             if is_of_former_team(&stored, roster) {
@@ -96,11 +93,7 @@ impl Results {
                 continue;
             }
             let Some((stored, copy)) = self.latest_copy(stored) else { continue };
-            // A copy has the manifests, but not the sources of an image.
-            let needs_sources =
-                stored.made_with.build_digest.is_some() || self.made_with.build_digest.is_some();
-            if options(&stored.made_with) == options(&self.made_with)
-                && !needs_sources
+            if stored.made_with.can_be_regraded_with(&self.made_with)
                 && let Some(submitted) = kept_submission(&stored, &copy, roster, rules)
             {
                 submissions.push(StudentSubmission { class_ids: Arc::clone(&class_ids), ..submitted });
@@ -123,12 +116,22 @@ impl Results {
         Ok(outdated)
     }
 
-    /// Reads the lab's reports one by one, except for those of some students.
+    /// Returns the ids of everybody on the roster or in the previous summary.
+    fn known_ids(&self, roster: &Roster) -> BTreeSet<String> {
+        let mut ids: BTreeSet<String> = roster.students().iter().flat_map(Student::aliases).collect();
+        if let Some(summary) = self.earlier_summary() {
+            ids.extend(summary.submissions.into_iter().map(|graded| graded.student));
+        }
+        ids
+    }
+
+    /// Reads the lab's reports one by one, except for those of the `skipped` students. A file that is not a valid report
+    /// counts as missing.
     fn stored_reports<'a>(
         &self,
         skipped: impl Iterator<Item = &'a str>,
     ) -> io::Result<impl Iterator<Item = StoredReport>> {
-        let skipped: BTreeSet<PathBuf> = skipped.map(|student| self.report(student, "json")).collect();
+        let skipped: BTreeSet<PathBuf> = skipped.map(|student| self.report_path(student, "json")).collect();
         let paths = fs::read_dir(self.folder().join("reports"))?.map(|entry| Ok(entry?.path()));
         let mut paths = paths.collect::<io::Result<BTreeSet<PathBuf>>>()?;
         paths.retain(|path| {
@@ -149,8 +152,8 @@ impl Results {
         let graded: BTreeSet<String> = graded.map(|graded| graded.student.clone()).collect();
 
         let current = submissions.iter().filter(|submitted| graded.contains(submitted.student.as_str()));
-        let by_origin: BTreeMap<Origin, &StudentSubmission> = current
-            .map(|submitted| (origin(&submitted.student, submitted.source.as_ref()), submitted))
+        let by_download_name: BTreeMap<NameInDownload, &StudentSubmission> = current
+            .map(|submitted| (NameInDownload::new(&submitted.student, submitted.source.as_ref()), submitted))
             .collect();
         let mut merge = Merge::default();
         let mut kept = BTreeMap::new();
@@ -159,7 +162,7 @@ impl Results {
             if graded.contains(&student) {
                 continue;
             }
-            let Some(successor) = self.successor(&stored, &by_origin, class, roster) else {
+            let Some(successor) = self.successor(&stored, &by_download_name, class, roster) else {
                 kept.insert(student, self.carried_over(stored, roster)?);
                 continue;
             };
@@ -183,7 +186,7 @@ impl Results {
     fn successor<'a>(
         &self,
         stored: &StoredReport,
-        by_origin: &BTreeMap<Origin, &'a StudentSubmission>,
+        by_download_name: &BTreeMap<NameInDownload, &'a StudentSubmission>,
         class: &ClassReport,
         roster: &Roster,
     ) -> Option<&'a StudentSubmission> {
@@ -191,14 +194,16 @@ impl Results {
         let member_id = current_member_id(stored, roster);
         let is_renamed_member = member_id != student;
         let wanted = if is_renamed_member {
-            origin(member_id, None)
+            NameInDownload::new(member_id, None)
         } else {
-            origin(student, stored.graded.source.as_ref())
+            NameInDownload::new(student, stored.graded.source.as_ref())
         };
-        let successor = match by_origin.get(&wanted) {
+        let successor = match by_download_name.get(&wanted) {
             Some(successor) => *successor,
             // Reports of older versions have no source, so only the name can be compared.
-            None if stored.aliases.is_none() => *by_origin.iter().find(|((name, _), _)| name == student)?.1,
+            None if stored.aliases.is_none() => {
+                *by_download_name.iter().find(|(key, _)| key.name == *student)?.1
+            }
             None => return None,
         };
         // A grade stays under the former id until the grader succeeds under the new one.
@@ -210,13 +215,14 @@ impl Results {
         (is_renamed_member || self.is_same_submission(stored, successor)).then_some(successor)
     }
 
-    /// Whether a report with the same origin is for the same person. Two groups may both have a folder `Kim`, which their
+    /// Whether a report with the same name in its download is for the same person. Two groups may both have a folder `Kim`, which their
     /// rosters give to different students.
     fn is_same_submission(&self, stored: &StoredReport, submitted: &StudentSubmission) -> bool {
         stored.graded.source.as_ref().is_none_or(|source| source.number.is_some())
             || stored.submission_digest.as_ref() == self.digests.get(&submitted.folder)
     }
 
+    /// Returns a stored grade for the new summary, with the times that the platform has reported since.
     fn carried_over(&self, stored: StoredReport, roster: &Roster) -> io::Result<GradedSubmission> {
         let StoredReport { mut graded, made_with, .. } = stored;
         let mut source = graded.source.clone();
@@ -247,7 +253,7 @@ impl Results {
 
     fn remove_reports(&self, student: &str) -> io::Result<()> {
         self.remove_waiting(student)?;
-        let paths = ["json", "md", "results.json"].map(|ending| self.report(student, ending));
+        let paths = ["json", "md", "results.json"].map(|ending| self.report_path(student, ending));
         paths
             .into_iter()
             .chain([self.kept_path(student)])
@@ -256,13 +262,14 @@ impl Results {
     }
 }
 
-/// The instructor can correct the ID of a class's member, or merge two members.
+/// Returns the id that a report's student has now. The instructor can correct the id of a class's member, or merge
+/// two members.
 fn current_member_id<'a>(stored: &'a StoredReport, roster: &'a Roster) -> &'a str {
     let GradedSubmission { student, source, .. } = &stored.graded;
     if source.as_ref().is_some_and(Source::is_of_class) { roster.current_id(student) } else { student }
 }
 
-/// Whether a report is for the work of a team in this class, which one of its members has left since.
+/// Whether a report is for the work of a team on a class server that one of its members has left since.
 fn is_of_former_team(stored: &StoredReport, roster: &Roster) -> bool {
     let source = stored.graded.source.as_ref().filter(|source| source.is_of_class());
     let Some(team) = source.and_then(|source| source.group.as_ref()) else { return false };
@@ -322,13 +329,31 @@ pub(super) fn keep_times(submissions: &mut [StudentSubmission], earlier: &[Grade
     }
 }
 
-/// The name and the number of a submission in its download.
-type Origin = (String, Option<String>);
+/// The name and the number of a submission in its download. They stay the same if its student gets another id.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct NameInDownload {
+    name: String,
+    number: Option<String>,
+}
 
-pub(super) fn origin(student: &str, source: Option<&Source>) -> Origin {
-    match source {
-        Some(source) => (source.name.clone(), source.number.clone()),
-        None => (student.to_owned(), None),
+impl NameInDownload {
+    pub(super) fn new(student: &str, source: Option<&Source>) -> NameInDownload {
+        match source {
+            Some(source) => NameInDownload { name: source.name.clone(), number: source.number.clone() },
+            None => NameInDownload { name: student.to_owned(), number: None },
+        }
+    }
+}
+
+impl MadeWith {
+    /// Whether a stored copy is enough to grade a submission again with the `current` options.
+    fn can_be_regraded_with(&self, current: &MadeWith) -> bool {
+        // A copy has the manifests, but not the sources of an image.
+        let needs_sources = self.build_digest.is_some() || current.build_digest.is_some();
+        !needs_sources
+            && self.scripts == current.scripts
+            && self.replay_only == current.replay_only
+            && self.real_cluster == current.real_cluster
     }
 }
 

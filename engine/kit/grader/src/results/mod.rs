@@ -38,7 +38,7 @@ use crate::stored::{prepare, read_if_valid};
 use crate::terms::Terms;
 use crate::variants::Claim;
 use content::LargeFiles;
-use earlier::origin;
+use earlier::NameInDownload;
 use lab_folder::ResultsFolder;
 
 pub use located::LocatedSubmission;
@@ -48,6 +48,9 @@ pub use upgrade::stamped_files;
 const PICTURES: &str = ".pictures";
 /// The folder with a copy of each submission.
 const SUBMISSIONS: &str = ".submissions";
+/// The permissions of a file that other users may read.
+const SHARED_MODE: u32 = 0o644;
+const PRIVATE_MODE: u32 = 0o600;
 
 /// Options that affect the grades, and the format of the reports.
 #[derive(Debug, Clone, Copy)]
@@ -128,7 +131,7 @@ struct ReportToWrite<'a> {
     report: &'a Report,
 }
 
-/// A student's JSON report, for reading.
+/// The fields of a student's JSON report that a later run needs.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct StoredReport {
@@ -194,7 +197,7 @@ impl Results {
         let digests = content::digests(paths, large_files);
         let results = Results { lab_folder, options, made_with, digests };
         results.separate_namesakes(submissions);
-        // A straggler's classmates are in the summary of the earlier runs.
+        // A run may have only a few late submissions. Their classmates are in the summary of the earlier runs.
         let earlier = results.earlier_summary().map(|summary| summary.submissions).unwrap_or_default();
         earlier::keep_times(submissions, &earlier);
         add_class_ids(submissions, earlier.into_iter().map(|graded| graded.student));
@@ -233,6 +236,7 @@ impl Results {
 
     /// Removes the lab's folder if nothing was written into it.
     pub fn remove_if_empty(&self) {
+        // The file need not exist, and `remove_dir` is meant to fail if a folder has content.
         let _ = fs::remove_file(self.folder().join(earlier::MEMBER_KEYS));
         let _ = fs::remove_dir(self.folder().join("reports")).and_then(|()| fs::remove_dir(self.folder()));
     }
@@ -246,7 +250,7 @@ impl Results {
         reports: &Reports<'_>,
     ) -> io::Result<()> {
         let zip = reports.kept.map(Kept::zip);
-        let stored: Option<StoredReport> = read_if_valid(&self.report(&graded.student, "json"));
+        let stored: Option<StoredReport> = read_if_valid(&self.report_path(&graded.student, "json"));
         if let Some(stored) = &stored {
             if self.keeps_grade(stored, submitted, graded) {
                 let json = self.report_json(submitted, graded, reports, None);
@@ -257,13 +261,15 @@ impl Results {
             self.back_up(&stored.graded, graded.outcome)?;
             graded.lowered_from = self.compare(stored, submitted, graded);
         }
-        let digest = zip.as_ref().map(|zip| format!("{:016x}", fnv1a(zip)));
-        let time =
-            |graded: &GradedSubmission| graded.source.as_ref().and_then(|source| source.submitted.clone());
-        let timed_digest = time(graded).and_then(|now| {
-            let same_time = stored.filter(|stored| time(&stored.graded) == Some(now));
-            same_time.and_then(|stored| stored.timed_digest).or(digest.clone())
-        });
+        let digest = zip.as_deref().map(zip_digest);
+        let timed_digest = match (submission_time(graded.source.as_ref()), stored) {
+            (None, _) => None,
+            // The time is the same as before, so it still belongs to the files of that run.
+            (time, Some(stored)) if time == submission_time(stored.graded.source.as_ref()) => {
+                stored.timed_digest.or(digest.clone())
+            }
+            _ => digest.clone(),
+        };
         // In a class, the time is that of one version, and the history can grow after it.
         if timed_digest.is_some() && timed_digest != digest && !submitted.is_of_class() {
             graded.warnings.push(no_newer_time());
@@ -275,10 +281,13 @@ impl Results {
         if submitted.folder != kept_path {
             self.replace(&kept_path, zip.as_deref())?;
         }
-        self.write(&self.report(student, "md"), graded.to_markdown(reports.report, self.options.language))?;
+        self.write(
+            &self.report_path(student, "md"),
+            graded.to_markdown(reports.report, self.options.language),
+        )?;
         // Written last, because `--resume` takes this file as proof that all reports exist.
         self.write(
-            &self.report(student, "json"),
+            &self.report_path(student, "json"),
             self.report_json(submitted, graded, reports, timed_digest),
         )?;
         self.remove_waiting(student)
@@ -305,9 +314,9 @@ impl Results {
         serde_json::to_string(&written).expect("a report is plain data") + "\n"
     }
 
-    /// Looks up the grade of an earlier run.
+    /// Looks up the grade of an earlier run. If it is still valid, its stored reports are brought up to date.
     pub(crate) fn earlier_grade(&self, submitted: &StudentSubmission) -> EarlierGrade {
-        let path = self.report(&submitted.student, "json");
+        let path = self.report_path(&submitted.student, "json");
         let Some(StoredReport { made_with, submission_digest, aliases, claim, terms, mut graded, .. }) =
             read_if_valid(&path)
         else {
@@ -323,8 +332,8 @@ impl Results {
             return EarlierGrade::SubmissionChanged;
         }
         let is_same_student = aliases.as_ref() == Some(&submitted.aliases)
-            && origin(&graded.student, graded.source.as_ref())
-                == origin(&submitted.student, submitted.source.as_ref());
+            && NameInDownload::new(&graded.student, graded.source.as_ref())
+                == NameInDownload::new(&submitted.student, submitted.source.as_ref());
         // The policy or the class may have changed.
         let has_same_variants = match &claim {
             Some(claim) => submitted.assignment().choose(&made_with.lab, claim).0 == graded.seed,
@@ -344,6 +353,7 @@ impl Results {
         // The earlier run may have been without the Gradescope format.
         match self.write_gradescope(&graded).and_then(|()| self.update_source(&mut graded, source)) {
             Ok(()) => EarlierGrade::Valid(Box::new(graded)),
+            // Grading the submission again writes the same files, and reports the error.
             Err(_) => EarlierGrade::Missing,
         }
     }
@@ -353,12 +363,13 @@ impl Results {
         if graded.source == source {
             return Ok(());
         }
-        let path = self.report(&graded.student, "json");
+        let path = self.report_path(&graded.student, "json");
+        // `StoredReport` has only some of the fields, and the others must survive.
         let mut stored: Value = serde_json::from_slice(&fs::read(&path)?)?;
-        let time = |source: &Option<Source>| source.as_ref().and_then(|source| source.submitted.clone());
-        if time(&source) != time(&graded.source) {
+        if submission_time(source.as_ref()) != submission_time(graded.source.as_ref()) {
+            // A submission without a readable copy gets no digest.
             let kept = fs::read(self.kept_path(&graded.student)).ok();
-            stored["timedDigest"] = kept.map(|zip| format!("{:016x}", fnv1a(&zip))).into();
+            stored["timedDigest"] = kept.as_deref().map(zip_digest).into();
             graded.warnings.retain(|warning| *warning != no_newer_time());
         }
         graded.source = source;
@@ -404,17 +415,25 @@ impl Results {
 
     fn write_results(&self, student: &str, results: &Value) -> io::Result<()> {
         let results = serde_json::to_string_pretty(results).expect("results are plain data");
-        self.write(&self.report(student, "results.json"), &results)
+        self.write(&self.report_path(student, "results.json"), &results)
     }
 
-    fn report(&self, student: &str, extension: &str) -> PathBuf {
+    fn report_path(&self, student: &str, extension: &str) -> PathBuf {
         self.folder().join("reports").join(format!("{}.{extension}", file_name(student)))
     }
 
     fn write(&self, path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
-        let mode = if self.options.is_shared { 0o644 } else { 0o600 };
+        let mode = if self.options.is_shared { SHARED_MODE } else { PRIVATE_MODE };
         Ok(prepare(path, content.as_ref(), mode)?.persist(path)?)
     }
+}
+
+fn submission_time(source: Option<&Source>) -> Option<&str> {
+    source?.submitted.as_deref()
+}
+
+fn zip_digest(zip: &[u8]) -> String {
+    format!("{:016x}", fnv1a(zip))
 }
 
 fn no_newer_time() -> Text {

@@ -57,7 +57,8 @@ impl Results {
             return Ok(());
         }
         let student = &stored.student;
-        let files = [self.report(student, "json"), self.report(student, "md"), self.kept_path(student)];
+        let files =
+            [self.report_path(student, "json"), self.report_path(student, "md"), self.kept_path(student)];
         for file in files.iter().filter(|file| file.exists()) {
             let name = file.file_name().expect("the file is named after the student");
             self.replace(&self.folder().join(REPLACED).join(name), Some(&fs::read(file)?))?;
@@ -94,7 +95,7 @@ impl Results {
         renamed: &mut GradedSubmission,
     ) -> io::Result<()> {
         let Some(earlier) = self.compare(stored, submitted, renamed) else { return Ok(()) };
-        let path = self.report(&renamed.student, "json");
+        let path = self.report_path(&renamed.student, "json");
         let mut report: Value = serde_json::from_slice(&fs::read(&path)?)?;
         report["graded"]["loweredFrom"] = serde_json::to_value(&earlier)?;
         renamed.lowered_from = Some(earlier);

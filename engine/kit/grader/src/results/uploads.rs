@@ -47,7 +47,7 @@ impl Results {
 
     /// Copies the student's latest submission if it is a file, before the work from the class replaces its report.
     fn set_upload_aside(&self, student: &str) -> io::Result<()> {
-        let Some(stored) = read_if_valid(&self.report(student, "json")) else { return Ok(()) };
+        let Some(stored) = read_if_valid(&self.report_path(student, "json")) else { return Ok(()) };
         let Some((report, copy)) = self.latest_copy(stored) else { return Ok(()) };
         let source = report.graded.source.unwrap_or_default();
         if source.is_of_class() || report.graded.outcome == Outcome::Refused {

@@ -24,7 +24,9 @@ use crate::download::Download;
 use crate::gradebook::{AnswerSheet, Context, StoredGradebook};
 use crate::rules::{KnownLab, Rules};
 
+/// Everything that a run has read before it grades.
 pub struct Inputs {
+    /// The labs that have submissions in this run.
     pub(super) classes: Vec<(LabFolder, Class)>,
     /// Labs without new submissions whose grades may change: the lab was edited, the grader has failed, or there are new
     /// times, terms or overrides.
@@ -43,7 +45,7 @@ pub struct Inputs {
 }
 
 impl Inputs {
-    /// `lab` is the lab on the command line. `None` means `--all`.
+    /// Reads and validates the inputs. `lab` is the lab on the command line; `None` means `--all`.
     pub fn read(host: &dyn Host, options: &RunOptions, lab: Option<LabFolder>) -> Result<Inputs, RunError> {
         let has_written_answers = lab.as_ref().is_some_and(|lab| lab.lab.instructor_points() > 0);
         let mut inputs = Inputs::without_submissions(options, has_written_answers)?;
@@ -51,22 +53,16 @@ impl Inputs {
             Some(_) => Some(host.course().map_err(RunError::Host)?),
             None => None,
         };
-        let numbered = course.as_ref().map(numbered_labs).unwrap_or_default();
-        inputs.known_labs = numbered.iter().map(|(number, lab)| KnownLab::new(number, lab)).collect();
+        let course_labs = course.as_ref().map(numbered_labs).unwrap_or_default();
+        inputs.known_labs = course_labs.iter().map(|(number, lab)| KnownLab::new(number, lab)).collect();
         inputs.course_title = course.as_ref().map(|course| course.course.title.clone()).unwrap_or_default();
         let path = &options.submissions;
         let downloads = match lab {
             Some(lab) => {
-                let download = match &options.submitters {
-                    Some(metadata) => Download::of_autograder(path, &read(metadata)?),
-                    None => Download::of_lab(path, &lab, options.student.as_deref()),
-                };
-                let download = download.map_err(|error| RunError::Download(path.clone(), error))?;
-                inputs.warn_of_skipped(&download.ignored);
-                inputs.add_known_lab(KnownLab::new("", &lab));
+                let download = inputs.lab_download(options, &lab)?;
                 vec![(lab, vec![download])]
             }
-            None => inputs.course_downloads(path, numbered.iter().map(|(_, lab)| *lab))?,
+            None => inputs.course_downloads(path, course_labs.iter().map(|(_, lab)| *lab))?,
         };
         let mut policy = options.policy.clone();
         if inputs.context.class.is_some() {
@@ -89,9 +85,11 @@ impl Inputs {
             inputs.warnings.append(&mut class.warnings);
             inputs.classes.push((lab, class));
         }
-        let others = numbered.iter().map(|(_, lab)| *lab);
-        inputs.other_labs =
-            others.filter(|lab| options.shards.is_none() && inputs.may_change(lab)).cloned().collect();
+        let others = course_labs.iter().map(|(_, lab)| *lab);
+        inputs.other_labs = others
+            .filter(|lab| options.shards.is_none() && inputs.may_have_outdated_grades(lab))
+            .cloned()
+            .collect();
         Ok(inputs)
     }
 
@@ -100,7 +98,8 @@ impl Inputs {
         self.context.previous.is_some()
     }
 
-    fn may_change(&self, lab: &LabFolder) -> bool {
+    /// Whether a lab without new submissions must be graded again.
+    fn may_have_outdated_grades(&self, lab: &LabFolder) -> bool {
         let previous = self.context.previous.as_ref();
         let needs_replay = previous.is_some_and(|previous| previous.needs_replay(lab.name()));
         let is_affected = match previous.and_then(|previous| previous.version_of(lab.name())) {
@@ -117,6 +116,7 @@ impl Inputs {
             && self.classes.iter().all(|(graded, _)| graded.name() != lab.name())
     }
 
+    /// Reads the rosters and what earlier runs have left in the output folder.
     fn without_submissions(options: &RunOptions, has_written_answers: bool) -> Result<Inputs, RunError> {
         let roster = read_rosters(&options.rosters)?;
         let previous = match &options.out {
@@ -124,13 +124,11 @@ impl Inputs {
                 .map_err(|error| RunError::Read(StoredGradebook::path(out), error))?,
             None => None,
         };
-        let sheet =
-            match options.out.as_ref().map(|out| out.join(AnswerSheet::FILE)).filter(|path| path.exists()) {
-                Some(path) => AnswerSheet::read(&path.display().to_string(), &read(&path)?)
-                    .map_err(RunError::Invalid)?,
-                None => AnswerSheet::default(),
-            };
-        let is_wanted = has_written_answers
+        let sheet = match &options.out {
+            Some(out) => read_answer_sheet(out)?,
+            None => AnswerSheet::default(),
+        };
+        let needs_gradebook = has_written_answers
             || options.lab.is_none()
             || !options.rosters.is_empty()
             || options.policy.is_some();
@@ -141,7 +139,7 @@ impl Inputs {
             course_title: Text::default(),
             roster,
             rules: Rules::default(),
-            gradebook_folder: if is_wanted || previous.is_some() { options.out.clone() } else { None },
+            gradebook_folder: if needs_gradebook || previous.is_some() { options.out.clone() } else { None },
             context: Context {
                 previous,
                 sheet,
@@ -150,6 +148,19 @@ impl Inputs {
             },
             warnings: Vec::new(),
         })
+    }
+
+    /// Lists the submissions for the one lab on the command line.
+    fn lab_download(&mut self, options: &RunOptions, lab: &LabFolder) -> Result<Download, RunError> {
+        let path = &options.submissions;
+        let download = match &options.submitters {
+            Some(metadata) => Download::of_autograder(path, &read_input(metadata)?),
+            None => Download::of_lab(path, lab, options.student.as_deref()),
+        };
+        let download = download.map_err(|error| RunError::Download(path.clone(), error))?;
+        self.warn_of_skipped(&download.ignored);
+        self.add_known_lab(KnownLab::new("", lab));
+        Ok(download)
     }
 
     /// Returns the labs that have submissions, in the order of the course.
@@ -228,28 +239,42 @@ fn numbered_labs(loaded: &LoadedCourse) -> Vec<(String, &LabFolder)> {
     paths.filter_map(|path| Some((numbers[path].clone(), loaded.labs.get(path)?))).collect()
 }
 
+/// Reads the instructor's points for written answers from the output folder, if it has any.
+fn read_answer_sheet(out: &Path) -> Result<AnswerSheet, RunError> {
+    let path = out.join(AnswerSheet::FILE);
+    if !path.exists() {
+        return Ok(AnswerSheet::default());
+    }
+    AnswerSheet::read(&path.display().to_string(), &read_input(&path)?).map_err(RunError::Invalid)
+}
+
 pub fn read_rosters(paths: &[PathBuf]) -> Result<Roster, RunError> {
     let mut roster = Roster::default();
     for path in paths {
-        roster.add(&path.display().to_string(), &read(path)?).map_err(RunError::Invalid)?;
+        roster.add(&path.display().to_string(), &read_input(path)?).map_err(RunError::Invalid)?;
     }
     Ok(roster)
 }
 
 pub fn read_policy(path: &Path, labs: &[KnownLab], roster: &Roster) -> Result<Rules, RunError> {
     let name = path.display().to_string();
-    let file = PolicyFile::load(&MemoryFiles([(name.clone(), read(path)?)].into()), &name);
+    let file = PolicyFile::load(&MemoryFiles([(name.clone(), read_input(path)?)].into()), &name);
     let file = file.map_err(RunError::Invalid)?;
     if path.ends_with(GOOD_POLICY) {
-        return Ok(Rules::resolve_leniently(&file, labs, roster).0);
+        // This is the last valid policy of a class. Entries that no longer fit its labs or roster must not stop grading.
+        let (rules, _problems) = Rules::resolve_leniently(&file, labs, roster);
+        return Ok(rules);
     }
     Rules::resolve(&file, labs, roster).map_err(RunError::Invalid)
 }
 
-fn read(path: &Path) -> Result<Vec<u8>, RunError> {
+/// Reads a roster, a policy or another table, up to the limit of their size.
+fn read_input(path: &Path) -> Result<Vec<u8>, RunError> {
     let mut bytes = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(TABLE_BYTES_MAX + 1).read_to_end(&mut bytes));
-    if read.map_err(|error| RunError::Read(path.to_owned(), error))? as u64 > TABLE_BYTES_MAX {
+    File::open(path)
+        .and_then(|file| file.take(TABLE_BYTES_MAX + 1).read_to_end(&mut bytes))
+        .map_err(|error| RunError::Read(path.to_owned(), error))?;
+    if bytes.len() as u64 > TABLE_BYTES_MAX {
         return Err(RunError::TableTooLarge(path.to_owned()));
     }
     Ok(bytes)

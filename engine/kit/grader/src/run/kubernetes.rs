@@ -16,13 +16,19 @@ use super::options::RunOptions;
 use crate::class_folder::is_class_folder;
 
 /// Default number of pods.
-const SHARDS: u64 = 4;
+const DEFAULT_SHARDS: u64 = 4;
 
 /// Stands for the lab in the name and the labels of a Job that grades a whole course.
-const ALL: &str = "all";
+const ALL_LABS: &str = "all";
 
 /// Maximum length of a pod's hostname: the Job's name, a hyphen and the completion index.
-const HOST_MAX: usize = 63;
+const HOSTNAME_LENGTH_MAX: usize = 63;
+
+/// Maximum length of the name of a Kubernetes object.
+const OBJECT_NAME_LENGTH_MAX: usize = 253;
+
+/// Where a pod has the shared volume.
+const VOLUME_FOLDER: &str = "/class";
 
 /// Memory that a pod needs in addition to that of the submissions, in MiB.
 const POD_MEMORY_MIB: u64 = 256;
@@ -39,11 +45,36 @@ const FINISHED_TTL_SECONDS: u64 = 24 * 60 * 60;
 
 /// A file or folder that the pods need.
 struct Input<'a> {
-    /// The flag that precedes it. Empty for the submissions of one lab.
-    flag: &'static str,
+    /// The flag that precedes it. `None` for the submissions of one lab.
+    flag: Option<&'static str>,
     local: &'a Path,
     /// Its name on the volume.
     name: String,
+}
+
+/// The user and the group that the pods run as.
+#[derive(Clone, Copy)]
+struct RunAs {
+    user: u32,
+    group: u32,
+}
+
+/// Where a `labkit grade` command runs.
+#[derive(Clone, Copy)]
+enum Place {
+    Pod,
+    /// The instructor's shell, which needs quoted words.
+    Shell,
+}
+
+/// The validated settings from which the manifest and the instructions are written.
+struct JobPlan<'a> {
+    options: &'a RunOptions,
+    pods: &'a JobOptions<'a>,
+    /// `None` for the whole course.
+    lab: Option<&'a str>,
+    inputs: Vec<Input<'a>>,
+    run_as: RunAs,
 }
 
 /// The options of a Job besides those of the run.
@@ -120,13 +151,10 @@ impl GradingJob {
     ) -> Result<GradingJob, JobError> {
         check_names(options, pods)?;
         check_clusters(options, pods, lab)?;
-        let lab = lab.map(LabFolder::name);
-        let user = parse_user(pods.run_as).ok_or_else(|| JobError::User(pods.run_as.to_owned()))?;
+        let run_as = parse_run_as(pods.run_as).ok_or_else(|| JobError::User(pods.run_as.to_owned()))?;
         let inputs = inputs(options, pods.course);
-        Ok(GradingJob {
-            manifest: job(options, pods, lab, &inputs, user),
-            instructions: with_secret(comment(options, pods.claim, lab, &inputs, user.0), pods),
-        })
+        let plan = JobPlan { options, pods, lab: lab.map(LabFolder::name), inputs, run_as };
+        Ok(GradingJob { manifest: plan.manifest(), instructions: with_secret(plan.instructions(), pods) })
     }
 }
 
@@ -160,13 +188,13 @@ fn check_clusters(
 }
 
 fn is_object_name(name: &str) -> bool {
-    name.len() <= 253 && name.split('.').all(|label| is_name(label, "-"))
+    name.len() <= OBJECT_NAME_LENGTH_MAX && name.split('.').all(|label| is_name(label, "-"))
 }
 
-/// The default is one pod for each real cluster.
+/// Returns the number of pods. The default is one for each real cluster.
 fn shards(options: &RunOptions) -> u64 {
     let clusters = options.clusters.contexts.len() as u64;
-    options.shards.unwrap_or(if clusters > 0 { clusters } else { SHARDS })
+    options.shards.unwrap_or(if clusters > 0 { clusters } else { DEFAULT_SHARDS })
 }
 
 /// Begins the instructions with the Secret, if the Job needs one.
@@ -180,9 +208,10 @@ fn with_secret(instructions: Text, pods: &JobOptions<'_>) -> Text {
 }
 
 /// Parses `UID` or `UID:GID`. Returns `None` for root.
-fn parse_user(text: &str) -> Option<(u32, u32)> {
+fn parse_run_as(text: &str) -> Option<RunAs> {
     let (user, group) = text.split_once(':').unwrap_or((text, text));
-    user.parse().ok().filter(|user| *user > 0).zip(group.parse().ok())
+    let run_as = RunAs { user: user.parse().ok()?, group: group.parse().ok()? };
+    (run_as.user != 0).then_some(run_as)
 }
 
 /// Whether a text consists of lowercase letters and digits, with `separators` only between them.
@@ -202,200 +231,215 @@ fn is_image(image: &str) -> bool {
         && folders.split('/').all(|folder| is_name(&folder.to_lowercase(), "._-:"))
 }
 
+/// Lists the files and folders that must be copied to the volume.
 fn inputs<'a>(options: &'a RunOptions, course: Option<&'a Path>) -> Vec<Input<'a>> {
-    let input =
-        |flag: &'static str, local: &'a Path, name: &str| Input { flag, local, name: name.to_owned() };
     let submissions = &options.submissions;
     let is_archive = submissions.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("zip"));
-    let flag = if options.lab.is_none() { "--all" } else { "" };
-    let mut inputs =
-        vec![input(flag, submissions, if is_archive { "submissions.zip" } else { "submissions" })];
-    let rosters = options.rosters.iter().zip(1..);
-    inputs.extend(
-        rosters.map(|(path, number): (_, u32)| input("--roster", path, &format!("roster-{number}.csv"))),
-    );
-    inputs.extend(options.policy.as_deref().map(|path| input("--policy", path, "grading.yaml")));
-    inputs.extend(course.map(|path| input("--course", path, "labs")));
+    let mut inputs = vec![Input {
+        flag: options.lab.is_none().then_some("--all"),
+        local: submissions,
+        name: if is_archive { "submissions.zip" } else { "submissions" }.to_owned(),
+    }];
+    for (index, local) in options.rosters.iter().enumerate() {
+        inputs.push(Input { flag: Some("--roster"), local, name: format!("roster-{}.csv", index + 1) });
+    }
+    if let Some(local) = &options.policy {
+        inputs.push(Input { flag: Some("--policy"), local, name: "grading.yaml".to_owned() });
+    }
+    if let Some(local) = course {
+        inputs.push(Input { flag: Some("--course"), local, name: "labs".to_owned() });
+    }
     inputs
 }
 
-/// Returns the arguments that the pods and the final run share. With other options, `--resume` would grade the class
-/// again.
-fn shared_words(
-    options: &RunOptions,
-    lab: Option<&str>,
-    inputs: &[Input<'_>],
-    path: fn(&Input<'_>) -> String,
-    word: fn(&str) -> String,
-) -> Vec<String> {
-    let mut words = vec!["grade".to_owned()];
-    words.extend(lab.map(str::to_owned));
-    for input in inputs {
-        words.extend([input.flag.to_owned(), path(input)]);
-    }
-    let switches = [
-        ("--replay-only", options.replay_only),
-        ("--full-reports", options.full_reports),
-        ("--unsandboxed-programs", options.unsandboxed_programs),
-    ];
-    for (flag, is_set) in switches {
-        if is_set {
-            words.push(flag.to_owned());
+impl JobPlan<'_> {
+    /// Returns the arguments that the pods and the final run share. With other options, `--resume` would grade the
+    /// class again.
+    fn shared_arguments(&self, place: Place) -> Vec<String> {
+        let options = self.options;
+        let mut words = vec!["grade".to_owned()];
+        words.extend(self.lab.map(str::to_owned));
+        for input in &self.inputs {
+            words.extend(input.flag.map(str::to_owned));
+            words.push(match place {
+                Place::Pod => format!("{VOLUME_FOLDER}/{}", input.name),
+                Place::Shell => shell_quoted(&input.local.to_string_lossy()),
+            });
         }
+        let switches = [
+            ("--replay-only", options.replay_only),
+            ("--full-reports", options.full_reports),
+            ("--unsandboxed-programs", options.unsandboxed_programs),
+        ];
+        for (flag, is_set) in switches {
+            if is_set {
+                words.push(flag.to_owned());
+            }
+        }
+        for context in &options.clusters.contexts {
+            words.push("--cluster".to_owned());
+            words.push(match place {
+                Place::Pod => context.clone(),
+                Place::Shell => shell_quoted(context),
+            });
+        }
+        words.retain(|word| !word.is_empty());
+        words
     }
-    for context in &options.clusters.contexts {
-        words.extend(["--cluster".to_owned(), word(context)]);
-    }
-    words.retain(|word| !word.is_empty());
-    words
-}
 
-/// Returns the instructions that precede the Job.
-fn comment(options: &RunOptions, claim: &str, lab: Option<&str>, inputs: &[Input<'_>], user: u32) -> Text {
-    let access = access(options, inputs, user);
-    let job = job_name(lab.unwrap_or(ALL), shards(options));
-    let copies: String =
-        inputs.iter().map(|input| format!("     {} -> {}\n", input.local.display(), input.name)).collect();
-    let out = shell_quoted(&options.out.as_deref().unwrap_or(Path::new("grades")).to_string_lossy());
-    let local_path = |input: &Input<'_>| shell_quoted(&input.local.to_string_lossy());
-    let words = shared_words(options, lab, inputs, local_path, shell_quoted).join(" ");
-    // `--for=condition=complete` would wait in vain for a Job that has failed.
-    let wait = format!("kubectl wait --for=jsonpath='{{.status.conditions[0].type}}' --timeout=1h job/{job}");
-    text!(
-        "1. Copy these files to the volume of the PersistentVolumeClaim {claim}, which must be ReadWriteMany:\n{copies}\
-         2. {access}\n\
-         3. Replace any earlier Job, and wait for its end. If it has failed, the logs say why:\n     kubectl delete job/{job} --ignore-not-found --cascade=foreground\n     kubectl apply -f FILE && {wait}\n     kubectl get job/{job} && kubectl logs job/{job}\n\
-         4. Copy the content of grades/ from the volume to {out}, then run:\n     labkit {words} --out {out} --resume"
-    )
-}
-
-/// Returns the step that opens the volume to the pods.
-fn access(options: &RunOptions, inputs: &[Input<'_>], user: u32) -> Text {
-    if !is_class_folder(&options.submissions) {
-        return text!(
-            "Shared volumes ignore fsGroup, so give the pods access. In the volume, run:\n     mkdir -p grades && chmod -R a+rX . && chmod -R a+w grades"
-        );
+    /// Returns the instructions that precede the Job.
+    fn instructions(&self) -> Text {
+        let JobPlan { options, lab, ref inputs, .. } = *self;
+        let claim = self.pods.claim;
+        let access = self.access_instruction();
+        let job = job_name(lab.unwrap_or(ALL_LABS), shards(options));
+        let copies: String = inputs
+            .iter()
+            .map(|input| format!("     {} -> {}\n", input.local.display(), input.name))
+            .collect();
+        let out = shell_quoted(&options.out.as_deref().unwrap_or(Path::new("grades")).to_string_lossy());
+        let words = self.shared_arguments(Place::Shell).join(" ");
+        // `--for=condition=complete` would wait in vain for a Job that has failed.
+        let wait =
+            format!("kubectl wait --for=jsonpath='{{.status.conditions[0].type}}' --timeout=1h job/{job}");
+        text!(
+            "1. Copy these files to the volume of the PersistentVolumeClaim {claim}, which must be ReadWriteMany:\n{copies}\
+             2. {access}\n\
+             3. Replace any earlier Job, and wait for its end. If it has failed, the logs say why:\n     kubectl delete job/{job} --ignore-not-found --cascade=foreground\n     kubectl apply -f FILE && {wait}\n     kubectl get job/{job} && kubectl logs job/{job}\n\
+             4. Copy the content of grades/ from the volume to {out}, then run:\n     labkit {words} --out {out} --resume"
+        )
     }
-    let names = inputs.iter().map(|input| input.name.as_str()).collect::<Vec<_>>().join(" ");
-    text!(
-        "The folder of a class contains everybody's links. Copy it with cp -RLp, and give only the pods' user access. In the volume, run this as root, or as the user of --run-as:\n     mkdir -p grades && chmod -R go= {names} grades && chown -R {user} {names} grades"
-    )
+
+    /// Returns the step that opens the volume to the pods.
+    fn access_instruction(&self) -> Text {
+        if !is_class_folder(&self.options.submissions) {
+            return text!(
+                "Shared volumes ignore fsGroup, so give the pods access. In the volume, run:\n     mkdir -p grades && chmod -R a+rX . && chmod -R a+w grades"
+            );
+        }
+        let user = self.run_as.user;
+        let names = self.inputs.iter().map(|input| input.name.as_str()).collect::<Vec<_>>().join(" ");
+        text!(
+            "The folder of a class contains everybody's links. Copy it with cp -RLp, and give only the pods' user access. In the volume, run this as root, or as the user of --run-as:\n     mkdir -p grades && chmod -R go= {names} grades && chown -R {user} {names} grades"
+        )
+    }
+
+    fn pod_arguments(&self, jobs: u64) -> Vec<String> {
+        let options = self.options;
+        let mut words = self.shared_arguments(Place::Pod);
+        let mut flag = |name: &str, value: String| words.extend([name.to_owned(), value]);
+        flag("--out", format!("{VOLUME_FOLDER}/grades"));
+        flag("--shards", shards(options).to_string());
+        flag("--jobs", jobs.to_string());
+        flag("--memory", options.limits.memory_mib.to_string());
+        flag("--time-limit", options.limits.cpu_seconds.to_string());
+        // A restarted pod continues with the remaining submissions.
+        words.push("--resume".to_owned());
+        words
+    }
+
+    fn container(&self) -> Value {
+        let JobPlan { options, pods, .. } = *self;
+        let jobs = pods.jobs.unwrap_or(1);
+        let clusters = options.clusters.contexts.len() as u64;
+        let clusters_mib = clusters.div_ceil(shards(options)) * CLUSTER_MEMORY_MIB;
+        let memory = format!("{}Mi", POD_MEMORY_MIB + jobs * options.limits.memory_mib + clusters_mib);
+        let mut env = vec![json!({"name": "HOME", "value": "/tmp"})];
+        let mut mounts = vec![
+            json!({"name": "class", "mountPath": VOLUME_FOLDER}),
+            json!({"name": "tmp", "mountPath": "/tmp"}),
+        ];
+        if pods.kubeconfig_secret.is_some() {
+            env.push(json!({"name": "KUBECONFIG", "value": format!("{KUBECONFIG_FOLDER}/{KUBECONFIG_KEY}")}));
+            mounts.push(json!({"name": "kubeconfig", "mountPath": KUBECONFIG_FOLDER, "readOnly": true}));
+        }
+        json!({
+            "name": "grade",
+            "image": pods.image,
+            "args": self.pod_arguments(jobs),
+            "env": env,
+            "resources": {
+                "requests": {"cpu": jobs.to_string(), "memory": memory},
+                "limits": {"memory": memory},
+            },
+            "securityContext": {
+                "allowPrivilegeEscalation": false,
+                "capabilities": {"drop": ["ALL"]},
+                "readOnlyRootFilesystem": true,
+            },
+            "volumeMounts": mounts,
+        })
+    }
+
+    fn manifest(&self) -> Value {
+        let JobPlan { options, pods, lab, run_as, .. } = *self;
+        let shards = shards(options);
+        let clusters = options.clusters.contexts.len() as u64;
+        let mut volumes = vec![
+            json!({"name": "class", "persistentVolumeClaim": {"claimName": pods.claim}}),
+            json!({"name": "tmp", "emptyDir": {}}),
+        ];
+        if let Some(secret) = pods.kubeconfig_secret {
+            volumes
+                .push(json!({"name": "kubeconfig", "secret": {"secretName": secret, "defaultMode": 0o440}}));
+        }
+        let lab_name = lab.unwrap_or(ALL_LABS);
+        let name = job_name(lab_name, shards);
+        let labels = json!({
+            "app.kubernetes.io/name": "labkit",
+            "app.kubernetes.io/component": "grade",
+            "labkit.dev/lab": lab_name,
+        });
+        let container = self.container();
+        json!({
+            "apiVersion": "batch/v1",
+            "kind": "Job",
+            "metadata": {"name": name, "labels": labels},
+            "spec": {
+                "completionMode": "Indexed",
+                "completions": shards,
+                // A cluster grades one submission at a time.
+                "parallelism": if clusters > 0 { shards.min(clusters) } else { shards },
+                "backoffLimitPerIndex": 2,
+                "maxFailedIndexes": shards,
+                "ttlSecondsAfterFinished": FINISHED_TTL_SECONDS,
+                // A missing file or an invalid roster is the same in every pod and every try.
+                "podFailurePolicy": {"rules": [{
+                    "action": "FailJob",
+                    "onExitCodes": {"operator": "In", "values": [Exit::Usage as u8]},
+                }]},
+                "template": {
+                    "metadata": {"labels": labels},
+                    "spec": {
+                        "restartPolicy": "Never",
+                        "automountServiceAccountToken": false,
+                        "enableServiceLinks": false,
+                        "securityContext": {
+                            "runAsNonRoot": true,
+                            "runAsUser": run_as.user,
+                            "runAsGroup": run_as.group,
+                            "fsGroup": run_as.group,
+                            "seccompProfile": {"type": "RuntimeDefault"},
+                        },
+                        "containers": [container],
+                        "volumes": volumes,
+                    },
+                },
+            },
+        })
+    }
 }
 
 /// Returns the name of the Job. A name that is too long is shortened and gets a hash, so that labs with a common prefix
 /// have different Jobs.
 fn job_name(lab: &str, shards: u64) -> String {
     let name = format!("labkit-grade-{lab}");
-    let room = HOST_MAX - format!("-{}", shards.saturating_sub(1)).len();
+    let room = HOSTNAME_LENGTH_MAX - format!("-{}", shards.saturating_sub(1)).len();
     if name.len() <= room {
         return name;
     }
-    let number = format!("-{:08x}", labkit_sim::seed::fnv1a(lab.as_bytes()) >> 32);
-    format!("{}{number}", name[..room - number.len()].trim_end_matches('-'))
-}
-
-fn pod_arguments(options: &RunOptions, lab: Option<&str>, inputs: &[Input<'_>], jobs: u64) -> Vec<String> {
-    let mut words =
-        shared_words(options, lab, inputs, |input| format!("/class/{}", input.name), str::to_owned);
-    let mut flag = |name: &str, value: String| words.extend([name.to_owned(), value]);
-    flag("--out", "/class/grades".to_owned());
-    flag("--shards", shards(options).to_string());
-    flag("--jobs", jobs.to_string());
-    flag("--memory", options.limits.memory_mib.to_string());
-    flag("--time-limit", options.limits.cpu_seconds.to_string());
-    // A restarted pod continues with the remaining submissions.
-    words.push("--resume".to_owned());
-    words
-}
-
-fn container(options: &RunOptions, pods: &JobOptions<'_>, lab: Option<&str>, inputs: &[Input<'_>]) -> Value {
-    let jobs = pods.jobs.unwrap_or(1);
-    let clusters = options.clusters.contexts.len() as u64;
-    let clusters_mib = clusters.div_ceil(shards(options)) * CLUSTER_MEMORY_MIB;
-    let memory = format!("{}Mi", POD_MEMORY_MIB + jobs * options.limits.memory_mib + clusters_mib);
-    let mut env = vec![json!({"name": "HOME", "value": "/tmp"})];
-    let mut mounts =
-        vec![json!({"name": "class", "mountPath": "/class"}), json!({"name": "tmp", "mountPath": "/tmp"})];
-    if pods.kubeconfig_secret.is_some() {
-        env.push(json!({"name": "KUBECONFIG", "value": format!("{KUBECONFIG_FOLDER}/{KUBECONFIG_KEY}")}));
-        mounts.push(json!({"name": "kubeconfig", "mountPath": KUBECONFIG_FOLDER, "readOnly": true}));
-    }
-    json!({
-        "name": "grade",
-        "image": pods.image,
-        "args": pod_arguments(options, lab, inputs, jobs),
-        "env": env,
-        "resources": {
-            "requests": {"cpu": jobs.to_string(), "memory": memory},
-            "limits": {"memory": memory},
-        },
-        "securityContext": {
-            "allowPrivilegeEscalation": false,
-            "capabilities": {"drop": ["ALL"]},
-            "readOnlyRootFilesystem": true,
-        },
-        "volumeMounts": mounts,
-    })
-}
-
-fn job(
-    options: &RunOptions,
-    pods: &JobOptions<'_>,
-    lab: Option<&str>,
-    inputs: &[Input<'_>],
-    (user, group): (u32, u32),
-) -> Value {
-    let shards = shards(options);
-
-    let clusters = options.clusters.contexts.len() as u64;
-    let mut volumes = vec![
-        json!({"name": "class", "persistentVolumeClaim": {"claimName": pods.claim}}),
-        json!({"name": "tmp", "emptyDir": {}}),
-    ];
-    if let Some(secret) = pods.kubeconfig_secret {
-        volumes.push(json!({"name": "kubeconfig", "secret": {"secretName": secret, "defaultMode": 0o440}}));
-    }
-    let lab_name = lab.unwrap_or(ALL);
-    let name = job_name(lab_name, shards);
-    let labels = json!({
-        "app.kubernetes.io/name": "labkit",
-        "app.kubernetes.io/component": "grade",
-        "labkit.dev/lab": lab_name,
-    });
-    let container = container(options, pods, lab, inputs);
-    json!({
-        "apiVersion": "batch/v1",
-        "kind": "Job",
-        "metadata": {"name": name, "labels": labels},
-        "spec": {
-            "completionMode": "Indexed",
-            "completions": shards,
-            // A cluster grades one submission at a time.
-            "parallelism": if clusters > 0 { shards.min(clusters) } else { shards },
-            "backoffLimitPerIndex": 2,
-            "maxFailedIndexes": shards,
-            "ttlSecondsAfterFinished": FINISHED_TTL_SECONDS,
-            // A missing file or an invalid roster is the same in every pod and every try.
-            "podFailurePolicy": {"rules": [{"action": "FailJob", "onExitCodes": {"operator": "In", "values": [Exit::Usage as u8]}}]},
-            "template": {
-                "metadata": {"labels": labels},
-                "spec": {
-                    "restartPolicy": "Never",
-                    "automountServiceAccountToken": false,
-                    "enableServiceLinks": false,
-                    "securityContext": {
-                        "runAsNonRoot": true,
-                        "runAsUser": user,
-                        "runAsGroup": group,
-                        "fsGroup": group,
-                        "seccompProfile": {"type": "RuntimeDefault"},
-                    },
-                    "containers": [container],
-                    "volumes": volumes,
-                },
-            },
-        },
-    })
+    let hash = format!("-{:08x}", labkit_sim::seed::fnv1a(lab.as_bytes()) >> 32);
+    format!("{}{hash}", name[..room - hash.len()].trim_end_matches('-'))
 }
 
 #[cfg(test)]

@@ -37,7 +37,7 @@ pub struct LabRun {
     /// Whether nobody has worked on the lab, although the uploads contain its handout.
     pub(super) is_untouched: bool,
     /// The first error of writing a file.
-    pub(super) unwritten: Option<io::Error>,
+    pub(super) write_error: Option<io::Error>,
 }
 
 /// The results of all labs of a run.
@@ -47,11 +47,19 @@ pub struct LabRuns {
     pub(super) marks: Marks,
 }
 
+/// Why a run grades a lab.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Occasion {
+    NewSubmissions,
+    /// There are no new submissions, but the earlier grades may have changed.
+    Update,
+}
+
 impl LabRuns {
     /// Fails if a submission was not reached, or a report was not written. The error of writing is returned only once.
     pub fn check_finished(&mut self, options: &RunOptions) -> Result<(), RunError> {
         for lab in &mut self.labs {
-            if let Some((folder, error)) = lab.merged.folder.as_ref().zip(lab.unwritten.take()) {
+            if let Some((folder, error)) = lab.merged.folder.as_ref().zip(lab.write_error.take()) {
                 return Err(RunError::NotWritten(folder.clone(), error));
             }
         }
@@ -74,6 +82,19 @@ impl LabRuns {
     }
 }
 
+impl LabRun {
+    /// Replaces the grades of this run with their merged form, and adds the absent students.
+    fn show_merged_grades(&mut self) {
+        let in_this_run: BTreeSet<&String> =
+            self.class.submissions.iter().map(|graded| &graded.student).collect();
+        let is_shown = |graded: &&GradedSubmission| {
+            graded.outcome == Outcome::Absent || in_this_run.contains(&graded.student)
+        };
+        let shown = self.merged.class.submissions.iter().filter(is_shown).cloned().collect();
+        self.class.submissions = shown;
+    }
+}
+
 impl Run<'_> {
     /// Stores the instructor's decisions, and grades the labs that have submissions or outdated grades.
     pub fn grade_labs(&self) -> Result<LabRuns, RunError> {
@@ -88,10 +109,10 @@ impl Run<'_> {
         let mut marks = inputs.context.previous.as_ref().map(StoredGradebook::marks).unwrap_or_default();
         let mut labs = Vec::new();
         for (lab, class) in &inputs.classes {
-            labs.push(self.grade(lab, &class.submissions, &mut marks)?);
+            labs.push(self.grade(lab, Occasion::NewSubmissions, &class.submissions, &mut marks)?);
         }
         for lab in &inputs.other_labs {
-            labs.push(self.grade(lab, &[], &mut marks)?);
+            labs.push(self.grade(lab, Occasion::Update, &[], &mut marks)?);
         }
         Ok(LabRuns { labs, marks })
     }
@@ -100,6 +121,7 @@ impl Run<'_> {
     fn grade(
         &self,
         lab: &LabFolder,
+        occasion: Occasion,
         submissions: &[StudentSubmission],
         marks: &mut Marks,
     ) -> Result<LabRun, RunError> {
@@ -109,21 +131,22 @@ impl Run<'_> {
             let shard = options.own_shard(shards)?;
             submissions = submissions.into_iter().skip(shard as usize).step_by(shards as usize).collect();
         }
-        let is_update = self.inputs.classes.iter().all(|(submitted, _)| submitted.name() != lab.name());
-        let mut results = self.open(lab, is_update, &mut submissions)?;
+        let is_update = occasion == Occasion::Update;
+        let mut results = self.open_results(lab, occasion, &mut submissions)?;
         let mut grading = Grading::new(lab, &submissions, results.as_ref());
         if options.resume
             && let Some(note) = describe_outdated(&grading.resume(), options.language)
         {
             host.note(note);
         }
-        let unwritten = self.grade_pending(lab, is_update, &mut grading)?;
+        let write_error = self.grade_pending(lab, occasion, &mut grading)?;
         let class = grading.into_report();
         let mut merged =
             GradedLab::new(class.clone(), results.as_ref().map(|results| results.folder().to_owned()));
         let is_outside_course = !is_update && options.is_lab_outside_course;
         merged.version = LabVersion { lab_digest: Some(format!("{:016x}", lab.digest())), is_outside_course };
-        let mut run = LabRun { class, merged, has_summary: false, is_update, is_untouched: false, unwritten };
+        let mut run =
+            LabRun { class, merged, has_summary: false, is_update, is_untouched: false, write_error };
         // A shard writes no summary. The summary is written once all shards are done.
         if options.shards.is_some() {
             return Ok(run);
@@ -137,25 +160,23 @@ impl Run<'_> {
                 if let Some(summary) = results.earlier_summary() {
                     marks.add_summary(&summary);
                 }
-                run.unwritten = run.unwritten.or(self.grade_outdated(lab, is_update, &run.class, results)?);
+                let write_error = self.grade_outdated(lab, occasion, &run.class, results)?;
+                run.write_error = run.write_error.or(write_error);
                 match self.summarize(results, &submissions, &mut run.merged.class, marks) {
                     Ok(()) => run.has_summary = true,
-                    Err(error) => run.unwritten = Some(error),
+                    Err(error) => run.write_error = Some(error),
                 }
             }
             None => self.add_absent(&mut run.merged.class),
         }
         if !options.is_for_one() {
-            let in_this_run: BTreeSet<String> =
-                run.class.submissions.iter().map(|graded| graded.student.clone()).collect();
-            let is_shown = |graded: &&GradedSubmission| {
-                graded.outcome == Outcome::Absent || in_this_run.contains(&graded.student)
-            };
-            run.class.submissions = run.merged.class.submissions.iter().filter(is_shown).cloned().collect();
+            run.show_merged_grades();
         }
         Ok(run)
     }
 
+    /// Whether a lab needs no results, because nobody has ever worked on it and the instructor has not asked for
+    /// it.
     fn is_untouched(&self, class: &ClassReport, results: &Results) -> bool {
         let has_work =
             class.submissions.iter().any(GradedSubmission::has_work) || !class.not_reached.is_empty();
@@ -167,7 +188,7 @@ impl Run<'_> {
     fn grade_outdated(
         &self,
         lab: &LabFolder,
-        is_update: bool,
+        occasion: Occasion,
         class: &ClassReport,
         results: &mut Results,
     ) -> Result<Option<io::Error>, RunError> {
@@ -183,22 +204,24 @@ impl Run<'_> {
                 "{name}: some grades are pending or outdated, so earlier submissions are graded again: {count}"
             ));
         }
-        self.grade_pending(lab, is_update, &mut Grading::new(lab, &outdated, Some(results)))
+        self.grade_pending(lab, occasion, &mut Grading::new(lab, &outdated, Some(results)))
     }
 
     /// Grades the pending submissions. Returns the first error of writing a report.
     fn grade_pending(
         &self,
         lab: &LabFolder,
-        is_update: bool,
+        occasion: Occasion,
         grading: &mut Grading<'_>,
     ) -> Result<Option<io::Error>, RunError> {
         let Run { host, options, .. } = *self;
         if grading.pending().next().is_none() {
             return Ok(None);
         }
+        let is_update = occasion == Occasion::Update;
+        // The lab as the command line names it, which may be a path.
         let named = if is_update { None } else { options.lab.as_deref() };
-        let prefix = if named.is_none() { format!("{} ", lab.name()) } else { String::new() };
+        let progress_prefix = if named.is_none() { format!("{} ", lab.name()) } else { String::new() };
         let word = named.unwrap_or(lab.name());
         let mut pool = workers::pool(host, options, word, lab)?;
         if options.uses_clusters(lab, is_update) {
@@ -206,7 +229,7 @@ impl Run<'_> {
         } else if !options.clusters.contexts.is_empty() && !is_update {
             host.note(text!("{word} cannot run on a real cluster, so it is graded in the simulation"));
         }
-        host.grade(&prefix, grading, &pool).map_err(RunError::NoWorker)
+        host.grade(&progress_prefix, grading, &pool).map_err(RunError::NoWorker)
     }
 
     /// Merges the grades with those of earlier runs, and writes the summary.
@@ -241,15 +264,15 @@ impl Run<'_> {
     }
 
     /// Opens the lab's output folder.
-    fn open(
+    fn open_results(
         &self,
         lab: &LabFolder,
-        is_update: bool,
+        occasion: Occasion,
         submissions: &mut [StudentSubmission],
     ) -> Result<Option<Results>, RunError> {
         let Run { host, options, inputs } = *self;
         let Some(out) = &options.out else { return Ok(None) };
-        let real_cluster = options.uses_clusters(lab, is_update);
+        let real_cluster = options.uses_clusters(lab, occasion == Occasion::Update);
         let build = if real_cluster { options.clusters.build_for(lab) } else { None };
         let results_options = ResultsOptions {
             language: options.language,
@@ -290,19 +313,19 @@ impl Run<'_> {
 
 /// Says how many earlier grades are not reused, and why. Returns `None` if all are.
 fn describe_outdated(outdated: &Outdated, language: Language) -> Option<Text> {
-    let Outdated {
-        submission_changed: again,
-        inputs_changed: otherwise,
-        not_graded: without,
-        other_release,
-        terms_changed,
-    } = *outdated;
+    let Outdated { submission_changed, inputs_changed, not_graded, other_release, terms_changed } = *outdated;
     let reasons = [
-        (again, text!("{again} resubmitted")),
+        (submission_changed, text!("{again} resubmitted", again = submission_changed)),
         (other_release, text!("{other_release} graded with another release or build of labkit")),
-        (otherwise, text!("{otherwise} graded with other options or another version of the lab")),
+        (
+            inputs_changed,
+            text!(
+                "{otherwise} graded with other options or another version of the lab",
+                otherwise = inputs_changed
+            ),
+        ),
         (terms_changed, text!("{terms_changed} in which another version of the work may count")),
-        (without, text!("{without} not graded yet")),
+        (not_graded, text!("{without} not graded yet", without = not_graded)),
     ];
     let all: usize = reasons.iter().map(|(count, _)| count).sum();
     let reasons =

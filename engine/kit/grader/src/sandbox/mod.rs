@@ -38,7 +38,13 @@ pub use error::SandboxError;
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Maximum size of the submission that a script produces, in bytes.
-const SUBMISSION_MAX: u64 = labkit_notation::FILE_BYTES_MAX as u64;
+const SUBMISSION_BYTES_MAX: u64 = labkit_notation::FILE_BYTES_MAX as u64;
+
+/// Maximum size of the sandbox's error output that is read, in bytes.
+const STDERR_BYTES_MAX: u64 = 4096;
+
+/// A script may take this many times its limit of CPU time in real time.
+const REAL_TIME_FACTOR: u64 = 4;
 
 /// Maximum number of processes in a sandbox. A script and its lab normally need about ten.
 const PROCESSES_MAX: usize = 256;
@@ -143,6 +149,7 @@ fn bubblewrap() -> Command {
     command
 }
 
+/// Covers each path with an empty folder or file.
 fn hide(command: &mut Command, paths: &[PathBuf]) {
     for path in paths {
         if path.is_dir() {
@@ -158,6 +165,7 @@ pub(crate) fn has_extra_processes(sandbox: &Child) -> bool {
     Usage::of_tree(sandbox.id(), WORKER_PROCESSES_MAX).processes > WORKER_PROCESSES_MAX
 }
 
+/// Writes files into a new temporary folder.
 pub(crate) fn write_copy(files: &MemoryFiles) -> io::Result<TempDir> {
     let folder = TempDir::new()?;
     for (path, bytes) in &files.0 {
@@ -194,6 +202,7 @@ impl Sandbox {
             return Err(SandboxError::failed(&probe));
         }
         let handout = write_copy(handout).map_err(|error| SandboxError::not_copied(&error))?;
+        // A path that does not exist needs no hiding.
         let private = private.iter().filter_map(|path| path.canonicalize().ok()).collect();
         Ok(Sandbox { program: program.to_owned(), lab: lab.to_owned(), handout, private, limits })
     }
@@ -213,8 +222,8 @@ impl Sandbox {
                 return Some(Err((Outcome::NoSandbox, text!("the sandbox did not start: {error}"))));
             }
         };
-        let stdout = child.stdout.take().expect("it is piped").take(SUBMISSION_MAX + 1);
-        let stderr = child.stderr.take().expect("it is piped").take(4096);
+        let stdout = child.stdout.take().expect("it is piped").take(SUBMISSION_BYTES_MAX + 1);
+        let stderr = child.stderr.take().expect("it is piped").take(STDERR_BYTES_MAX);
         let (ended, out, err) = thread::scope(|scope| {
             let out = scope.spawn(|| read_pipe(stdout));
             let err = scope.spawn(|| read_pipe(stderr));
@@ -226,9 +235,18 @@ impl Sandbox {
             SandboxExit::Interrupted => return None,
             SandboxExit::LimitExceeded(message) => return Some(Err((Outcome::OverLimit, message))),
         };
-        let err = String::from_utf8_lossy(&err).trim().to_owned();
-        Some(match (status.code(), String::from_utf8(out)) {
-            (Some(0), Ok(submission)) if submission.len() as u64 <= SUBMISSION_MAX => {
+        Some(self.interpret_exit(status, out, String::from_utf8_lossy(&err).trim().to_owned()))
+    }
+
+    /// Turns the exit status and the output of [`RUN_SCRIPT`] into the result of the script.
+    fn interpret_exit(
+        &self,
+        status: ExitStatus,
+        out: Vec<u8>,
+        err: String,
+    ) -> Result<ScriptResult, (Outcome, Text)> {
+        match (status.code(), String::from_utf8(out)) {
+            (Some(0), Ok(submission)) if submission.len() as u64 <= SUBMISSION_BYTES_MAX => {
                 Ok(ScriptResult { submission, problem: script_error(&err) })
             }
             (Some(0), _) => {
@@ -253,7 +271,7 @@ impl Sandbox {
                 Outcome::Refused,
                 text!("the script stopped the lab or damaged its files ({status}): {err}"),
             )),
-        })
+        }
     }
 
     /// Waits until the sandbox ends. Kills it if it exceeds a limit or grading is interrupted.
@@ -272,7 +290,7 @@ impl Sandbox {
             thread::sleep(POLL_INTERVAL);
             waited += POLL_INTERVAL;
         };
-        // Killing the first process ends the whole PID namespace.
+        // Killing the first process ends the whole PID namespace. It fails only if that has ended already.
         let _ = child.kill();
         let _ = child.wait();
         ended
@@ -292,17 +310,17 @@ impl Sandbox {
             .then(|| text!("the script and the lab used more than {mib} MiB of memory in total"))
     }
 
-    /// Limit of real time: four times the limit of CPU time.
+    /// Returns the limit of real time.
     fn time_limit(&self) -> Duration {
-        Duration::from_secs(self.limits.cpu_seconds.saturating_mul(4))
+        Duration::from_secs(self.limits.cpu_seconds.saturating_mul(REAL_TIME_FACTOR))
     }
 
     /// Returns the command for a sandbox with labkit and the lab.
     fn command(&self) -> io::Result<Command> {
         let mut command = bubblewrap();
         // /tmp is kept in memory, so it may use at most half of the limit.
-        let files = (self.limits.memory_mib << 20) / 2;
-        command.args(["--size", &files.to_string(), "--tmpfs", "/tmp"]);
+        let tmp_bytes = (self.limits.memory_mib << 20) / 2;
+        command.args(["--size", &tmp_bytes.to_string(), "--tmpfs", "/tmp"]);
         command.arg("--ro-bind").arg(&self.program).arg(LABKIT);
         command.args(["--dir", "/tmp/work"]);
         for entry in fs::read_dir(&self.handout)? {
@@ -351,6 +369,7 @@ impl Sandbox {
 /// Reads a pipe until it is closed or fails.
 fn read_pipe(mut pipe: impl Read) -> Vec<u8> {
     let mut bytes = Vec::new();
+    // The exit status tells what went wrong, and the output so far may explain it.
     let _ = pipe.read_to_end(&mut bytes);
     bytes
 }
