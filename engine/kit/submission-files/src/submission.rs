@@ -42,7 +42,8 @@ impl SubmissionFiles {
         SubmissionFiles::find_with(path, &[], lab)
     }
 
-    /// `beside` names the student's other files, if a platform saves the files of all students in one folder.
+    /// Like [`SubmissionFiles::find`], for a platform that saves the files of all students in one folder. `beside`
+    /// names the student's other files.
     pub fn find_with(path: &Path, beside: &[OsString], lab: &str) -> Result<SubmissionFiles, Text> {
         let (tree, files, kind) = list_files(path, beside)?;
         let found = find_among(tree, files, lab, ARCHIVE_DEPTH_MAX)?;
@@ -167,6 +168,7 @@ fn find_among(
     if !archives.is_empty() && matches!(&chosen, Ok(Some((file, _))) if is_for_lab(&tree, file)) {
         archives.clear();
     }
+    // An archive that is named after the lab is searched first.
     archives.sort_by_key(|file| !file.path.contains(lab));
     let mut fallback = None;
     for file in archives.into_iter().take(ARCHIVES_MAX) {

@@ -23,6 +23,7 @@ pub struct Marks {
 /// The points of each check, by `task/check`.
 type CheckPoints = Vec<(String, u32)>;
 
+/// The status and the score of one student in one lab.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub struct Mark {
     status: Status,
@@ -37,7 +38,7 @@ pub struct Change {
     pub before: Mark,
     /// `None` if the student is no longer in the gradebook.
     pub after: Option<Mark>,
-    /// It is empty if the grade has changed for another reason, such as a penalty.
+    /// The checks whose points differ. Empty if the grade has changed for another reason, such as a penalty.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub checks: Vec<CheckChange>,
 }
@@ -70,7 +71,7 @@ impl Change {
         checks.join(", ")
     }
 
-    /// Such as `4 → 6`.
+    /// Formats the grade before and after, such as `4 → 6`.
     pub fn describe(&self, language: Language) -> String {
         let after = self
             .after
@@ -79,7 +80,7 @@ impl Change {
     }
 }
 
-/// Returns `None` for a submission that was not replayed.
+/// Lists the points of each check. Returns `None` for a submission that was not replayed.
 fn check_points(graded: &GradedSubmission) -> Option<CheckPoints> {
     let points = graded.checks().map(|(task, check)| (format!("{task}/{}", check.id), check.points));
     (graded.outcome == Outcome::Graded).then(|| points.collect())
@@ -99,6 +100,7 @@ fn changed_checks(before: &CheckPoints, after: &CheckPoints) -> Vec<CheckChange>
 }
 
 impl Mark {
+    /// Whether the student has submitted nothing.
     fn is_empty(self) -> bool {
         matches!(self.status, Status::Absent | Status::NotDue)
     }
@@ -175,7 +177,7 @@ impl Marks {
         changes
     }
 
-    /// Returns `None` unless both runs have replayed the student's submission.
+    /// Lists the checks whose points have changed. Returns `None` unless both runs have replayed the submission.
     fn changed_checks(&self, key: &(String, String), gradebook: &Gradebook) -> Option<Vec<CheckChange>> {
         let (lab, student) = key;
         let lab = gradebook.labs.iter().find(|graded| graded.class.lab == *lab)?;

@@ -25,6 +25,7 @@ impl Gradebook {
         open.filter_map(|(graded, concern)| self.with_command(graded, concern, language)).collect()
     }
 
+    /// Returns the concerns about the versions of all work, each with its submission.
     pub(super) fn version_concerns(&self) -> impl Iterator<Item = (&GradedSubmission, Concern)> {
         self.unsettled().flat_map(|(lab, row, graded)| {
             self.concerns_about(lab, row, graded).into_iter().map(move |concern| (graded, concern))
@@ -83,6 +84,7 @@ impl Gradebook {
         Some(Review { lab, reason, students, affects_grade, command })
     }
 
+    /// Returns the command that repeats this run with one more flag, if such a run can change this submission.
     fn command(&self, graded: &GradedSubmission, flag: &str, value: &str) -> Option<String> {
         let command = self.repeat_command.as_ref()?;
         if graded.source.as_ref().is_some_and(Source::is_of_class) && !command.grades_class {
@@ -91,6 +93,7 @@ impl Gradebook {
         Some(format!("{} {flag} {}", command.line, shell_quoted(value)))
     }
 
+    /// Explains which work counts, and why other work does not.
     fn describe(&self, reason: UncountedReason, graded: &GradedSubmission) -> Text {
         let most = graded.points_max;
         let local = |time: Timestamp| time.to_zoned(self.time_zone.clone()).strftime("%F %R %Z").to_string();

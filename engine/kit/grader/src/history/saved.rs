@@ -42,6 +42,7 @@ pub struct Unreadable {
     pub problem: Text,
 }
 
+/// The one field of an exported file that tells whether it has a history.
 #[derive(Deserialize)]
 struct Export {
     history: Option<IgnoredAny>,
@@ -107,7 +108,8 @@ impl SavedWork {
         Some(Kept::of_file(KEPT_WORK, KeptFile { path: PathBuf::new(), content }))
     }
 
-    /// Returns `None` unless the file has a history of this lab. Its receipts are ignored.
+    /// Reads the history in a file that a student has exported. Returns `None` unless it has one for this lab. Its
+    /// receipts are ignored.
     pub fn of_export(file: &[u8], lab: &str) -> Result<Option<SavedWork>, Unreadable> {
         let Ok(text) = decode(SUBMISSION, file) else { return Ok(None) };
         let has_history = file.starts_with(RECORDS_START)
@@ -127,13 +129,15 @@ impl SavedWork {
         Ok(Some(SavedWork { work: parsed.work, damage }))
     }
 
-    /// Students work with the lab itself or with its handout, whose answers are spelled differently.
+    /// Returns the versions that may count. Work may have been done with the lab itself or with its handout, whose
+    /// answers are obfuscated, so the digests of both are current.
     fn candidates(&self, folder: &LabFolder) -> Vec<Candidate> {
         let mut digests = vec![grading_digest(&folder.lab)];
         digests.extend(practice_lab(folder).as_ref().map(grading_digest));
         self.work.candidates_for(&digests)
     }
 
+    /// Summarizes the versions, so that the grader can choose which to replay.
     pub fn history(&self, folder: &LabFolder, language: Language) -> Result<History, Unreadable> {
         let lab = &folder.lab;
         let mut written = FieldValues::default();
@@ -182,6 +186,7 @@ pub fn counted_submission(
     }
 }
 
+/// Replays a submission with the variants that the student worked on, and returns its points.
 fn points_as_played(lab: &LabFolder, submission: &Submission) -> u32 {
     let mut options = GradeOptions::default();
     if let Some(played) = &submission.played {

@@ -13,8 +13,10 @@ use labkit_work::{Candidate, EntryId};
 use super::{History, WrittenAnswers};
 use crate::terms::Terms;
 
+/// Maximum length of a quoted answer, in characters.
 const EXCERPT_LENGTH_MAX: usize = 200;
 
+/// The written answers that count for one student, collected from all versions of the work.
 #[derive(Debug, Default)]
 pub(super) struct Written {
     pub answers: WrittenAnswers,
@@ -22,13 +24,14 @@ pub(super) struct Written {
     pub penalties: BTreeMap<String, f64>,
     /// The questions and the texts of the answers that could have counted.
     rejected: BTreeSet<(String, String)>,
-    /// The latest end of an attempt that has another answer.
+    /// An answer that does not count, with the last version of its attempt. The instructor may accept that version.
     pub other: Option<(EntryId, OtherAnswer)>,
     /// The penalty of the version that counts.
     counted_penalty: f64,
 }
 
 impl Written {
+    /// Chooses the answers that go with the `counted` version, by the rules at the top of this file.
     pub fn choose(history: &History, terms: &Terms, counted: &Candidate) -> Written {
         let is_exam = terms.is_exam(&history.candidates);
         let penalty_of = |candidate: &Candidate| terms.penalty_percent(candidate, is_exam);
@@ -47,6 +50,7 @@ impl Written {
         let mut written = Written { counted_penalty, ..Written::default() };
         for (candidate, answers) in by_preference.into_iter().rev() {
             let penalty = penalty_of(candidate);
+            // A version that is too late to earn anything adds no answer, unless the counted one is just as late.
             if penalty < 100.0 || penalty <= counted_penalty {
                 written.add(answers, penalty);
             }
@@ -106,6 +110,7 @@ impl Written {
     }
 }
 
+/// Shortens an answer to one printable line.
 fn excerpt(answer: &str) -> String {
     let line = answer.split_whitespace().collect::<Vec<_>>().join(" ");
     let ellipsis = line.chars().nth(EXCERPT_LENGTH_MAX).map(|_| '…');

@@ -16,7 +16,7 @@ use labkit_submission_files::file_tree::{FileTree, Location};
 const ENTRIES_MAX: usize = 10_000;
 /// Maximum size of all files of a folder that are read for its digest, in bytes.
 const READ_MAX: u64 = 64 << 20;
-/// A larger file is no manifest. In bytes.
+/// The size in bytes above which a file is too large to be a manifest, so that its content may be left out.
 const FILE_MAX: u64 = 1 << 20;
 /// Files that operating systems create when a folder is opened.
 const SYSTEM_FILES: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
@@ -38,6 +38,7 @@ pub fn digests<'a>(
     let mut of_archives = BTreeMap::new();
     let mut digests = BTreeMap::new();
     for (path, beside) in submissions {
+        // A submission without a digest is graded again, which reports why it cannot be read.
         let Ok(on_disk) = path_on_disk(path) else { continue };
         let found = if on_disk == path {
             digest_with_others(path, beside, large_files)
@@ -104,6 +105,7 @@ fn digest(submission: &Path, large_files: LargeFiles) -> Option<String> {
         };
         let size = if metadata.is_dir() { 0 } else { metadata.len() };
         text.extend_from_slice(name);
+        // The bits of the mode above the twelve of the permissions are the type of the file.
         text.extend_from_slice(format!("\0{:x} {size} {content:x}\n", metadata.mode() >> 12).as_bytes());
         Ok(())
     };
@@ -111,7 +113,7 @@ fn digest(submission: &Path, large_files: LargeFiles) -> Option<String> {
     Some(format!("{:016x}", fnv1a(&text)))
 }
 
-/// Reads in chunks, because an archive may be larger than the memory.
+/// Returns the digest of a file. It is read in chunks, because an archive may be larger than the memory.
 fn file_digest(path: &Path) -> io::Result<u64> {
     let mut file = File::open(path)?;
     let mut chunk = Vec::new();

@@ -1,5 +1,5 @@
-//! Grades across releases. A lowered grade keeps its earlier points in its own report, which is written atomically, so they
-//! survive an interruption, grading in shards, and later runs.
+//! Notices when a new release of labkit lowers a grade. The earlier points are kept in the student's own report, which is
+//! written atomically, so they survive an interruption, grading in shards, and later runs.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -114,6 +114,7 @@ pub fn stamped_files(out: &Path) -> Vec<PathBuf> {
     files
 }
 
+/// Lists a folder. A path that is a file, is missing or cannot be read has no entries.
 fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path())
 }
