@@ -9,7 +9,8 @@ use labkit_notation::document::did_you_mean;
 use labkit_reports::report::Verdict;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::{Language, Text, text};
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 
 use super::check::questions;
 use crate::arguments::LabSelector;
@@ -29,6 +30,30 @@ pub struct AnswerArguments {
     pub complete: bool,
     #[command(flatten)]
     pub selector: LabSelector,
+}
+
+/// An answer as the student has typed it.
+struct TypedAnswer {
+    question_id: String,
+    text: String,
+}
+
+impl TypedAnswer {
+    /// Takes the first word for the question's ID. Accepts `ID=VALUE` and answers of several words, such as `ID a, b`.
+    fn parse(first: &str, rest: &[String]) -> TypedAnswer {
+        match first.split_once('=') {
+            Some((id, text)) if rest.is_empty() => {
+                TypedAnswer { question_id: id.to_owned(), text: text.to_owned() }
+            }
+            _ => TypedAnswer { question_id: first.to_owned(), text: rest.join(" ") },
+        }
+    }
+}
+
+#[derive(Serialize)]
+struct JsonOutput<'a> {
+    id: &'a str,
+    value: &'a Value,
 }
 
 pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &AnswerArguments) -> Outcome {
@@ -51,10 +76,10 @@ pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &AnswerArguments)
 
 /// Answers a question. `first` is its id or the beginning of the answer, and `words` are the rest of the command line.
 pub async fn record_answer(screen: &Screen, lab: &dyn Client, first: &str, words: &[String]) -> Outcome {
-    let (id, value) = select_question(screen, lab, first, words).await?;
-    let id = id.as_str();
+    let typed = select_question(screen, lab, first, words).await?;
+    let id = typed.question_id.as_str();
     // The lab pages use `...` as a placeholder for the answer.
-    if matches!(value.trim(), "" | "..." | "…") {
+    if matches!(typed.text.trim(), "" | "..." | "…") {
         let failure = Failure::usage(text!("the answer is missing: labkit answer {id} VALUE"));
         let question = open_questions(lab).await.into_iter().find(|question| question.id == id);
         return Err(match question.and_then(|question| question.form) {
@@ -62,13 +87,13 @@ pub async fn record_answer(screen: &Screen, lab: &dyn Client, first: &str, words
             None => failure,
         });
     }
-    let value = parse_answer(&value);
+    let value = parse_answer(&typed.text);
     let request = requests::Answer { id: id.to_owned(), value: value.clone() };
     let is_task_done = lab.ask(request).await?;
     // The lab notes a wrong answer when it is checked, so this is needed for JSON output, too.
-    let checked = results(lab).await;
+    let checked = current_results(lab).await;
     if screen.json {
-        screen.print_json(&json!({ "id": id, "value": value }));
+        screen.print_json(&JsonOutput { id, value: &value });
         return Ok(Exit::Passed);
     }
     screen.print_prose(describe_outcome(id, &value, is_task_done, checked.as_ref(), screen.language));
@@ -131,58 +156,67 @@ fn describe_outcome(
 }
 
 /// Returns the current results, if the lab can be checked now.
-async fn results(lab: &dyn Client) -> Option<CheckResults> {
+async fn current_results(lab: &dyn Client) -> Option<CheckResults> {
     // `requests::Check` would count as if the student had seen the current task.
     lab.ask(requests::CheckOnChange { after: None }).await.ok().map(|update| update.checked)
 }
 
-/// Returns each question that still takes an answer once.
+/// Returns the questions that still take an answer, without duplicates.
 async fn open_questions(lab: &dyn Client) -> Vec<Question> {
-    let mut questions = results(lab).await.map(|checked| checked.questions).unwrap_or_default();
+    let mut questions = current_results(lab).await.map(|checked| checked.questions).unwrap_or_default();
     questions.retain(|question| !question.is_right && !question.is_over && question.tries_left != Some(0));
     questions.dedup_by(|one, other| one.id == other.id);
     questions
 }
 
-/// Returns the id and the answer. If the command line names no question, all of it answers the only open one.
+/// Decides which question a command line answers. If it names none, all its words answer the only open one.
 async fn select_question(
     screen: &Screen,
     lab: &dyn Client,
     first: &str,
     words: &[String],
-) -> Result<(String, String), Failure> {
-    let (id, value) = question_and_answer(first, words);
+) -> Result<TypedAnswer, Failure> {
+    let typed = TypedAnswer::parse(first, words);
     // A lab that an earlier release has started does not know this request.
-    let Ok(all) = lab.ask(requests::Questions {}).await else { return Ok((id.to_owned(), value)) };
+    let Ok(all) = lab.ask(requests::Questions {}).await else { return Ok(typed) };
+    let id = typed.question_id.as_str();
+    let value = typed.text.as_str();
     let exact = all.iter().find(|question| question.id == id);
     if let Some(named) = exact.or_else(|| all.iter().find(|question| question.id.eq_ignore_ascii_case(id))) {
-        return Ok((named.id.clone(), value));
+        return Ok(TypedAnswer { question_id: named.id.clone(), text: typed.text });
     }
-    match open_questions(lab).await.as_slice() {
-        [only] if begins_answer(only, id, &value) => {
-            let answer = format!("{first} {}", words.join(" "));
-            Ok((only.id.clone(), answer.trim_end().to_owned()))
-        }
-        _ if id.parse::<u8>().is_ok() && value.len() == 1 => {
-            let failure = Failure::usage(text!("this lab has no question `{id}`"));
-            Err(failure.next(text!("to answer a quiz, run labkit quiz {id} {value}")))
-        }
-        // The lab reports the unknown id.
-        _ if !value.is_empty() => Ok((id.to_owned(), value)),
-        [] => {
-            let next = advice_for_quiz(screen, lab, id).await;
-            let failure = Failure::usage(text!("no question can be answered now"));
-            Err(failure.next(next.unwrap_or_else(|| text!("labkit check shows your progress"))))
-        }
-        open => {
-            let ids: Vec<&str> = open.iter().map(|question| question.id.as_str()).collect();
-            let failure = Failure::usage(text!("name the question and your answer: labkit answer ID VALUE"));
-            Err(failure.next(text!("the open questions are: {ids}", ids = ids.join(", "))))
-        }
+    let open = open_questions(lab).await;
+    if let [only] = open.as_slice()
+        && begins_answer(only, id, value)
+    {
+        let text = format!("{first} {}", words.join(" "));
+        return Ok(TypedAnswer { question_id: only.id.clone(), text: text.trim_end().to_owned() });
     }
+    // A quiz is answered with its number and a letter.
+    if id.parse::<u8>().is_ok() && value.len() == 1 {
+        let failure = Failure::usage(text!("this lab has no question `{id}`"));
+        return Err(failure.next(text!("to answer a quiz, run labkit quiz {id} {value}")));
+    }
+    if value.is_empty() {
+        return Err(no_question_named(screen, lab, id, &open).await);
+    }
+    // The lab reports the unknown ID.
+    Ok(typed)
 }
 
-/// Names the command for a quiz of the current task that has this option.
+/// Returns the error for a single word that is neither an ID nor an answer to the only open question.
+async fn no_question_named(screen: &Screen, lab: &dyn Client, word: &str, open: &[Question]) -> Failure {
+    if open.is_empty() {
+        let advice = advice_for_quiz(screen, lab, word).await;
+        let failure = Failure::usage(text!("no question can be answered now"));
+        return failure.next(advice.unwrap_or_else(|| text!("labkit check shows your progress")));
+    }
+    let ids: Vec<&str> = open.iter().map(|question| question.id.as_str()).collect();
+    let failure = Failure::usage(text!("name the question and your answer: labkit answer ID VALUE"));
+    failure.next(text!("the open questions are: {ids}", ids = ids.join(", ")))
+}
+
+/// Suggests `labkit quiz` if `value` is an option of a quiz in the current task. A lab that cannot be asked gives no advice.
 async fn advice_for_quiz(screen: &Screen, lab: &dyn Client, value: &str) -> Option<Text> {
     let request = requests::Quizzes { language: screen.language, answered: None, is_right: None };
     let quizzes = lab.ask(request).await.ok()?;
@@ -221,6 +255,7 @@ pub fn completions(questions: &[QuestionOutline], words: &[String]) -> Vec<Strin
     }
 }
 
+/// Returns the options of a question that complete a word. In a list, only the item after the last comma is completed.
 fn matching_options(question: &QuestionOutline, partial: &str) -> Vec<String> {
     let earlier_items = match partial.rfind(',') {
         Some(comma) if question.is_list => &partial[..=comma],
@@ -228,14 +263,6 @@ fn matching_options(question: &QuestionOutline, partial: &str) -> Vec<String> {
     };
     let words = question.options.iter().map(|option| format!("{earlier_items}{option}"));
     words.filter(|word| word.starts_with(partial)).collect()
-}
-
-/// Returns the question's id and the answer. Accepts `ID=VALUE` and answers of several words, such as `ID a, b`.
-fn question_and_answer<'a>(id: &'a str, words: &[String]) -> (&'a str, String) {
-    match id.split_once('=') {
-        Some((id, value)) if words.is_empty() => (id, value.to_owned()),
-        _ => (id, words.join(" ")),
-    }
 }
 
 /// Lists the open questions.
@@ -262,8 +289,8 @@ mod tests {
     #[track_caller]
     fn check(words: &[&str], expected: (&str, &str)) {
         let rest: Vec<String> = words[1..].iter().map(ToString::to_string).collect();
-        let (id, value) = question_and_answer(words[0], &rest);
-        assert_eq!((id, value.as_str()), expected);
+        let typed = TypedAnswer::parse(words[0], &rest);
+        assert_eq!((typed.question_id.as_str(), typed.text.as_str()), expected);
     }
 
     #[test]

@@ -114,6 +114,7 @@ pub async fn step(screen: &Screen, lab: &dyn Client, by: Option<&str>) -> Outcom
     print_clock(screen, &lab.ask(requests::Step { by_ms }).await?)
 }
 
+/// Parses the length of a step into milliseconds.
 fn step_ms(text: &str) -> Result<u64, Failure> {
     let span = LabDuration::parse(text.strip_prefix('+').unwrap_or(text));
     let span =

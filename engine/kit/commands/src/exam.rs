@@ -11,7 +11,7 @@ use labkit_text::{Text, text};
 /// The remaining time is highlighted in the last minutes.
 const WARNING_SECONDS: u64 = 5 * 60;
 
-/// `Exam: 41m07s left`
+/// Formats the remaining time, as in `Exam: 41m07s left`.
 pub(super) fn time_left(screen: &Screen, exam: &ExamView) -> String {
     let left = format_duration(exam.seconds_left * 1000);
     let attempt = exam.attempt;
@@ -128,11 +128,12 @@ fn practice_commands(screen: &Screen) -> Vec<String> {
     commands.into_iter().map(line).collect()
 }
 
-/// In a page, the commands cannot leave a question of a practice exam.
+/// Tells a student in a browser how to leave a question of a practice exam. The commands cannot do that there.
 pub(super) fn use_the_buttons() -> Text {
     text!("To open another question or to end the exam, use the buttons above the question.")
 }
 
+/// Explains what the student can still do after the end of an exam.
 fn time_is_up(screen: &Screen, exam: &ExamView) -> Vec<String> {
     let text = if exam.is_practice && screen.is_workstation {
         text!("Your actions are no longer recorded. For your report, choose End the exam.")

@@ -1,13 +1,14 @@
 //! Prints the list of a practice exam's questions, its report, and the explanation of one question.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use labkit_practice::{Description, DomainScore, ExamScore, PracticeExam, Question, mean_percent};
+use labkit_live::BestScore;
+use labkit_practice::{Description, DomainScore, ExamScore, Miss, PracticeExam, Question, mean_percent};
 use labkit_screen::layout::{format_duration, millis};
 use labkit_screen::{Exit, Screen, Style};
 use labkit_text::{Text, text};
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use crate::check::finding_lines;
 
@@ -18,13 +19,62 @@ struct Entry<'a> {
     description: Option<Description>,
 }
 
+/// A subject area of the exam, with its score and its questions.
 struct Domain<'a> {
     title: &'a Text,
     percent: u32,
     entries: Vec<&'a Entry<'a>>,
 }
 
-/// Shows where the student has been. It reveals no domain and no score.
+/// The output of `--list --json`. Questions are given by their numbers.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ListJson<'a> {
+    questions: usize,
+    current: Option<usize>,
+    flagged: &'a [usize],
+    unopened: &'a [usize],
+    seconds_left: u64,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ReportJson<'a> {
+    percent: u32,
+    pass_percent: u32,
+    passed: bool,
+    domains: Vec<DomainJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct DomainJson<'a> {
+    title: &'a Text,
+    percent: u32,
+    topics: Vec<TopicJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct TopicJson<'a> {
+    topic: &'a str,
+    percent: u32,
+    drills: Vec<QuestionJson<'a>>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct QuestionJson<'a> {
+    number: usize,
+    lab: &'a str,
+    title: Text,
+    asked: Option<&'a Text>,
+    causes: &'a [Text],
+    score: Option<BestScore>,
+    misses: &'a [Miss],
+    explanation: Option<&'a Text>,
+    taught_in: Option<&'a str>,
+}
+
+/// Prints the current, the flagged and the unopened questions of a running exam. It reveals no domain and no score.
 pub fn print_list(screen: &Screen, exam: &PracticeExam, now: Timestamp) -> Exit {
     let current = exam.current().map(|index| index + 1);
     let flagged = exam.flagged();
@@ -32,58 +82,63 @@ pub fn print_list(screen: &Screen, exam: &PracticeExam, now: Timestamp) -> Exit 
     let total = exam.questions.len();
     let left = exam.attempt.time_left(now);
     if screen.json {
-        screen.print_json(&json!({
-            "questions": total,
-            "current": current,
-            "flagged": flagged,
-            "unopened": unopened,
-            "secondsLeft": left.as_secs(),
-        }));
+        screen.print_json(&ListJson {
+            questions: total,
+            current,
+            flagged: &flagged,
+            unopened: &unopened,
+            seconds_left: left.as_secs(),
+        });
         return Exit::Passed;
     }
     if let Some(number) = current {
         screen.print_prose(screen.paint(Style::Bold, text!("Practice exam, question {number} of {total}")));
     }
     screen.print_prose(text!("{time} left", time = format_duration(millis(left))));
-    screen.print_prose(text!("Flagged: {numbers}", numbers = listed(&flagged)));
-    screen.print_prose(text!("Not opened yet: {numbers}", numbers = listed(&unopened)));
+    screen.print_prose(text!("Flagged: {numbers}", numbers = join_numbers(&flagged)));
+    screen.print_prose(text!("Not opened yet: {numbers}", numbers = join_numbers(&unopened)));
     Exit::Passed
 }
 
-fn listed(numbers: &[usize]) -> String {
+fn join_numbers(numbers: &[usize]) -> String {
     let words: Vec<String> = numbers.iter().map(usize::to_string).collect();
     if words.is_empty() { "–".to_owned() } else { words.join(", ") }
 }
 
-/// Lists the questions by domain, and ends with the score. Only the JSON has the explanations. `describe` gets the index of a question.
+/// Prints the report of an exam that has ended: its questions by domain, and the score. `describe` gets the index of a
+/// question.
 pub fn print(screen: &Screen, exam: &PracticeExam, describe: impl Fn(usize) -> Option<Description>) -> Exit {
-    let result = ExamScore::of(&exam.questions, exam.pass_percent);
-    let exit = if result.passed { Exit::Passed } else { Exit::Failed };
-    let entries = exam.numbered().map(|(number, question)| Entry {
-        number,
-        question,
-        description: describe(number - 1),
-    });
-    let entries: Vec<Entry<'_>> = entries.collect();
-    let domains = result.domains.iter().filter_map(|&DomainScore { domain, percent }| {
+    let score = ExamScore::of(&exam.questions, exam.pass_percent);
+    let mut entries = Vec::new();
+    for (number, question) in exam.numbered() {
+        entries.push(Entry { number, question, description: describe(number - 1) });
+    }
+    let mut domains = Vec::new();
+    for &DomainScore { domain, percent } in &score.domains {
+        let Some(title) = exam.domains.get(domain) else { continue };
         let entries = entries.iter().filter(|entry| entry.question.domain == domain).collect();
-        Some(Domain { title: exam.domains.get(domain)?, percent, entries })
-    });
+        domains.push(Domain { title, percent, entries });
+    }
+    if screen.json {
+        screen.print_json(&ReportJson {
+            percent: score.percent,
+            pass_percent: score.pass_percent,
+            passed: score.passed,
+            domains: domains.iter().map(Domain::to_json).collect(),
+        });
+    } else {
+        for domain in &domains {
+            domain.print(screen);
+        }
+        print_verdict(screen, &score);
+    }
+    if score.passed { Exit::Passed } else { Exit::Failed }
+}
+
+/// Prints whether the student has passed, and how to look into a question.
+fn print_verdict(screen: &Screen, result: &ExamScore) {
     let score = result.percent;
     let needed = result.pass_percent;
-    if screen.json {
-        let domains: Vec<Value> = domains.map(|domain| domain.to_json()).collect();
-        screen.print_json(
-            &json!({"percent": score, "passPercent": needed, "passed": result.passed, "domains": domains}),
-        );
-        return exit;
-    }
-    for Domain { title, percent, entries } in domains {
-        screen.print(format!("{}: {percent}%", screen.paint(Style::Bold, title)));
-        for entry in entries {
-            screen.print_indented("  ", entry.line(screen));
-        }
-    }
     let verdict = if result.passed {
         screen.paint(Style::Green, text!("You passed with {score}%. The pass mark is {needed}%."))
     } else {
@@ -97,7 +152,6 @@ pub fn print(screen: &Screen, exam: &PracticeExam, describe: impl Fn(usize) -> O
     screen.print_prose(text!(
         "To reopen your cluster of a question, with its checks, run `labkit drill --exam --review NUMBER`."
     ));
-    exit
 }
 
 /// Explains the question at an index.
@@ -111,25 +165,35 @@ pub fn print_question(screen: &Screen, exam: &PracticeExam, index: usize, descri
 }
 
 impl Domain<'_> {
-    fn to_json(&self) -> Value {
-        let topics: BTreeSet<&Option<String>> =
-            self.entries.iter().map(|entry| &entry.question.topic).collect();
-        let topics = topics.into_iter().map(|topic| {
-            let entries = || self.entries.iter().filter(|entry| entry.question.topic == *topic);
-            let percent = mean_percent(entries().map(|entry| entry.question));
-            let drills: Vec<Value> = entries().map(|entry| entry.to_json()).collect();
-            json!({"topic": topic.as_deref().unwrap_or("questions"), "percent": percent, "drills": drills})
+    fn print(&self, screen: &Screen) {
+        screen.print(format!("{}: {}%", screen.paint(Style::Bold, self.title), self.percent));
+        for entry in &self.entries {
+            screen.print_indented("  ", entry.line(screen));
+        }
+    }
+
+    fn to_json(&self) -> DomainJson<'_> {
+        let mut by_topic: BTreeMap<Option<&str>, Vec<&Entry<'_>>> = BTreeMap::new();
+        for &entry in &self.entries {
+            by_topic.entry(entry.question.topic.as_deref()).or_default().push(entry);
+        }
+        let topics = by_topic.into_iter().map(|(topic, entries)| TopicJson {
+            // Only drills have a topic.
+            topic: topic.unwrap_or("questions"),
+            percent: mean_percent(entries.iter().map(|entry| entry.question)),
+            drills: entries.into_iter().map(Entry::to_json).collect(),
         });
-        let topics: Vec<Value> = topics.collect();
-        json!({"title": self.title, "percent": self.percent, "topics": topics})
+        DomainJson { title: self.title, percent: self.percent, topics: topics.collect() }
     }
 }
 
 impl Entry<'_> {
-    /// A drill is named after its causes.
+    /// Returns the causes of a drill, or the title of another question.
     fn title(&self) -> Text {
+        if !self.question.causes.is_empty() {
+            return Text::joined(&self.question.causes, "; ");
+        }
         match &self.description {
-            _ if !self.question.causes.is_empty() => Text::joined(&self.question.causes, "; "),
             Some(description) => description.title.clone(),
             None => Text::plain(self.question.lab.clone()),
         }
@@ -139,18 +203,18 @@ impl Entry<'_> {
         self.question.explanation.as_ref().or_else(|| self.description.as_ref()?.explanation.as_ref())
     }
 
-    fn to_json(&self) -> Value {
-        json!({
-            "number": self.number,
-            "lab": self.question.lab,
-            "title": self.title(),
-            "asked": self.description.as_ref().map(|description| &description.asked),
-            "causes": self.question.causes,
-            "score": self.question.score,
-            "misses": self.question.misses,
-            "explanation": self.explanation(),
-            "taughtIn": self.question.taught_in,
-        })
+    fn to_json(&self) -> QuestionJson<'_> {
+        QuestionJson {
+            number: self.number,
+            lab: &self.question.lab,
+            title: self.title(),
+            asked: self.description.as_ref().map(|description| &description.asked),
+            causes: &self.question.causes,
+            score: self.question.score,
+            misses: &self.question.misses,
+            explanation: self.explanation(),
+            taught_in: self.question.taught_in.as_deref(),
+        }
     }
 
     fn line(&self, screen: &Screen) -> String {
@@ -163,6 +227,7 @@ impl Entry<'_> {
         format!("{mark} {head} ({}): {}/{}", self.question.lab, score.points, score.points_max)
     }
 
+    /// Prints what the question asked, what the student missed, and the solution.
     fn explain(&self, screen: &Screen) {
         let print_heading = |heading: Text| screen.print_indented("  ", screen.paint(Style::Bold, heading));
         screen.print_indented("", self.line(screen));

@@ -7,7 +7,7 @@ use labkit_notation::duration::{LabDuration, Offset};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::{Text, text};
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::status::{hides_faults, print_components, print_faults};
 use crate::arguments::LabSelector;
@@ -196,60 +196,106 @@ pub enum ApiEffect {
     Delay,
 }
 
+/// A fault as a lab file spells it. The lab parses it, so that it can report errors in its own terms.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+enum FaultEntry<'a> {
+    Kill(&'a str),
+    Pause(&'a str),
+    PowerOff(&'a str),
+    ShutDown(&'a str),
+    PowerLoss(&'a str),
+    Partition(&'a str),
+    Delay { link: &'a str, by: String },
+    Drop { link: &'a str, probability: f64 },
+    Api(ApiFault<'a>),
+    StaleCache(StaleCacheFault<'a>),
+    SlowDisk { target: &'a str, by: String },
+    FullDisk(&'a str),
+    FullMemory(&'a str),
+    CorruptByte(&'a str),
+    WipeDisk(&'a str),
+    ClockSkew { target: &'a str, by: String },
+    ExpireCertificate(&'a str),
+    SwapAuthority(&'a str),
+    WrongNames(&'a str),
+}
+
+#[derive(Serialize)]
+struct ApiFault<'a> {
+    target: &'a str,
+    effect: ApiEffect,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    resource: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    write: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    probability: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    by: Option<String>,
+}
+
+#[derive(Serialize)]
+struct StaleCacheFault<'a> {
+    target: &'a str,
+    by: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    resource: Option<&'a str>,
+}
+
 impl Injection {
     /// Returns the fault in the form of a lab file.
     pub fn to_json(&self) -> Result<Value, Failure> {
-        let by = |text: &str| LabDuration::parse(text).map(|span| span.to_string()).map_err(Failure::usage);
-        Ok(match self {
-            Injection::Kill { target } => json!({ "kill": target }),
-            Injection::Pause { target } => json!({ "pause": target }),
-            Injection::PowerOff { target } => json!({ "powerOff": target }),
-            Injection::ShutDown { target } => json!({ "shutDown": target }),
-            Injection::PowerLoss { target } => json!({ "powerLoss": target }),
-            Injection::Partition { link } => json!({ "partition": link }),
-            Injection::Delay { link, by: text } => json!({ "delay": {"link": link, "by": by(text)?} }),
-            Injection::Drop { link, probability } => {
-                json!({ "drop": {"link": link, "probability": probability} })
-            }
+        let entry = match self {
+            Injection::Kill { target } => FaultEntry::Kill(target),
+            Injection::Pause { target } => FaultEntry::Pause(target),
+            Injection::PowerOff { target } => FaultEntry::PowerOff(target),
+            Injection::ShutDown { target } => FaultEntry::ShutDown(target),
+            Injection::PowerLoss { target } => FaultEntry::PowerLoss(target),
+            Injection::Partition { link } => FaultEntry::Partition(link),
+            Injection::Delay { link, by } => FaultEntry::Delay { link, by: normalize_duration(by)? },
+            Injection::Drop { link, probability } => FaultEntry::Drop { link, probability: *probability },
             // JSON would turn NaN into null, which means every write.
             Injection::Api { probability: Some(value), .. } if !(0.0..=1.0).contains(value) => {
                 return Err(Failure::usage(text!("a probability is from 0 to 1, not {value}")));
             }
-            Injection::Api { effect, target, resource, write, probability, by: text } => {
-                let by = text.as_deref().map(by).transpose()?;
-                let fields = json!({
-                    "target": target, "effect": effect, "resource": resource, "write": write,
-                    "probability": probability, "by": by,
-                });
-                json!({ "api": without_nulls(fields) })
+            Injection::Api { effect, target, resource, write, probability, by } => {
+                FaultEntry::Api(ApiFault {
+                    target,
+                    effect: *effect,
+                    resource: resource.as_deref(),
+                    write: *write,
+                    probability: *probability,
+                    by: by.as_deref().map(normalize_duration).transpose()?,
+                })
             }
-            Injection::StaleCache { target, by: text, resource } => {
-                let fields = json!({"target": target, "by": by(text)?, "resource": resource});
-                json!({ "staleCache": without_nulls(fields) })
+            Injection::StaleCache { target, by, resource } => FaultEntry::StaleCache(StaleCacheFault {
+                target,
+                by: normalize_duration(by)?,
+                resource: resource.as_deref(),
+            }),
+            Injection::SlowDisk { target, by } => {
+                FaultEntry::SlowDisk { target, by: normalize_duration(by)? }
             }
-            Injection::SlowDisk { target, by: text } => {
-                json!({ "slowDisk": {"target": target, "by": by(text)?} })
+            Injection::FullDisk { target } => FaultEntry::FullDisk(target),
+            Injection::FullMemory { target } => FaultEntry::FullMemory(target),
+            Injection::CorruptByte { target } => FaultEntry::CorruptByte(target),
+            Injection::WipeDisk { target } => FaultEntry::WipeDisk(target),
+            Injection::ClockSkew { target, by } => {
+                let offset = Offset::parse(by).map_err(Failure::usage)?;
+                FaultEntry::ClockSkew { target, by: offset.to_string() }
             }
-            Injection::FullDisk { target } => json!({ "fullDisk": target }),
-            Injection::FullMemory { target } => json!({ "fullMemory": target }),
-            Injection::CorruptByte { target } => json!({ "corruptByte": target }),
-            Injection::WipeDisk { target } => json!({ "wipeDisk": target }),
-            Injection::ClockSkew { target, by: text } => {
-                let by = Offset::parse(text).map_err(Failure::usage)?;
-                json!({ "clockSkew": {"target": target, "by": by.to_string()} })
-            }
-            Injection::ExpireCertificate { certificate } => json!({ "expireCertificate": certificate }),
-            Injection::SwapAuthority { certificate } => json!({ "swapAuthority": certificate }),
-            Injection::WrongNames { certificate } => json!({ "wrongNames": certificate }),
-        })
+            Injection::ExpireCertificate { certificate } => FaultEntry::ExpireCertificate(certificate),
+            Injection::SwapAuthority { certificate } => FaultEntry::SwapAuthority(certificate),
+            Injection::WrongNames { certificate } => FaultEntry::WrongNames(certificate),
+        };
+        Ok(serde_json::to_value(entry).expect("a fault is plain data"))
     }
 }
 
-fn without_nulls(mut object: Value) -> Value {
-    if let Some(fields) = object.as_object_mut() {
-        fields.retain(|_, value| !value.is_null());
-    }
-    object
+/// Checks a duration of the command line, and spells it as a lab file does.
+fn normalize_duration(text: &str) -> Result<String, Failure> {
+    Ok(LabDuration::parse(text).map_err(Failure::usage)?.to_string())
 }
 
 /// Injects or heals a fault, or stops or starts a component. Without a verb, lists the faults.
@@ -283,12 +329,13 @@ pub async fn run(screen: &Screen, lab: &dyn Client, verb: Option<FaultVerb>) -> 
     Ok(Exit::Passed)
 }
 
+/// Whether a component runs as a static pod. This only chooses a message, so a failed request counts as no.
 async fn is_static_pod(lab: &dyn Client, target: &str) -> bool {
     ["etcd/", "apiServer/", "controllerManager/", "scheduler/"].iter().any(|kind| target.starts_with(kind))
         && lab.ask(requests::ControlPlaneNodes {}).await.is_ok_and(|nodes| !nodes.is_empty())
 }
 
-/// Names the command for components that were stopped, which is not a fault.
+/// Says that there is no fault. If a component was stopped, which is not a fault, also says how to start it.
 async fn nothing_to_heal(lab: &dyn Client) -> Text {
     let components = lab.ask(requests::Faults {}).await.map(|faults| faults.components).unwrap_or_default();
     if hides_faults(&components) {
@@ -331,6 +378,8 @@ pub async fn list(screen: &Screen, lab: &dyn Client) -> Outcome {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     #[test]

@@ -2,13 +2,18 @@
 
 use labkit_live::protocol::{Client, requests};
 use labkit_screen::{Exit, Outcome, Screen, Style};
-use labkit_text::text;
-use serde_json::json;
+use labkit_text::{Text, text};
+use serde::Serialize;
+
+#[derive(Serialize)]
+struct JsonOutput<'a> {
+    explanation: &'a Text,
+}
 
 pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
     let explanation = lab.ask(requests::GiveUp {}).await?;
     if screen.json {
-        screen.print_json(&json!({ "explanation": explanation }));
+        screen.print_json(&JsonOutput { explanation: &explanation });
         return Ok(Exit::Passed);
     }
     screen.print_prose(&explanation);

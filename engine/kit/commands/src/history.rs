@@ -17,6 +17,7 @@ const ATTEMPTS_SHOWN: usize = 3;
 const ENTRIES_BEFORE: usize = 7;
 const ENTRIES_AFTER: usize = 3;
 
+/// An entry's ID is shortened to this many digits.
 const ID_DIGITS: usize = 6;
 
 /// A command keeps this many columns in a narrow terminal.
@@ -64,8 +65,11 @@ fn print(screen: &Screen, history: &HistoryView, shows_all: bool) {
     let mut hidden = 0;
     for attempt in &history.attempts {
         let is_recent = attempt.number + ATTEMPTS_SHOWN > history.attempts.len();
-        let shown =
-            if shows_all { (0..attempt.entries.len()).collect() } else { selection(attempt, is_recent) };
+        let shown = if shows_all {
+            (0..attempt.entries.len()).collect()
+        } else {
+            indexes_to_show(attempt, is_recent)
+        };
         hidden += attempt.entries.len() - shown.len();
         if !shown.is_empty() {
             print_attempt(screen, attempt, &shown, history.points_max);
@@ -80,18 +84,19 @@ fn print(screen: &Screen, history: &HistoryView, shows_all: bool) {
     }
 }
 
-/// Returns the indexes of the entries around the current one, of the one that counts, and of the end of a recent attempt.
-fn selection(attempt: &AttemptView, is_recent: bool) -> Vec<usize> {
+/// Selects the entries that are listed without `--all`: the one that is graded, those around the current one, and the
+/// last one of another recent attempt.
+fn indexes_to_show(attempt: &AttemptView, is_recent: bool) -> Vec<usize> {
     let entries = &attempt.entries;
     let current = entries.iter().position(|entry| entry.is_current);
-    let is_shown = |index: usize| match current {
-        _ if entries[index].counts => true,
+    let is_in_focus = |index: usize| match current {
         Some(current) => (current.saturating_sub(ENTRIES_BEFORE)..=current + ENTRIES_AFTER).contains(&index),
         None => is_recent && index + 1 == entries.len(),
     };
-    (0..entries.len()).filter(|index| is_shown(*index)).collect()
+    (0..entries.len()).filter(|&index| entries[index].counts || is_in_focus(index)).collect()
 }
 
+/// Prints the entries with the `shown` indexes, and an ellipsis for each gap between them.
 fn print_attempt(screen: &Screen, attempt: &AttemptView, shown: &[usize], points_max: Option<u32>) {
     let title = screen.paint(Style::Bold, text!("Attempt {number}", number = attempt.number));
     screen.print(match &attempt.name {
@@ -104,7 +109,7 @@ fn print_attempt(screen: &Screen, attempt: &AttemptView, shown: &[usize], points
         if index > next {
             screen.print(&gap);
         }
-        screen.print(line(screen, &attempt.entries[index], points_max));
+        screen.print(entry_line(screen, &attempt.entries[index], points_max));
         next = index + 1;
     }
     if next < attempt.entries.len() {
@@ -113,8 +118,8 @@ fn print_attempt(screen: &Screen, attempt: &AttemptView, shown: &[usize], points
     screen.print("");
 }
 
-/// `> 3f9a1c   4/10  kubectl delete pod web  (you are here, counts)`
-fn line(screen: &Screen, entry: &EntryView, points_max: Option<u32>) -> String {
+/// Formats an entry, as in `> 3f9a1c   4/10  kubectl delete pod web  (you are here, counts)`.
+fn entry_line(screen: &Screen, entry: &EntryView, points_max: Option<u32>) -> String {
     let marker = if entry.is_current { '>' } else { ' ' };
     let mut head = format!("{marker} {:.ID_DIGITS$}  ", entry.id);
     if let Some(max) = points_max {

@@ -13,6 +13,12 @@ use crate::arguments::LabSelector;
 /// Maximum number of waiting messages that are listed.
 const LISTED_MAX: usize = 8;
 
+/// Width of a waiting message's position in the list, with the spaces around it.
+const POSITION_WIDTH: usize = 6;
+
+/// The name and the role of a member are text. The other columns are numbers.
+const TEXT_COLUMNS: usize = 2;
+
 #[derive(Debug, Args)]
 #[command(subcommand_help_heading = "Verbs", subcommand_value_name = "VERB", disable_help_subcommand = true)]
 pub struct RaftArguments {
@@ -50,7 +56,7 @@ pub async fn run(screen: &Screen, lab: &dyn Client, verb: Option<RaftVerb>) -> O
     }
     for (index, step) in view.delivered.iter().enumerate() {
         let before = index.checked_sub(1).map(|before| view.delivered[before].members.as_slice());
-        screen.print(screen.paint(Style::Bold, message(screen, &step.message, 0)));
+        screen.print(screen.paint(Style::Bold, message_line(screen, &step.message, 0)));
         print_members(screen, &step.members, before);
         screen.print("");
     }
@@ -59,15 +65,15 @@ pub async fn run(screen: &Screen, lab: &dyn Client, verb: Option<RaftVerb>) -> O
         screen.print("");
     }
     print_waiting(screen, &view);
-    screen.print_prose(screen.paint(Style::Dim, next(&view, raft)));
+    screen.print_prose(screen.paint(Style::Dim, advice(&view, raft)));
     Ok(Exit::Passed)
 }
 
-/// `etcd1 → etcd2  AppendEntries  term=2 prevIndex=5 entries=1 commit=5`
-fn message(screen: &Screen, message: &RaftMessage, kind_columns: usize) -> String {
+/// Formats a message, as in `etcd1 → etcd2  AppendEntries  term=2 prevIndex=5 entries=1 commit=5`.
+fn message_line(screen: &Screen, message: &RaftMessage, kind_columns: usize) -> String {
     let kind = pad(&message.kind, kind_columns);
     let line = format!("{} → {}  {kind}  {}", message.from, message.to, message.described());
-    truncate(line.trim_end(), screen.width.saturating_sub(6))
+    truncate(line.trim_end(), screen.width.saturating_sub(POSITION_WIDTH))
 }
 
 /// Prints the members as a table, and highlights the cells that changed.
@@ -80,18 +86,22 @@ fn print_members(screen: &Screen, members: &[RaftMember], before: Option<&[RaftM
         text!("COMMITTED"),
         text!("APPLIED"),
     ];
-    let rows = members.iter().enumerate().map(|(index, member)| {
-        let old = before.and_then(|before| before.get(index)).map(|member| row(screen, member));
-        let cells = row(screen, member).into_iter().enumerate().map(|(column, cell)| match &old {
-            Some(old) if old[column] != cell => screen.paint(Style::Yellow, cell),
-            _ => cell,
-        });
-        cells.collect()
-    });
-    screen.print_table("  ", &heads, rows.collect(), 2);
+    let mut rows = Vec::new();
+    for (index, member) in members.iter().enumerate() {
+        let mut row = member_row(screen, member);
+        if let Some(earlier) = before.and_then(|before| before.get(index)) {
+            for (cell, earlier_cell) in row.iter_mut().zip(member_row(screen, earlier)) {
+                if *cell != earlier_cell {
+                    *cell = screen.paint(Style::Yellow, cell.as_str());
+                }
+            }
+        }
+        rows.push(row.to_vec());
+    }
+    screen.print_table("  ", &heads, rows, TEXT_COLUMNS);
 }
 
-fn row(screen: &Screen, member: &RaftMember) -> [String; 6] {
+fn member_row(screen: &Screen, member: &RaftMember) -> [String; 6] {
     let role = match member.role.as_str() {
         "leader" => text!("leader"),
         "follower" => text!("follower"),
@@ -118,7 +128,7 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
     screen.print(text!("Pending messages, in order of delivery: {count}"));
     let kinds = view.waiting.iter().take(LISTED_MAX).map(|message| columns(&message.kind)).max().unwrap_or(0);
     for (index, waiting) in view.waiting.iter().take(LISTED_MAX).enumerate() {
-        screen.print(format!("  {:>2}  {}", index + 1, message(screen, waiting, kinds)));
+        screen.print(format!("  {:>2}  {}", index + 1, message_line(screen, waiting, kinds)));
     }
     if count > LISTED_MAX {
         screen.print("   …");
@@ -126,16 +136,20 @@ fn print_waiting(screen: &Screen, view: &RaftView) {
     screen.print("");
 }
 
-fn next(view: &RaftView, raft: Option<Raft>) -> Text {
-    match (view.held, view.waiting.is_empty()) {
-        (false, _) if raft == Some(Raft::Release) => text!("Automatic message delivery has resumed."),
-        (false, _) => text!("Messages are delivered automatically. To hold them: labkit raft hold"),
-        (true, true) => text!(
+/// Says what the student can do next. `action` is what this command has done.
+fn advice(view: &RaftView, action: Option<Raft>) -> Text {
+    if !view.held && action == Some(Raft::Release) {
+        text!("Automatic message delivery has resumed.")
+    } else if !view.held {
+        text!("Messages are delivered automatically. To hold them: labkit raft hold")
+    } else if view.waiting.is_empty() {
+        text!(
             "No messages are pending, and time is paused. Send a request from another terminal (etcdctl --command-timeout=10m put a 1), \
              or advance the clock: labkit step 200ms."
-        ),
-        (true, false) => text!(
+        )
+    } else {
+        text!(
             "Run labkit raft deliver to deliver the next message, or labkit raft release to deliver them all."
-        ),
+        )
     }
 }

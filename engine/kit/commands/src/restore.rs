@@ -10,7 +10,7 @@ use labkit_screen::layout::format_duration;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_text::{Text, text};
 use labkit_work::{FILE_BYTES_MAX, Work};
-use serde_json::json;
+use serde::Serialize;
 
 use super::snapshot;
 use super::student::is_same_id;
@@ -29,15 +29,24 @@ pub struct RestoreArguments {
     pub selector: LabSelector,
 }
 
+/// The output of `--list --json`.
+#[derive(Serialize)]
+struct ListJson<'a> {
+    lab: &'a str,
+    snapshots: &'a [NamedState],
+}
+
+/// Restores a snapshot or an exported file, or else the entry of the history that has this name.
 pub async fn run(screen: &Screen, host: &dyn CommandHost, selector: &LabSelector, name: &str) -> Outcome {
     let lab = host.lab(selector);
     let store = &*host.store(selector)?;
     let mut file = find(store, name);
-    if file.is_some() && is_replaced(screen, store, name, &lab.ask(requests::History {}).await?) {
+    if file.is_some() && is_superseded_by_history(screen, store, name, &lab.ask(requests::History {}).await?)
+    {
         file = None;
     }
     let Some(file) = file else {
-        // A path that does not exist, or a name that no snapshot can have.
+        // Report a missing path or an invalid name here, because the lab would only look for it in its history.
         snapshot::file(store, name)?;
         return Ok(print_move(screen, lab.ask(requests::Return { to: name.to_owned() }).await?, None));
     };
@@ -72,7 +81,8 @@ pub async fn confirm_author(
     Err(Failure::failed(text!("nothing was restored")))
 }
 
-/// Returns `None` for a snapshot, and for a file that cannot be read, which the lab reports when it restores it.
+/// Returns the student ID in an exported file. A snapshot has none. Errors are left to the lab, which reports them when it
+/// restores the file.
 fn author_of_export(host: &dyn CommandHost, store: &dyn Store, name: &str) -> Option<String> {
     let bytes = host.read_file(&find(store, name)?, FILE_BYTES_MAX).ok()??;
     let parsed = Work::parse(&bytes).ok()?;
@@ -80,16 +90,16 @@ fn author_of_export(host: &dyn CommandHost, store: &dyn Store, name: &str) -> Op
 }
 
 /// Whether the history has another state under the name of a snapshot's file. It can be from another computer.
-fn is_replaced(screen: &Screen, store: &dyn Store, name: &str, history: &HistoryView) -> bool {
-    if is_earlier_reset(screen, name) {
+fn is_superseded_by_history(screen: &Screen, store: &dyn Store, name: &str, history: &HistoryView) -> bool {
+    if is_legacy_reset_snapshot(screen, name) {
         return !history.previous.is_empty();
     }
     let Some(recorded) = history.snapshots.iter().find(|state| state.name == name) else { return false };
     snapshot_files(store, history).any(|file| file.name == name && file.at_ms != recorded.at_ms)
 }
 
-/// On the workstation, release 0.1.0 wrote a snapshot of this name at each reset. It must not hide later attempts.
-fn is_earlier_reset(screen: &Screen, name: &str) -> bool {
+/// Whether this is the snapshot that release 0.1.0 wrote on the workstation at each reset. It must not hide later attempts.
+fn is_legacy_reset_snapshot(screen: &Screen, name: &str) -> bool {
     screen.is_workstation && name == "previous"
 }
 
@@ -109,6 +119,7 @@ pub(super) fn print_move(screen: &Screen, ready: Option<Ready>, headline: Option
     Exit::Passed
 }
 
+/// Prints the lab's notes on what a move in the history means for the student's work.
 pub(super) fn print_consequences(screen: &Screen, ready: &Ready) {
     for note in ready.moved.iter().flat_map(|moved| moved.consequences()) {
         screen.print_prose(note);
@@ -134,13 +145,14 @@ pub async fn list(screen: &Screen, lab: &dyn Client, store: &dyn Store) -> Outco
     let history = lab.ask(requests::History {}).await?;
     let lab = store.lab_name();
     let mut snapshots = snapshots(store, &history);
-    snapshots.retain(|snapshot| history.previous.is_empty() || !is_earlier_reset(screen, &snapshot.name));
+    snapshots
+        .retain(|snapshot| history.previous.is_empty() || !is_legacy_reset_snapshot(screen, &snapshot.name));
     if snapshots.is_empty() && !screen.json {
         screen.print_prose(text!("{lab} has no snapshots yet. Run labkit snapshot to create one."));
     }
     let all = [snapshots, history.previous].concat();
     if screen.json {
-        screen.print_json(&json!({"lab": lab, "snapshots": all}));
+        screen.print_json(&ListJson { lab, snapshots: &all });
         return Ok(Exit::Passed);
     }
     for NamedState { name, at_ms, steps: count, points } in all {
@@ -163,6 +175,7 @@ fn snapshots(store: &dyn Store, history: &HistoryView) -> Vec<NamedState> {
     found
 }
 
+/// Describes the snapshots in the store. Files that are not snapshots are skipped, because they cannot be restored.
 fn snapshot_files(store: &dyn Store, history: &HistoryView) -> impl Iterator<Item = NamedState> {
     store.read_folder(&store.snapshot_folder()).into_iter().filter_map(|(file, bytes)| {
         let name = file.strip_suffix(".json")?.to_owned();

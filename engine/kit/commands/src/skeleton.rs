@@ -8,8 +8,8 @@ use labkit_live::programs::{EXAMPLE, TYPES_FILE, example, file_of, new_name};
 use labkit_live::protocol::replies::Programs;
 use labkit_live::protocol::requests;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_text::text;
-use serde_json::json;
+use labkit_text::{Text, text};
+use serde::Serialize;
 
 use crate::arguments::LabSelector;
 use crate::host::CommandHost;
@@ -28,88 +28,114 @@ pub struct SkeletonArguments {
     pub selector: LabSelector,
 }
 
+/// The source code that a student starts from.
+struct Skeleton {
+    /// `None` for a controller in another language, which labkit does not load as a program.
+    program: Option<String>,
+    file: String,
+    source: String,
+}
+
+/// What the command has done with a skeleton.
+#[derive(Clone, Copy, PartialEq)]
+enum Delivery {
+    Printed,
+    /// The file contains the skeleton, now or from an earlier run.
+    InFile,
+    /// The file has the student's changes, so it was left alone.
+    KeptOwnFile,
+}
+
+#[derive(Serialize)]
+struct JsonOutput<'a> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    name: Option<&'a str>,
+    file: &'a str,
+    written: bool,
+    source: &'a str,
+}
+
 pub async fn run(screen: &Screen, host: &dyn CommandHost, arguments: &SkeletonArguments) -> Outcome {
-    let lab = &*host.cluster(&arguments.selector);
-    let programs = lab.ask(requests::Programs {}).await?;
-    let wanted = arguments.program.as_deref();
-    if let Some((file, source)) = wanted.and_then(|file| programs.command_files.get_key_value(file)) {
-        return write_for_command(screen, host, file, source, arguments.print);
-    }
-    let (name, source) =
-        if arguments.running { select_running(&programs, wanted)? } else { select(&programs, wanted)? };
-    let file = file_of(&name);
-    let is_written = !arguments.print && write_with_types(host, Path::new(&file), &source)?;
+    let programs = host.cluster(&arguments.selector).ask(requests::Programs {}).await?;
+    let skeleton = Skeleton::select(&programs, arguments)?;
+    let delivery = if arguments.print { Delivery::Printed } else { skeleton.write(host)? };
     if screen.json {
-        screen.print_json(&json!({"name": name, "file": file, "written": is_written, "source": source}));
-    } else if arguments.print {
-        screen.print(&source);
-    } else if is_written {
-        screen.print_prose(text!("Wrote {file}, and {TYPES_FILE} for your editor. Next: labkit load {file}"));
-    } else {
-        screen.print_prose(text!(
-            "Kept your own {file}. To see the skeleton, run labkit skeleton {name} --print"
-        ));
+        screen.print_json(&JsonOutput {
+            name: skeleton.program.as_deref(),
+            file: &skeleton.file,
+            written: delivery == Delivery::InFile,
+            source: &skeleton.source,
+        });
+        return Ok(Exit::Passed);
+    }
+    match delivery {
+        Delivery::Printed => screen.print(&skeleton.source),
+        Delivery::InFile => screen.print_prose(skeleton.written_message()),
+        Delivery::KeptOwnFile => screen.print_prose(skeleton.kept_message()),
     }
     Ok(Exit::Passed)
 }
 
-fn write_for_command(
-    screen: &Screen,
-    host: &dyn CommandHost,
-    file: &str,
-    source: &str,
-    prints: bool,
-) -> Outcome {
-    let is_written = !prints && write(host, Path::new(file), source)?;
-    if screen.json {
-        screen.print_json(&json!({"file": file, "written": is_written, "source": source}));
-    } else if prints {
-        screen.print(source);
-    } else if is_written {
-        screen.print_prose(text!(
-            "Wrote {file}. To test it, run labkit trial -- COMMAND, as the lab's page describes."
-        ));
-    } else {
-        screen.print_prose(text!(
-            "Kept your own {file}. To see the skeleton, run labkit skeleton {name} --print",
-            name = file
-        ));
+impl Skeleton {
+    /// Finds the skeleton that the command line asks for.
+    fn select(programs: &Programs, arguments: &SkeletonArguments) -> Result<Skeleton, Failure> {
+        let wanted = arguments.program.as_deref();
+        // The lab never runs a file in another language, so `--running` does not apply to it.
+        if let Some((file, source)) = wanted.and_then(|file| programs.command_files.get_key_value(file)) {
+            return Ok(Skeleton { program: None, file: file.clone(), source: source.clone() });
+        }
+        if arguments.running {
+            let name = programs.select(wanted)?;
+            let Some(source) = programs.sources.get(&name) else {
+                return Err(Failure::usage(text!("no version of {name} is running")));
+            };
+            return Ok(Skeleton::of_program(name, source.clone()));
+        }
+        if !programs.has_tasks {
+            let name = new_name(wanted.unwrap_or(EXAMPLE))?;
+            let source = example(&name);
+            return Ok(Skeleton::of_program(name, source));
+        }
+        let name = programs.select(wanted)?;
+        let Some(source) = programs.skeletons.get(&name) else {
+            return Err(Failure::usage(text!("the program {name} has no skeleton"))
+                .next(text!("labkit task shows the current task")));
+        };
+        Ok(Skeleton::of_program(name, source.clone()))
     }
-    Ok(Exit::Passed)
-}
 
-/// Returns the name of the program and its skeleton.
-fn select(programs: &Programs, wanted: Option<&str>) -> Result<(String, String), Failure> {
-    if !programs.has_tasks {
-        let name = new_name(wanted.unwrap_or(EXAMPLE))?;
-        let source = example(&name);
-        return Ok((name, source));
+    fn of_program(name: String, source: String) -> Skeleton {
+        Skeleton { file: file_of(&name), program: Some(name), source }
     }
-    let name = programs.select(wanted)?;
-    match programs.skeletons.get(&name) {
-        Some(source) => Ok((name, source.clone())),
-        None => Err(Failure::usage(text!("the program {name} has no skeleton"))
-            .next(text!("labkit task shows the current task"))),
+
+    /// Writes the file unless it exists. A program also gets the types for editors.
+    fn write(&self, host: &dyn CommandHost) -> Result<Delivery, Failure> {
+        if self.program.is_some() {
+            host.write_file(Path::new(TYPES_FILE), TYPES)?;
+        }
+        let file = Path::new(&self.file);
+        match host.read_file(file, self.source.len())? {
+            Some(content) if content == self.source.as_bytes() => Ok(Delivery::InFile),
+            Some(_) => Ok(Delivery::KeptOwnFile),
+            None => {
+                host.write_file(file, &self.source)?;
+                Ok(Delivery::InFile)
+            }
+        }
     }
-}
 
-fn select_running(programs: &Programs, wanted: Option<&str>) -> Result<(String, String), Failure> {
-    let name = programs.select(wanted)?;
-    match programs.sources.get(&name) {
-        Some(source) => Ok((name, source.clone())),
-        None => Err(Failure::usage(text!("no version of {name} is running"))),
+    fn written_message(&self) -> Text {
+        let file = &self.file;
+        if self.program.is_some() {
+            text!("Wrote {file}, and {TYPES_FILE} for your editor. Next: labkit load {file}")
+        } else {
+            text!("Wrote {file}. To test it, run labkit trial -- COMMAND, as the lab's page describes.")
+        }
     }
-}
 
-fn write_with_types(host: &dyn CommandHost, file: &Path, source: &str) -> Result<bool, Failure> {
-    host.write_file(Path::new(TYPES_FILE), TYPES)?;
-    write(host, file, source)
-}
-
-/// Returns false if the file exists with another content, which is kept.
-fn write(host: &dyn CommandHost, file: &Path, source: &str) -> Result<bool, Failure> {
-    match host.read_file(file, source.len())? {
-        Some(present) => Ok(present == source.as_bytes()),
-        None => host.write_file(file, source).map(|()| true),
+    fn kept_message(&self) -> Text {
+        let file = &self.file;
+        let name = self.program.as_ref().unwrap_or(file);
+        text!("Kept your own {file}. To see the skeleton, run labkit skeleton {name} --print")
     }
 }

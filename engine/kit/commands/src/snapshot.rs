@@ -8,7 +8,7 @@ use labkit_live::protocol::{Client, requests};
 use labkit_screen::layout::format_duration;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::text;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::arguments::LabSelector;
 use crate::host::Store;
@@ -28,7 +28,8 @@ pub struct SnapshotArguments {
 pub async fn run(screen: &Screen, lab: &dyn Client, store: &dyn Store, name: &str) -> Outcome {
     let file = file(store, name)?;
     let snapshot = lab.ask(requests::Snapshot { name: Some(name.to_owned()) }).await?;
-    store.write_private(&file, &json!(snapshot).to_string())?;
+    let content = serde_json::to_value(&snapshot).expect("a snapshot is plain data");
+    store.write_private(&file, &content.to_string())?;
     print(screen, name, &file.to_string_lossy(), &snapshot);
     Ok(Exit::Passed)
 }
@@ -44,11 +45,23 @@ pub(super) fn file(store: &dyn Store, name: &str) -> Result<PathBuf, Failure> {
     Ok(store.snapshot_folder().join(format!("{name}.json")))
 }
 
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonOutput<'a> {
+    lab: &'a str,
+    snapshot: &'a str,
+    file: &'a str,
+    at_ms: u64,
+}
+
 fn print(screen: &Screen, name: &str, file: &str, snapshot: &Snapshot) {
     if screen.json {
-        return screen.print_json(
-            &json!({"lab": snapshot.lab, "snapshot": name, "file": file, "atMs": snapshot.at_ms}),
-        );
+        return screen.print_json(&JsonOutput {
+            lab: &snapshot.lab,
+            snapshot: name,
+            file,
+            at_ms: snapshot.at_ms,
+        });
     }
     let at = format_duration(snapshot.at_ms);
     let count = snapshot.steps().len();

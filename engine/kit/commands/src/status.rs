@@ -11,6 +11,9 @@ use labkit_text::{Text, text};
 /// Environment variable with the folder of a cluster that `labkit up` runs.
 pub const UP_FOLDER: &str = "LABKIT_UP";
 
+/// Width of the column with the state of a component.
+const STATE_WIDTH: usize = 9;
+
 /// The student's best points.
 #[derive(Debug)]
 pub struct Scores {
@@ -19,7 +22,7 @@ pub struct Scores {
     pub course: Vec<u32>,
 }
 
-/// `scores` looks up the student's scores, if the lab has one.
+/// Prints the status of a lab. `scores` looks up the student's best points, if the host keeps them.
 pub async fn run(screen: &Screen, lab: &dyn Client, scores: impl Fn(&Status) -> Option<Scores>) -> Outcome {
     let status = lab.ask(requests::Status {}).await?;
     if screen.json {
@@ -82,10 +85,11 @@ fn print_points(screen: &Screen, status: &Status, scores: impl Fn(&Status) -> Op
     if status.cluster.is_some() {
         screen.print_prose(text!("Points on a real cluster are practice, and are not saved."));
     } else if let Some(scores) = scores(status) {
-        screen.print_prose(in_course(&scores));
+        screen.print_prose(describe_scores(&scores));
     }
 }
 
+/// Says where a Service's node port is on this computer, or why it could not be opened.
 pub fn node_port_line(node_port: &LocalNodePort) -> Text {
     let LocalNodePort { port, service, error } = node_port;
     match error {
@@ -97,7 +101,7 @@ pub fn node_port_line(node_port: &LocalNodePort) -> Text {
 }
 
 /// Summarizes the best scores in the course.
-fn in_course(scores: &Scores) -> Text {
+fn describe_scores(scores: &Scores) -> Text {
     let here = scores.lab;
     let all = scores.course.iter().sum::<u32>();
     let labs = scores.course.len();
@@ -122,7 +126,11 @@ pub(super) fn print_components(screen: &Screen, components: &[ComponentView]) {
         };
         let word = screen.localize(word);
         let role = screen.localize(role);
-        let line = format!("  {}  {}", pad(&component.target, columns), screen.paint(style, pad(&word, 9)));
+        let line = format!(
+            "  {}  {}",
+            pad(&component.target, columns),
+            screen.paint(style, pad(&word, STATE_WIDTH))
+        );
         screen.print(format!("{line} {role}").trim_end());
     }
     if hides_faults(components) {

@@ -93,6 +93,7 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
     if let Some(advice) = &submitted.student_advice {
         screen.print_prose(screen.paint(Style::Yellow, advice));
     }
+    // A difference between the lab and its replay that costs points is explained with the lost points below.
     if submitted.lost.is_empty()
         && let Some(divergence) = &submitted.divergence
     {
@@ -114,10 +115,12 @@ fn print(screen: &Screen, submitted: &ExportedSubmission, out: Option<&str>, fil
         return;
     }
     screen.print_prose(text!("To grade it as your instructor will:"));
-    let student = submitted.student.as_deref().map(|student| format!(" --student {}", shell_quoted(student)));
-    let out = shell_quoted(out.unwrap_or(name));
-    let student = student.unwrap_or_default();
-    screen.print(format!("  labkit run {name} --submission {out}{student}"));
+    let folder = shell_quoted(out.unwrap_or(name));
+    let mut command = format!("labkit run {name} --submission {folder}");
+    if let Some(student) = &submitted.student {
+        command += &format!(" --student {}", shell_quoted(student));
+    }
+    screen.print(format!("  {command}"));
 }
 
 /// Prints the points that the submission gets when it is graded.

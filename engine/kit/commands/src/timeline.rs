@@ -4,12 +4,12 @@ use clap::{Args, ValueEnum};
 use labkit_cluster::TimelineEntry;
 use labkit_live::protocol::{Client, requests};
 use labkit_reports::query::{ObjectOrKey, Query};
-use labkit_reports::report::{FaultReport, Report, StepReport};
+use labkit_reports::report::{FaultReport, Report, StepReport, TimelineGap};
 use labkit_reports::store_history::StoreAtRevision;
 use labkit_screen::layout::{pad, truncate};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
 
 use crate::arguments::LabSelector;
 
@@ -18,6 +18,16 @@ const MESSAGES_ON_TERMINAL: usize = 60;
 
 /// Minimum width at which a message takes one line.
 const WIDE_MIN: usize = 70;
+
+/// Width of the time at the start of a line, without and with the space after it.
+const TIME_WIDTH: usize = 9;
+const MARGIN_WIDTH: usize = TIME_WIDTH + 1;
+
+/// Longer names of components are not aligned.
+const NAME_WIDTH_MAX: usize = 20;
+
+/// The lowest HTTP status that reports an error.
+const ERROR_CODE_MIN: u64 = 400;
 
 #[derive(Debug, Args)]
 pub struct TimelineArguments {
@@ -54,11 +64,24 @@ pub enum TimelineFormat {
     Html,
 }
 
-pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) -> Outcome {
-    if let Some(revision) = filter.at {
-        return print_revision(screen, lab, revision, filter.object()).await;
+/// The parts of a report that `--json` prints.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonOutput<'a> {
+    lab: &'a str,
+    submission: &'a str,
+    faults: &'a [FaultReport],
+    steps: &'a [StepReport],
+    timeline: &'a [TimelineEntry],
+    left_out: &'a [TimelineGap],
+    warnings: &'a [Text],
+}
+
+pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &TimelineArguments) -> Outcome {
+    if let Some(revision) = arguments.at {
+        return print_revision(screen, lab, revision, arguments.object()).await;
     }
-    let json = match filter.format {
+    let json = match arguments.format {
         None => screen.json,
         Some(TimelineFormat::Text) => false,
         Some(TimelineFormat::Json) => true,
@@ -67,19 +90,19 @@ pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) 
             return Err(Failure::usage(message).next("labkit timeline --format text"));
         }
     };
-    let (report, left_out) = report(screen, lab, filter).await?;
+    let (report, left_out) = report(screen, lab, arguments).await?;
     if json {
-        screen.print_json(&json!({
-            "lab": report.lab,
-            "submission": report.submission,
-            "faults": report.faults,
-            "steps": report.steps,
-            "timeline": report.timeline,
-            "leftOut": report.left_out,
-            "warnings": report.warnings,
-        }));
+        screen.print_json(&JsonOutput {
+            lab: &report.lab,
+            submission: &report.submission,
+            faults: &report.faults,
+            steps: &report.steps,
+            timeline: &report.timeline,
+            left_out: &report.left_out,
+            warnings: &report.warnings,
+        });
     } else {
-        print_text(screen, &report, &filter.messages(screen, lab).await?, left_out);
+        print_text(screen, &report, &arguments.message_filter(screen, lab).await?, left_out);
     }
     Ok(Exit::Passed)
 }
@@ -88,9 +111,9 @@ pub async fn run(screen: &Screen, lab: &dyn Client, filter: &TimelineArguments) 
 pub async fn report(
     screen: &Screen,
     lab: &dyn Client,
-    filter: &TimelineArguments,
+    arguments: &TimelineArguments,
 ) -> Result<(Report, usize), Failure> {
-    let filter = filter.messages(screen, lab).await?;
+    let filter = arguments.message_filter(screen, lab).await?;
     let mut report = lab.ask(requests::Timeline { query: filter.query.clone() }).await?;
     let left_out = filter.cut(&mut report.timeline);
     Ok((report, left_out))
@@ -101,7 +124,7 @@ impl TimelineArguments {
         self.object.as_deref().or(self.operand.as_deref())
     }
 
-    async fn messages(&self, screen: &Screen, lab: &dyn Client) -> Result<MessageFilter, Failure> {
+    async fn message_filter(&self, screen: &Screen, lab: &dyn Client) -> Result<MessageFilter, Failure> {
         MessageFilter::parse(screen, lab, self.object(), self.component.as_deref(), self.limit).await
     }
 }
@@ -190,15 +213,20 @@ pub(super) fn print_messages(screen: &Screen, report: &Report, filter: &MessageF
         screen.print_prose(screen.paint(Style::Dim, &text));
     }
     let names = report.timeline.iter().flat_map(|entry| [&entry.from, &entry.to]);
-    let columns = names.map(|name| name.len()).max().unwrap_or(0).min(20);
-    for timed in lines(report, filter, left_out > 0) {
-        print_line(screen, timed.at_ms, &timed.line, columns);
+    let name_width = names.map(String::len).max().unwrap_or(0).min(NAME_WIDTH_MAX);
+    let mut lines = lines_in_order(report, filter);
+    if left_out > 0 {
+        // The faults and steps from the time of the omitted messages are omitted, too.
+        let first_ms = report.timeline.first().map_or(0, |entry| entry.at_ms);
+        lines.retain(|line| line.at_ms >= first_ms);
+    }
+    for timed in lines {
+        print_line(screen, timed.at_ms, &timed.line, name_width);
     }
 }
 
-/// Returns messages, faults and steps in order of time. If earlier messages are cut off, earlier faults and steps are
-/// omitted, too.
-fn lines<'a>(report: &'a Report, filter: &MessageFilter, from_first_message: bool) -> Vec<TimedLine<'a>> {
+/// Merges the messages, faults and steps of a report in order of time. A filter hides the steps.
+fn lines_in_order<'a>(report: &'a Report, filter: &MessageFilter) -> Vec<TimedLine<'a>> {
     let mut lines = Vec::new();
     let mut add = |at_ms, message_id, line| lines.push(TimedLine { at_ms, message_id, line });
     for entry in &report.timeline {
@@ -218,19 +246,15 @@ fn lines<'a>(report: &'a Report, filter: &MessageFilter, from_first_message: boo
     for gap in &report.left_out {
         add(gap.from_ms, u64::MAX, Line::Gap(gap.count));
     }
-    if from_first_message {
-        let first_ms = report.timeline.first().map_or(0, |entry| entry.at_ms);
-        lines.retain(|line| line.at_ms >= first_ms);
-    }
     // The sort is stable, so a message comes before its steps, and those before its faults.
     lines.sort_by_key(|line| (line.at_ms, line.message_id));
     lines
 }
 
-fn print_line(screen: &Screen, at_ms: u64, line: &Line<'_>, columns: usize) {
-    let time = screen.paint(Style::Dim, format!("{:>9}", clock(at_ms)));
+fn print_line(screen: &Screen, at_ms: u64, line: &Line<'_>, name_width: usize) {
+    let time = screen.paint(Style::Dim, format!("{:>TIME_WIDTH$}", format_time(at_ms)));
     let print_event = |style: Style, text: &str| {
-        let room = screen.width.saturating_sub(10);
+        let room = screen.width.saturating_sub(MARGIN_WIDTH);
         let text = if screen.is_terminal { truncate(text, room) } else { text.to_owned() };
         screen.print(format!("{time} {}", screen.paint(style, &text)));
     };
@@ -246,52 +270,64 @@ fn print_line(screen: &Screen, at_ms: u64, line: &Line<'_>, columns: usize) {
             let first = step.command.lines().next().unwrap_or_default();
             print_event(if step.error.is_some() { Style::Red } else { Style::Cyan }, &format!("$ {first}"));
         }
-        Line::Message(entry) => print_message(screen, &time, entry, columns),
+        Line::Message(entry) => print_message(screen, &time, entry, name_width),
         Line::Gap(count) => print_event(Style::Dim, &screen.localize(text!("… {count} messages omitted"))),
     }
 }
 
-fn print_message(screen: &Screen, time: &str, entry: &TimelineEntry, columns: usize) {
+/// Prints a message with its sender and receiver: on one line, or on two in a narrow terminal.
+fn print_message(screen: &Screen, time: &str, entry: &TimelineEntry, name_width: usize) {
+    const ARROW: &str = " → ";
+    const INDENT: &str = "    ";
+    const GAP: &str = "  ";
     // What a program has logged is printed in full, because no other command shows the log of a trial.
-    let is_log =
-        entry.from.starts_with("program/") && matches!(entry.kind.as_str(), "Log" | "Error" | "Fault");
-    let localized =
-        entry.fields.get("localizedText").and_then(|text| serde_json::from_value::<Text>(text.clone()).ok());
-    let line = match localized {
-        Some(text) => format!("{} {}", entry.kind, screen.localize(text)),
-        None => entry.text.clone(),
+    let is_truncated = screen.is_terminal && !is_program_log(entry);
+    let fit = |text: &str, used_width: usize| {
+        let room = if is_truncated { screen.width.saturating_sub(used_width) } else { usize::MAX };
+        truncate(text, room)
     };
-    let is_cut = screen.is_terminal && !is_log;
-    let room = |used: usize| if is_cut { screen.width.saturating_sub(used) } else { usize::MAX };
+    let route = |sender: &str| {
+        if entry.from == entry.to { entry.from.clone() } else { format!("{sender}{ARROW}{}", entry.to) }
+    };
+    let text = message_text(screen, entry);
     // A program that reads the output needs each message on one line.
-    let is_narrow = screen.is_terminal && screen.width < WIDE_MIN;
-    let ends = if entry.from == entry.to {
-        entry.from.clone()
-    } else if !is_narrow {
-        format!("{} → {}", pad(&entry.from, columns), entry.to)
-    } else {
-        format!("{} → {}", entry.from, entry.to)
-    };
-    let style = if is_refusal(entry) || (is_log && entry.kind != "Log") { Style::Red } else { Style::Dim };
-    if is_narrow {
-        screen.print(format!("{time} {}", truncate(&ends, room(10))));
-        screen.print(format!("    {}", screen.paint(style, truncate(&line, room(4)))));
+    if screen.is_terminal && screen.width < WIDE_MIN {
+        let style = if is_failure(entry) { Style::Red } else { Style::Dim };
+        screen.print(format!("{time} {}", fit(&route(&entry.from), MARGIN_WIDTH)));
+        screen.print(format!("{INDENT}{}", screen.paint(style, fit(&text, INDENT.len()))));
         return;
     }
-    let ends = pad(&ends, columns * 2 + 3);
-    let text = truncate(&line, room(10 + columns * 2 + 3 + 2));
-    let text = if style == Style::Red { screen.paint(style, &text) } else { text };
-    screen.print(format!("{time} {ends}  {text}"));
+    let route_width = 2 * name_width + ARROW.chars().count();
+    let route = pad(&route(&pad(&entry.from, name_width)), route_width);
+    let text = fit(&text, MARGIN_WIDTH + route_width + GAP.len());
+    let text = if is_failure(entry) { screen.paint(Style::Red, &text) } else { text };
+    screen.print(format!("{time} {route}{GAP}{text}"));
+}
+
+/// Returns the text of a message, translated if the message has a readable translation.
+fn message_text(screen: &Screen, entry: &TimelineEntry) -> String {
+    match entry.fields.get("localizedText").cloned().map(serde_json::from_value::<Text>) {
+        Some(Ok(text)) => format!("{} {}", entry.kind, screen.localize(text)),
+        Some(Err(_)) | None => entry.text.clone(),
+    }
+}
+
+/// Whether an entry is from the log of the student's program.
+fn is_program_log(entry: &TimelineEntry) -> bool {
+    entry.from.starts_with("program/") && matches!(entry.kind.as_str(), "Log" | "Error" | "Fault")
 }
 
 /// Whether a message reports an error or was lost.
-fn is_refusal(entry: &TimelineEntry) -> bool {
+fn is_failure(entry: &TimelineEntry) -> bool {
     let code = entry.fields.get("code").and_then(serde_json::Value::as_u64);
-    code.is_some_and(|code| code >= 400) || entry.fields.get("error").is_some_and(|error| !error.is_null())
+    let has_error_code = code.is_some_and(|code| code >= ERROR_CODE_MIN);
+    let has_error = entry.fields.get("error").is_some_and(|error| !error.is_null());
+    let is_program_error = is_program_log(entry) && entry.kind != "Log";
+    has_error_code || has_error || is_program_error
 }
 
 /// Formats a time since the start of the run, such as `1:02.345`.
-fn clock(at_ms: u64) -> String {
+fn format_time(at_ms: u64) -> String {
     format!("{}:{:02}.{:03}", at_ms / 60_000, at_ms / 1_000 % 60, at_ms % 1_000)
 }
 
@@ -354,7 +390,7 @@ fn print_store(screen: &Screen, past: &StoreAtRevision) {
         .keys
         .iter()
         .map(|key| vec![key.mod_revision.to_string(), key.version.to_string(), key.key.clone()]);
-    screen.print_table("", &header, rows.collect(), 3);
+    screen.print_table("", &header, rows.collect(), header.len());
     let listed = past.keys.len();
     if i64::try_from(listed).is_ok_and(|listed| listed < count) {
         screen.print(text!("… showing the first {listed}"));
@@ -367,7 +403,7 @@ mod tests {
 
     #[test]
     fn times_are_printed_with_milliseconds() {
-        assert_eq!(clock(62_345), "1:02.345");
-        assert_eq!(clock(7), "0:00.007");
+        assert_eq!(format_time(62_345), "1:02.345");
+        assert_eq!(format_time(7), "0:00.007");
     }
 }

@@ -81,6 +81,7 @@ impl CommandArguments {
         self.last || !self.command.is_empty()
     }
 
+    /// Fails if the arguments need the student's own computer, which the simulated workstation is not.
     pub(super) fn refuse(&self) -> Result<(), Failure> {
         if !self.is_given() {
             return Ok(());
@@ -127,7 +128,7 @@ fn print_list(screen: &Screen, trials: &[CheckView]) {
     }
 }
 
-/// Prints what was done and what followed.
+/// Prints the steps of a trial, and the results of its checks.
 fn print_result(screen: &Screen, trial: &TrialView) {
     screen.print_prose(screen.paint(Style::Bold, &trial.title));
     let place = if trial.is_fresh {
@@ -160,6 +161,7 @@ fn print_result(screen: &Screen, trial: &TrialView) {
     }
 }
 
+/// Prints the messages of a trial. `left_out` is the number of earlier ones that exceed the limit.
 fn print_timeline(
     screen: &Screen,
     trial: TrialView,

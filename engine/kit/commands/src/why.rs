@@ -37,7 +37,7 @@ pub struct WhyArguments {
 
 pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &WhyArguments) -> Outcome {
     let WhyArguments { object, object_name, namespace, history, .. } = arguments;
-    let Some(object) = object else { return list(screen, lab, namespace.clone()).await };
+    let Some(object) = object else { return list_stuck_objects(screen, lab, namespace.clone()).await };
     let object = object_name.as_ref().map_or_else(|| object.clone(), |name| format!("{object}/{name}"));
     let explanation =
         lab.ask(requests::Why { object, namespace: namespace.clone(), history: *history }).await?;
@@ -45,15 +45,15 @@ pub async fn run(screen: &Screen, lab: &dyn Client, arguments: &WhyArguments) ->
         screen.print_json(&explanation);
     } else if *history {
         let notes = explanation.links.iter().flat_map(|note| screen.wrap("", &note.text));
-        let writes = explanation.history.iter().flat_map(|write| write_lines(screen, write));
+        let writes = explanation.history.iter().flat_map(|write| lines_of_write(screen, write));
         screen.print_lines(notes.chain(writes).collect());
     } else {
-        screen.print_lines(page(screen, &explanation));
+        screen.print_lines(explanation_lines(screen, &explanation));
     }
     Ok(Exit::Passed)
 }
 
-async fn list(screen: &Screen, lab: &dyn Client, namespace: Option<String>) -> Outcome {
+async fn list_stuck_objects(screen: &Screen, lab: &dyn Client, namespace: Option<String>) -> Outcome {
     let stuck = lab.ask(requests::Stuck { namespace }).await?;
     if screen.json {
         screen.print_json(&stuck);
@@ -74,19 +74,24 @@ async fn list(screen: &Screen, lab: &dyn Client, namespace: Option<String>) -> O
     Ok(Exit::Passed)
 }
 
-fn page(screen: &Screen, Explanation { links, command, withheld, .. }: &Explanation) -> Vec<String> {
+/// Lays out the chain of causes, the command for a real cluster, and the number of steps that are still withheld.
+fn explanation_lines(
+    screen: &Screen,
+    Explanation { links, command, withheld, .. }: &Explanation,
+) -> Vec<String> {
     let mut lines = Vec::new();
     for (index, Link { text, at_ms, .. }) in links.iter().enumerate() {
-        let mark = match at_ms {
-            Some(at_ms) => time(*at_ms),
+        let prefix = match at_ms {
+            Some(at_ms) => time_column(*at_ms),
             None if index == 0 => String::new(),
             None => "  - ".to_owned(),
         };
-        let mut wrapped = screen.wrap(&" ".repeat(mark.len()), text);
-        if !mark.is_empty()
+        // The prefix takes the place of the first line's indent, so that its colour does not count as width.
+        let mut wrapped = screen.wrap(&" ".repeat(prefix.len()), text);
+        if !prefix.is_empty()
             && let Some(first) = wrapped.first_mut()
         {
-            first.replace_range(..mark.len(), &screen.paint(Style::Dim, mark.as_str()));
+            first.replace_range(..prefix.len(), &screen.paint(Style::Dim, prefix.as_str()));
         }
         lines.extend(wrapped);
     }
@@ -98,34 +103,33 @@ fn page(screen: &Screen, Explanation { links, command, withheld, .. }: &Explanat
     }
     if *withheld > 0 {
         let count = withheld;
-        lines.extend(screen.wrap("", text!(
+        let advice = text!(
             "{count} more step leads to the cause. Ask again to see it; each step counts as a hint."
                 | "{count} more steps lead to the cause. Ask again to see the next; each step counts as a hint."
-        )));
+        );
+        lines.extend(screen.wrap("", advice));
     }
     lines
 }
 
-fn write_lines(screen: &Screen, write: &PastWrite) -> Vec<String> {
-    let time = time(write.at_ms);
-    let count = write.fields.len().saturating_sub(FIELDS_MAX);
-    let indent = " ".repeat(time.len() + 2);
-    let field = |FieldChange { path, before, after }: &FieldChange| {
-        let [before, after] =
-            [before, after].map(|value| truncate(value.as_deref().unwrap_or("<none>"), VALUE_COLUMNS_MAX));
-        format!("{indent}{path}: {before} -> {after}")
-    };
+/// Lays out one write to an object, with the fields that it changed.
+fn lines_of_write(screen: &Screen, write: &PastWrite) -> Vec<String> {
+    let time = time_column(write.at_ms);
+    let indent = " ".repeat(time.len()) + "  ";
+    let shorten = |value: &Option<String>| truncate(value.as_deref().unwrap_or("<none>"), VALUE_COLUMNS_MAX);
     let mut lines = vec![screen.paint(Style::Dim, time.as_str()) + &screen.localize(&write.text)];
-    lines.extend(write.fields.iter().take(FIELDS_MAX).map(field));
+    for FieldChange { path, before, after } in write.fields.iter().take(FIELDS_MAX) {
+        lines.push(format!("{indent}{path}: {} -> {}", shorten(before), shorten(after)));
+    }
+    let count = write.fields.len().saturating_sub(FIELDS_MAX);
     if count > 0 {
-        lines.push(
-            indent.clone() + &screen.localize(text!("and {count} more field" | "and {count} more fields")),
-        );
+        let more = screen.localize(text!("and {count} more field" | "and {count} more fields"));
+        lines.push(format!("{indent}{more}"));
     }
     lines
 }
 
 /// Formats a time as minutes and seconds, in a column of its own.
-fn time(at_ms: u64) -> String {
+fn time_column(at_ms: u64) -> String {
     format!("{:>3}:{:02}  ", at_ms / 60_000, at_ms / 1000 % 60)
 }

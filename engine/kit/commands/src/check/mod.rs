@@ -120,17 +120,15 @@ pub(super) fn lost_points(screen: &Screen, lost: &[LostPoints]) -> Vec<String> {
     }
     let task = first.check.split('/').next().unwrap_or_default();
     let left_out = first.left_out.join(", ");
-    let advice = if let Some(divergence) = &first.divergence
-        && left_out.is_empty()
-    {
-        divergence.advice()
-    } else if left_out.is_empty() {
-        text!(
-            "Run labkit reset --task {task} and redo the task. If the problem persists, send your instructor the output of labkit timeline."
-        )
-    } else {
+    let advice = if !left_out.is_empty() {
         text!(
             "A submission for this lab cannot contain these actions: {left_out}. Run labkit reset --task {task} and redo the task without them."
+        )
+    } else if let Some(divergence) = &first.divergence {
+        divergence.advice()
+    } else {
+        text!(
+            "Run labkit reset --task {task} and redo the task. If the problem persists, send your instructor the output of labkit timeline."
         )
     };
     lines.extend(screen.wrap("", advice));
@@ -170,7 +168,7 @@ pub(crate) fn questions(screen: &Screen, questions: &[Question]) -> Vec<String> 
     lines
 }
 
-/// Returns a mistake of the student with the way back, and an empty line.
+/// Describes a mistake that the student may have made, and how to undo it. The last line is empty.
 pub(crate) fn setback(screen: &Screen, setback: Option<&SetbackView>) -> Vec<String> {
     let Some(SetbackView { text: setback, undo_count }) = setback else { return Vec::new() };
     let text = match undo_count {

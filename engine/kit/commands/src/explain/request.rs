@@ -10,7 +10,10 @@ use labkit_text::text;
 /// Number of requests in the list.
 const LISTED_MAX: usize = 20;
 
-/// Without an audit ID, lists the newest requests.
+/// The table of a request has the name of each stage and its result, both aligned as text.
+const STAGE_COLUMNS: usize = 2;
+
+/// Explains the request with this audit ID. Without an ID, lists the newest requests.
 pub async fn run(screen: &Screen, lab: &dyn Client, audit_id: Option<&str>) -> Outcome {
     match audit_id {
         Some(audit_id) => {
@@ -39,9 +42,10 @@ fn list(screen: &Screen, reports: &[RequestReport]) {
         let request = format!("{} {}", report.verb, report.request_uri);
         rows.push(vec![report.audit_id.clone(), time, report.user.clone(), report.code.to_string(), request]);
     }
-    screen.print_table("", &header, rows, 5);
+    screen.print_table("", &header, rows, header.len());
 }
 
+/// Prints a request, and the result of each stage that it went through.
 fn print(screen: &Screen, report: &RequestReport) {
     let head = format!("{} {} → {}", report.verb, report.request_uri, report.code);
     screen.print(screen.paint(Style::Bold, &head));
@@ -54,5 +58,5 @@ fn print(screen: &Screen, report: &RequestReport) {
             rows.push(vec![name, screen.localize(result)]);
         }
     }
-    screen.print_lines(aligned(&rows, 2));
+    screen.print_lines(aligned(&rows, STAGE_COLUMNS));
 }
