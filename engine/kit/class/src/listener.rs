@@ -32,7 +32,12 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(20);
 const BUFFER_MAX: usize = 32 << 10;
 /// Number of requests that can wait for the disk at the same time.
 const THREADS_MAX: usize = 32;
+/// Number of connections that can wait to be accepted. A whole lecture hall connects at once after a restart.
+const BACKLOG: u32 = 4096;
+/// The pause after the process has run out of file descriptors.
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
+/// An open port, with the runtime that serves it.
 pub struct Listener {
     socket: tokio::net::TcpListener,
     runtime: tokio::runtime::Runtime,
@@ -53,8 +58,7 @@ impl Listener {
             }?;
             socket.set_reuseaddr(true)?;
             socket.bind(address)?;
-            // A whole lecture hall connects at once after a restart.
-            socket.listen(4096)
+            socket.listen(BACKLOG)
         })?;
         Ok(Listener { socket, runtime, tls: None })
     }
@@ -88,28 +92,34 @@ impl Listener {
             loop {
                 let permit = Arc::clone(&connections).acquire_owned().await;
                 let Ok((stream, peer)) = self.socket.accept().await else {
-                    // The process has no file descriptors left.
-                    tokio::time::sleep(Duration::from_millis(100)).await;
+                    tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
                     continue;
                 };
+                // Without this option, replies are only slower.
                 let _ = stream.set_nodelay(true);
                 let routes = routes.clone();
                 let tls = self.tls.clone();
                 tokio::spawn(async move {
                     match tls {
                         None => serve(stream, peer, routes).await,
-                        Some(tls) => {
-                            if let Ok(Ok(stream)) =
-                                tokio::time::timeout(IDLE_TIMEOUT, tls.accept(stream)).await
-                            {
-                                serve(stream, peer, routes).await;
-                            }
-                        }
+                        Some(tls) => serve_tls(&tls, stream, peer, routes).await,
                     }
                     drop(permit);
                 });
             }
         })
+    }
+}
+
+/// Serves a connection after its TLS handshake. If that fails or takes too long, the connection is closed.
+async fn serve_tls(
+    tls: &TlsAcceptor,
+    stream: tokio::net::TcpStream,
+    peer: SocketAddr,
+    routes: BoxedFilter<(Response,)>,
+) {
+    if let Ok(Ok(stream)) = tokio::time::timeout(IDLE_TIMEOUT, tls.accept(stream)).await {
+        serve(stream, peer, routes).await;
     }
 }
 

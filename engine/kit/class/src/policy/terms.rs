@@ -39,7 +39,13 @@ impl Policy {
         overrides.position(|(entry, student)| lab.is_called(&entry.lab) && member.student.has_id(student))
     }
 
-    /// `moved` has each member before and after a change.
+    /// Returns a student's extension, points or excuse in a lab.
+    pub fn exception_of(&self, member: &Member, lab: &KnownLab) -> Option<Exception> {
+        let index = self.override_of(member, lab)?;
+        Some(self.exception(&self.overrides()[index]))
+    }
+
+    /// Returns the edits that make overrides follow corrected student IDs. `moved` has each member before and after a change.
     pub fn with_new_ids(&self, moved: &[(&Member, &Member)]) -> Vec<Edit> {
         let mut edits = Vec::new();
         for (index, entry) in self.overrides().iter().enumerate() {
@@ -66,7 +72,7 @@ impl Policy {
         vec![Edit::Section("late", fields)]
     }
 
-    /// `zone` is the time zone of the instructor's browser.
+    /// Returns the edits that set a lab's deadline and weight. `zone` is the time zone of the instructor's browser.
     pub fn set_lab_terms(&self, lab: &KnownLab, terms: &LabTerms, zone: &str) -> Vec<Edit> {
         let (due, zone_edit) = self.written_time(terms.due, zone);
         let key = self.entry_of(lab).map_or(&lab.name, |(key, _)| key).clone();
@@ -74,6 +80,7 @@ impl Policy {
         zone_edit.into_iter().chain([Edit::Entry { section: "labs", key, fields }]).collect()
     }
 
+    /// Returns the edits that set or remove a student's override in a lab.
     pub fn set_exception(
         &self,
         member: &Member,
@@ -104,7 +111,7 @@ impl Policy {
         self.typed.as_ref()?.labs.iter().find(|(name, _)| lab.is_called(name))
     }
 
-    /// Writes a time in the policy's zone. A policy without one gets the instructor's.
+    /// Formats a time in the policy's zone. If the policy has none, also returns the edit that gives it the browser's.
     fn written_time(&self, time: Option<Timestamp>, browser_zone: &str) -> (Option<String>, Option<Edit>) {
         let Some(time) = time else { return (None, None) };
         let policy_zone = self.typed.as_ref().and_then(|policy| policy.time_zone.as_deref());

@@ -7,7 +7,7 @@ use labkit_notation::document::{Document, Part, to_compact_yaml};
 use labkit_notation::template::escaped;
 use serde_json::{Value, json};
 
-/// Null removes what it is set to.
+/// A change of a policy file. A value of null removes the field, the entry or the section.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Edit {
     /// Sets a field at the top of the file.
@@ -19,21 +19,17 @@ pub(crate) enum Edit {
 }
 
 impl Edit {
-    /// `source` is valid YAML with a mapping.
+    /// Returns the text of the file after the edit. `source` must be valid YAML with a mapping; other text is left alone.
     pub fn apply(&self, source: &str) -> String {
         let Ok(document) = Document::parse("", source) else { return source.to_owned() };
-        let mut wanted = content(&document);
-        let entry = self.change(&mut wanted);
-        let section = self.section();
+        let mut expected = content(&document);
+        let entry = self.apply_to_value(&mut expected);
         let lines = Lines { document: &document, lines: source.lines().collect() };
-        let whole_section = match &wanted[section] {
-            Value::Null => String::new(),
-            value => to_compact_yaml(&json!({section: value})),
-        };
-        let attempts =
-            [self.in_place(&lines, &entry), lines.replaced(&format!("/{section}"), &whole_section)];
-        let is_right = |text: &String| Document::parse("", text).is_ok_and(|read| content(&read) == wanted);
-        attempts.into_iter().flatten().find(is_right).unwrap_or_else(|| to_compact_yaml(&wanted))
+        // Replacing lines can go wrong in an unusual layout, so each result is parsed again.
+        let is_correct =
+            |text: &String| Document::parse("", text).is_ok_and(|read| content(&read) == expected);
+        let candidates = [self.rewrite_entry(&lines, &entry), self.rewrite_section(&lines, &expected)];
+        candidates.into_iter().flatten().find(is_correct).unwrap_or_else(|| to_compact_yaml(&expected))
     }
 
     fn section(&self) -> &'static str {
@@ -42,48 +38,71 @@ impl Edit {
         }
     }
 
-    /// Returns the new entry or item.
-    fn change(&self, whole: &mut Value) -> Value {
-        let section = &mut whole[self.section()];
-        let mut entry = Value::Null;
-        match self {
-            Edit::Section(_, value) => *section = value.clone(),
+    /// Makes the edit in the content of a file. Returns the new entry or item, which is null for a whole section.
+    fn apply_to_value(&self, file: &mut Value) -> Value {
+        let section = &mut file[self.section()];
+        let entry = match self {
+            Edit::Section(_, value) => {
+                *section = value.clone();
+                Value::Null
+            }
             Edit::Entry { key, fields, .. } => {
-                entry = with_fields(&section[key], fields);
+                let entry = with_fields(&section[key], fields);
                 *section = with_fields(section, &json!({key: entry}));
+                entry
             }
-            Edit::Item { index, fields, .. } => {
-                let mut items = section.as_array().cloned().unwrap_or_default();
-                let index = index.unwrap_or(items.len());
-                items.resize(items.len().max(index + 1), Value::Null);
-                entry = with_fields(&items[index], fields);
-                items[index] = entry.clone();
-                items.retain(|item| !item.is_null());
-                *section = if items.is_empty() { Value::Null } else { items.into() };
-            }
-        }
+            Edit::Item { index, fields, .. } => set_item(section, *index, fields),
+        };
         // This removes a section that has become null.
-        *whole = with_fields(whole, &json!({}));
+        *file = with_fields(file, &json!({}));
         entry
     }
 
-    fn in_place(&self, lines: &Lines<'_>, entry: &Value) -> Option<String> {
+    /// Returns the file with new lines for only the changed entry or item.
+    fn rewrite_entry(&self, lines: &Lines<'_>, entry: &Value) -> Option<String> {
         let (pointer, text) = match self {
             Edit::Section(..) => return None,
             Edit::Entry { section, key, .. } => {
                 (format!("/{section}/{}", escaped(key)), to_compact_yaml(&json!({key: entry})))
             }
             Edit::Item { section, index, .. } => {
-                // The item takes the place of a key of the same width.
-                let text = to_compact_yaml(&json!({"x": entry})).replacen("x:", "-", 1);
-                (format!("/{section}/{}", index.unwrap_or(usize::MAX)), text)
+                // In a JSON pointer, `-` is the place after the last item.
+                let position = index.map_or_else(|| "-".to_owned(), |index| index.to_string());
+                (format!("/{section}/{position}"), list_item(entry))
             }
         };
-        lines.replaced(&pointer, if entry.is_null() { "" } else { &text })
+        lines.with_entry(&pointer, if entry.is_null() { "" } else { &text })
+    }
+
+    /// Returns the file with new lines for the whole section, which loses the comments between its entries.
+    fn rewrite_section(&self, lines: &Lines<'_>, file: &Value) -> Option<String> {
+        let section = self.section();
+        let text = match &file[section] {
+            Value::Null => String::new(),
+            value => to_compact_yaml(&json!({section: value})),
+        };
+        lines.with_entry(&format!("/{section}"), &text)
     }
 }
 
-/// Returns null instead of an empty mapping.
+/// Sets fields in an item of a list, or in a new one at its end. Returns the item. An empty list becomes null.
+fn set_item(list: &mut Value, index: Option<usize>, fields: &Value) -> Value {
+    let mut items = list.as_array().cloned().unwrap_or_default();
+    let index = index.unwrap_or(items.len());
+    items.resize(items.len().max(index + 1), Value::Null);
+    let item = with_fields(&items[index], fields);
+    items[index] = item.clone();
+    items.retain(|item| !item.is_null());
+    *list = if items.is_empty() { Value::Null } else { items.into() };
+    item
+}
+
+/// Formats a value as an item of a block list. It is written under a key first, because a short list would get brackets.
+fn list_item(value: &Value) -> String {
+    to_compact_yaml(&json!({"x": value})).replacen("x:", "-", 1)
+}
+
+/// Returns a mapping with these fields set, and without null fields. The result is null if it is empty or `fields` is null.
 fn with_fields(mapping: &Value, fields: &Value) -> Value {
     let Some(fields) = fields.as_object() else { return Value::Null };
     let mut all = mapping.as_object().cloned().unwrap_or_default();
@@ -92,7 +111,7 @@ fn with_fields(mapping: &Value, fields: &Value) -> Value {
     if all.is_empty() { Value::Null } else { all.into() }
 }
 
-/// A lab's number such as 2.10 and an ID such as 0104 keep their spelling.
+/// Returns the value of a policy. A lab's number such as 2.10 and an ID such as 0104 keep their spelling, as strings.
 fn content(document: &Document) -> Value {
     let mut value = document.value();
     let spellings = document.spellings();
@@ -107,25 +126,32 @@ fn content(document: &Document) -> Value {
     value
 }
 
+/// The lines of a parsed file.
 struct Lines<'a> {
     document: &'a Document,
     lines: Vec<&'a str>,
 }
 
+/// The lines that an entry occupies.
+struct Block {
+    range: Range<usize>,
+    indent: usize,
+}
+
 impl Lines<'_> {
     /// Replaces the lines of the entry at a pointer, or adds them after the last entry beside it.
-    fn replaced(&self, pointer: &str, text: &str) -> Option<String> {
+    fn with_entry(&self, pointer: &str, text: &str) -> Option<String> {
         let value = self.document.value();
-        let (range, indent) = if value.pointer(pointer).is_some() {
-            self.of_entry(pointer)
+        let Block { range, indent } = if value.pointer(pointer).is_some() {
+            self.block_of(pointer)
         } else {
             let (parent, _) = pointer.rsplit_once('/')?;
             let last = match value.pointer(parent)? {
                 Value::Array(items) => items.len().checked_sub(1)?.to_string(),
                 mapping => escaped(mapping.as_object()?.keys().next_back()?),
             };
-            let (range, indent) = self.of_entry(&format!("{parent}/{last}"));
-            (range.end..range.end, indent)
+            let sibling = self.block_of(&format!("{parent}/{last}"));
+            Block { range: sibling.range.end..sibling.range.end, indent: sibling.indent }
         };
         let mut new: Vec<_> = text.lines().map(|line| format!("{:indent$}{line}", "")).collect();
         let comments = self.lines[range.clone()].iter().filter_map(|line| comment_of(line));
@@ -137,8 +163,8 @@ impl Lines<'_> {
         Some(lines.chain(self.lines[range.end..].iter().copied()).flat_map(|line| [line, "\n"]).collect())
     }
 
-    /// Returns the lines of an entry, and their indentation.
-    fn of_entry(&self, pointer: &str) -> (Range<usize>, usize) {
+    /// Finds the lines of an entry, without the comments and the empty lines after it.
+    fn block_of(&self, pointer: &str) -> Block {
         let key_offset = self.document.locate(pointer, Part::Key).start;
         let start = self.document.source[..key_offset].matches('\n').count();
         let indent_of = |line: &str| line.len() - line.trim_start().len();
@@ -150,17 +176,17 @@ impl Lines<'_> {
                 continue;
             }
             // The items of a list may be as far left as its key.
-            let is_inside =
-                indent_of(line) + usize::from(is_item(line) && !is_item(first)) > indent_of(first);
-            if !is_inside {
+            let is_unindented_item = indent_of(line) == indent_of(first) && is_item(line) && !is_item(first);
+            if indent_of(line) <= indent_of(first) && !is_unindented_item {
                 break;
             }
             end = index + 1;
         }
-        (start..end, indent_of(first))
+        Block { range: start..end, indent: indent_of(first) }
     }
 }
 
+/// Returns the comment at the end of a line, with its `#`.
 fn comment_of(line: &str) -> Option<&str> {
     let (code, _) = line.rsplit_once(" #")?;
     let is_quoted = ['"', '\''].iter().any(|quote| code.matches(*quote).count() % 2 == 1);

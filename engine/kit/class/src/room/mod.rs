@@ -33,6 +33,9 @@ pub(crate) type SharedSession = Arc<Mutex<Session>>;
 /// The largest number of students in a workshop.
 pub(crate) const WORKSHOP_MAX: usize = 2000;
 
+/// A whole workshop can join at once. After that, new participants are slowed down.
+const JOINING_RATE: Rate = Rate { per_second: 10.0, burst: WORKSHOP_MAX as f64 };
+
 /// The program that runs the server. It builds books and grades in other processes.
 pub trait Host: Send + Sync {
     /// Shows a warning to the instructor.
@@ -45,6 +48,7 @@ pub trait Host: Send + Sync {
     fn changed_course(&self) -> Option<Result<Course, Text>>;
 }
 
+/// The course of a class, as its books were built last.
 pub struct Course {
     pub title: Text,
     /// It changes whenever the students' copy of the course does.
@@ -52,6 +56,7 @@ pub struct Course {
     pub labs: Vec<Arc<ClassLab>>,
 }
 
+/// A lab of the course, with its role in the class.
 #[derive(Debug)]
 pub struct ClassLab {
     pub known: KnownLab,
@@ -61,6 +66,7 @@ pub struct ClassLab {
     pub is_withheld: bool,
 }
 
+/// The state of a class server, which all requests share.
 pub struct Room {
     pub(crate) folder: Folder,
     pub(crate) host: Box<dyn Host>,
@@ -99,6 +105,13 @@ pub(crate) enum Caller {
     Student { session: SharedSession, link: Box<Member> },
 }
 
+/// The sessions of all members of a class.
+pub(crate) struct AllSessions {
+    pub sessions: Vec<SharedSession>,
+    /// Warnings about members whose files are damaged.
+    pub damage: Vec<Text>,
+}
+
 impl ClassLab {
     pub(crate) fn name(&self) -> &str {
         &self.known.name
@@ -119,17 +132,10 @@ impl Room {
         let mut settings = stored.clone().served_at(url, !folder.members()?.all.is_empty());
         complete_exams(&mut settings, &course);
         // A server must be able to start on a full disk, unless its links would be wrong.
-        let is_needed = stored.url != settings.url || stored.staff_token != settings.staff_token;
-        if let Err(error) = folder.store_settings(&settings)
-            && is_needed
-        {
-            return Err(error);
-        }
-        if let Err(error) = folder.write_links()
-            && is_needed
-        {
-            return Err(error);
-        }
+        let links_have_changed = stored.url != settings.url || stored.staff_token != settings.staff_token;
+        let tolerate = |written: io::Result<()>| if links_have_changed { written } else { Ok(()) };
+        tolerate(folder.store_settings(&settings))?;
+        tolerate(folder.write_links())?;
         let now = Instant::now();
         let room = Room {
             grader: Grader::new(&folder, language),
@@ -142,10 +148,7 @@ impl Room {
             editing_settings: Mutex::default(),
             editing_policy: Mutex::default(),
             problems: Mutex::default(),
-            joining: Mutex::new(TokenBucket::full(
-                Rate { per_second: 10.0, burst: WORKSHOP_MAX as f64 },
-                now,
-            )),
+            joining: Mutex::new(TokenBucket::full(JOINING_RATE, now)),
             guesses: Mutex::new(Guesses::new(now)),
         };
         if let Some(warning) = recovery {
@@ -154,7 +157,7 @@ impl Room {
         }
         room.reload_roster();
         room.reload_policy();
-        let (_, damage) = room.sessions()?;
+        let damage = room.load_sessions()?.damage;
         for warning in damage.into_iter().chain(room.notice_of_move()) {
             room.host.warn(warning);
         }
@@ -177,6 +180,7 @@ impl Room {
         Some(format!("{}{}", settings.url, settings.workshop_code.as_ref()?))
     }
 
+    /// Tells the instructor what to do if the class has a new address.
     pub(crate) fn notice_of_move(&self) -> Option<Text> {
         let settings = self.settings();
         let former = settings.former_url.as_ref()?;
@@ -254,6 +258,7 @@ impl Room {
         self.course().labs.iter().find(|lab| lab.name() == name).cloned().ok_or_else(Refusal::not_found)
     }
 
+    /// Opens a student's stored work in a lab.
     pub(crate) fn store<'a>(&'a self, session: &'a mut Session, lab: &'a ClassLab) -> Store<'a> {
         Store {
             folder: session.member.folder(self.folder.path()),
@@ -321,8 +326,8 @@ impl Room {
         session
     }
 
-    /// Returns the sessions of all members, with warnings about damaged files. Drops those of forgotten students.
-    pub(crate) fn sessions(&self) -> io::Result<(Vec<SharedSession>, Vec<Text>)> {
+    /// Reads all members from the disk, and updates their sessions. Drops those of forgotten students.
+    pub(crate) fn load_sessions(&self) -> io::Result<AllSessions> {
         let known: Vec<String> = self.sessions.lock().keys().cloned().collect();
         let members = self.folder.members()?;
         for key in known {
@@ -331,7 +336,7 @@ impl Room {
             }
         }
         let sessions = members.all.into_iter().map(|member| self.session_of(member)).collect();
-        Ok((sessions, members.damage))
+        Ok(AllSessions { sessions, damage: members.damage })
     }
 
     /// Returns the sessions without reading the disk.
@@ -348,7 +353,7 @@ impl Room {
     }
 }
 
-/// An earlier release stored no end for an exam that lasts as long as its lab.
+/// Gives each exam without an end the duration of its lab. An earlier release stored no end in that case.
 fn complete_exams(settings: &mut Settings, course: &Course) {
     for lab in &course.labs {
         if let Some(exam) = settings.exams.get_mut(lab.name()) {

@@ -19,6 +19,7 @@ use crate::staff::{Access, Staff, calls};
 
 const CSV: &str = "text/csv; charset=utf-8";
 
+/// Runs the route of a request. `received` is the time that counts for deadlines.
 pub(super) fn answer(
     room: &Room,
     caller: Caller,
@@ -113,6 +114,7 @@ fn answer_staff(staff: &Staff<'_>, request: &Request, body: &[u8]) -> Result<Res
     })
 }
 
+/// Serves the routes that download or upload a file, which only the instructor may use.
 fn answer_with_files(
     staff: &Staff<'_>,
     request: &Request,
@@ -137,6 +139,7 @@ fn answer_with_files(
     })
 }
 
+/// Returns a student's latest work as a journal, the format of release 0.1.0.
 fn latest_journal(room: &Room, session: &mut Session, lab: &ClassLab) -> Result<Response, Refusal> {
     let (revision, journal) = room.store(session, lab).journal()?;
     let response = typed(Body::reply(journal)?, "application/json");

@@ -39,6 +39,7 @@ struct Request {
     peer: Option<SocketAddr>,
 }
 
+/// The query parameters of all routes. Each route reads only its own.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Query {
@@ -72,6 +73,7 @@ pub(crate) fn routes(room: Arc<Room>) -> BoxedFilter<(Response,)> {
     exams.or(book).unify().or(api).unify().or(entrance::redirects()).unify().boxed()
 }
 
+/// Answers a request below `class/`, and adds the headers for caches and for other origins.
 async fn respond(
     room: Arc<Room>,
     request: Request,
@@ -79,16 +81,20 @@ async fn respond(
 ) -> Response {
     let language = language(&request.headers);
     // After a move, a page at the former address sends its work here.
-    let is_shared = request.path.as_str() == "identity" || request.path.as_str().starts_with("records/");
+    let is_cross_origin =
+        request.path.as_str() == "identity" || request.path.as_str().starts_with("records/");
     let response = match (&request.method, request.path.as_str()) {
-        (&Method::OPTIONS, _) if is_shared => StatusCode::NO_CONTENT.into_response(),
+        (&Method::OPTIONS, _) if is_cross_origin => StatusCode::NO_CONTENT.into_response(),
         (&Method::GET, "identity") => json(&Identity { class: room.settings().id.clone() }),
-        _ => answer(room, request, chunks).await.unwrap_or_else(|refusal| refuse(refusal, language)),
+        _ => {
+            answer_with_token(room, request, chunks).await.unwrap_or_else(|refusal| refuse(refusal, language))
+        }
     };
-    private(if is_shared { for_any_origin(response) } else { response })
+    private(if is_cross_origin { for_any_origin(response) } else { response })
 }
 
-async fn answer(
+/// Identifies the caller, and only then reads the body and runs the route.
+async fn answer_with_token(
     room: Arc<Room>,
     request: Request,
     chunks: impl Stream<Item = Result<impl Buf, warp::Error>>,

@@ -13,6 +13,10 @@ use crate::protocol::{
 };
 use crate::refusal::Refusal;
 
+/// The weight of a lab for which the policy has none.
+const DEFAULT_WEIGHT: f64 = 1.0;
+
+/// Returns the penalty, the terms of each lab, and the overrides.
 pub(super) fn view(staff: &Staff<'_>, _: Empty) -> Result<PolicyView, Refusal> {
     let room = staff.room;
     let policy = room.policy.lock().clone();
@@ -23,6 +27,7 @@ pub(super) fn view(staff: &Staff<'_>, _: Empty) -> Result<PolicyView, Refusal> {
         points_max: lab.known.points_max,
         terms: policy.lab_terms(&lab.known),
     });
+    // The wall cannot edit an override for a lab that is not in the course, so it does not list one.
     let shown = |entry: &Override| {
         let lab = course.labs.iter().find(|lab| lab.known.is_called(&entry.lab))?.name().to_owned();
         Some(PolicyOverride {
@@ -39,6 +44,7 @@ pub(super) fn view(staff: &Staff<'_>, _: Empty) -> Result<PolicyView, Refusal> {
     })
 }
 
+/// Sets or removes the late penalty, unless somebody else has changed it in the meantime.
 pub(super) fn set_penalty(staff: &Staff<'_>, request: PenaltyRequest) -> Result<Empty, Refusal> {
     let PenaltyRequest { seen, penalty } = request;
     staff.room.edit_policy(|policy| {
@@ -50,6 +56,7 @@ pub(super) fn set_penalty(staff: &Staff<'_>, request: PenaltyRequest) -> Result<
     Ok(Empty {})
 }
 
+/// Sets the deadline and the weight of a lab.
 pub(super) fn set_deadline(staff: &Staff<'_>, request: DeadlineRequest) -> Result<Empty, Refusal> {
     let DeadlineRequest { lab, seen, terms, time_zone } = request;
     let lab = staff.room.lab(&lab)?;
@@ -58,20 +65,20 @@ pub(super) fn set_deadline(staff: &Staff<'_>, request: DeadlineRequest) -> Resul
         Ok(policy.set_lab_terms(&lab.known, &terms, &time_zone))
     })?;
     let due = terms.due.map_or_else(|| "–".to_owned(), in_utc);
-    let weight = terms.weight.unwrap_or(1.0);
+    let weight = terms.weight.unwrap_or(DEFAULT_WEIGHT);
     staff.room.record(
         staff.change(text!("set the deadline to {due}, and the weight to {weight}")).in_lab(lab.name()),
     );
     Ok(Empty {})
 }
 
+/// Sets or removes a student's extension, points or excuse in a lab.
 pub(super) fn set_override(staff: &Staff<'_>, request: OverrideRequest) -> Result<Empty, Refusal> {
     let OverrideRequest { key, lab, seen, exception, time_zone } = request;
     let member = staff.member(&key)?;
     let lab = staff.room.lab(&lab)?;
     staff.room.edit_policy(|policy| {
-        let current =
-            policy.override_of(&member, &lab.known).map(|index| policy.exception(&policy.overrides()[index]));
+        let current = policy.exception_of(&member, &lab.known);
         Refusal::unless_unchanged(&current, &seen, &exception)?;
         Ok(policy.set_exception(&member, &lab.known, exception.as_ref(), &time_zone))
     })?;
@@ -79,6 +86,7 @@ pub(super) fn set_override(staff: &Staff<'_>, request: OverrideRequest) -> Resul
     Ok(Empty {})
 }
 
+/// Describes a change of an override for the log. An override with neither points nor a deadline is an excuse.
 fn describe(exception: Option<&Exception>) -> Text {
     match exception {
         Some(Exception { points: Some(points), .. }) => text!("set the grade to {points}"),

@@ -43,7 +43,7 @@ pub(crate) enum Access {
 
 type Handler = dyn Fn(&Staff<'_>, &[u8]) -> Result<Vec<u8>, Refusal>;
 
-/// `POST staff/PATH`
+/// A route `POST staff/PATH` that takes and returns JSON.
 pub(crate) struct Call {
     pub path: &'static str,
     pub access: Access,
@@ -102,7 +102,9 @@ where
         path,
         access,
         run: Box::new(move |staff, body| {
-            Ok(serde_json::to_vec(&handler(staff, crate::body::parse(body)?)?)?)
+            let request = crate::body::parse(body)?;
+            let reply = handler(staff, request)?;
+            Ok(serde_json::to_vec(&reply)?)
         }),
         #[cfg(test)]
         request_schema: schemars::SchemaGenerator::subschema_for::<Request>,
@@ -124,6 +126,7 @@ impl Staff<'_> {
         }
     }
 
+    /// Finds a member by key. One who was merged into another does not exist for the staff.
     pub fn member(&self, key: &str) -> Result<Member, Refusal> {
         self.room
             .folder

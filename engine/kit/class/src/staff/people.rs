@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::sync::Arc;
 
 use labkit_grader::class_folder::{
     Field, Member, describe_problems, follow_roster, roster_file, roster_files, shown_path,
@@ -16,7 +15,7 @@ use crate::protocol::{
     CorrectRequest, DropRequest, Empty, Link, MergeRequest, People, Person, RosterEffect, StudentRequest,
 };
 use crate::refusal::Refusal;
-use crate::room::ClassLab;
+use crate::room::Room;
 use crate::roster::{describe_change, effect};
 use crate::students::tidy;
 
@@ -50,27 +49,29 @@ pub(super) fn list(staff: &Staff<'_>, _: Empty) -> Result<People, Refusal> {
     Ok(People { rosters, students, assistants })
 }
 
-/// Finds those who may be there twice: a participant who has joined again, or a student whose row was not recognized.
+/// For each member, finds the key of another who may be the same person: a participant may have joined twice, or the
+/// roster's row may not have been recognized.
 fn namesakes(members: &[&Member]) -> Vec<Option<String>> {
     // The one who stays is on the roster, or else has the name without a number.
     let rank = |member: &Member| {
         (member.student.enrollment != Enrollment::Listed, member.has_left(), member.student.name.len())
     };
-    let mut first: BTreeMap<String, &Member> = BTreeMap::new();
+    let mut preferred: BTreeMap<String, &Member> = BTreeMap::new();
     for member in members.iter().filter(|member| !member.student.name.is_empty()) {
-        let known = first.entry(plain_name(member)).or_insert(member);
+        let known = preferred.entry(plain_name(member)).or_insert(member);
         if rank(member) < rank(known) {
             *known = member;
         }
     }
     let namesake = |member: &&Member| {
-        let other = first.get(&plain_name(member))?;
+        let other = preferred.get(&plain_name(member))?;
         (other.key() != member.key() && member.student.enrollment != Enrollment::Listed)
             .then(|| other.key().to_owned())
     };
     members.iter().map(namesake).collect()
 }
 
+/// Changes the given fields of a student. Without a key, adds a student with these fields.
 pub(super) fn correct(staff: &Staff<'_>, request: CorrectRequest) -> Result<Empty, Refusal> {
     let CorrectRequest { key, id, name, email, section } = request;
     let mut fields = Vec::new();
@@ -86,7 +87,7 @@ pub(super) fn correct(staff: &Staff<'_>, request: CorrectRequest) -> Result<Empt
         for (field, value) in &fields {
             member.correct(*field, value);
         }
-        require_unique_ids(&member.student, member.key(), &staff.room.folder.members()?.all)
+        require_unique_ids(&member.student, Some(member.key()), &staff.room.folder.members()?.all)
     })
 }
 
@@ -114,16 +115,18 @@ fn new_student(fields: &[(Field, String)], others: &[Member]) -> Result<Student,
         ..Student::default()
     };
     let student = student.with_id();
-    require_unique_ids(&student, "", others)?;
+    require_unique_ids(&student, None, others)?;
     Ok(student)
 }
 
-fn require_unique_ids(student: &Student, key: &str, members: &[Member]) -> Result<(), Refusal> {
+/// Fails if a student has no ID, or if another member has the same ID or email address. A new student has no key yet.
+fn require_unique_ids(student: &Student, own_key: Option<&str>, members: &[Member]) -> Result<(), Refusal> {
     if student.id.is_empty() {
         return Err(Refusal::invalid(text!("A student needs an ID or a name.")));
     }
     for id in [&student.id, &student.email].into_iter().filter(|id| !id.is_empty()) {
-        let mut others = members.iter().filter(|other| other.key() != key && other.merged_into.is_none());
+        let mut others =
+            members.iter().filter(|other| Some(other.key()) != own_key && other.merged_into.is_none());
         if let Some(other) = others.find(|other| other.student.has_id(id)) {
             let name = &other.student.name;
             return Err(Refusal::conflict(text!(
@@ -145,64 +148,83 @@ pub(super) fn set_dropped(staff: &Staff<'_>, request: DropRequest) -> Result<Emp
     })
 }
 
-/// Both links lead to the student who stays. The other one's files are kept as they are.
+/// Merges two members who are one person. Both links then lead to the one who stays, and the other's files are kept.
 pub(super) fn merge(staff: &Staff<'_>, request: MergeRequest) -> Result<Empty, Refusal> {
     let room = staff.room;
-    let folder = &staff.room.folder;
+    let folder = &room.folder;
     let _lock = folder.lock_members()?;
-    let mut other = staff.member(&request.key)?;
+    let mut duplicate = staff.member(&request.key)?;
     let mut kept = staff.member(&request.into)?;
-    if other.key() == kept.key() {
+    if duplicate.key() == kept.key() {
         return Err(Refusal::invalid(text!("Choose two different students.")));
     }
-    if other.student.enrollment == Enrollment::Listed && kept.student.enrollment != Enrollment::Listed {
-        std::mem::swap(&mut other, &mut kept);
+    // The member who is on the roster stays, whichever was chosen.
+    if duplicate.student.enrollment == Enrollment::Listed && kept.student.enrollment != Enrollment::Listed {
+        std::mem::swap(&mut duplicate, &mut kept);
     }
-    let policy = room.policy.lock().clone();
-    let course = room.course();
-    let has_two = |lab: &&Arc<ClassLab>| {
-        [&kept, &other].iter().all(|member| policy.override_of(member, &lab.known).is_some())
-    };
-    if let Some(lab) = course.labs.iter().find(has_two) {
-        let lab = lab.name();
-        return Err(Refusal::conflict(text!(
-            "Both have an override for {lab}. Remove one of them first, under Deadlines."
-        )));
-    }
-    let session = room.session_of(kept.clone());
-    let other_folder = other.folder(folder.path());
-    for lab in class_work::labs(&other_folder)? {
-        let unknown = |_| {
-            Refusal::conflict(text!(
-                "{id} has work for {lab}, which is not in this course",
-                id = other.student.id
-            ))
-        };
-        room.store(&mut session.lock(), &*room.lab(&lab).map_err(unknown)?).absorb(&other_folder)?;
-    }
-    let what = text!("merged {id} into this student", id = other.student.id);
-    kept.absorb(&mut other);
+    require_compatible_overrides(room, &kept, &duplicate)?;
+    copy_work(room, &duplicate, &kept)?;
+    let description = text!("merged {id} into this student", id = duplicate.student.id);
+    kept.absorb(&mut duplicate);
     folder.store_member(&mut kept)?;
-    // Those who were merged into the other member before now lead to the one who stays.
+    redirect_earlier_merges(folder, &duplicate)?;
+    folder.store_member(&mut duplicate)?;
+    replace_in_sittings(room, duplicate.key(), kept.key())?;
+    folder.write_links()?;
+    room.reload_policy();
+    room.record(staff.change(description).of_student(kept.key()));
+    Ok(Empty {})
+}
+
+/// Fails if both members have an override for the same lab.
+fn require_compatible_overrides(room: &Room, one: &Member, other: &Member) -> Result<(), Refusal> {
+    let policy = room.policy.lock().clone();
+    for lab in &room.course().labs {
+        if policy.override_of(one, &lab.known).is_some() && policy.override_of(other, &lab.known).is_some() {
+            let lab = lab.name();
+            return Err(Refusal::conflict(text!(
+                "Both have an override for {lab}. Remove one of them first, under Deadlines."
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Adds one member's work in all labs to that of another.
+fn copy_work(room: &Room, from: &Member, to: &Member) -> Result<(), Refusal> {
+    let session = room.session_of(to.clone());
+    let source = from.folder(room.folder.path());
+    for lab in class_work::labs(&source)? {
+        let Ok(class_lab) = room.lab(&lab) else {
+            let message = text!("{id} has work for {lab}, which is not in this course", id = from.student.id);
+            return Err(Refusal::conflict(message));
+        };
+        room.store(&mut session.lock(), &class_lab).absorb(&source)?;
+    }
+    Ok(())
+}
+
+/// Makes the members who were merged into `duplicate` earlier lead to the one who stays.
+fn redirect_earlier_merges(folder: &Folder, duplicate: &Member) -> Result<(), Refusal> {
     for mut earlier in folder.members()?.all {
-        if earlier.merged_into.as_deref() == Some(other.key()) {
-            earlier.merged_into.clone_from(&other.merged_into);
+        if earlier.merged_into.as_deref() == Some(duplicate.key()) {
+            earlier.merged_into.clone_from(&duplicate.merged_into);
             folder.store_member(&mut earlier)?;
         }
     }
-    folder.store_member(&mut other)?;
+    Ok(())
+}
+
+/// Gives a member's places in the sittings of exams to another member.
+fn replace_in_sittings(room: &Room, old_key: &str, new_key: &str) -> Result<(), Refusal> {
     room.change_settings(|settings| {
         for sitting in settings.exams.values_mut().flat_map(|exam| &mut exam.sittings) {
-            for key in sitting.students.iter_mut().filter(|key| *key == other.key()) {
-                *key = kept.key().to_owned();
+            for key in sitting.students.iter_mut().filter(|key| *key == old_key) {
+                *key = new_key.to_owned();
             }
         }
         Ok(())
-    })?;
-    folder.write_links()?;
-    room.reload_policy();
-    room.record(staff.change(what).of_student(kept.key()));
-    Ok(Empty {})
+    })
 }
 
 pub(super) fn link(staff: &Staff<'_>, request: StudentRequest) -> Result<Link, Refusal> {
@@ -214,6 +236,7 @@ pub(super) fn revoke(staff: &Staff<'_>, request: StudentRequest) -> Result<Link,
 }
 
 impl Staff<'_> {
+    /// Changes a member under the lock of the class's members, and records the change.
     pub(super) fn change_member(
         &self,
         key: &str,

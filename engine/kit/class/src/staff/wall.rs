@@ -13,8 +13,9 @@ use crate::protocol::{
     ChoiceCount, Empty, Grading, Poll, Wall, WallExam, WallLab, WallStudent, WallTask, WallWork, WrongAnswer,
 };
 use crate::refusal::Refusal;
-use crate::room::{ClassLab, SharedSession};
+use crate::room::{AllSessions, ClassLab, SharedSession};
 use crate::session::{Session, Vote};
+use crate::work::GivenAnswer;
 
 /// A student counts as active in a lab for this long after a request.
 const ACTIVE_SECONDS: i64 = 60;
@@ -31,11 +32,21 @@ struct Tally {
     choices: BTreeMap<String, usize>,
 }
 
+/// What the students of a class report about one lab.
+#[derive(Default)]
+struct Survey {
+    students: Vec<WallStudent>,
+    /// How many students have given each wrong answer.
+    wrong: BTreeMap<GivenAnswer, usize>,
+    /// The votes by quiz.
+    tallies: BTreeMap<String, Tally>,
+}
+
 impl Staff<'_> {
     /// Describes one lab. By default, that is the one in which most students are active.
     pub fn wall(&self, wanted: Option<&str>) -> Result<Wall, Refusal> {
         let room = self.room;
-        let (mut sessions, damage) = room.sessions()?;
+        let AllSessions { mut sessions, damage } = room.load_sessions()?;
         sessions.retain(|session| {
             let member = &session.lock().member;
             member.merged_into.is_none() && !member.has_left()
@@ -44,26 +55,20 @@ impl Staff<'_> {
         let now = Timestamp::now();
         let active = active_by_lab(&sessions, now);
         let count = |lab: &ClassLab| active.get(lab.name()).copied().unwrap_or(0);
-        let busiest = || {
-            course.labs.iter().min_by_key(|lab| Reverse(count(lab))).cloned().ok_or_else(Refusal::not_found)
+        let lab = match wanted {
+            Some(name) => room.lab(name)?,
+            None => {
+                // Of equally busy labs, `max_by_key` would choose the last.
+                let busiest = course.labs.iter().min_by_key(|lab| Reverse(count(lab)));
+                busiest.cloned().ok_or_else(Refusal::not_found)?
+            }
         };
-        let lab = wanted.map_or_else(busiest, |name| room.lab(name))?;
-        let mut students = Vec::new();
-        let mut wrong = BTreeMap::new();
-        let mut tallies: BTreeMap<String, Tally> = BTreeMap::new();
-        for mut session in sessions.iter().map(|session| session.lock()) {
-            students.push(self.describe_student(&mut session, &lab, now));
-            if let Some(summary) = room.summary(&mut session, &lab) {
-                for pair in &summary.wrong_answers {
-                    *wrong.entry(pair.clone()).or_insert(0) += 1;
-                }
-            }
-            for (quiz, vote) in &session.votes {
-                tallies.entry(quiz.clone()).or_default().add(vote);
-            }
-        }
-        students.sort_by(|one, other| one.name.cmp(&other.name));
-        let (problems, moved) = self.notices(damage);
+        let Survey { students, wrong, tallies } = self.survey(&sessions, &lab, now);
+        let (problems, moved) = if self.is_instructor() {
+            (self.problems(damage), room.notice_of_move())
+        } else {
+            (Vec::new(), None)
+        };
         Ok(Wall {
             now,
             course: course.title.clone(),
@@ -82,18 +87,33 @@ impl Staff<'_> {
         })
     }
 
-    /// An assistant learns nothing about the content of an exam.
+    /// Whether the caller may see a lab's content. An assistant may not see that of an exam.
     pub fn may_open(&self, lab: &ClassLab) -> bool {
         !lab.is_exam || self.is_instructor()
     }
 
-    /// Returns the problems, and the notice of a new address.
-    fn notices(&self, damage: Vec<Text>) -> (Vec<Text>, Option<Text>) {
-        if !self.is_instructor() {
-            return (Vec::new(), None);
+    /// Collects what the students report about a lab. Each session is locked once.
+    fn survey(&self, sessions: &[SharedSession], lab: &ClassLab, now: Timestamp) -> Survey {
+        let mut survey = Survey::default();
+        for session in sessions {
+            let mut session = session.lock();
+            survey.students.push(self.describe_student(&mut session, lab, now));
+            if let Some(summary) = self.room.summary(&mut session, lab) {
+                for answer in &summary.wrong_answers {
+                    *survey.wrong.entry(answer.clone()).or_default() += 1;
+                }
+            }
+            for (quiz, vote) in &session.votes {
+                survey.tallies.entry(quiz.clone()).or_default().add(vote);
+            }
         }
-        let problems = self.room.problems.lock().values().cloned().chain(damage).collect();
-        (problems, self.room.notice_of_move())
+        survey.students.sort_by(|one, other| one.name.cmp(&other.name));
+        survey
+    }
+
+    /// Returns the room's current problems, followed by the warnings about damaged files.
+    fn problems(&self, damage: Vec<Text>) -> Vec<Text> {
+        self.room.problems.lock().values().cloned().chain(damage).collect()
     }
 
     fn grading(&self) -> Grading {
@@ -150,8 +170,8 @@ impl Staff<'_> {
             key: member.key().to_owned(),
             id: member.student.id.clone(),
             name: member.student.name.clone(),
-            seconds_since_seen: session.seen.map(|seen| seconds(seen, now)),
-            seconds_with_hand: session.hand.map(|raised| seconds(raised, now)),
+            seconds_since_seen: session.seen.map(|seen| seconds_between(seen, now)),
+            seconds_with_hand: session.hand.map(|raised| seconds_between(raised, now)),
             open_lab: session.open_lab.clone(),
             extra_minutes: member.extra_minutes,
             sections: member.student.sections().map(str::to_owned).collect(),
@@ -172,7 +192,7 @@ impl Staff<'_> {
             done: summary.done.clone(),
             points: summary.points.min(lab.lab.points_max()),
             check: check.map(|check| check.title.clone()),
-            seconds_since_progress: seconds(summary.progressed, now),
+            seconds_since_progress: seconds_between(summary.progressed, now),
             hints: summary.hints,
             other_versions: summary.attempts.saturating_sub(1),
             received: summary.receipt.received,
@@ -194,7 +214,7 @@ fn active_by_lab(sessions: &[SharedSession], now: Timestamp) -> BTreeMap<String,
     let mut counts = BTreeMap::new();
     for session in sessions {
         let session = session.lock();
-        let is_active = session.seen.is_some_and(|seen| seconds(seen, now) < ACTIVE_SECONDS);
+        let is_active = session.seen.is_some_and(|seen| seconds_between(seen, now) < ACTIVE_SECONDS);
         if is_active && let Some(lab) = &session.open_lab {
             *counts.entry(lab.clone()).or_default() += 1;
         }
@@ -202,7 +222,7 @@ fn active_by_lab(sessions: &[SharedSession], now: Timestamp) -> BTreeMap<String,
     counts
 }
 
-fn seconds(since: Timestamp, now: Timestamp) -> i64 {
+fn seconds_between(since: Timestamp, now: Timestamp) -> i64 {
     now.duration_since(since).as_secs().max(0)
 }
 
@@ -213,9 +233,10 @@ fn commonest<T>(counts: BTreeMap<T, usize>) -> impl Iterator<Item = (T, usize)> 
     counts.into_iter()
 }
 
-fn wrong_answers(lab: &ClassLab, wrong: BTreeMap<(String, String), usize>) -> Vec<WrongAnswer> {
+/// Returns the most frequent wrong answers. Those to questions that the lab does not have are left out.
+fn wrong_answers(lab: &ClassLab, wrong: BTreeMap<GivenAnswer, usize>) -> Vec<WrongAnswer> {
     let checks = || lab.lab.tasks.iter().flat_map(|task| &task.checks);
-    let known = commonest(wrong).filter_map(|((question, answer), count)| {
+    let known = commonest(wrong).filter_map(|(GivenAnswer { question, answer }, count)| {
         let check =
             checks().find(|check| check.answer.as_ref().is_some_and(|expected| expected.id == question))?;
         Some(WrongAnswer { question: check.title.clone(), answer, count })

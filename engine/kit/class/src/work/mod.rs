@@ -27,7 +27,7 @@ use self::budget::Share;
 use self::summary::Revision;
 use crate::refusal::Refusal;
 
-pub(crate) use self::summary::Summary;
+pub(crate) use self::summary::{GivenAnswer, Summary};
 
 /// The number of revisions that are remembered. A computer with an older one sends all its records.
 const REVISIONS_MAX: usize = 32;

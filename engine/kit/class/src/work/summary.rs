@@ -36,8 +36,14 @@ pub(crate) struct Summary {
     /// When the student last began an attempt or a task, or passed a check for the first time in the attempt.
     pub progressed: Timestamp,
     pub hints: u32,
-    /// Pairs of a question and an answer.
-    pub wrong_answers: Vec<(String, String)>,
+    pub wrong_answers: Vec<GivenAnswer>,
+}
+
+/// A student's answer to the question with this ID.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct GivenAnswer {
+    pub question: String,
+    pub answer: String,
 }
 
 /// A digest of all versions and files.
@@ -45,7 +51,7 @@ pub(crate) struct Summary {
 pub(crate) struct Revision(u64);
 
 impl Summary {
-    /// Returns `None` for work without entries.
+    /// Summarizes a student's work in a lab. Returns `None` for work without entries.
     pub fn of(work: &Work, is_exam: bool, tasks: &[Task]) -> Result<Option<Summary>, WorkError> {
         let Some((latest, revision)) = latest_version(work, is_exam).zip(Revision::of(work)) else {
             return Ok(None);
@@ -82,7 +88,7 @@ impl Summary {
 }
 
 impl Revision {
-    /// Returns `None` for work without entries.
+    /// Computes the digest of a student's work. Returns `None` for work without entries.
     pub fn of(work: &Work) -> Option<Revision> {
         work.entries().next()?;
         let mut digest = Context::new(&SHA256);
@@ -102,7 +108,8 @@ impl fmt::Display for Revision {
     }
 }
 
-/// After an upgrade, a computer sends a journal again, as an entry of its own. The time of the journal applies to it.
+/// Returns when an entry first arrived. After an upgrade, a computer sends a journal again as a new entry, for which the
+/// time of the original counts.
 fn first_receipt(work: &Work, id: EntryId) -> Option<Receipt> {
     let entry = work.entry(id)?;
     if entry.cause != Cause::Import {
@@ -112,7 +119,8 @@ fn first_receipt(work: &Work, id: EntryId) -> Option<Receipt> {
     copies.filter_map(|(id, _)| work.receipt(id)).min()
 }
 
-/// A journal claims only the points of the tasks that have ended, so those of its current task are added here.
+/// Returns the most points in any entry. An imported journal claims only the tasks that have ended, so the points of its
+/// current task are added.
 fn points_reached(work: &Work, tasks: &[Task]) -> Result<u32, WorkError> {
     let mut most = work.points_reached();
     for (_, entry) in work.entries().filter(|(_, entry)| entry.cause == Cause::Import) {
@@ -145,10 +153,14 @@ fn last_progress(work: &Work, latest: EntryId, tasks: &[Task]) -> Result<EntryId
     Ok(last)
 }
 
-fn wrong_answers(effort: &Effort) -> Vec<(String, String)> {
+/// Returns a student's wrong answers, limited in number and in length.
+fn wrong_answers(effort: &Effort) -> Vec<GivenAnswer> {
     let shorten = |text: &str| text.chars().take(ANSWER_LENGTH_MAX).collect::<String>();
-    let pairs = effort.tries.iter().flat_map(|(question, tries)| {
-        tries.wrong.iter().map(move |answer| (shorten(question), shorten(answer)))
+    let answers = effort.tries.iter().flat_map(|(question, tries)| {
+        tries
+            .wrong
+            .iter()
+            .map(move |answer| GivenAnswer { question: shorten(question), answer: shorten(answer) })
     });
-    pairs.take(WRONG_ANSWERS_MAX).collect()
+    answers.take(WRONG_ANSWERS_MAX).collect()
 }
