@@ -12,6 +12,6 @@ mod standing;
 mod work;
 
 pub use membership::{Membership, Standings, catch_up, send_rest, student_of};
-pub use server::{Enrollment, Exam, ExamState, Pulse, Server, printable};
+pub use server::{Announcement, Enrollment, Exam, ExamState, Pulse, Server, printable};
 pub use standing::Standing;
 pub use work::LabWork;

@@ -15,8 +15,8 @@ use crate::server::{Pulse, RecordReply, Server};
 use crate::standing::Standing;
 use crate::work::LabWork;
 
-/// By the name of each lab's folder. A running lab can save again at any moment, so a command reports the result of its own
-/// exchange instead of reading the work again.
+/// Whether the server has the work, by the name of each lab's folder. A running lab can save again at any moment, so a
+/// command reports the result of its own exchange instead of reading the work again.
 pub type Standings = BTreeMap<String, Standing>;
 
 /// A student's place in a class. A course has at most one.
@@ -138,29 +138,31 @@ impl Membership {
     pub fn send_all(&self, pulse: &Pulse) -> Result<Standings, Failure> {
         let mut labs = self.labs();
         labs.sort_by_cached_key(|work| work.saved.read().is_err());
-        let standings = labs.iter().map(|work| Ok((work.saved.name.clone(), work.send(pulse)?)));
-        let standings = standings.collect::<Result<_, Failure>>()?;
+        let mut standings = Standings::new();
+        for work in &labs {
+            standings.insert(work.saved.name.clone(), work.send(pulse)?);
+        }
         self.exchange_record_quietly();
         Ok(standings)
     }
 
     /// Merges this computer's record of misses and reviews with the server's. Warns once if the server refuses it.
     pub fn exchange_record(&self, screen: &Screen) {
-        if let Ok(RecordReply::Refused { reason }) = self.try_exchange_record()
-            && !self.set_record_refused(true)
-        {
+        let Ok(RecordReply::Refused { reason }) = self.try_exchange_record() else { return };
+        let was_warned = self.set_record_refused(true);
+        if !was_warned {
             screen.warn(text!(
                 "the class server has refused your record for reviews, so it stays on this computer. Your work and your points are not affected. The reason: {reason}"
             ));
         }
     }
 
-    /// For a caller without a screen. The next command that exchanges the record reports a refusal.
+    /// Exchanges the record without a screen. The next command that exchanges the record reports a refusal.
     pub fn exchange_record_quietly(&self) {
         let _ = self.try_exchange_record();
     }
 
-    /// Callers ignore an error: no grade depends on the record, an earlier server does not keep it, and the next exchange
+    /// Sends the record and merges the reply. Callers ignore an error: no grade depends on the record, and the next exchange
     /// sends all of it again.
     fn try_exchange_record(&self) -> Result<RecordReply, Failure> {
         record::claim(&self.course, &self.id)?;
@@ -175,7 +177,7 @@ impl Membership {
         Ok(reply)
     }
 
-    /// Returns the stored value, which may be newer than that of `self`. After an error, the warning is only shown again.
+    /// Stores whether the record is refused, and returns the value on disk before. An error only repeats the warning.
     fn set_record_refused(&self, is_refused: bool) -> bool {
         let mut was_refused = false;
         let _ = Membership::change(|all| {
@@ -186,7 +188,7 @@ impl Membership {
         was_refused
     }
 
-    /// Uses only what earlier exchanges have stored.
+    /// Returns the state of each lab's work as of the last exchange, without asking the server.
     pub fn standings(&self) -> Standings {
         self.labs().iter().map(|work| (work.saved.name.clone(), work.standing())).collect()
     }
@@ -197,19 +199,25 @@ impl Membership {
 pub fn catch_up(screen: &Screen, owner: &Owner, saved: &SavedWork) {
     let Some(class) = Membership::of(&owner.course) else { return };
     let work = LabWork { class: &class, is_exam: owner.mode == Mode::Exam, saved: saved.clone() };
-    let caught_up = class.server.pulse(None, None).and_then(|pulse| {
-        let has_work = pulse.revisions()?.contains_key(&saved.lab) && work.belongs(&pulse);
-        if has_work && work.merge_fetched(&work.fetch()?)? {
-            screen.print_error(text!("Fetched your work from the class server."));
-        }
-        if let Some(warning) = work.send(&pulse)?.warning(&saved.lab) {
-            screen.warn(warning);
-        }
-        class.send_all(&pulse).map(drop)
-    });
-    if let Err(Failure { message, .. }) = caught_up {
+    if let Err(Failure { message, .. }) = exchange_before_start(screen, &work) {
         screen.warn(text!("starting with the work on this computer: {message}"));
     }
+}
+
+fn exchange_before_start(screen: &Screen, work: &LabWork<'_>) -> Result<(), Failure> {
+    let lab = &work.saved.lab;
+    let pulse = work.class.server.pulse(None, None)?;
+    if pulse.revisions()?.contains_key(lab) && work.belongs(&pulse) {
+        let has_moved = work.merge_fetched(&work.fetch()?)?;
+        if has_moved {
+            screen.print_error(text!("Fetched your work from the class server."));
+        }
+    }
+    if let Some(warning) = work.send(&pulse)?.warning(lab) {
+        screen.warn(warning);
+    }
+    work.class.send_all(&pulse)?;
+    Ok(())
 }
 
 /// Sends what is left in a course, and warns if that fails. Returns `None` if the course has no class.

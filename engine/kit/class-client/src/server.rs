@@ -12,7 +12,6 @@ use labkit_text::{Language, Text, text};
 use labkit_work::Changes;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 /// Commands wait for a pulse, and send nothing else if it fails.
 const PULSE_TIMEOUT: Duration = Duration::from_secs(4);
@@ -33,7 +32,7 @@ pub(crate) enum RecordReply {
 /// The number of letters in a workshop's code.
 const CODE_LENGTH: usize = 6;
 
-/// It has no `Debug`, so that the token cannot reach a log.
+/// The address of a class server, with a student's token. It has no `Debug`, so that the token cannot reach a log.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Server {
     /// The address of the book, with a last slash.
@@ -46,6 +45,7 @@ pub struct Server {
     pub language: String,
 }
 
+/// The reply to a request to join.
 #[derive(Deserialize)]
 pub struct Welcome {
     pub course: Text,
@@ -63,6 +63,7 @@ pub struct Enrollment {
     pub name: String,
 }
 
+/// The state of the class, which a computer fetches regularly.
 #[derive(Deserialize)]
 pub struct Pulse {
     pub hand: bool,
@@ -112,9 +113,10 @@ pub enum ExamState {
     Closed,
 }
 
+/// The server's confirmation that it has stored lines of work.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Stored {
+pub(crate) struct Acknowledgement {
     /// `None` if the server has no work in the lab.
     pub revision: Option<String>,
     /// Whether the server may have lost lines that it had acknowledged.
@@ -126,9 +128,20 @@ pub(crate) struct Stored {
 
 /// The server's answer to lines of work.
 pub(crate) enum Receipt {
-    Stored(Stored),
+    Stored(Acknowledgement),
     /// Sending the same lines again would not help.
     Refused(String),
+}
+
+#[derive(Serialize)]
+struct JoinRequest<'a> {
+    name: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+struct PulseRequest<'a> {
+    lab: Option<&'a str>,
+    hand: Option<bool>,
 }
 
 impl Pulse {
@@ -162,23 +175,24 @@ impl Server {
     }
 
     pub fn join(&self, name: Option<&str>) -> Result<Welcome, Failure> {
-        let body = json!({ "name": name }).to_string().into_bytes();
-        self.parse(self.send(Method::POST, "join", body, WORK_TIMEOUT)?)
+        self.post_json("join", &JoinRequest { name }, WORK_TIMEOUT)
     }
 
-    /// `hand` raises or lowers the student's hand.
+    /// Reports the open lab, and fetches the state of the class. `hand` raises or lowers the student's hand.
     pub fn pulse(&self, lab: Option<&str>, hand: Option<bool>) -> Result<Pulse, Failure> {
-        let body = json!({"lab": lab, "hand": hand}).to_string().into_bytes();
-        self.parse(self.send(Method::POST, "pulse", body, PULSE_TIMEOUT)?)
+        self.post_json("pulse", &PulseRequest { lab, hand }, PULSE_TIMEOUT)
     }
 
-    /// `base` is the revision of the last receipt. Without it, `lines` must be the whole work.
+    /// Sends lines of work. `base` is the revision of the last receipt. Without it, `lines` must be the whole work.
     pub(crate) fn store(&self, lab: &str, lines: &Changes, base: Option<&str>) -> Result<Receipt, Failure> {
         let query = base.map(|base| format!("?base={base}")).unwrap_or_default();
         let body = lines.to_text().into_bytes();
         let reply = self.send(Method::POST, &format!("records/{lab}{query}"), body, WORK_TIMEOUT)?;
-        match (reply.status().as_u16(), reason(&reply)) {
-            (400 | 404 | 413, Some(reason)) => Ok(Receipt::Refused(reason)),
+        match (reply.status(), reason(&reply)) {
+            (
+                StatusCode::BAD_REQUEST | StatusCode::NOT_FOUND | StatusCode::PAYLOAD_TOO_LARGE,
+                Some(reason),
+            ) => Ok(Receipt::Refused(reason)),
             _ => self.parse(reply).map(Receipt::Stored),
         }
     }
@@ -186,7 +200,7 @@ impl Server {
     /// Returns all lines of the work in a lab.
     pub fn fetch(&self, lab: &str) -> Result<Vec<u8>, Failure> {
         let reply = self.send(Method::GET, &format!("records/{lab}"), Vec::new(), WORK_TIMEOUT)?;
-        self.accept(reply).map(Response::into_body)
+        self.require_success(reply).map(Response::into_body)
     }
 
     /// Sends all lines of the student's record.
@@ -204,7 +218,7 @@ impl Server {
         if reply.status() == StatusCode::PAYLOAD_TOO_LARGE {
             return Ok(RecordReply::Refused { reason: reply.status().to_string() });
         }
-        Ok(RecordReply::Lines(self.accept(reply)?.into_body()))
+        Ok(RecordReply::Lines(self.require_success(reply)?.into_body()))
     }
 
     /// Returns the reply to a GET request below `class/`.
@@ -215,15 +229,26 @@ impl Server {
     /// Returns the ZIP file of the course, or of an exam.
     pub fn handout(&self, exam: Option<&str>) -> Result<Vec<u8>, Failure> {
         let path = exam.map(|lab| format!("exam/{lab}/")).unwrap_or_default() + "handout.zip";
-        self.accept(self.send(Method::GET, &path, Vec::new(), HANDOUT_TIMEOUT)?).map(Response::into_body)
+        self.require_success(self.send(Method::GET, &path, Vec::new(), HANDOUT_TIMEOUT)?)
+            .map(Response::into_body)
+    }
+
+    fn post_json<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        request: &impl Serialize,
+        timeout: Duration,
+    ) -> Result<T, Failure> {
+        let body = serde_json::to_vec(request).expect("a request is plain data");
+        self.parse(self.send(Method::POST, path, body, timeout)?)
     }
 
     fn parse<T: DeserializeOwned>(&self, reply: Response<Vec<u8>>) -> Result<T, Failure> {
-        let reply = self.accept(reply)?;
+        let reply = self.require_success(reply)?;
         serde_json::from_slice(reply.body()).map_err(|_| self.not_a_class_server(reply.status()))
     }
 
-    fn accept(&self, reply: Response<Vec<u8>>) -> Result<Response<Vec<u8>>, Failure> {
+    fn require_success(&self, reply: Response<Vec<u8>>) -> Result<Response<Vec<u8>>, Failure> {
         if reply.status().is_success() {
             return Ok(reply);
         }
@@ -256,6 +281,7 @@ impl Server {
             let request = request.map_err(|error| ConnectionError::Other(error.to_string()));
             let send =
                 |request| labkit_kubectl::computer::exchange(request, authority_pem, REPLY_MAX, timeout);
+            // The caller has stopped waiting if the timeout has passed.
             drop(sender.send(request.and_then(send)));
         };
         let reply = match std::thread::Builder::new().spawn(exchange) {
@@ -324,6 +350,7 @@ fn reason(reply: &Response<Vec<u8>>) -> Option<String> {
     body.get("error")?.as_str().map(printable)
 }
 
+/// Replaces the control characters in a text from the server, so that it cannot control the terminal.
 pub fn printable(text: &str) -> String {
     text.replace(char::is_control, " ")
 }

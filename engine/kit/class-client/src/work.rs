@@ -27,6 +27,7 @@ pub struct LabWork<'a> {
     pub saved: SavedWork,
 }
 
+/// What the server has acknowledged or refused, as `sent.json` stores it.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Sent {
@@ -39,6 +40,7 @@ struct Sent {
     refusal: Option<Refusal>,
 }
 
+/// The server's refusal of the work. It applies until the work changes.
 #[derive(Serialize, Deserialize)]
 struct Refusal {
     reason: String,
@@ -47,7 +49,7 @@ struct Refusal {
 }
 
 impl LabWork<'_> {
-    /// Uses only what earlier exchanges have stored.
+    /// Returns whether the server has the work as of the last exchange, without asking it.
     pub fn standing(&self) -> Standing {
         let Ok(loaded) = self.saved.read() else { return Standing::Waiting };
         self.sent().standing(&lines_to_share(&loaded))
@@ -82,6 +84,7 @@ impl LabWork<'_> {
         Ok(sent.standing(&lines))
     }
 
+    /// Sends the new lines, or all if the server asks for them, and notes its answer in `sent`.
     fn deliver(&self, sent: &mut Sent, lines: &Changes) -> Result<(), Failure> {
         let server = &self.class.server;
         let mut receipt = server.store(&self.saved.lab, &sent.unsent(lines), sent.revision.as_deref())?;
