@@ -45,10 +45,16 @@ pub struct Outcome {
     pub lasting_error: Option<Text>,
 }
 
+/// The verdict of a trial, with the initial state from which `labkit trial` can repeat it.
+pub(crate) struct TrialVerdict {
+    pub start: Arc<TrialStart>,
+    pub result: CheckResult,
+}
+
 /// The field in the evidence of a trial whose program has failed by itself. The lab's hints are about other mistakes.
 pub(crate) const PROGRAM_ERROR: &str = "programError";
 
-/// Returns the verdict of a trial for the cluster as it is now.
+/// Returns the verdict of a trial for the cluster as it is now. The last verdict is used again if nothing has changed.
 pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck) -> CheckResult {
     if run.cluster.simulation().is_none() {
         return evaluate_in_place(run, trial).await;
@@ -63,8 +69,8 @@ pub(crate) async fn evaluate(run: &Arc<Run>, trial: &TrialCheck) -> CheckResult 
         }
         let fingerprint = fingerprint(run, trial);
         let at = run.now();
-        let (start, result) = match try_now(run, trial).await {
-            Ok(tried) => tried,
+        let TrialVerdict { start, result } = match try_now(run, trial).await {
+            Ok(verdict) => verdict,
             Err(why) => {
                 run.trials.forget(&key);
                 return CheckResult::unmet(Finding::of_note(why));
@@ -99,14 +105,16 @@ async fn evaluate_in_place(run: &Arc<Run>, trial: &TrialCheck) -> CheckResult {
     result_of(&trial, outcome)
 }
 
-async fn try_now(run: &Run, trial: &TrialCheck) -> Result<(Arc<TrialStart>, CheckResult), Text> {
+/// Runs a trial for the cluster as it is now. Fails if the trial cannot begin.
+async fn try_now(run: &Run, trial: &TrialCheck) -> Result<TrialVerdict, Text> {
     if let Some(name) = &trial.program {
         return program_trial::evaluate_versions(run, name, trial).await;
     }
-    let start = start(run, trial)?;
+    let start = capture_start(run, trial)?;
     let finish = |trial: TrialCheck, outcome| async move { result_of(&trial, outcome) }.boxed();
     let result = carry_out(run, start.clone(), trial, finish).await;
-    Ok((start, result.unwrap_or_else(|| CheckResult::failed(stopped_unexpectedly()))))
+    let result = result.unwrap_or_else(|| CheckResult::failed(stopped_unexpectedly()));
+    Ok(TrialVerdict { start, result })
 }
 
 /// Returns the start of the trial's last run, or else the cluster as it is now. A run that the loaded version of a
@@ -114,14 +122,14 @@ async fn try_now(run: &Run, trial: &TrialCheck) -> Result<(Arc<TrialStart>, Chec
 pub async fn start_to_open(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialStart>, Text> {
     let last = run.trials.last(&key_of(trial));
     if trial.program.is_some() && last.as_ref().is_none_or(|last| last.result.holds()) {
-        let (start, result) = try_now(run, trial).await?;
+        let TrialVerdict { start, result } = try_now(run, trial).await?;
         if !result.holds() {
             return Ok(start);
         }
     }
     match last {
         Some(last) => Ok(last.start),
-        None => start(run, trial),
+        None => capture_start(run, trial),
     }
 }
 
@@ -160,27 +168,32 @@ pub async fn carry_out<T: Send + 'static>(
     world.aside(seed, body).await
 }
 
+/// The message for a trial that has panicked.
 pub fn stopped_unexpectedly() -> Text {
     text!("the trial stopped unexpectedly")
 }
 
+/// Whether the last run of a trial has passed.
 pub fn has_passed(run: &Run, trial: &TrialCheck) -> bool {
     run.trials.last(&key_of(trial)).is_some_and(|last| last.result.holds())
 }
 
+/// Identifies a trial by its definition.
 pub(crate) fn key_of(trial: &TrialCheck) -> String {
     json!(trial).to_string()
 }
 
-fn start(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialStart>, Text> {
+/// Captures the student's cluster or program as the initial state of a trial.
+fn capture_start(run: &Run, trial: &TrialCheck) -> Result<Arc<TrialStart>, Text> {
     if let Some(name) = &trial.program {
-        return program_trial::start(run, name);
+        return program_trial::undisturbed_start(run, name);
     }
     let no_quorum = || text!("etcd has no leader, so labkit cannot copy your cluster for the trial");
     let origin = Origin::Cluster(Box::new(run.simulation().image().ok_or_else(no_quorum)?));
     Ok(Arc::new(TrialStart { origin, answers: run.answers() }))
 }
 
+/// Boots the cluster of a trial in `world`, and runs the trial in it.
 async fn play(world: &World, start: &TrialStart, trial: &TrialCheck) -> Outcome {
     let cluster = match boot(world, &start.origin, trial).await {
         Ok(cluster) => cluster,
@@ -208,38 +221,40 @@ pub async fn play_in(run: &Arc<Run>, trial: &TrialCheck, tested: Option<ProgramU
     if !events.is_empty() {
         run.keep_events(events);
     }
-    let limit = Duration::from_secs(MINUTES_MAX * 60);
-    let mut has_reached_last_step = false;
     let task = Task { checks: trial.checks.clone(), ..Task::default() };
-    let checks = steps_and_checks(run, trial, &task, tested.as_ref(), &mut has_reached_last_step);
-    let checks = match tokio::time::timeout(limit, checks).await {
-        Ok(Ok(judged)) if tested.is_some() => Ok(verdicts(&task, judged)),
-        Ok(Ok(judged)) => Ok(verdicts(&task, judge_workloads(run, &task, judged).await)),
-        Ok(Err(why)) => Err(why),
-        Err(_) => Err(text!("the trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it")),
-    };
-    let failed =
-        checks.iter().flatten().find(|check| check.verdict == Verdict::Failed).map(CheckReport::actual_text);
-    let end = tested.as_ref().and_then(|tested| run.simulation().programs().end(tested.name));
-    let lasting_error = match &tested {
-        Some(tested) if end.is_none() && (failed.is_some() || checks.is_err()) => {
-            run.simulation().programs().lasting_error(tested.name)
-        }
-        _ => None,
-    };
-    // A program that has ended is the cause of whatever else has failed.
-    let checks = match end {
-        Some(end) => Err(Text::joined([end].iter().chain(&failed), "\n")),
-        None => checks,
-    };
-    let mut does = vec![trial.does.clone()];
-    if !has_reached_last_step {
-        does.push(text!("That was the plan, but the run did not get that far."));
+    let mut execution =
+        Execution { run, trial, task, program: tested.as_ref(), has_reached_last_step: false };
+    let checks = execution.run_within_limit().await;
+
+    let mut sentences = vec![trial.does.clone()];
+    if !execution.has_reached_last_step {
+        sentences.push(text!("That was the plan, but the run did not get that far."));
     }
-    does.extend(tested.iter().flat_map(ProgramUnderTest::happened));
-    Outcome { run: Some(run.clone()), checks, does: Text::joined(&does, " "), lasting_error }
+    sentences.extend(tested.iter().flat_map(ProgramUnderTest::happened));
+    let does = Text::joined(&sentences, " ");
+    let mut outcome = Outcome { run: Some(run.clone()), checks, does, lasting_error: None };
+    if let Some(tested) = &tested {
+        outcome.add_program_failure(tested);
+    }
+    outcome
 }
 
+impl Outcome {
+    /// Adds that the program has ended, or else the error that it keeps throwing in a trial that has failed.
+    fn add_program_failure(&mut self, program: &ProgramUnderTest<'_>) {
+        let programs = program.run.simulation().programs();
+        let failed_check = self.checks.iter().flatten().find(|check| check.verdict == Verdict::Failed);
+        let failure = failed_check.map(CheckReport::actual_text);
+        if let Some(end) = programs.end(program.name) {
+            // A program that has ended is the cause of whatever else has failed.
+            self.checks = Err(Text::joined([end].iter().chain(&failure), "\n"));
+        } else if failure.is_some() || self.checks.is_err() {
+            self.lasting_error = programs.lasting_error(program.name);
+        }
+    }
+}
+
+/// Boots a copy of the student's cluster, or a new cluster with the files that the trial names.
 async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Cluster, Text> {
     let boot = async |spec| Cluster::boot(world, spec).await.map_err(|error| Text::plain(error.to_string()));
     let image = match origin {
@@ -257,6 +272,7 @@ async fn boot(world: &World, origin: &Origin, trial: &TrialCheck) -> Result<Clus
     Ok(cluster)
 }
 
+/// Runs the setup of a trial, up to the first step that fails.
 pub async fn set_up(run: &Arc<Run>, steps: &[Step]) -> Result<(), Text> {
     for step in steps {
         let verb = step.verb_name();
@@ -267,122 +283,151 @@ pub async fn set_up(run: &Arc<Run>, steps: &[Step]) -> Result<(), Text> {
     Ok(())
 }
 
-/// Sets `has_reached_last_step` when the last step other than a wait begins, unless an earlier one has timed out.
-async fn steps_and_checks(
-    run: &Arc<Run>,
-    trial: &TrialCheck,
-    task: &Task,
-    tested: Option<&ProgramUnderTest<'_>>,
-    has_reached_last_step: &mut bool,
-) -> Result<Vec<Judgement>, Text> {
-    set_up(run, &trial.setup).await?;
-    run.begin_task();
-    let watches = begin_checks(run, task, Duration::MAX);
-    if let Some(tested) = tested {
-        tested.start().await?;
-    }
-    run_steps(run, trial, tested, has_reached_last_step).await?;
-    judge_after_steps(run, trial, task, tested, &watches).await
+/// A trial in progress, in its own cluster.
+struct Execution<'a> {
+    run: &'a Arc<Run>,
+    trial: &'a TrialCheck,
+    /// The trial's checks as a task.
+    task: Task,
+    program: Option<&'a ProgramUnderTest<'a>>,
+    /// Whether the last step other than a wait has begun, and no wait has timed out before it.
+    has_reached_last_step: bool,
 }
 
-async fn run_steps(
-    run: &Arc<Run>,
-    trial: &TrialCheck,
-    tested: Option<&ProgramUnderTest<'_>>,
-    has_reached_last_step: &mut bool,
-) -> Result<(), Text> {
-    let mut has_failed_wait = false;
-    let last = trial.steps.iter().rposition(|step| step.wait.is_none());
-    *has_reached_last_step = last.is_none();
-    for (index, step) in trial.steps.iter().enumerate() {
-        if let Some(tested) = tested {
-            tested.before_step(index).await;
-        }
-        *has_reached_last_step |= Some(index) == last && !has_failed_wait;
-        match run_step(run, step, Templates::Evaluated, None).await {
-            Ok(_) => {}
-            Err(_) if trial.may_fail => has_failed_wait |= step.wait.is_some(),
-            Err(_) if step.wait.is_some() => {
-                return Err(text!("the cluster did not reach the state that the next step needs"));
+impl Execution<'_> {
+    /// Returns the verdicts of the trial's checks, or the reason why there are none.
+    async fn run_within_limit(&mut self) -> Result<Vec<CheckReport>, Text> {
+        let limit = Duration::from_secs(MINUTES_MAX * 60);
+        let mut judgements = match tokio::time::timeout(limit, self.run_and_judge()).await {
+            Ok(judgements) => judgements?,
+            Err(_elapsed) => {
+                return Err(text!(
+                    "the trial had not ended after {MINUTES_MAX} minutes, so labkit stopped it"
+                ));
             }
-            Err(error) => {
-                let step = step.command().lines().next().unwrap_or_default().to_owned();
-                // A step without a command line is written as a comment.
-                return Err(if step.starts_with('#') {
-                    error
-                } else {
-                    text!("`{step}` did not work: {error}")
-                });
+        };
+        if self.program.is_none() {
+            judgements = judge_workloads(self.run, &self.task, judgements).await;
+        }
+        Ok(verdicts(&self.task, judgements))
+    }
+
+    async fn run_and_judge(&mut self) -> Result<Vec<Judgement>, Text> {
+        set_up(self.run, &self.trial.setup).await?;
+        self.run.begin_task();
+        let watches = begin_checks(self.run, &self.task, Duration::MAX);
+        if let Some(program) = self.program {
+            program.start().await?;
+        }
+        self.run_steps().await?;
+        self.judge(&watches).await
+    }
+
+    /// Runs the steps, up to the first one that fails unless the trial has `mayFail`.
+    async fn run_steps(&mut self) -> Result<(), Text> {
+        let trial = self.trial;
+        let last_action = trial.steps.iter().rposition(|step| step.wait.is_none());
+        self.has_reached_last_step = last_action.is_none();
+        let mut has_failed_wait = false;
+        for (index, step) in trial.steps.iter().enumerate() {
+            if let Some(program) = self.program {
+                program.before_step(index).await;
+            }
+            if Some(index) == last_action && !has_failed_wait {
+                self.has_reached_last_step = true;
+            }
+            if let Err(error) = run_step(self.run, step, Templates::Evaluated, None).await {
+                if !trial.may_fail {
+                    return Err(describe_failed_step(step, error));
+                }
+                has_failed_wait |= step.wait.is_some();
+            }
+            if let Some(program) = self.program
+                && (step.wait.is_some() || step.fast_forward.is_some())
+            {
+                program.catch_up().await;
             }
         }
-        if let Some(tested) = tested
-            && (step.wait.is_some() || step.fast_forward.is_some())
-        {
-            tested.catch_up().await;
+        Ok(())
+    }
+
+    /// Lets the cluster or the program react to the last step, and then evaluates the checks.
+    async fn judge(&self, watches: &Watches) -> Result<Vec<Judgement>, Text> {
+        let Some(program) = self.program else {
+            if self.task.has_check_that_settles() {
+                await_reaction(self.run).await;
+            }
+            return Ok(judge_after_windows(self.run, &self.task, watches).await);
+        };
+        let have_passed = |judgements: &[Judgement]| judgements.iter().all(|judgement| judgement.passed);
+        program.settle().await;
+        let mut judgements = judge_after_windows(self.run, &self.task, watches).await;
+        if program.is_command() {
+            program.settle_again(have_passed(&judgements)).await?;
+            judgements = judge_after_windows(self.run, &self.task, watches).await;
         }
+        if self.trial.quiet && have_passed(&judgements) && program.case.disruptions.is_empty() {
+            program.stay_quiet().await?;
+        }
+        Ok(judgements)
     }
-    Ok(())
 }
 
-/// Lets the cluster or the program react to the last step, and then evaluates the checks.
-async fn judge_after_steps(
-    run: &Arc<Run>,
-    trial: &TrialCheck,
-    task: &Task,
-    tested: Option<&ProgramUnderTest<'_>>,
-    watches: &Watches,
-) -> Result<Vec<Judgement>, Text> {
-    let have_passed = |checks: &[Judgement]| checks.iter().all(|check| check.passed);
-    match tested {
-        Some(tested) => tested.settle().await,
-        None if task.has_check_that_settles() => await_reaction(run).await,
-        None => {}
+fn describe_failed_step(step: &Step, error: Text) -> Text {
+    if step.wait.is_some() {
+        return text!("the cluster did not reach the state that the next step needs");
     }
-    let mut checks = judge_after_windows(run, task, watches).await;
-    let Some(tested) = tested else { return Ok(checks) };
-    if tested.is_command() {
-        tested.settle_again(have_passed(&checks)).await?;
-        checks = judge_after_windows(run, task, watches).await;
+    let command = step.command();
+    let first_line = command.lines().next().unwrap_or_default();
+    // A step without a command line is written as a comment.
+    if first_line.starts_with('#') {
+        return error;
     }
-    if trial.quiet && have_passed(&checks) && tested.case.disruptions.is_empty() {
-        tested.stay_quiet().await?;
-    }
-    Ok(checks)
+    text!("`{step}` did not work: {error}", step = first_line)
 }
 
-/// Says what was done and what followed.
+/// Turns the outcome of a trial into the result of its check. The finding says what was done and what followed.
 pub fn result_of(trial: &TrialCheck, outcome: Outcome) -> CheckResult {
     let Outcome { run, checks, does, lasting_error } = outcome;
     let bug = run.as_ref().and_then(|run| run.cluster.world().bugs().pop());
-    let is_in_place = run.as_ref().is_some_and(|run| run.cluster.simulation().is_none());
-    let trial_text = if is_in_place {
-        text!("A trial in your cluster: {does}")
-    } else if trial.is_fresh() {
-        text!("A trial in a new cluster: {does}")
-    } else {
-        text!("A trial in a copy of your cluster: {does}")
-    };
+    let introduction = introduction(trial, run.as_deref(), &does);
     let failure = match checks {
         Ok(reports) => trial.checks.iter().zip(reports).find_map(|(check, report)| failure_of(check, report)),
         Err(why) => Some(Finding::of_note(why)),
     };
     let Some(mut finding) = failure else {
-        let passed = Finding::of_note(text!("Everything went as expected.")).in_context(trial_text);
+        let passed = Finding::of_note(text!("Everything went as expected.")).in_context(introduction);
         return CheckResult { error: bug.map(Text::plain), ..CheckResult::met(passed) };
     };
     let simulation = run.as_ref().and_then(|run| run.cluster.simulation());
-    let programs = simulation.map(Cluster::programs).zip(trial.program.as_ref());
-    let has_error =
-        lasting_error.is_some() || programs.is_some_and(|(programs, name)| programs.end(name).is_some());
-    if !has_error && let Some(error) = programs.and_then(|(programs, name)| programs.last_error(name)) {
-        finding.notes.push(text!("The program's last error, which may be unrelated: {error}"));
+    let mut has_program_error = lasting_error.is_some();
+    if let Some(programs) = simulation.map(Cluster::programs)
+        && let Some(name) = &trial.program
+    {
+        has_program_error |= programs.end(name).is_some();
+        if !has_program_error && let Some(error) = programs.last_error(name) {
+            finding.notes.push(text!("The program's last error, which may be unrelated: {error}"));
+        }
     }
     finding.cause = lasting_error.or(finding.cause);
     let result =
-        CheckResult { error: bug.map(Text::plain), ..CheckResult::unmet(finding.in_context(trial_text)) };
-    if has_error { result.with_evidence(json!({PROGRAM_ERROR: true})) } else { result }
+        CheckResult { error: bug.map(Text::plain), ..CheckResult::unmet(finding.in_context(introduction)) };
+    if has_program_error { result.with_evidence(json!({PROGRAM_ERROR: true})) } else { result }
 }
 
+/// Tells the student where a trial has run, and what it has done.
+fn introduction(trial: &TrialCheck, run: Option<&Run>, does: &Text) -> Text {
+    let is_in_place = run.is_some_and(|run| run.cluster.simulation().is_none());
+    if is_in_place {
+        text!("A trial in your cluster: {does}")
+    } else if trial.is_fresh() {
+        text!("A trial in a new cluster: {does}")
+    } else {
+        text!("A trial in a copy of your cluster: {does}")
+    }
+}
+
+/// Returns the finding of one of a trial's checks, if it has failed.
 fn failure_of(check: &Check, report: CheckReport) -> Option<Finding> {
     // The student's kubectl cannot reach the cluster of a trial.
     let finding = Finding { command: None, ..report.finding? };
