@@ -24,7 +24,7 @@ pub(crate) struct Aliases {
     constraints: Vec<Constraint>,
 }
 
-/// A check, or a part of one, that tells candidates apart. A trial would be too expensive for that.
+/// A check, or a part of one, that is evaluated to tell candidates apart. Trials are left out, because they are expensive.
 #[derive(Debug, PartialEq)]
 struct Constraint {
     aliases: BTreeSet<String>,
@@ -73,7 +73,7 @@ impl Aliases {
         self.definitions.iter().map(|(alias, _)| alias).filter(is_used).cloned().collect()
     }
 
-    /// All checks of a task ask after each change in the cluster, so the last choice is kept.
+    /// Returns the best choice for the cluster as it is now. It is cached, because all checks ask for it after each change.
     pub async fn choose(&self, run: &Arc<Run>) -> Result<Choice, Text> {
         let state = stored_objects(run);
         let folds = run.trace_folds();
@@ -111,6 +111,7 @@ impl Aliases {
     pub fn shortage(&self, run: &Run, alias: &str) -> Finding {
         let definition = self.definitions.iter().find(|(name, _)| name == alias);
         let (_, objects) = definition.expect("a check uses only the aliases of its task");
+        // `choose` has just read these objects, and has reported any error.
         let taken = run.own_objects(objects).unwrap_or_default();
         if taken.is_empty() {
             let anywhere = ObjectRef { all_namespaces: true, name: None, ..objects.clone() };
@@ -140,16 +141,20 @@ struct Search<'a> {
 
 impl<'a> Search<'a> {
     fn new(aliases: &'a Aliases, run: &'a Arc<Run>, candidates: Candidates) -> Search<'a> {
-        let claims =
+        let alias_count =
             |object: &ObjectRef| candidates.values().filter(|objects| objects.contains(object)).count();
-        let is_open = |alias: &String| {
-            candidates[alias].len() > 1 || candidates[alias].iter().any(|object| claims(object) > 1)
+        let is_ambiguous = |alias: &String| {
+            candidates[alias].len() > 1 || candidates[alias].iter().any(|object| alias_count(object) > 1)
         };
-        let constraints =
-            aliases.constraints.iter().filter(|constraint| constraint.aliases.iter().any(is_open)).collect();
+        let constraints = aliases
+            .constraints
+            .iter()
+            .filter(|constraint| constraint.aliases.iter().any(is_ambiguous))
+            .collect();
         Search { constraints, run, candidates, costs: BTreeMap::new() }
     }
 
+    /// Makes each exchange that lowers the cost, until none does.
     async fn improve(mut self, mut choice: Choice) -> Choice {
         let mut exchanges = Vec::new();
         for (alias, objects) in &self.candidates {

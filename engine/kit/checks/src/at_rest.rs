@@ -27,10 +27,13 @@ const COPY_WAIT: Duration = Duration::from_secs(20);
 /// How often a check is evaluated without a visible cause, while it has to hold for a time that its author has asked for.
 const CLOSE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
+/// The pause before a check that has stopped holding gets another chance.
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
+
 /// Ends when the cluster is at rest, or with the objects that keep it from resting.
 type RestReached<'a> = Shared<BoxFuture<'a, Vec<Value>>>;
 
-/// The verdict at which [`follow`] returns early.
+/// The verdict at which [`evaluate_until`] returns early.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Until {
     Passes,
@@ -73,8 +76,8 @@ impl Check {
 pub async fn last_in_copy(copy: &Arc<Run>, checks: &[Check]) -> bool {
     let lasts = async |check: &Check| {
         let condition = check.without_trials();
-        follow(copy, &condition, Until::Passes, COPY_WAIT).await.passed
-            && follow(copy, &condition, Until::Fails, check.holding_time(copy)).await.passed
+        evaluate_until(copy, &condition, Until::Passes, COPY_WAIT).await.passed
+            && evaluate_until(copy, &condition, Until::Fails, check.holding_time(copy)).await.passed
     };
     !join_all(checks.iter().map(lasts)).await.contains(&false)
 }
@@ -94,6 +97,7 @@ pub async fn judge_at_rest(
         present = judge_now(run, task, watches).await;
     }
     let rest = await_rest(run).boxed().shared();
+    // Each check first gets time to pass, and then has to keep passing. All checks do so at the same time.
     let mut first_results = Vec::new();
     let mut later_failures = Vec::new();
     for (check, judged) in task.checks.iter().zip(&present) {
@@ -103,7 +107,7 @@ pub async fn judge_at_rest(
             .push(async { lasting_failure(run, check, first_result.await, rest.clone()).await }.boxed());
     }
     let all_results =
-        async { judge_others(run, task, watches, &present, join_all(first_results).await).await };
+        async { refresh_outdated(run, task, watches, &present, join_all(first_results).await).await };
     // The observation has to begin now, and to go on while no check waits for it.
     let observation = rest.clone().then(|_| std::future::pending());
     let (results, failures) = tokio::select! {
@@ -142,13 +146,13 @@ pub(crate) async fn judge_workloads(
 /// Returns the failure of a check that passes now, if it fails within this time.
 async fn failure_within(run: &Arc<Run>, check: &Check, time: Duration) -> Option<Judgement> {
     let began = run.now();
-    let failure = follow(run, &check.without_trials(), Until::Fails, time).await;
+    let failure = evaluate_until(run, &check.without_trials(), Until::Fails, time).await;
     if failure.passed {
         return None;
     }
     let seconds = (run.now() - began).as_secs_f64().round().max(1.0);
     let time = format_duration(Duration::from_secs_f64(seconds));
-    let mut failure = check.explained(run, failure).await;
+    let mut failure = check.with_explanation(run, failure).await;
     let context = match run.cluster.simulation() {
         Some(_) => text!("This holds for now, but not after {time}:"),
         None => text!("This held at first, but not after {time}:"),
@@ -171,21 +175,22 @@ async fn await_first_pass(
     let deadline = run.now() + window;
     let condition = check.without_trials();
     let judged = if check.at_rest == Some(false) {
-        follow(run, &condition, Until::Passes, window).await
+        evaluate_until(run, &condition, Until::Passes, window).await
     } else {
         await_pass(run, &condition, deadline, &rest).await
     };
     if judged.passed {
         return judged;
     }
-    let mut failure = check.explained(run, judged).await;
+    let mut failure = check.with_explanation(run, judged).await;
     if let Some(restless) = rest.peek() {
         failure.result.finding.notes.extend(restless_pod(run, check, restless));
     }
     failure
 }
 
-/// Returns the first failure of a check that has passed, unless it holds for its whole time sooner or later.
+/// Follows a check that has passed, and returns its first failure. A failure is forgiven if the check recovers before the
+/// cluster comes to rest, and then holds for its whole time.
 async fn lasting_failure(
     run: &Arc<Run>,
     check: &Check,
@@ -197,20 +202,20 @@ async fn lasting_failure(
     }
     let condition = check.without_trials();
     let mut failure = failure_within(run, check, check.holding_time(run)).await?;
-    let mut has_returned = false;
+    let mut has_passed_again = false;
     while rest.peek().is_none() {
         // A result can change with each evaluation, and time must pass even then.
-        tokio::time::sleep(Duration::from_secs(1)).await;
+        tokio::time::sleep(RETRY_PAUSE).await;
         if await_pass(run, &condition, Duration::ZERO, &rest).await.passed {
-            has_returned = true;
-            if follow(run, &condition, Until::Fails, check.holding_time(run)).await.passed {
+            has_passed_again = true;
+            if evaluate_until(run, &condition, Until::Fails, check.holding_time(run)).await.passed {
                 return None;
             }
         }
     }
     let restless = rest.await;
     let notes = &mut failure.result.finding.notes;
-    if has_returned {
+    if has_passed_again {
         notes.extend(restless_object(run, check, &restless));
     } else if check.is_revealed && check.at_rest.is_none() && check.must_last() {
         notes.push(text!("If this state is meant to pass, add `atRest: false` to the check."));
@@ -218,25 +223,29 @@ async fn lasting_failure(
     Some(failure)
 }
 
-/// Evaluates rules, questions and trials at the moment at which a live lab would have ended the task.
-async fn judge_others(
+/// Evaluates rules, questions and trials again if waiting for the other checks may have changed them. That is the moment
+/// at which a live lab would have ended the task. `present` has the verdicts from before the wait.
+async fn refresh_outdated(
     run: &Arc<Run>,
     task: &Task,
     watches: &Watches,
     present: &[Judgement],
     mut results: Vec<Judgement>,
 ) -> Vec<Judgement> {
-    let has_waited =
-        task.checks.iter().zip(present).any(|(check, was)| !was.passed && check.is_undecided(was));
-    let has_improved = present.iter().zip(&results).any(|(was, judged)| judged.passed && !was.passed);
-    for ((check, was), judged) in task.checks.iter().zip(present).zip(&mut results) {
+    let has_waited = task
+        .checks
+        .iter()
+        .zip(present)
+        .any(|(check, earlier)| !earlier.passed && check.is_undecided(earlier));
+    let has_improved = present.iter().zip(&results).any(|(earlier, judged)| judged.passed && !earlier.passed);
+    for ((check, earlier), judged) in task.checks.iter().zip(present).zip(&mut results) {
         let is_outdated = if check.answer.is_some() || check.has_trial() {
-            has_improved && !was.passed
+            has_improved && !earlier.passed
         } else {
-            has_waited && check.is_rule() && !check.is_undecided(was)
+            has_waited && check.is_rule() && !check.is_undecided(earlier)
         };
-        if is_outdated && !was.is_final {
-            *judged = check.explained(run, judge_once(run, check, watches).await).await;
+        if is_outdated && !earlier.is_final {
+            *judged = check.with_explanation(run, judge_once(run, check, watches).await).await;
         }
     }
     results
@@ -247,16 +256,16 @@ async fn await_pass(run: &Arc<Run>, check: &Check, deadline: Duration, rest: &Re
     tokio::select! {
         biased;
         _ = rest.clone() => {}
-        judged = follow(run, check, Until::Passes, 2 * REST_WAIT_MAX) => return judged,
+        judged = evaluate_until(run, check, Until::Passes, 2 * REST_WAIT_MAX) => return judged,
     }
-    follow(run, check, Until::Passes, deadline.saturating_sub(run.now())).await
+    evaluate_until(run, check, Until::Passes, deadline.saturating_sub(run.now())).await
 }
 
 /// Evaluates a check after each change until it has the awaited verdict, or the time is over. Returns the last result.
-async fn follow(run: &Arc<Run>, check: &Check, until: Until, at_most: Duration) -> Judgement {
+async fn evaluate_until(run: &Arc<Run>, check: &Check, until: Until, at_most: Duration) -> Judgement {
     let deadline = run.now() + at_most;
-    let is_declared = check.always.or(check.never).is_some() || check.at_rest == Some(true);
-    let interval = if is_declared && until == Until::Fails {
+    let is_duration_explicit = check.always.or(check.never).is_some() || check.at_rest == Some(true);
+    let interval = if is_duration_explicit && until == Until::Fails {
         CLOSE_POLL_INTERVAL
     } else {
         run.cluster.times().poll_interval
@@ -274,10 +283,13 @@ async fn follow(run: &Arc<Run>, check: &Check, until: Until, at_most: Duration) 
             return judged;
         }
         let pause = interval.min(deadline.saturating_sub(run.now()));
+        // The check is evaluated again after a change and after the pause alike.
         let _ = tokio::time::timeout(pause, await_change(run, check, seen, state)).await;
     }
 }
 
+/// Waits until the [`observed_state`] of a check differs from `state`, or for any activity if there is none. `seen` is the
+/// count of changes at which `state` was read.
 async fn await_change(run: &Run, check: &Check, mut seen: u64, state: Option<Vec<Bytes>>) {
     loop {
         run.wait_for_activity(seen).await;

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::check::{Check, Timing};
 use crate::check_verb::{CheckVerb, Input};
 
+/// Defines a verb whose value is a list of checks, and which `$evaluate` judges.
 macro_rules! combination {
     ($Name:ident, $evaluate:ident) => {
         #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -77,7 +78,8 @@ macro_rules! combination {
 combination!(All, all);
 combination!(Any, any);
 
-/// Stops at the first failure, so a trial runs only if the parts before it hold. The explanation adds the others.
+/// Evaluates `all`. It stops at the first failure, so a trial runs only if the parts before it hold. The explanation of the
+/// check adds the other failures.
 async fn all(parts: &[Check], run: &Arc<Run>) -> CheckResult {
     for part in parts {
         let result = evaluate_part(part, run).await;
@@ -140,6 +142,7 @@ fn as_further_failure(mut finding: Finding) -> Finding {
     finding
 }
 
+/// Evaluates `any`. If no part holds, the finding has the failures of all of them.
 async fn any(parts: &[Check], run: &Arc<Run>) -> CheckResult {
     let mut finding = Finding::default();
     let mut error = None;
@@ -154,18 +157,19 @@ async fn any(parts: &[Check], run: &Arc<Run>) -> CheckResult {
     CheckResult { error, ..CheckResult::unmet(finding.in_context(text!("One of these is enough:"))) }
 }
 
+/// Evaluates one part. A failure gets the part's own message, and loses what the part hides.
 async fn evaluate_part(part: &Check, run: &Arc<Run>) -> CheckResult {
     let verb = part.as_verb();
     let result = verb.evaluate(run).await;
     if result.holds() {
         return CheckResult::met(result.finding);
     }
-    let says = part.sentence(run, &result).await;
+    let message = part.authors_message(run, &result).await;
     let mut failure = match verb.explain(&result) {
         Some(facts) => CheckResult::unmet(facts),
         None => CheckResult { error: result.error, ..CheckResult::unmet(result.finding) },
     };
-    failure.finding.says = says.or(failure.finding.says);
+    failure.finding.says = message.or(failure.finding.says);
     if let Some(hide) = part.hide {
         hide.apply(&mut failure.finding);
     }

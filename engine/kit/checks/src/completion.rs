@@ -1,5 +1,8 @@
-//! Fills in what a check leaves to labkit: the object of its parts, its time to settle, and the trial for
-//! its `when` or its script. The loader validates a check after the first of these, while it has the shape of its file.
+//! Completes a check after it was loaded. A lab file may leave out the object of a part and the time that a check gets to
+//! settle, and `when` and `script` are short for a trial.
+//!
+//! The loader calls [`Check::pass_on_object`] first, and validates the check while it still has the shape of its file. Then it
+//! calls [`Check::complete`].
 
 use std::borrow::Cow;
 
@@ -146,7 +149,7 @@ impl Check {
         empty
     }
 
-    /// The verb and its time window move into the trial.
+    /// Wraps the check in a trial. The verb and its time window move inside, and the points stay outside.
     fn into_trial(mut self) -> Check {
         let outer = Check {
             id: self.id.clone(),
@@ -169,6 +172,7 @@ impl Check {
     }
 }
 
+/// Sets an object that the lab file has left out.
 fn fill_in(slot: Option<&mut ObjectRef>, object: Option<&ObjectRef>) {
     if let (Some(slot), Some(object)) = (slot, object)
         && slot.is_missing()

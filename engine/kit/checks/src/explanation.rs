@@ -1,5 +1,6 @@
-//! Adds to the finding of a failed check what is too expensive for each evaluation: the author's sentence, the further
-//! parts that fail, the cause, and the student's own work.
+//! Explains why a check has failed. The explanation adds four things to the check's finding: the author's message from
+//! `says`, the other parts of an `all` that fail, the cause in the cluster, and the student's work that is closest to the
+//! failure. They need requests, so they are computed once for a verdict, and not at each evaluation.
 
 use std::sync::Arc;
 
@@ -15,37 +16,43 @@ use crate::reported_cause::reported_cause;
 use crate::timing::Judgement;
 
 impl Check {
-    /// Explains a failure by the cluster as it is now, unless it was explained at its own moment.
-    pub(crate) async fn explained(&self, run: &Arc<Run>, mut judged: Judgement) -> Judgement {
-        if judged.passed || judged.is_explained {
-            return judged;
+    /// Returns the judgement with an explanation from the present state of the cluster, if it is a failure that has none.
+    pub(crate) async fn with_explanation(&self, run: &Arc<Run>, mut judgement: Judgement) -> Judgement {
+        if judgement.passed || judgement.is_explained {
+            return judgement;
         }
-        judged.is_explained = true;
-        match self.as_evaluated(&judged.result.evidence) {
-            Some(check) => check.explain(run, &mut judged.result).await,
-            None => {
-                let further = self.finding_despite_shortage(run).await.unwrap_or_default();
-                let finding = std::mem::take(&mut judged.result.finding).and(further);
-                judged.result.finding = Finding { work: self.nearest_work(run, &finding), ..finding };
-            }
+        judgement.is_explained = true;
+        match self.as_evaluated(&judgement.result.evidence) {
+            Some(check) => check.explain_failure(run, &mut judgement.result).await,
+            None => self.explain_unmatched_alias(run, &mut judgement.result.finding).await,
         }
-        judged
+        judgement
     }
 
-    async fn explain(&self, run: &Arc<Run>, result: &mut CheckResult) {
-        let says = self.sentence(run, result).await;
+    /// Explains a check that was not evaluated, because no object matches one of its aliases.
+    async fn explain_unmatched_alias(&self, run: &Arc<Run>, finding: &mut Finding) {
+        let of_other_aliases = self.finding_despite_shortage(run).await.unwrap_or_default();
+        *finding = std::mem::take(finding).and(of_other_aliases);
+        finding.work = self.nearest_work(run, finding);
+    }
+
+    async fn explain_failure(&self, run: &Arc<Run>, result: &mut CheckResult) {
+        if let Some(message) = self.authors_message(run, result).await {
+            result.finding.says = Some(message);
+        }
         let finding = &mut result.finding;
-        finding.says = says.or(finding.says.take());
         // After an error, such as a timeout of the API server, each further part would wait for the same.
         if result.error.is_none() {
             self.add_further_failures(run, finding).await;
         }
+        // The student has to find the cause if the task is a puzzle, or if the check has `hide`.
         let shows_cause = !self.hides_cause && self.hide.is_none();
         if shows_cause {
             add_cause(run, finding).await;
         }
         finding.work = self.nearest_work(run, finding);
         finding.known_words = self.secrets.written_by_student(run);
+        // A problem of the student's objects could also give away what a part of the check hides.
         if shows_cause && !self.has_hidden_part() {
             let secrets = self.secrets.knowing(&finding.known_words);
             add_problem_of_work(run, finding, &secrets).await;
@@ -53,23 +60,28 @@ impl Check {
     }
 }
 
+/// Adds the chain of causes that `labkit why` gives, if the finding is about an object that makes no progress.
 async fn add_cause(run: &Run, finding: &mut Finding) {
-    let Some(stuck) = &finding.stuck else { return };
-    let Some(key) = key_of(stuck) else { return };
+    let Some(object) = &finding.stuck else { return };
+    let Some(key) = key_of(object) else { return };
     let Some(simulation) = run.cluster.simulation() else {
-        finding.cause = reported_cause(run, stuck).await;
+        finding.cause = reported_cause(run, object).await;
         return;
     };
-    let links = labkit_why::cause(simulation, &stuck.kind, key).await;
-    let Some(last) = links.last() else { return };
+    let links = labkit_why::cause(simulation, &object.kind, key).await;
+    let Some(root_cause) = links.last() else { return };
     finding.cause = Some(Text::joined(links.iter().map(|link| &link.text), "\n"));
-    // A command for the shell of a node would not work on the workstation.
-    if last.command.starts_with("kubectl ") {
-        finding.command = Some(last.command.clone());
+    if runs_on_workstation(&root_cause.command) {
+        finding.command = Some(root_cause.command.clone());
     }
 }
 
-/// Says what is wrong with the first object of the student that does not work. That need not be the cause of the failure.
+/// Whether a command of `labkit why` works in the student's terminal. The others need the shell of a node.
+fn runs_on_workstation(command: &str) -> bool {
+    command.starts_with("kubectl ")
+}
+
+/// Adds a fact to the first of the student's objects that does not work. Its problem need not be the cause of the failure.
 async fn add_problem_of_work(run: &Run, finding: &mut Finding, secrets: &Secrets) {
     let Some(simulation) = run.cluster.simulation() else { return };
     for subject in &mut finding.work {

@@ -68,7 +68,7 @@ pub async fn judge_in_place(run: &Arc<Run>, task: &Task, watches: &Watches) -> V
         if check.has_trial() && is_skipped {
             *judged = judgement(run, CheckResult::unmet(Finding::default()));
         } else if check.has_trial() && judged.passed {
-            *judged = check.explained(run, judge_once(run, check, watches).await).await;
+            *judged = check.with_explanation(run, judge_once(run, check, watches).await).await;
         }
         if judged.passed && !is_skipped {
             passed_ids.push(&check.id);

@@ -39,6 +39,7 @@ enum Distance {
 }
 
 impl Check {
+    /// Returns the student's changes and commands that a failed check shows with its finding.
     pub(crate) fn nearest_work(&self, run: &Run, finding: &Finding) -> Vec<Subject> {
         // The student of a live lab has seen each command and its error in the terminal.
         let steps = if run.is_replay() { Vec::new() } else { run.student_steps() };
@@ -47,31 +48,40 @@ impl Check {
         {
             return vec![subject_of_step(step)];
         }
+        // An answer or a source is itself the work that has failed.
         if self.answer.is_some() || self.trial.as_ref().is_some_and(|trial| trial.program.is_some()) {
             return Vec::new();
         }
         let distance = if self.hide.is_some() { Distance::Far } else { self.distance(finding) };
-        let is_secret = self.has_hidden_part() || !self.secrets.is_empty();
-        let objects = if is_secret { Vec::new() } else { self.involved_objects(finding) };
+        let objects = if self.has_secret() { Vec::new() } else { self.involved_objects(finding) };
         let changes = run.student_changes();
-        let mut work = Vec::new();
-        if distance == Distance::Far {
-            if !is_secret {
-                work = subjects_of_changes(self.involved_changes(run, &changes, &objects));
-            }
-            if work.is_empty() {
-                let of_task = changes.iter().filter(|change| change.is_of_current_task).collect();
-                work = subjects_of_changes(of_task);
-            }
-        }
         let failed = failed_step(&steps, &objects, distance);
-        if distance != Distance::Near && !changes.iter().any(|change| change.is_of_current_task) {
-            work = last_commands(&steps, failed);
-        }
+        let has_changed_object = changes.iter().any(|change| change.is_of_current_task);
+        let mut work = match distance {
+            Distance::Missing | Distance::Far if !has_changed_object => last_commands(&steps, failed),
+            Distance::Far => self.changes_to_show(run, &changes, &objects),
+            Distance::Near | Distance::Missing => Vec::new(),
+        };
         work.extend(failed.map(subject_of_step));
         work
     }
 
+    fn has_secret(&self) -> bool {
+        self.has_hidden_part() || !self.secrets.is_empty()
+    }
+
+    /// Returns the changes that involve the check's objects, or else all changes of the current task.
+    fn changes_to_show(&self, run: &Run, changes: &[Change], objects: &[ObjectRef]) -> Vec<Subject> {
+        if !self.has_secret() {
+            let involved = subjects_of_changes(self.involved_changes(run, changes, objects));
+            if !involved.is_empty() {
+                return involved;
+            }
+        }
+        subjects_of_changes(changes.iter().filter(|change| change.is_of_current_task).collect())
+    }
+
+    /// Whether the check, or one inside it, has `hide`.
     pub(crate) fn has_hidden_part(&self) -> bool {
         self.hide.is_some() || self.inner().iter().any(Check::has_hidden_part)
     }
@@ -115,12 +125,12 @@ impl Check {
         let mut mentioned = BTreeSet::new();
         for object in involved.iter().map(|change| &change.object).chain(&pods) {
             names.insert(object.name());
-            collect_texts(&object["spec"], &mut mentioned);
+            collect_strings(&object["spec"], &mut mentioned);
         }
         names.extend(objects.iter().filter_map(|of| of.name.as_deref()));
         let is_linked = |change: &&Change| {
             let mut texts = BTreeSet::new();
-            collect_texts(&change.object["spec"], &mut texts);
+            collect_strings(&change.object["spec"], &mut texts);
             mentioned.contains(change.object.name()) || !texts.is_disjoint(&names)
         };
         let linked: Vec<&Change> = others.into_iter().filter(is_linked).collect();
@@ -132,16 +142,17 @@ impl Check {
     }
 }
 
-fn collect_texts<'a>(value: &'a Value, texts: &mut BTreeSet<&'a str>) {
+fn collect_strings<'a>(value: &'a Value, texts: &mut BTreeSet<&'a str>) {
     match value {
         Value::String(text) => texts.extend([text.as_str()]),
-        Value::Array(items) => items.iter().for_each(|item| collect_texts(item, texts)),
-        Value::Object(fields) => fields.values().for_each(|field| collect_texts(field, texts)),
+        Value::Array(items) => items.iter().for_each(|item| collect_strings(item, texts)),
+        Value::Object(fields) => fields.values().for_each(|field| collect_strings(field, texts)),
         _ => {}
     }
 }
 
-/// The current task comes first. The pods that a drain has evicted must not crowd out the node.
+/// Describes the first few changes. Those of the current task come first, and objects with a controller last, so that the
+/// pods that a drain has evicted do not crowd out the node.
 fn subjects_of_changes(mut changes: Vec<&Change>) -> Vec<Subject> {
     changes.sort_by_key(|change| (!change.is_of_current_task, controller_of(&change.object).is_some()));
     changes.into_iter().filter_map(Change::subject).take(CHANGES_MAX).collect()
@@ -177,7 +188,8 @@ fn failed_step<'a>(
     Some(&step?.report)
 }
 
-/// For work that leaves no object behind, such as that on a node or in etcd.
+/// Describes the task's last commands other than `failed`. They stand for work that leaves no object behind, such as that on
+/// a node or in etcd.
 fn last_commands(steps: &[StudentStep], failed: Option<&StepReport>) -> Vec<Subject> {
     let of_task = steps.iter().filter(|step| step.is_of_current_task).map(|step| &step.report);
     // A step without a command line is written as a comment.

@@ -12,6 +12,7 @@ use labkit_text::{Text, text};
 /// The most characters of a quoted line.
 const LINE_LENGTH_MAX: usize = 300;
 
+/// Returns the cause that the cluster reports for an object. It is only an aid, so a read that fails gives none.
 pub(crate) async fn reported_cause(run: &Run, stuck: &ObjectRef) -> Option<Text> {
     match failed_container(run, stuck).await {
         Some(cause) => Some(cause),
@@ -45,7 +46,7 @@ fn failure_code(status: &ContainerStatus) -> Option<i32> {
     (code != 0 && !status.ready).then_some(code)
 }
 
-/// Includes the warnings about the ReplicaSets of a Deployment, whose names begin with its own.
+/// Quotes the longest warning about an object, or about the ReplicaSets of a Deployment, whose names begin with its own.
 async fn warning_about(run: &Run, stuck: &ObjectRef) -> Option<Text> {
     let name = stuck.name.as_deref()?;
     let warnings = ObjectRef {

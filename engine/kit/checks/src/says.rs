@@ -38,7 +38,7 @@ pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<
 
 impl Check {
     /// Returns the first sentence of `says` that applies at this moment.
-    pub(crate) async fn sentence(&self, run: &Run, result: &CheckResult) -> Option<Text> {
+    pub(crate) async fn authors_message(&self, run: &Run, result: &CheckResult) -> Option<Text> {
         for sentence in &self.says {
             if let Some(text) = sentence.fill_in(run, self, result).await {
                 return Some(text);
@@ -47,32 +47,14 @@ impl Check {
         None
     }
 
-    /// `at` is the JSON pointer of the check.
+    /// Reports the mistakes in the sentences of `says`. `at` is the JSON pointer of the check.
     pub fn validate_says(&self, at: &str, validator: &mut Validator<'_>) {
         let conditions = self.conditions();
         let output = self.exec.as_ref().map(|_| OUTPUT.to_owned());
         for (index, sentence) in self.says.iter().enumerate() {
-            let at = format!("{at}/says/{index}");
             let of_check = conditions.iter().flat_map(Condition::bound_names);
-            let bound: Vec<&String> = of_check.chain(sentence.objects.keys()).chain(&output).collect();
-            for (name, object) in &sentence.objects {
-                validator.object(&format!("{at}/objects/{}", escaped(name)), object);
-            }
-            if let Some(when) = &sentence.when
-                && let Some(problem) = validator.names.check_expression(when.source(), &bound, &[])
-            {
-                validator.report(&format!("{at}/when"), problem);
-            }
-            match sentence.expressions() {
-                Err(problem) => validator.report(&at, problem),
-                Ok(sources) => {
-                    for source in sources {
-                        if let Some(problem) = validator.names.check_expression(&source, &bound, &[]) {
-                            validator.report(&at, problem);
-                        }
-                    }
-                }
-            }
+            let variables: Vec<&String> = of_check.chain(sentence.objects.keys()).chain(&output).collect();
+            sentence.validate(&format!("{at}/says/{index}"), &variables, validator);
         }
     }
 
@@ -90,6 +72,27 @@ impl Sentence {
         Text::from_languages(self.texts.clone()).unwrap_or_default()
     }
 
+    /// Reports unknown objects, and expressions that are invalid or use other names than `variables` and the global ones.
+    fn validate(&self, at: &str, variables: &[&String], validator: &mut Validator<'_>) {
+        for (name, object) in &self.objects {
+            validator.object(&format!("{at}/objects/{}", escaped(name)), object);
+        }
+        if let Some(when) = &self.when
+            && let Some(problem) = validator.names.check_expression(when.source(), variables, &[])
+        {
+            validator.report(&format!("{at}/when"), problem);
+        }
+        let sources = match self.expressions() {
+            Ok(sources) => sources,
+            Err(problem) => return validator.report(at, problem),
+        };
+        for source in sources {
+            if let Some(problem) = validator.names.check_expression(&source, variables, &[]) {
+                validator.report(at, problem);
+            }
+        }
+    }
+
     /// The distinct expressions in all languages.
     fn expressions(&self) -> Result<Vec<String>, Text> {
         let mut sources = Vec::new();
@@ -105,10 +108,11 @@ impl Sentence {
         Ok(sources)
     }
 
-    /// Returns `None` if the sentence does not apply, or if one of its expressions has no value.
+    /// Returns the sentence with the values of its expressions. Returns `None` if it does not apply, or if an expression
+    /// fails, as it does for an object that the student has not created. The loader has reported invalid expressions.
     async fn fill_in(&self, run: &Run, check: &Check, result: &CheckResult) -> Option<Text> {
         if let Some(when) = &self.when
-            && self.value(when.clone(), run, check, result).await? != true
+            && self.evaluate(when.clone(), run, check, result).await? != true
         {
             return None;
         }
@@ -116,7 +120,7 @@ impl Sentence {
         let mut values = BTreeMap::new();
         for source in sources {
             let cel = Cel::compile(&source).ok()?;
-            let shown = match self.value(cel, run, check, result).await? {
+            let shown = match self.evaluate(cel, run, check, result).await? {
                 Value::Array(items) => items.iter().map(plain_text).collect::<Vec<_>>().join(", "),
                 value => plain_text(&value),
             };
@@ -134,7 +138,8 @@ impl Sentence {
         }))
     }
 
-    async fn value(&self, cel: Cel, run: &Run, check: &Check, result: &CheckResult) -> Option<Value> {
+    /// Evaluates an expression with the objects of the sentence and of its check. An error and null are both no value.
+    async fn evaluate(&self, cel: Cel, run: &Run, check: &Check, result: &CheckResult) -> Option<Value> {
         let mut condition = Condition::alone(cel);
         for of_check in check.conditions() {
             condition.objects.extend(of_check.objects);

@@ -163,6 +163,7 @@ impl Check {
         Cow::Owned(check)
     }
 
+    /// Replaces the templates of aliases in the verb, and in the checks inside it.
     fn fill_in(&mut self, values: &BTreeMap<String, Value>) {
         if let Some(trial) = &mut self.trial {
             trial.does = filled_in(&trial.does, values);
@@ -177,7 +178,8 @@ impl Check {
     }
 }
 
-/// If a name is not valid in its place, the template stays, and so matches no object.
+/// Returns a copy of a value with its templates replaced. If a name is not valid in its place, the templates stay, and so
+/// match no object.
 fn filled_in<T: Clone + Serialize + DeserializeOwned>(part: &T, values: &BTreeMap<String, Value>) -> T {
     let mut written = json!(part);
     template::substitute(&mut written, values, Pass::First);

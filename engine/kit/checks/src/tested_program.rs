@@ -1,5 +1,7 @@
-//! A program in one run of its trial: its start, its faults, and the time that it gets for its work. A command runs in real
-//! time, so it gets less of it while it is idle, and more while it is busy.
+//! Controls a student's program during one case of its trial: starts it, injects its faults, and waits for its work.
+//!
+//! A program is either a source, which runs in the simulation, or a command, which is a process on the student's computer. A
+//! command runs in real time, so the waits for it end as soon as it has been silent for a while.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,8 +18,11 @@ use tokio::time::timeout;
 
 use crate::trial::TrialCheck;
 
+/// How late a stale cache gets its events.
 const STALE_SECONDS: u64 = 5;
+/// How long a program stays down after it was killed.
 const DOWN_SECONDS: u64 = 10;
+/// How long a paused write of a command is held.
 const PAUSE: Duration = Duration::from_secs(30);
 
 /// The checks begin when the program has not written for this number of ticks, or after `SETTLE_TICKS_MAX`.
@@ -25,7 +30,11 @@ const TICK: Duration = Duration::from_secs(5);
 const SETTLED_TICKS: u32 = 3;
 const SETTLE_TICKS_MAX: u32 = 12;
 
+/// How long a restarted program must not write in a trial with `quiet`.
 const QUIET_TIME: Duration = Duration::from_secs(60);
+
+/// The time for a program's first lists and watches.
+const STARTUP_TIME: Duration = Duration::from_secs(1);
 
 /// For how long a command must be silent before the next step, before the checks, and after a restart.
 const COMMAND_CAUGHT_UP: Duration = Duration::from_millis(300);
@@ -54,6 +63,7 @@ pub fn baseline(run: &Run, trial: &TrialCheck) -> Baseline {
             verb => baseline.writes.push(verb == "update"),
         }
     }
+    // A group of steps begins at the first step, and after each wait.
     let waits = |index: usize| trial.steps[index].wait.is_some();
     for index in 0..trial.steps.len() {
         if !waits(index) && (index == 0 || waits(index - 1)) {
@@ -89,46 +99,57 @@ impl ProgramUnderTest<'_> {
         self.run.simulation().is_command(self.name)
     }
 
+    /// Starts the program with the faults of its case, and gives it time to fill its caches.
     pub async fn start(&self) -> Result<(), Text> {
-        self.run.simulation().start_program(self.name, self.program.clone()).await;
-        let target = format!("program/{}", self.name);
-        for disruption in &self.case.disruptions {
-            let fault = match disruption.clone() {
-                Disruption::Write { number, effect } => {
-                    let mut fault = WriteFault {
-                        target: target.clone(),
-                        effect,
-                        number: Some(number),
-                        resource: None,
-                        probability: None,
-                        by: None,
-                    };
-                    // The other threads of a command go on while its write is held.
-                    if effect == WriteEffect::Pause && self.is_command() {
-                        fault.effect = WriteEffect::Delay;
-                        fault.by = Some(PAUSE);
-                    }
-                    Fault::Api(fault)
-                }
-                Disruption::StaleCache { resource } => {
-                    let by = Duration::from_secs(STALE_SECONDS);
-                    Fault::StaleCache { target: target.clone(), resource: Some(resource), by }
-                }
-                Disruption::Downtime { .. } => continue,
-            };
-            // The fault lasts as long as the cluster.
-            drop(self.run.simulation().inject(&fault).await.map_err(|error| error.text())?);
+        let cluster = self.run.simulation();
+        cluster.start_program(self.name, self.program.clone()).await;
+        for fault in self.case.disruptions.iter().filter_map(|disruption| self.fault_of(disruption)) {
+            // The fault lasts as long as the cluster, so nobody heals it.
+            drop(cluster.inject(&fault).await.map_err(|error| error.text())?);
         }
-        self.run.simulation().command_connected().await;
-        tokio::time::sleep(Duration::from_secs(1)).await;
+        cluster.command_connected().await;
+        tokio::time::sleep(STARTUP_TIME).await;
         self.catch_up().await;
         Ok(())
     }
 
-    /// Gives a running command the time that a step has meant to give it.
+    fn component_name(&self) -> String {
+        format!("program/{}", self.name)
+    }
+
+    /// Returns the fault to inject at the start. A downtime has none, because it begins with a step.
+    fn fault_of(&self, disruption: &Disruption) -> Option<Fault> {
+        let target = self.component_name();
+        match disruption.clone() {
+            Disruption::Write { number, effect } => {
+                let mut fault = WriteFault {
+                    target,
+                    effect,
+                    number: Some(number),
+                    resource: None,
+                    probability: None,
+                    by: None,
+                };
+                // The other threads of a command go on while its write is held.
+                if effect == WriteEffect::Pause && self.is_command() {
+                    fault.effect = WriteEffect::Delay;
+                    fault.by = Some(PAUSE);
+                }
+                Some(Fault::Api(fault))
+            }
+            Disruption::StaleCache { resource } => Some(Fault::StaleCache {
+                target,
+                resource: Some(resource),
+                by: Duration::from_secs(STALE_SECONDS),
+            }),
+            Disruption::Downtime { .. } => None,
+        }
+    }
+
+    /// Waits until a running command has reacted to what has happened so far.
     pub async fn catch_up(&self) {
         let cluster = self.run.simulation();
-        let component = cluster.world().find(&format!("program/{}", self.name));
+        let component = cluster.world().find(&self.component_name());
         if self.is_command()
             && component.is_some_and(|component| component.state() == ComponentState::Running)
         {
@@ -156,13 +177,15 @@ impl ProgramUnderTest<'_> {
         ))
     }
 
-    /// A command's first verdicts only show when it is worth looking again. After a failure, it gets as much time as a source.
+    /// Waits for a command between the first and the final evaluation of the checks. If they have failed, it gets as much
+    /// time as a source.
     pub(crate) async fn settle_again(&self, has_passed: bool) -> Result<(), Text> {
         let is_disturbed = !self.run.simulation().disturbed_writes().is_empty();
         let enough = if is_disturbed { COMMAND_RETRIED } else { COMMAND_SETTLED };
         self.command_settled(if has_passed { enough } else { TICK * SETTLED_TICKS }).await
     }
 
+    /// Kills all replicas for a while, if the case has a downtime that begins at this step.
     pub async fn before_step(&self, step: usize) {
         if !self.case.disruptions.contains(&Disruption::Downtime { step }) {
             return;
@@ -177,6 +200,7 @@ impl ProgramUnderTest<'_> {
             }
             self.run.component().spawn(async move {
                 tokio::time::sleep(Duration::from_secs(DOWN_SECONDS)).await;
+                // This fails only if a step has healed the fault already.
                 drop(run.heal(&id).await);
             });
         }
@@ -208,6 +232,7 @@ impl ProgramUnderTest<'_> {
         let seen = self.run.last_message();
         self.run.simulation().start_program(self.name, self.program.clone()).await;
         if self.is_command() {
+            // A command that never falls silent fails below if it has written.
             let _ = timeout(QUIET_TIME, self.run.simulation().command_silent_for(COMMAND_QUIET)).await;
         } else {
             tokio::time::sleep(QUIET_TIME).await;

@@ -46,9 +46,12 @@ pub type Watches = BTreeMap<String, Watch>;
 /// Evaluates `throughout` or `sometime` in the background until its verdict is final.
 #[derive(Debug, Clone)]
 pub struct Watch {
-    verdict: Arc<Mutex<Option<Judgement>>>,
+    verdict: SharedVerdict,
     _task: Arc<AbortOnDrop>,
 }
+
+/// Where the task of a [`Watch`] puts its verdict.
+type SharedVerdict = Arc<Mutex<Option<Judgement>>>;
 
 #[derive(Debug)]
 struct AbortOnDrop(AbortHandle);
@@ -138,38 +141,29 @@ pub(super) fn follow_writes(run: &Arc<Run>, checks: &[Check]) {
     }
 }
 
-/// Starts to watch a check until it becomes true. What holds already is not the result of later work.
+/// Watches a check until it becomes true. A state that holds already has to fail first: it is not the result of later work.
 pub(super) fn watch_until_achieved(run: &Arc<Run>, check: Check) -> Watch {
-    let verdict = Arc::new(Mutex::new(None));
-    let slot = verdict.clone();
-    let shared = run.clone();
-    let task = run.component().spawn(async move {
+    Watch::spawn(run, |run, verdict| async move {
         if check.as_verb().occurrence_key().is_none() {
-            evaluate_until(&shared, &check, Duration::MAX, Until::Fails).await;
+            evaluate_until(&run, &check, Duration::MAX, Until::Fails).await;
         }
-        let judged = evaluate_until(&shared, &check, Duration::MAX, Until::Holds).await;
-        *slot.lock() = judged.passed.then_some(judged);
-    });
-    Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
+        let judged = evaluate_until(&run, &check, Duration::MAX, Until::Holds).await;
+        *verdict.lock() = judged.passed.then_some(judged);
+    })
 }
 
-/// Starts to watch a check until its verdict is final.
+/// Watches a `sometime` check until it holds, or a `throughout` check until it fails.
 fn watch(run: &Arc<Run>, check: &Check) -> Watch {
-    let verdict = Arc::new(Mutex::new(None));
-    let component = run.component().clone();
-    let run = run.clone();
     let check = check.clone();
-    let slot = verdict.clone();
     let until = if check.timing() == Timing::Sometime { Until::Holds } else { Until::Fails };
-    let task = component.spawn(async move {
+    Watch::spawn(run, |run, verdict| async move {
         let judged = evaluate_until(&run, &check, Duration::MAX, until).await;
-        // The violation counts at once. Its sentence may have to wait for the API server.
+        // The violation counts at once. Its explanation may have to wait for the API server.
         let violated_after = Some(time_in_task(&run, &judged));
-        *slot.lock() = Some(Judgement { violated_after, is_explained: true, ..judged.clone() });
+        *verdict.lock() = Some(Judgement { violated_after, is_explained: true, ..judged.clone() });
         let judged = explain_violation(&run, &check, judged).await;
-        *slot.lock() = Some(judged);
-    });
-    Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
+        *verdict.lock() = Some(judged);
+    })
 }
 
 /// Lets the checks of the task that has just begun read each message before the trace drops it.
@@ -181,19 +175,19 @@ fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
     let run = run.clone();
     let folds = run.trace_folds();
     let trace = run.cluster.world().trace().clone();
-    let mut read = trace.last_id();
-    let mut read_at = run.now();
+    let mut last_read_id = trace.last_id();
+    let mut last_read_at = run.now();
     let sleep = run.cluster.world().sleep();
     let keep_awake = checks.iter().any(looks_for_routine_messages).then(|| sleep.keep_awake());
     run.component().clone().spawn(async move {
         let _keep_awake = keep_awake;
         // The next task has its own folds.
         while Arc::ptr_eq(&folds, &run.trace_folds()) {
-            if trace.last_id() - read > UNREAD_RECORDS_MAX
-                || run.now().saturating_sub(read_at) > unread_time_max
+            if trace.last_id() - last_read_id > UNREAD_RECORDS_MAX
+                || run.now().saturating_sub(last_read_at) > unread_time_max
             {
-                read = trace.last_id();
-                read_at = run.now();
+                last_read_id = trace.last_id();
+                last_read_at = run.now();
                 // A check also reads outside the situation in its `while`, because it counts from the start of the task.
                 for check in &checks {
                     check.as_verb().evaluate(&run).await;
@@ -204,7 +198,8 @@ fn follow_trace(run: &Arc<Run>, task: &Task, unread_time_max: Duration) {
     });
 }
 
-/// Whether a check names the messages that a sleeping cluster skips.
+/// Whether a check may look for heartbeats or lease renewals, which an idle cluster skips. Any field of its patterns can
+/// name them, so their text is searched. A false match only keeps the cluster awake.
 fn looks_for_routine_messages(check: &Check) -> bool {
     const NAMES: [&str; 5] =
         ["appendentries", "coordination.k8s.io", "heartbeat", "leader-election", "lease"];
@@ -217,11 +212,11 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, until:
     // Longer than any run, but small enough for tokio's timer.
     const FOREVER: Duration = Duration::from_secs(365 * 24 * 3600);
     let deadline = Instant::now() + at_most.min(FOREVER);
-    let mut evaluated = None;
+    let mut evaluated_state = None;
     loop {
         let seen = run.change_count();
         let state = check.deciding_state(run);
-        if state.is_none() || state != evaluated || Instant::now() >= deadline {
+        if state.is_none() || state != evaluated_state || Instant::now() >= deadline {
             let result = evaluate(run, check).await;
             let is_awaited = match until {
                 Until::Holds => result.holds(),
@@ -230,13 +225,14 @@ async fn evaluate_until(run: &Arc<Run>, check: &Check, at_most: Duration, until:
             if is_awaited || Instant::now() >= deadline {
                 return judgement(run, result);
             }
-            evaluated = state;
+            evaluated_state = state;
         }
         let next = check.poll_interval().map_or(deadline, |interval| deadline.min(Instant::now() + interval));
         run.wait_for_change_until(seen, next).await;
     }
 }
 
+/// Returns the judgement for a result at this moment.
 pub(crate) fn judgement(run: &Run, result: CheckResult) -> Judgement {
     let passed = result.holds();
     Judgement { result, passed, at: run.now(), violated_after: None, is_explained: false, is_final: false }
@@ -248,7 +244,7 @@ async fn explain_violation(run: &Arc<Run>, check: &Check, judged: Judgement) -> 
         return judged;
     }
     let violated_after = Some(time_in_task(run, &judged));
-    check.explained(run, Judgement { violated_after, ..judged }).await
+    check.with_explanation(run, Judgement { violated_after, ..judged }).await
 }
 
 fn time_in_task(run: &Run, judged: &Judgement) -> Duration {
@@ -256,6 +252,16 @@ fn time_in_task(run: &Run, judged: &Judgement) -> Duration {
 }
 
 impl Watch {
+    /// Runs `watcher` in the background until the last clone of the watch is dropped.
+    fn spawn<F>(run: &Arc<Run>, watcher: impl FnOnce(Arc<Run>, SharedVerdict) -> F) -> Watch
+    where
+        F: Future<Output = ()> + Send + 'static,
+    {
+        let verdict = SharedVerdict::default();
+        let task = run.component().spawn(watcher(run.clone(), verdict.clone()));
+        Watch { verdict, _task: Arc::new(AbortOnDrop(task.abort_handle())) }
+    }
+
     /// Returns the first violation, or the first moment at which a `sometime` check has held.
     pub fn final_verdict(&self) -> Option<Judgement> {
         self.verdict.lock().clone().map(|judged| Judgement { is_final: true, ..judged })

@@ -18,7 +18,7 @@ use serde_json::Value;
 use crate::check::{Check, Timing};
 use crate::nearest_work::show_work_once;
 use crate::program_trial::failed_version;
-use crate::task::Task;
+use crate::task::{Hint, Task};
 use crate::timing::{Judgement, Watches, evaluate_once, judge, judgement};
 use crate::trial_run::PROGRAM_ERROR;
 
@@ -50,51 +50,68 @@ pub async fn judge_now(run: &Arc<Run>, task: &Task, watches: &Watches) -> Vec<Ju
     judge_remaining(run, task, watches, BTreeMap::new()).await
 }
 
-/// Evaluates a task after a script's last step: first the checks with a time window, all at once, then the others. The window of an
-/// outcome begins when the checks in its `after` have settled, so that it does not pass on the pods of an old version.
+/// Evaluates a task after the last step of unrecorded work: first the checks with a time window, all at once, then the
+/// others. The window of an outcome begins when the checks in its `after` have passed, so that it does not pass on the
+/// pods of an old version.
 pub async fn judge_after_windows(run: &Arc<Run>, task: &Task, watches: &Watches) -> Vec<Judgement> {
-    let has_window = |check: &Check| {
-        matches!(check.timing(), Timing::Eventually(_) | Timing::Always(_) | Timing::Never(_))
-            // Only work that was done ahead gives such a check a watch.
-            && !watches.contains_key(&check.id)
-    };
     let mut windows = Vec::new();
-    let mut settled: BTreeMap<&String, Shared<BoxFuture<'_, bool>>> = BTreeMap::new();
+    // By check id: ends when the dependents of the check may begin, with whether they can still pass.
+    let mut gates: BTreeMap<&String, Shared<BoxFuture<'_, bool>>> = BTreeMap::new();
     for check in &task.checks {
-        let earlier = join_all(check.after_in_task().filter_map(|id| settled.get(id).cloned()));
-        let earlier = earlier.map(|passed| !passed.contains(&false)).boxed().shared();
-        settled.insert(&check.id, earlier.clone());
-        if !has_window(check) {
+        let prerequisites = join_all(check.after_in_task().filter_map(|id| gates.get(id).cloned()));
+        let prerequisites = prerequisites.map(|passed| !passed.contains(&false)).boxed().shared();
+        gates.insert(&check.id, prerequisites.clone());
+        if !needs_window(check, watches) {
             continue;
         }
-        let window = async move {
-            // A trial is too expensive to be repeated after each change.
-            let condition = check.without_trials();
-            // If an earlier check has failed, this one will be skipped, so it need not wait.
-            let is_skipped = check.settles && check.eventually.is_some() && !earlier.await;
-            let judged =
-                if is_skipped { evaluate_once(run, &condition).await } else { judge(run, &condition).await };
-            (check, judged)
-        };
-        let window = window.boxed().shared();
+        let window = judge_in_window(run, check, prerequisites).boxed().shared();
         if check.eventually.is_some() && predetermined(run, check).is_none() {
-            settled.insert(&check.id, window.clone().map(|(_, judged)| judged.passed).boxed().shared());
+            gates.insert(&check.id, window.clone().map(|judged| judged.passed).boxed().shared());
         }
-        windows.push(window);
+        windows.push(window.map(move |judged| (check, judged)));
     }
-    let known = join_all(windows).await.into_iter().filter(|(check, _)| !check.has_trial());
-    let known = known.map(|(check, judged)| (check.id.clone(), judged)).collect();
+    let mut known = BTreeMap::new();
+    for (check, judged) in join_all(windows).await {
+        // The window has covered only the other parts of a check with a trial.
+        if !check.has_trial() {
+            known.insert(check.id.clone(), judged);
+        }
+    }
     judge_remaining(run, task, watches, known).await
 }
 
+fn needs_window(check: &Check, watches: &Watches) -> bool {
+    let has_window = matches!(check.timing(), Timing::Eventually(_) | Timing::Always(_) | Timing::Never(_));
+    // Such a check has a watch only if the student has passed it ahead of its task.
+    has_window && !watches.contains_key(&check.id)
+}
+
+/// Evaluates a check over its time window. `prerequisites` ends with whether the checks in its `after` have passed.
+async fn judge_in_window(
+    run: &Arc<Run>,
+    check: &Check,
+    prerequisites: Shared<BoxFuture<'_, bool>>,
+) -> Judgement {
+    // A trial is too expensive to be repeated after each change.
+    let condition = check.without_trials();
+    if check.settles && check.eventually.is_some() {
+        let can_pass = prerequisites.await;
+        if !can_pass {
+            // The check will be skipped, so it need not wait.
+            return evaluate_once(run, &condition).await;
+        }
+    }
+    judge(run, &condition).await
+}
+
 /// Explains the failed checks. That comes last, so that its requests delay no check.
-async fn explained(run: &Arc<Run>, task: &Task, all: Vec<Judgement>) -> Vec<Judgement> {
+async fn explain_failures(run: &Arc<Run>, task: &Task, judgements: Vec<Judgement>) -> Vec<Judgement> {
     let mut explained = Vec::new();
-    for (check, mut judged) in task.checks.iter().zip(all) {
+    for (check, mut judged) in task.checks.iter().zip(judgements) {
         if !judged.passed {
             judged.result.finding.notes.extend(failed_version(run, check));
         }
-        explained.push(check.explained(run, judged).await);
+        explained.push(check.with_explanation(run, judged).await);
     }
     explained
 }
@@ -106,7 +123,7 @@ async fn judge_remaining(
     watches: &Watches,
     mut known: BTreeMap<String, Judgement>,
 ) -> Vec<Judgement> {
-    let mut all = Vec::new();
+    let mut judgements = Vec::new();
     let mut passed_ids = BTreeSet::new();
     for check in &task.checks {
         let is_skipped = !check.after_in_task().all(|id| passed_ids.contains(id));
@@ -118,17 +135,18 @@ async fn judge_remaining(
         if judged.passed && !is_skipped {
             passed_ids.insert(&check.id);
         }
-        all.push(judged);
+        judgements.push(judged);
     }
-    explained(run, task, all).await
+    explain_failures(run, task, judgements).await
 }
 
 /// Turns results into verdicts and points. A check is skipped if a check listed in its `after` has not passed.
 pub fn verdicts(task: &Task, judged: Vec<Judgement>) -> Vec<CheckReport> {
     let mut reports: Vec<CheckReport> = Vec::new();
     for (check, judged) in task.checks.iter().zip(judged) {
-        let good = |id: &String| reports.iter().any(|report| report.id == *id && report.verdict.is_good());
-        let skipped_for: Vec<&String> = check.after_in_task().filter(|id| !good(id)).collect();
+        let has_passed =
+            |id: &String| reports.iter().any(|report| report.id == *id && report.verdict.is_good());
+        let skipped_for: Vec<&String> = check.after_in_task().filter(|id| !has_passed(id)).collect();
         let mut report = report_of(task, check, judged);
         if !skipped_for.is_empty() {
             report = as_skipped(report, task, check, &skipped_for);
@@ -161,6 +179,7 @@ fn as_skipped(report: CheckReport, task: &Task, check: &Check, skipped_for: &[&S
     skipped.with_values(&expected, &actual, None)
 }
 
+/// Turns a judgement into the report that a student sees, without what the check hides.
 fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     let points = points_of(check, &judged);
     let Judgement { mut result, passed, at, violated_after, .. } = judged;
@@ -200,6 +219,7 @@ fn report_of(task: &Task, check: &Check, judged: Judgement) -> CheckReport {
     CheckReport { finding: Some(finding), ..report.with_values(&expected, &actual, error) }
 }
 
+/// Returns the points of a check, with the penalty of a question or with partial credit.
 fn points_of(check: &Check, judged: &Judgement) -> u32 {
     let result = &judged.result;
     if judged.passed {
@@ -242,10 +262,11 @@ fn as_shown(check: &Check, mut finding: Finding, passed: bool) -> (Finding, Text
     (finding, expected)
 }
 
+/// Joins the advice about an answer with the hint of the check, or else with the task's hint for that check.
 fn hint_of(task: &Task, check: &Check, advice: Option<Text>) -> Option<Text> {
     let hint = check.hint.clone().or_else(|| {
         let hint = task.hints.iter().find(|hint| hint.after_failed.as_deref() == Some(&check.id));
-        hint.map(crate::task::Hint::text)
+        hint.map(Hint::text)
     });
     advice.into_iter().chain(hint).reduce(|advice, hint| Text::joined([&advice, &hint], " "))
 }

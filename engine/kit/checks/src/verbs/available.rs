@@ -67,10 +67,10 @@ impl CheckVerb for AvailableCheck {
             let least = self.at_least.unwrap_or(1);
             let ready = pods.iter().filter(|pod| is_ready(pod)).count();
             let fact = Fact::new(text!("ready pods"), ready).wanting(text!("at least {least}"));
-            let tally = Finding::about(self.of.to_string(), vec![fact]);
+            let count_finding = Finding::about(self.of.to_string(), vec![fact]);
             match pods.iter().find(|pod| !is_ready(pod)) {
-                Some(pod) if ready < least => CheckResult::unmet(tally.and(unready(pod))),
-                _ => CheckResult::one(ready >= least, tally),
+                Some(pod) if ready < least => CheckResult::unmet(count_finding.and(unready(pod))),
+                _ => CheckResult::one(ready >= least, count_finding),
             }
         })
     }
@@ -124,11 +124,11 @@ impl AvailableCheck {
             (_, selector) => LabelSelector::from_value(selector)?,
         };
         let pods = run.stored_keys(&self.pod_prefix())?;
-        let counts = |pod: &Arc<Value>| {
+        let is_counted = |pod: &Arc<Value>| {
             pod["metadata"]["deletionTimestamp"].is_null()
                 && selector.matches(&labels(pod))
                 && (self.of.kind == "Service" || pod["metadata"]["ownerReferences"].is_array())
         };
-        Ok(Some(pods.iter().map(|kv| run.store.decode(kv)).filter(counts).collect()))
+        Ok(Some(pods.iter().map(|kv| run.store.decode(kv)).filter(is_counted).collect()))
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use http::Method;
+use labkit_cluster::client::Client;
 use labkit_notation::identity::Identity;
 use labkit_notation::objects::{ObjectRef, RbacTarget, discover_plural, namespace};
 use labkit_notation::shell_words::shell_quoted;
@@ -50,12 +51,16 @@ pub struct CanCheck {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subresource: Option<String>,
     /// Whether the request must be allowed. The default is true.
-    #[serde(default = "default_true", skip_serializing_if = "Clone::clone")]
+    #[serde(default = "default_true", skip_serializing_if = "is_true")]
     pub is: bool,
 }
 
 fn default_true() -> bool {
     true
+}
+
+fn is_true(value: &bool) -> bool {
+    *value
 }
 
 /// Verbs known to the authorizers. The other HTTP methods are valid for paths only.
@@ -82,7 +87,50 @@ const VERBS: &[&str] = &[
     "*",
 ];
 
-const REVIEWS: &str = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+const REVIEWS_PATH: &str = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+
+/// In RBAC, this stands for all resources or all API groups.
+const WILDCARD: &str = "*";
+
+/// One request that the user may or may not be allowed to send.
+#[derive(Clone, Copy)]
+struct Action<'a> {
+    verb: &'a str,
+    /// Without a name, only the rules that have no `resourceNames` apply.
+    name: Option<&'a str>,
+}
+
+/// The fields of a SubjectAccessReview that a check sends.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Review<'a> {
+    api_version: &'static str,
+    kind: &'static str,
+    spec: ReviewSpec<'a>,
+}
+
+#[derive(Serialize)]
+struct ReviewSpec<'a> {
+    user: &'a str,
+    groups: &'a [String],
+    #[serde(flatten)]
+    attributes: Attributes<'a>,
+}
+
+#[derive(Serialize)]
+enum Attributes<'a> {
+    #[serde(rename = "nonResourceAttributes")]
+    Path { path: &'a str, verb: &'a str },
+    #[serde(rename = "resourceAttributes")]
+    Resource {
+        verb: &'a str,
+        group: String,
+        resource: &'a str,
+        subresource: Option<&'a str>,
+        namespace: String,
+        name: Option<&'a str>,
+    },
+}
 
 /// The authorizer's decision in a SubjectAccessReview.
 #[derive(Default, Deserialize)]
@@ -134,121 +182,137 @@ impl CheckVerb for CanCheck {
 impl CanCheck {
     /// Reviews each verb for each name, and stops at the first wrong decision.
     async fn judge(&self, run: &Arc<Run>) -> Result<CheckResult, Text> {
-        let groups = if self.groups.is_empty() {
-            run.cluster.certified_groups(&self.user)
-        } else {
-            self.groups.clone()
-        };
-        let result = |verb: &str, name: Option<&str>, status: &ReviewStatus| {
-            let finding = self.finding(verb, name, status.allowed, &groups);
-            CheckResult::one(status.allowed == self.is, finding)
-                .with_evidence(json!({"reason": status.reason}))
-        };
-        let mut status = ReviewStatus::default();
-        for name in self.names(run).await? {
+        let groups = groups_of(run, &self.user, &self.groups);
+        let names_in_roles = self.names_in_roles(run).await?;
+        let mut names = vec![self.name.as_deref()];
+        names.extend(names_in_roles.iter().map(|name| Some(name.as_str())));
+
+        let mut last_reason = None;
+        for name in names {
             for verb in self.verbs() {
-                status = self.review(run, verb, name.as_deref(), groups.clone()).await?;
+                let action = Action { verb, name };
+                let status = self.review(run, action, &groups).await?;
                 if status.allowed != self.is {
-                    return Ok(result(verb, name.as_deref(), &status));
+                    return Ok(self.result(action, &status, &groups));
                 }
+                last_reason = status.reason;
             }
         }
-        Ok(result(&self.verb, self.name.as_deref(), &status))
+        let all_verbs = Action { verb: &self.verb, name: self.name.as_deref() };
+        Ok(self.result(all_verbs, &ReviewStatus { allowed: self.is, reason: last_reason }, &groups))
     }
 
     fn verbs(&self) -> impl Iterator<Item = &str> {
         self.verb.split(',').map(str::trim)
     }
 
-    /// Returns the object names to ask about. `None` stands for every name that no role lists for this resource.
-    async fn names(&self, run: &Run) -> Result<BTreeSet<Option<String>>, Text> {
-        let mut names = BTreeSet::from([self.name.clone()]);
+    /// For a check with `except`, returns the other names that roles list in `resourceNames` for this resource. Each
+    /// needs a review of its own.
+    async fn names_in_roles(&self, run: &Run) -> Result<BTreeSet<String>, Text> {
+        let mut names = BTreeSet::new();
         let RbacTarget::Resource { plural, .. } = RbacTarget::of(&self.resource) else { return Ok(names) };
         if self.except.is_empty() {
             return Ok(names);
         }
         for kind in ["Role", "ClusterRole"] {
-            let wanted =
+            let selector =
                 ObjectRef { kind: kind.into(), namespace: self.namespace.clone(), ..Default::default() };
-            let roles = run.read(&wanted).await?;
-            let rules = objects_of(&roles).iter().filter_map(|role| role["rules"].as_array()).flatten();
-            let rules = rules.filter(|rule| applies_to(rule, plural, self.subresource.as_deref()));
-            let listed = rules.filter_map(|rule| rule["resourceNames"].as_array()).flatten();
-            names.extend(listed.map(|name| name.as_str().map(str::to_owned)));
+            let roles = run.read(&selector).await?;
+            for rule in objects_of(&roles).iter().filter_map(|role| role["rules"].as_array()).flatten() {
+                if applies_to(rule, plural, self.subresource.as_deref()) {
+                    names.extend(strings_in(&rule["resourceNames"]).map(str::to_owned));
+                }
+            }
         }
-        names.retain(|name| name.as_ref().is_none_or(|name| !self.except.contains(name)));
+        names.retain(|name| !self.except.contains(name));
         Ok(names)
     }
 
-    /// Asks the API server with a SubjectAccessReview and returns its status.
-    async fn review(
-        &self,
-        run: &Arc<Run>,
-        verb: &str,
-        name: Option<&str>,
-        groups: Vec<String>,
-    ) -> Result<ReviewStatus, Text> {
-        let client = &run.grader()?;
-        let identity = Identity::new(&self.user, groups);
-        let mut spec = json!({"user": self.user, "groups": identity.user_info().groups});
-        match RbacTarget::of(&self.resource) {
-            RbacTarget::Path(path) => spec["nonResourceAttributes"] = json!({"path": path, "verb": verb}),
-            RbacTarget::Resource { plural, group, .. } => {
-                let mut found = None;
-                if plural != "*" {
-                    let unknown = || format!("the server doesn't have a resource type {:?}", self.resource);
-                    let served =
-                        discover_plural(client, plural, group).await.map_err(|error| error.to_string())?;
-                    found = Some(served.ok_or_else(unknown)?);
-                }
-                let (group, namespace) = match &found {
-                    Some(found) => (found.gvk.group.as_str(), namespace(found, self.namespace.as_deref())),
-                    None => ("*", self.namespace.clone().unwrap_or_default()),
-                };
-                spec["resourceAttributes"] = json!({
-                    "verb": verb, "group": group, "resource": plural, "subresource": self.subresource,
-                    "namespace": namespace, "name": name,
-                });
-            }
-        }
-        let review =
-            json!({"apiVersion": "authorization.k8s.io/v1", "kind": "SubjectAccessReview", "spec": spec});
-        let answer = client.raw(Method::POST, REVIEWS, Some(review)).await;
-        let (_, body) = answer.map_err(|error| error.to_string())?;
-        let body: Value = serde_json::from_slice(&body).map_err(|error| error.to_string())?;
-        if body["status"].is_object() {
-            return Ok(ReviewStatus::deserialize(&body["status"]).map_err(|error| error.to_string())?);
-        }
-        match body["message"].as_str() {
-            Some(message) => Err(Text::plain(message)),
-            None => Err(text!("the SubjectAccessReview returned no status")),
-        }
+    /// Asks the API server whether the user may take an action.
+    async fn review(&self, run: &Run, action: Action<'_>, groups: &[String]) -> Result<ReviewStatus, Text> {
+        let client = run.grader()?;
+        let attributes = self.attributes(&client, action).await?;
+        // Authentication adds groups such as `system:authenticated`, but a review does not.
+        let groups = Identity::new(&self.user, groups.to_vec()).user_info().groups.clone();
+        send_review(&client, ReviewSpec { user: &self.user, groups: &groups, attributes }).await
     }
 
-    fn finding(&self, verb: &str, name: Option<&str>, is_allowed: bool, groups: &[String]) -> Finding {
-        let namespace =
+    /// Describes an action for the authorizer. The group and the scope of a resource come from discovery.
+    async fn attributes<'a>(&'a self, client: &Client, action: Action<'a>) -> Result<Attributes<'a>, Text> {
+        let Action { verb, name } = action;
+        let (plural, written_group) = match RbacTarget::of(&self.resource) {
+            RbacTarget::Path(path) => return Ok(Attributes::Path { path, verb }),
+            RbacTarget::Resource { plural, group, .. } => (plural, group),
+        };
+        let (group, namespace) = if plural == WILDCARD {
+            // The wildcard stands for the resources of all groups. As in `kubectl auth can-i`, `*.GROUP` does not
+            // select the resources of one group. The loader refuses it for a built-in group.
+            (WILDCARD.to_owned(), self.namespace.clone().unwrap_or_default())
+        } else {
+            let found =
+                discover_plural(client, plural, written_group).await.map_err(|error| error.to_string())?;
+            let Some(resource) = found else {
+                return Err(format!("the server doesn't have a resource type {:?}", self.resource).into());
+            };
+            (resource.gvk.group.as_str().to_owned(), namespace(&resource, self.namespace.as_deref()))
+        };
+        let subresource = self.subresource.as_deref();
+        Ok(Attributes::Resource { verb, group, resource: plural, subresource, namespace, name })
+    }
+
+    fn result(&self, action: Action<'_>, status: &ReviewStatus, groups: &[String]) -> CheckResult {
+        let finding = self.finding(action, status, groups);
+        CheckResult::one(status.allowed == self.is, finding).with_evidence(json!({"reason": status.reason}))
+    }
+
+    /// States the decision and the user's groups, with the command that lists the user's permissions.
+    fn finding(&self, action: Action<'_>, status: &ReviewStatus, groups: &[String]) -> Finding {
+        let namespace_flag =
             self.namespace.as_ref().map_or_else(String::new, |namespace| format!(" -n {namespace}"));
         let resource = match &self.subresource {
             Some(subresource) => format!("{}/{subresource}", self.resource),
             None => self.resource.clone(),
         };
-        let label = permission(verb, &resource, name) + &namespace;
-        let permission = Fact::new(label, access(is_allowed)).evidently_wanting(access(self.is));
-        let mut facts = vec![Fact { label_kind: LabelKind::Goal, ..permission }];
+        let label = permission(action.verb, &resource, action.name) + &namespace_flag;
+        let decision = Fact::new(label, access(status.allowed)).evidently_wanting(access(self.is));
+        let mut facts = vec![Fact { label_kind: LabelKind::Goal, ..decision }];
         if groups != self.groups {
             facts.push(Fact::new(text!("groups in the certificate"), listed(groups)));
         } else if !groups.is_empty() {
             facts.push(Fact::new(text!("groups"), listed(groups)));
         }
-        let groups: String =
+        let group_flags: String =
             groups.iter().map(|group| format!(" --as-group {}", shell_quoted(group))).collect();
-        let command =
-            format!("kubectl auth can-i --list --as {}{groups}{namespace}", shell_quoted(&self.user));
+        let command = format!(
+            "kubectl auth can-i --list --as {}{group_flags}{namespace_flag}",
+            shell_quoted(&self.user)
+        );
         Finding::about(text!("user {user}", user = self.user), facts).with_command(command)
     }
 }
 
-/// Such as `get secrets db`.
+/// Creates a SubjectAccessReview, and returns its status. The error is the client's or the API server's own message.
+async fn send_review(client: &Client, spec: ReviewSpec<'_>) -> Result<ReviewStatus, Text> {
+    let review = Review { api_version: "authorization.k8s.io/v1", kind: "SubjectAccessReview", spec };
+    let response = client.raw(Method::POST, REVIEWS_PATH, Some(json!(review))).await;
+    let (_code, body) = response.map_err(|error| error.to_string())?;
+    // The body tells a refusal from a review: it is then a `Status`, whose `status` is a string.
+    let body: Value = serde_json::from_slice(&body).map_err(|error| error.to_string())?;
+    if body["status"].is_object() {
+        return Ok(ReviewStatus::deserialize(&body["status"]).map_err(|error| error.to_string())?);
+    }
+    match body["message"].as_str() {
+        Some(message) => Err(Text::plain(message)),
+        None => Err(text!("the SubjectAccessReview returned no status")),
+    }
+}
+
+/// Returns the groups that a check names, or else those in the user's newest certificate.
+pub(super) fn groups_of(run: &Run, user: &str, named: &[String]) -> Vec<String> {
+    if named.is_empty() { run.cluster.certified_groups(user) } else { named.to_vec() }
+}
+
+/// Formats a permission, such as `get secrets db`.
 pub(super) fn permission(verb: &str, resource: &str, name: Option<&str>) -> String {
     [verb, resource].into_iter().chain(name).collect::<Vec<_>>().join(" ")
 }
@@ -269,10 +333,14 @@ pub(super) fn place_in_grant(manifest: &Value) -> Option<String> {
 /// Whether the `resources` of an RBAC rule include a resource or its subresource.
 fn applies_to(rule: &Value, plural: &str, subresource: Option<&str>) -> bool {
     let suffix = subresource.map(|subresource| format!("/{subresource}")).unwrap_or_default();
-    let mut resources = rule["resources"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    resources.any(|listed| {
-        listed == "*" || listed.strip_suffix(&suffix).is_some_and(|of| of == plural || of == "*")
+    strings_in(&rule["resources"]).any(|entry| {
+        entry == WILDCARD
+            || entry.strip_suffix(&suffix).is_some_and(|parent| parent == plural || parent == WILDCARD)
     })
+}
+
+fn strings_in(list: &Value) -> impl Iterator<Item = &str> {
+    list.as_array().into_iter().flatten().filter_map(Value::as_str)
 }
 
 #[cfg(test)]

@@ -89,12 +89,12 @@ impl CheckVerb for ConditionCheck {
 }
 
 impl ConditionCheck {
-    /// There must be at least one object.
+    /// Counts the objects that have the condition, and describes the first one that lacks it. `objects` must not be empty.
     fn judge(&self, objects: &[Value]) -> CheckResult {
-        let broken: Vec<&Value> = objects.iter().filter(|object| !self.holds(object)).collect();
-        let mut finding = broken.first().map_or_else(Finding::default, |object| self.found(object));
-        finding.omitted = broken.len().saturating_sub(1);
-        let held = u32::try_from(objects.len() - broken.len()).unwrap_or(u32::MAX);
+        let lacking: Vec<&Value> = objects.iter().filter(|object| !self.holds(object)).collect();
+        let mut finding = lacking.first().map_or_else(Finding::default, |object| self.finding(object));
+        finding.omitted = lacking.len().saturating_sub(1);
+        let held = u32::try_from(objects.len() - lacking.len()).unwrap_or(u32::MAX);
         let total = u32::try_from(objects.len()).unwrap_or(u32::MAX);
         CheckResult { held, total, ..CheckResult::unmet(finding) }
     }
@@ -114,26 +114,31 @@ impl ConditionCheck {
         })
     }
 
-    fn found(&self, object: &Value) -> Finding {
+    fn finding(&self, object: &Value) -> Finding {
+        let reference = ObjectRef::of(object);
+        let finding = Finding::about(reference.to_string(), self.facts(object))
+            .with_command(reference.kubectl("describe"));
+        // `labkit why` can explain only why a condition is not true.
+        Finding { stuck: self.status.is_true().then_some(reference), ..finding }
+    }
+
+    /// States the status and the reason of an object's condition, or that they are outdated.
+    fn facts(&self, object: &Value) -> Vec<Fact> {
         let condition = self.condition_of(object);
-        let field = |name: &str| condition.and_then(|condition| condition[name].as_str()).map(Datum::plain);
         let label = text!("condition {name}", name = self.condition_type);
+        if condition.is_some_and(|condition| is_outdated(object, condition)) {
+            let wanted = label.map(|label| format!("{label}: {}", self.status.name()));
+            return vec![
+                Fact::new("", text!("a change that its controller has not seen yet")).wanting(wanted),
+            ];
+        }
+        let field = |name: &str| condition.and_then(|condition| condition[name].as_str()).map(Datum::plain);
         let mut facts = vec![Fact::new(label, field("status")).wanting(Datum::plain(self.status.name()))];
         if field("reason").is_some() || self.reason.is_some() {
-            let wanted = self.reason.as_ref().map(Datum::plain);
-            facts.push(Fact {
-                wanted,
-                ..Fact::new(text!("reason", context = "of a condition"), field("reason"))
-            });
+            let reason = Fact::new(text!("reason", context = "of a condition"), field("reason"));
+            facts.push(Fact { wanted: self.reason.as_ref().map(Datum::plain), ..reason });
         }
-        if condition.is_some_and(|condition| is_outdated(object, condition)) {
-            let wanted = facts[0].label.map(|label| format!("{label}: {}", self.status.name()));
-            facts =
-                vec![Fact::new("", text!("a change that its controller has not seen yet")).wanting(wanted)];
-        }
-        let name = ObjectRef::of(object);
-        let finding = Finding::about(name.to_string(), facts).with_command(name.kubectl("describe"));
-        Finding { stuck: self.status.is_true().then_some(name), ..finding }
+        facts
     }
 }
 

@@ -42,6 +42,7 @@ enum Situation {
     Fault(Option<Text>),
 }
 
+/// The value of `fault` that stands for held Raft messages.
 const HOLD: &str = "hold";
 
 /// The first parts of the names of components.
@@ -78,6 +79,7 @@ impl During {
         run.fault_reports().iter().any(|fault| self.selects(fault) && was_active(fault, record))
     }
 
+    /// Whether a fault is the one in `fault`, and affects the component in `on`.
     fn selects(&self, fault: &FaultReport) -> bool {
         let is_named = self.fault.as_ref().is_some_and(|name| *name == fault.id || *name == fault.verb);
         // The target of a partition names several components.
@@ -86,7 +88,7 @@ impl During {
         is_named && self.on.as_ref().is_none_or(|on| targets.any(|target| names(on, target)))
     }
 
-    /// For example `while scheduler was down`.
+    /// Describes the situation as a clause, such as `while scheduler was down`.
     pub(crate) fn clause(&self) -> Text {
         match self.situation() {
             Situation::Down(component) => text!("while {component} was down"),

@@ -15,8 +15,8 @@ use labkit_run::state::store::REGISTRY;
 use labkit_sim::ComponentState;
 use labkit_text::text;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize, Serializer};
+use serde_json::json;
 
 use crate::check_verb::{CheckVerb, Input};
 
@@ -75,85 +75,136 @@ impl CheckVerb for EtcdCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let began = run.task_start();
-            let members = run.simulation().etcd().members();
-            let leader = run.simulation().etcd().leader();
-            let running = || members.iter().filter(|member| member.state == ComponentState::Running);
-            let term = running().map(|member| member.term).max().unwrap_or(0);
-            let leader_fact =
-                || Fact::new(text!("leader", context = "of etcd"), leader.as_ref().map(Datum::plain));
-            let mut conditions = Vec::new();
-            if let Some(wanted) = self.members {
-                let count = running().count();
-                let fact = Fact::new(text!("running members"), count).wanting(json!(wanted));
-                conditions.push(condition(count as u64 == wanted, fact));
-            }
-            if self.in_sync {
-                conditions.push(in_sync(&members));
-            }
-            if let Some(has_leader) = self.leader {
-                let wanted = has_leader.then(|| text!("any member"));
-                conditions.push(condition(leader.is_some() == has_leader, leader_fact().wanting(wanted)));
-            }
-            if let Some(is_other) = self.leader_changed {
-                let shown = Datum::from(began.leader.as_ref().map(Datum::plain)).text();
-                let wanted = if is_other { text!("anything but {shown}") } else { shown };
-                let has_changed = leader.is_some() && leader != began.leader;
-                conditions.push(condition(has_changed == is_other, leader_fact().wanting(wanted)));
-            }
-            if let Some(is_higher) = self.term_grew {
-                let wanted = if is_higher {
-                    wanted(None, Some(began.term + 1), None)
-                } else {
-                    json!(began.term).into()
-                };
-                let fact = Fact::new(text!("term", context = "of etcd"), json!(term)).wanting(wanted);
-                conditions.push(condition((term > began.term) == is_higher, fact));
-            }
+            let state = EtcdState::read(run);
+            let mut results = self.judge_members(&state);
             for keys in &self.keys {
-                conditions.push(keys.evaluate(run).await);
+                results.push(keys.evaluate(run).await);
             }
-            let evidence = json!({
-                "leader": leader,
-                "term": term,
-                "leaderBefore": began.leader,
-                "termBefore": began.term,
-                "members": members.iter().map(member_evidence).collect::<Vec<Value>>(),
-            });
-            CheckResult::all(conditions).with_evidence(evidence)
+            CheckResult::all(results).with_evidence(json!(state))
         })
     }
 }
 
-fn member_evidence(member: &MemberStatus) -> Value {
-    json!({"name": member.name, "running": member.state == ComponentState::Running, "term": member.term})
+/// The members of etcd now, and their leader and term at the start of the task. It is also the check's evidence.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct EtcdState {
+    leader: Option<String>,
+    /// The highest term of a running member.
+    term: u64,
+    leader_before: Option<String>,
+    term_before: u64,
+    #[serde(serialize_with = "serialize_members")]
+    members: Vec<MemberStatus>,
 }
 
-fn condition(holds: bool, fact: Fact) -> CheckResult {
+#[derive(Serialize)]
+struct MemberEvidence<'a> {
+    name: &'a str,
+    running: bool,
+    term: u64,
+}
+
+fn serialize_members<S: Serializer>(members: &[MemberStatus], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(members.iter().map(|member| MemberEvidence {
+        name: &member.name,
+        running: is_running(member),
+        term: member.term,
+    }))
+}
+
+fn is_running(member: &MemberStatus) -> bool {
+    member.state == ComponentState::Running
+}
+
+impl EtcdState {
+    fn read(run: &Run) -> EtcdState {
+        let task_start = run.task_start();
+        let members = run.simulation().etcd().members();
+        let terms = members.iter().filter(|member| is_running(member)).map(|member| member.term);
+        EtcdState {
+            leader: run.simulation().etcd().leader(),
+            term: terms.max().unwrap_or(0),
+            leader_before: task_start.leader,
+            term_before: task_start.term,
+            members,
+        }
+    }
+
+    fn leader_fact(&self) -> Fact {
+        Fact::new(text!("leader", context = "of etcd"), self.leader.as_ref().map(Datum::plain))
+    }
+}
+
+impl EtcdCheck {
+    /// Returns a result for each condition other than `keys`.
+    fn judge_members(&self, state: &EtcdState) -> Vec<CheckResult> {
+        let mut results = Vec::new();
+        if let Some(wanted_count) = self.members {
+            let count = state.members.iter().filter(|member| is_running(member)).count();
+            let fact = Fact::new(text!("running members"), count).wanting(json!(wanted_count));
+            results.push(result_about_etcd(count as u64 == wanted_count, fact));
+        }
+        if self.in_sync {
+            results.push(judge_sync(&state.members));
+        }
+        if let Some(needs_leader) = self.leader {
+            let fact = state.leader_fact().wanting(needs_leader.then(|| text!("any member")));
+            results.push(result_about_etcd(state.leader.is_some() == needs_leader, fact));
+        }
+        if let Some(must_change) = self.leader_changed {
+            let shown = Datum::from(state.leader_before.as_ref().map(Datum::plain)).text();
+            let wanted_leader = if must_change { text!("anything but {shown}") } else { shown };
+            let has_changed = state.leader.is_some() && state.leader != state.leader_before;
+            results.push(result_about_etcd(
+                has_changed == must_change,
+                state.leader_fact().wanting(wanted_leader),
+            ));
+        }
+        if let Some(must_grow) = self.term_grew {
+            let wanted_term = if must_grow {
+                wanted(None, Some(state.term_before + 1), None)
+            } else {
+                json!(state.term_before).into()
+            };
+            let fact = Fact::new(text!("term", context = "of etcd"), json!(state.term)).wanting(wanted_term);
+            results.push(result_about_etcd((state.term > state.term_before) == must_grow, fact));
+        }
+        results
+    }
+}
+
+fn result_about_etcd(holds: bool, fact: Fact) -> CheckResult {
     CheckResult::one(holds, Finding::about("etcd", vec![fact]).with_command("labkit status".to_owned()))
 }
 
-fn in_sync(members: &[MemberStatus]) -> CheckResult {
-    let latest = members.iter().map(|member| member.revision).max();
-    let problem = members.iter().find_map(|member| {
-        let found = match member.role {
-            _ if member.state != ComponentState::Running => text!("not running"),
-            "learner" => text!("a learner"),
-            _ if member.leader.is_none() => text!("knows no leader"),
-            _ if Some(member.revision) < latest => text!("lacks the latest writes"),
-            _ => return None,
+/// Fails for the first member that is not a running voter with the latest revision.
+fn judge_sync(members: &[MemberStatus]) -> CheckResult {
+    let latest_revision = members.iter().map(|member| member.revision).max();
+    for member in members {
+        let problem = if !is_running(member) {
+            text!("not running")
+        } else if member.role == "learner" {
+            text!("a learner")
+        } else if member.leader.is_none() {
+            text!("knows no leader")
+        } else if Some(member.revision) < latest_revision {
+            text!("lacks the latest writes")
+        } else {
+            continue;
         };
-        Some(Fact::new(&*member.name, found).wanting(text!("a voter with all data")))
-    });
-    problem.map_or_else(CheckResult::passed, |fact| condition(false, fact))
+        let fact = Fact::new(&*member.name, problem).wanting(text!("a voter with all data"));
+        return result_about_etcd(false, fact);
+    }
+    CheckResult::passed()
 }
 
 /// Names a key of the student that looks like a mistyped `wanted`.
 fn similar_key(run: &Run, wanted: &str) -> Option<Fact> {
     let stored = run.simulation().etcd().peek("")?;
-    let students =
+    let students_keys =
         stored.iter().filter(|kv| !run.store.is_given(kv) && !kv.key.starts_with(REGISTRY.as_bytes()));
-    let keys: Vec<_> = students.map(|kv| String::from_utf8_lossy(&kv.key)).collect();
+    let keys: Vec<_> = students_keys.map(|kv| String::from_utf8_lossy(&kv.key)).collect();
     // Any two keys of one letter differ by only one letter.
     if wanted.len() == 1 {
         return None;
@@ -163,10 +214,12 @@ fn similar_key(run: &Run, wanted: &str) -> Option<Fact> {
 }
 
 impl KeysCheck {
+    /// The key or the prefix.
     fn name(&self) -> &str {
         self.key.as_ref().or(self.prefix.as_ref()).expect("the schema requires one of them")
     }
 
+    /// `atLeast`, which is 1 for an entry without any number.
     fn at_least(&self) -> Option<u64> {
         self.at_least.or(self.count.is_none().then_some(1))
     }
@@ -184,27 +237,36 @@ impl KeysCheck {
             Err(error) => return CheckResult::failed(error.to_string()),
         };
         let count = u64::try_from(found.count).unwrap_or_default();
-        let first = found.kvs.first().map(|kv| String::from_utf8_lossy(&kv.value).into_owned());
+        let first_value = found.kvs.first().map(|kv| String::from_utf8_lossy(&kv.value).into_owned());
         let is_count_right = within(count, self.count, self.at_least(), None);
         let mut facts = Vec::new();
         if self.key.is_some() {
-            let any_value = (self.count != Some(0)).then(|| text!("any value").into());
-            let wanted = self.value.as_deref().map(Datum::from).or(any_value);
-            facts.push(Fact::new("", first.as_deref()).wanting(wanted));
+            facts.push(self.value_fact(first_value.as_deref()));
             if !is_count_right && count == 0 {
                 facts.extend(similar_key(run, self.name()));
             }
         } else {
             facts.push(Fact::new("", json!(count)).wanting(wanted(self.count, self.at_least(), None)));
-            let keys = found.kvs.iter().map(|kv| String::from_utf8_lossy(&kv.key));
             if count > 0 {
+                let keys = found.kvs.iter().map(|kv| String::from_utf8_lossy(&kv.key));
                 facts.push(Fact::new(text!("names"), listed(keys)));
             }
-            if let Some(wanted) = self.value.as_deref() {
-                facts.push(Fact::new(text!("first value"), first.as_deref()).wanting(wanted));
+            if let Some(wanted_value) = self.value.as_deref() {
+                facts.push(Fact::new(text!("first value"), first_value.as_deref()).wanting(wanted_value));
             }
         }
-        CheckResult::one(is_count_right && (self.value.is_none() || self.value == first), self.finding(facts))
+        let is_value_right = self.value.is_none() || self.value == first_value;
+        CheckResult::one(is_count_right && is_value_right, self.finding(facts))
+    }
+
+    /// States the value of a single key, which is `None` if the key does not exist.
+    fn value_fact(&self, found: Option<&str>) -> Fact {
+        let wanted_value = match self.value.as_deref() {
+            Some(value) => Some(Datum::from(value)),
+            None if self.count == Some(0) => None,
+            None => Some(text!("any value").into()),
+        };
+        Fact::new("", found).wanting(wanted_value)
     }
 
     fn finding(&self, facts: Vec<Fact>) -> Finding {

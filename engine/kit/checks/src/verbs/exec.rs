@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::pod_or_node::PodOrNode;
-use super::reach::failure;
+use super::reach::describe_unreachable;
 use super::text_match::TextMatch;
 use crate::check_verb::{CheckVerb, Input};
 
@@ -137,10 +137,13 @@ fn failed_calls(run: &Run, calls: &[Exchange]) -> Vec<Fact> {
     facts
 }
 
+/// Describes the end of a request or a connection, if it has failed.
 fn failure_of(call: &Exchange) -> Option<Text> {
     match call.end {
-        CallEnd::Http(code) if code >= 400 => Some(Text::plain(StatusCode::from_u16(code).ok()?.to_string())),
-        CallEnd::Failed(error) => Some(failure(Unreachable::Failed(error))),
+        CallEnd::Http(code) if code >= StatusCode::BAD_REQUEST.as_u16() => {
+            Some(Text::plain(StatusCode::from_u16(code).ok()?.to_string()))
+        }
+        CallEnd::Failed(error) => Some(describe_unreachable(Unreachable::Failed(error))),
         _ => None,
     }
 }

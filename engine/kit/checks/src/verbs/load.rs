@@ -1,6 +1,7 @@
 //! `load`: checks the writes of a load generator.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use labkit_api::duration::format_duration;
@@ -36,61 +37,75 @@ pub struct LoadCheck {
     pub acknowledged_at_least: Option<u64>,
 }
 
+/// The most lost writes in the evidence.
+const LOST_SHOWN_MAX: usize = 20;
+
 impl CheckVerb for LoadCheck {
     fn input(&self) -> Input {
         Input::State
     }
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
-        Box::pin(async move {
-            let Some(load) = run.load(&self.id) else {
-                let id = &self.id;
-                return CheckResult::failed(text!("the load {id} was never started"));
-            };
-            let condition = |holds, fact| {
-                CheckResult::one(holds, Finding::about(text!("load {id}", id = self.id), vec![fact]))
-            };
-            let counts = load.counts(run.cluster.world().clock().elapsed());
-            let mut conditions = Vec::new();
-            let mut evidence = json!({
-                "acknowledged": counts.acknowledged,
-                "failed": counts.failed,
-                "unknown": counts.unknown,
-                "outageMs": counts.outage_ms,
-            });
-            let acknowledged = |least: u64| {
-                let fact = Fact::new(text!("acknowledged writes"), json!(counts.acknowledged));
-                condition(counts.acknowledged >= least, fact.wanting(wanted(None, Some(least), None)))
-            };
-            conditions.extend(self.acknowledged_at_least.map(acknowledged));
-            if let Some(most) = self.acknowledged_lost {
-                conditions.push(match load.lost(&run.simulation().etcd_client(GRADER)).await {
-                    Err(error) => CheckResult::failed(error),
-                    Ok(lost) => {
-                        evidence["lost"] = json!(lost.iter().take(20).collect::<Vec<_>>());
-                        let found =
-                            text!("{failed} of {all}", failed = lost.len(), all = counts.acknowledged);
-                        let at_most = wanted(None, None, Some(most));
-                        let fact = Fact::new(text!("acknowledged, but lost"), found).wanting(at_most);
-                        // A load without acknowledged writes proves nothing.
-                        if counts.acknowledged == 0 {
-                            acknowledged(1)
-                        } else {
-                            condition(lost.len() as u64 <= most, fact)
-                        }
-                    }
-                });
-            }
-            if let Some(most) = self.outage_at_most {
-                let outage = std::time::Duration::from_millis(counts.outage_ms);
-                let fact = Fact::new(text!("longest pause"), Datum::plain(format_duration(outage)));
-                conditions.push(condition(outage <= most.0, fact.wanting(text!("at most {most}"))));
-            }
-            CheckResult::all(conditions).with_evidence(evidence)
-        })
+        Box::pin(self.judge(run))
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
         validator.one_of(&format!("{at}/id"), &text!("load"), &self.id, &validator.names.loads.clone());
+    }
+}
+
+impl LoadCheck {
+    async fn judge(&self, run: &Run) -> CheckResult {
+        let Some(load) = run.load(&self.id) else {
+            return CheckResult::failed(text!("the load {id} was never started", id = self.id));
+        };
+        let counts = load.counts(run.cluster.world().clock().elapsed());
+        let mut evidence = json!({
+            "acknowledged": counts.acknowledged,
+            "failed": counts.failed,
+            "unknown": counts.unknown,
+            "outageMs": counts.outage_ms,
+        });
+        let mut results = Vec::new();
+        if let Some(least) = self.acknowledged_at_least {
+            results.push(self.judge_acknowledged(counts.acknowledged, least));
+        }
+        if let Some(most) = self.acknowledged_lost {
+            match load.lost(&run.simulation().etcd_client(GRADER)).await {
+                Ok(lost) => {
+                    evidence["lost"] = json!(lost.iter().take(LOST_SHOWN_MAX).collect::<Vec<_>>());
+                    results.push(self.judge_lost(lost.len(), counts.acknowledged, most));
+                }
+                Err(error) => results.push(CheckResult::failed(error)),
+            }
+        }
+        if let Some(most) = self.outage_at_most {
+            results.push(self.judge_outage(Duration::from_millis(counts.outage_ms), most));
+        }
+        CheckResult::all(results).with_evidence(evidence)
+    }
+
+    fn judge_acknowledged(&self, acknowledged: u64, least: u64) -> CheckResult {
+        let fact = Fact::new(text!("acknowledged writes"), json!(acknowledged));
+        self.result(acknowledged >= least, fact.wanting(wanted(None, Some(least), None)))
+    }
+
+    fn judge_lost(&self, lost: usize, acknowledged: u64, most: u64) -> CheckResult {
+        // A load without acknowledged writes proves nothing.
+        if acknowledged == 0 {
+            return self.judge_acknowledged(acknowledged, 1);
+        }
+        let found = text!("{failed} of {all}", failed = lost, all = acknowledged);
+        let fact = Fact::new(text!("acknowledged, but lost"), found);
+        self.result(lost as u64 <= most, fact.wanting(wanted(None, None, Some(most))))
+    }
+
+    fn judge_outage(&self, outage: Duration, most: LabDuration) -> CheckResult {
+        let fact = Fact::new(text!("longest pause"), Datum::plain(format_duration(outage)));
+        self.result(outage <= most.0, fact.wanting(text!("at most {most}")))
+    }
+
+    fn result(&self, holds: bool, fact: Fact) -> CheckResult {
+        CheckResult::one(holds, Finding::about(text!("load {id}", id = self.id), vec![fact]))
     }
 }

@@ -64,7 +64,7 @@ impl PodOrNode {
         })
     }
 
-    /// Such as `pod/web -c proxy`.
+    /// The name for a finding, such as `pod/web -c proxy`.
     pub(super) fn name(&self) -> String {
         let container = self.container.as_ref().map_or_else(String::new, |name| format!(" -c {name}"));
         format!("{}{container}", self.selector())
@@ -122,6 +122,7 @@ impl PodOrNode {
             found.retain(|container| keys.contains(&container.pod));
             return found;
         }
+        // The loader has reported a selector that does not parse.
         let labels = LabelSelector::parse(self.label_selector.as_deref().unwrap_or_default());
         let labels = labels.unwrap_or_else(|_| LabelSelector::nothing());
         let namespace = self.namespace.as_deref().unwrap_or("default");
@@ -130,8 +131,8 @@ impl PodOrNode {
         found
     }
 
-    /// Runs a preview on the node or in each running container, of which there must be at least one. Returns the first
-    /// failure, or else the last result.
+    /// Runs `preview` on a copy of the node or of each running container, of which there must be at least one, and passes
+    /// its output to `judge`. Returns the first failure, or else the last result.
     pub(super) async fn judge_each<T, F: Future<Output = Result<T, PreviewError>>>(
         &self,
         run: &Run,
@@ -170,6 +171,7 @@ impl PodOrNode {
         last.unwrap_or_else(|| CheckResult::unmet(self.not_running(run)))
     }
 
+    /// Explains why there is no running node or container to look at.
     pub(super) fn not_running(&self, run: &Run) -> Finding {
         let of = self.selector();
         let workloads = if self.node.is_some() { None } else { run.workloads(&of).ok() };

@@ -60,8 +60,26 @@ pub struct ReachCheck {
     pub blocked: bool,
 }
 
-/// A host and a port.
-type Target = (String, u16);
+const DNS_PORT: u16 = 53;
+
+/// A host and a port to connect to.
+struct Target {
+    host: String,
+    port: u16,
+}
+
+/// A message, and the targets to which each client sends it.
+struct Probe {
+    targets: Vec<Target>,
+    message: Message,
+}
+
+/// Whether a reply is what the check asks for, and the facts about it.
+#[derive(Default)]
+struct Assessment {
+    holds: bool,
+    facts: Vec<Fact>,
+}
 
 impl CheckVerb for ReachCheck {
     /// A real cluster does not tell where an Ingress has sent a request.
@@ -96,7 +114,7 @@ impl CheckVerb for ReachCheck {
     fn place_in(&self, manifest: &Value) -> Option<String> {
         let host = match self.service().and_then(|service| service.name) {
             Some(name) => name,
-            None => parse_target(&self.to).map(|((host, _), _)| host).unwrap_or_default(),
+            None => parse_target(&self.to).map(|(target, _)| target.host).unwrap_or_default(),
         };
         match manifest["kind"].text() {
             "Service" if !self.blocked && host.split('.').next() == Some(manifest.name()) => {
@@ -113,34 +131,11 @@ impl CheckVerb for ReachCheck {
         if let Some(server) = &self.server {
             validator.workload(&format!("{at}/server"), server);
         }
-        let target = parse_target(&self.to);
-        let has_no_host = self.port_of_server().is_some() || self.service().is_some();
-        let is_port = has_no_host || matches!(target, Some((_, Message::Connect)));
         if let Some(ingresses) = &self.through {
             validator.one_of(&format!("{at}/through"), &text!("kind"), &ingresses.kind, &["Ingress"]);
         }
-        for (field, is_set) in [
-            ("code", self.code.is_some()),
-            ("body", self.body.is_some()),
-            ("host", self.host.is_some()),
-            ("through", self.through.is_some()),
-        ] {
-            if is_set && self.blocked {
-                validator.report(at, exclusive_fields("blocked", field));
-            } else if is_set && is_port {
-                let to = &self.to;
-                let message = text!("`{field}` requires a URL; write http://{to}");
-                validator.report(&format!("{at}/to"), message);
-            }
-        }
-        match target {
-            _ if has_no_host => {}
-            None => validator.report(&format!("{at}/to"), invalid_target(&self.to)),
-            Some(((host, _), _)) if self.from.node.is_none() => {
-                validator.host_name(&format!("{at}/to"), &host)
-            }
-            Some(_) => {}
-        }
+        self.validate_http_fields(at, validator);
+        self.validate_host(&format!("{at}/to"), validator);
         if let Some(body) = &self.body {
             body.validate(&format!("{at}/body"), validator);
         }
@@ -148,6 +143,43 @@ impl CheckVerb for ReachCheck {
 }
 
 impl ReachCheck {
+    /// Reports the fields that need an HTTP response in a check that gets none.
+    fn validate_http_fields(&self, at: &str, validator: &mut Validator<'_>) {
+        let only_connects =
+            !self.names_host() || matches!(parse_target(&self.to), Some((_, Message::Connect)));
+        let http_fields = [
+            ("code", self.code.is_some()),
+            ("body", self.body.is_some()),
+            ("host", self.host.is_some()),
+            ("through", self.through.is_some()),
+        ];
+        for (field, is_set) in http_fields {
+            if is_set && self.blocked {
+                validator.report(at, exclusive_fields("blocked", field));
+            } else if is_set && only_connects {
+                let message = text!("`{field}` requires a URL; write http://{to}", to = self.to);
+                validator.report(&format!("{at}/to"), message);
+            }
+        }
+    }
+
+    /// Reports a URL or a `HOST:PORT` that is invalid. `at` is the JSON pointer of `to`.
+    fn validate_host(&self, at: &str, validator: &mut Validator<'_>) {
+        if !self.names_host() {
+            return;
+        }
+        match parse_target(&self.to) {
+            None => validator.report(at, invalid_target(&self.to)),
+            Some((target, _)) if self.from.node.is_none() => validator.host_name(at, &target.host),
+            Some(_) => {}
+        }
+    }
+
+    /// Whether `to` has a host, unlike `:5432` and `service/db`.
+    fn names_host(&self) -> bool {
+        self.port_of_server().is_none() && self.service().is_none()
+    }
+
     /// The Service, if the check connects to each of its ports.
     fn service(&self) -> Option<ObjectRef> {
         ObjectRef::parse(&self.to).ok().filter(|object| object.kind == "Service" && object.name.is_some())
@@ -164,38 +196,40 @@ impl ReachCheck {
                 return CheckResult::unmet(server.not_running(run));
             }
         }
-        let (targets, message) = match self.targets(&addresses) {
-            Ok(found) => found,
+        let Probe { targets, message } = match self.probe(&addresses) {
+            Ok(probe) => probe,
             Err(problem) => return CheckResult::failed(problem),
         };
         let preview = |host: &PreviewHost| {
-            let send = |target: &Target| run.cluster.send(host, target.clone(), message.clone());
+            let send =
+                |target: &Target| run.cluster.send(host, (target.host.clone(), target.port), message.clone());
             one_after_another(targets.iter().map(send).collect())
         };
-        let judge = |probe: Replies, from: &PodOrNode| self.judge_probe(run, &probe, from, &addresses);
+        let judge = |received: Replies, from: &PodOrNode| self.judge_client(run, &received, from, &addresses);
         self.from.judge_each(run, preview, judge).await
     }
 
     /// Judges the replies that one client has received. `addresses` are those of the server's pods.
-    fn judge_probe(
+    fn judge_client(
         &self,
         run: &Run,
-        probe: &Replies,
+        received: &Replies,
         from: &PodOrNode,
         addresses: &[Ipv4Addr],
     ) -> CheckResult {
-        let (mut holds, mut facts) = self.judge_endpoints(&probe.replies);
-        if holds && let Some(wrong_server) = self.missed_server(run, probe, addresses) {
+        let Assessment { mut holds, mut facts } = self.assess_endpoints(&received.replies);
+        if holds && let Some(wrong_server) = self.wrong_server_fact(run, received, addresses) {
             holds = false;
             facts = vec![wrong_server];
         }
         let mut finding = Finding::about(format!("{} → {}", from.name(), self.destination()), facts);
         if !holds {
-            finding = finding.and(service_of(run, probe));
+            finding = finding.and(explain_failure_at_service(run, received));
         }
         CheckResult::one(holds, finding)
     }
 
+    /// Connects to each TCP port of a Service. All must pass.
     async fn evaluate_ports(&self, run: &Arc<Run>, service: &ObjectRef) -> CheckResult {
         let found = match run.workloads(service) {
             Ok(found) => found,
@@ -215,7 +249,7 @@ impl ReachCheck {
         CheckResult::all(results)
     }
 
-    /// If no route passes, the finding has the result of each.
+    /// Tries each route of some Ingresses until one passes. If none does, the finding has the result of each.
     async fn evaluate_routes(&self, run: &Arc<Run>, ingresses: &ObjectRef) -> CheckResult {
         let found = match run.read(ingresses).await {
             Ok(found) => found,
@@ -241,20 +275,22 @@ impl ReachCheck {
         self.server.is_some().then_some(port)
     }
 
-    /// `addresses` are those of the server's pods.
-    fn targets(&self, addresses: &[Ipv4Addr]) -> Result<(Vec<Target>, Message), Text> {
+    /// Returns what to send where. `addresses` are those of the server's pods.
+    fn probe(&self, addresses: &[Ipv4Addr]) -> Result<Probe, Text> {
         if let Some(port) = self.port_of_server() {
-            let targets = addresses.iter().map(|address| (address.to_string(), port)).collect();
-            return Ok((targets, Message::Connect));
+            let targets =
+                addresses.iter().map(|address| Target { host: address.to_string(), port }).collect();
+            return Ok(Probe { targets, message: Message::Connect });
         }
         let (target, mut message) = parse_target(&self.to).ok_or_else(|| invalid_target(&self.to))?;
         if let (Some(host), Message::Http { request, .. }) = (&self.host, &mut message) {
             let header = HeaderValue::from_str(host).map_err(|_| invalid_target(host))?;
             request.headers_mut().insert(HOST, header);
         }
-        Ok((vec![target], message))
+        Ok(Probe { targets: vec![target], message })
     }
 
+    /// Describes the target for a finding.
     fn destination(&self) -> String {
         match (&self.server, self.port_of_server(), &self.host) {
             (Some(server), Some(port), _) => format!("{server} :{port}"),
@@ -263,7 +299,8 @@ impl ReachCheck {
         }
     }
 
-    fn missed_server(&self, run: &Run, probe: &Replies, addresses: &[Ipv4Addr]) -> Option<Fact> {
+    /// Returns a fact if something other than the pods of `server`, which have these addresses, has answered.
+    fn wrong_server_fact(&self, run: &Run, received: &Replies, addresses: &[Ipv4Addr]) -> Option<Fact> {
         let server = self.server.as_ref()?;
         let is_served = |call: &Exchange| {
             addresses.contains(call.routed_to.ip()) && !matches!(call.end, CallEnd::Failed(_) | CallEnd::Open)
@@ -272,12 +309,12 @@ impl ReachCheck {
             return None;
         }
         // A Service gives one reply for each endpoint.
-        let found = match probe.exchanges.iter().filter(|call| is_served(call)).count() {
-            0 => answering_pod(run, probe).unwrap_or_else(|| text!("something else")),
-            served if served < probe.replies.len() => text!("other pods, too"),
+        let found = match received.exchanges.iter().filter(|call| is_served(call)).count() {
+            0 => answering_pod(run, received).unwrap_or_else(|| text!("something else")),
+            served if served < received.replies.len() => text!("other pods, too"),
             _ => return None,
         };
-        let status = probe.replies.iter().find_map(|reply| match reply {
+        let status = received.replies.iter().find_map(|reply| match reply {
             Ok(Reply::Http(response)) if !response.status().is_success() => Some(response.status()),
             _ => None,
         });
@@ -288,74 +325,72 @@ impl ReachCheck {
         Some(Fact::new(text!("answered by"), found).wanting(Datum::plain(server)))
     }
 
-    /// Returns whether all endpoints are right, and the facts about the last one that is not.
-    fn judge_endpoints(&self, results: &[Result<Reply, Unreachable>]) -> (bool, Vec<Fact>) {
-        let (mut right, mut wrong): (Vec<_>, Vec<_>) =
-            results.iter().map(|result| self.judge(result)).partition(|(holds, _)| *holds);
+    /// Assesses the replies of all endpoints. The facts are about the last wrong reply, or else about the last one.
+    fn assess_endpoints(&self, replies: &[Result<Reply, Unreachable>]) -> Assessment {
+        let assessments = replies.iter().map(|reply| self.assess_reply(reply));
+        let (mut right, mut wrong): (Vec<_>, Vec<_>) = assessments.partition(|assessment| assessment.holds);
         let failed = wrong.len();
-        let all = results.len();
-        let (holds, mut facts) = wrong.pop().or_else(|| right.pop()).unwrap_or_default();
+        let all = replies.len();
+        let mut assessment = wrong.pop().or_else(|| right.pop()).unwrap_or_default();
         if 0 < failed && failed < all {
-            facts.push(Fact::new(text!("endpoints with this result"), text!("{failed} of {all}")));
+            assessment.facts.push(Fact::new(text!("endpoints with this result"), text!("{failed} of {all}")));
         }
-        (holds, facts)
+        assessment
     }
 
-    fn judge(&self, result: &Result<Reply, Unreachable>) -> (bool, Vec<Fact>) {
-        let connection = |found: Text| {
-            let wanted = if self.blocked { failure(Unreachable::Blocked) } else { accepted() };
-            vec![Fact::new(text!("connection"), found).evidently_wanting(wanted)]
-        };
-        match result {
+    fn assess_reply(&self, reply: &Result<Reply, Unreachable>) -> Assessment {
+        let (holds, found) = match reply {
             Ok(Reply::Http(response)) if !self.blocked => {
-                self.judge_response(response.status(), response.body())
+                return self.assess_response(response.status(), response.body());
             }
-            Ok(_) => (!self.blocked, connection(accepted())),
-            Err(why) => (self.blocked && *why == Unreachable::Blocked, connection(failure(*why))),
-        }
+            Ok(_) => (!self.blocked, accepted()),
+            Err(why) => (self.blocked && *why == Unreachable::Blocked, describe_unreachable(*why)),
+        };
+        let wanted = if self.blocked { describe_unreachable(Unreachable::Blocked) } else { accepted() };
+        Assessment { holds, facts: vec![Fact::new(text!("connection"), found).evidently_wanting(wanted)] }
     }
 
-    fn judge_response(&self, status: StatusCode, body: &[u8]) -> (bool, Vec<Fact>) {
+    fn assess_response(&self, status: StatusCode, body: &[u8]) -> Assessment {
         let body = String::from_utf8_lossy(body);
         let conditions = self.body.clone().unwrap_or_default();
         let is_status_right = match self.code {
             Some(code) => code == status.as_u16(),
-            None => status.as_u16() < 400 || self.server.is_some(),
+            None => status < StatusCode::BAD_REQUEST || self.server.is_some(),
         };
-        let mut facts = conditions.facts(&text!("response"), &body);
+        let mut facts = Vec::new();
         if !is_status_right {
             let wanted = self.code.map_or_else(|| text!("below 400").into(), Datum::plain);
-            facts.insert(
-                0,
-                Fact::new(text!("status", context = "of a response"), Datum::plain(status)).wanting(wanted),
-            );
+            let label = text!("status", context = "of a response");
+            facts.push(Fact::new(label, Datum::plain(status)).wanting(wanted));
         }
-        (is_status_right && conditions.holds(&body), facts)
+        facts.extend(conditions.facts(&text!("response"), &body));
+        Assessment { holds: is_status_right && conditions.holds(&body), facts }
     }
 }
 
+/// Sends the messages in order, and joins their replies.
 async fn one_after_another(
     previews: Vec<BoxFuture<'_, Result<Replies, PreviewError>>>,
 ) -> Result<Replies, PreviewError> {
     let mut all = Replies::default();
     for preview in previews {
-        let probe = preview.await?;
-        all.replies.extend(probe.replies);
-        all.exchanges.extend(probe.exchanges);
+        let received = preview.await?;
+        all.replies.extend(received.replies);
+        all.exchanges.extend(received.exchanges);
     }
     Ok(all)
 }
 
 /// The pod that has answered first, which is the one behind an ingress controller.
-fn answering_pod(run: &Run, probe: &Replies) -> Option<Text> {
-    const DNS_PORT: u16 = 53;
-    let call = probe.exchanges.iter().find(|call| call.sent_to.port() != DNS_PORT)?;
+fn answering_pod(run: &Run, received: &Replies) -> Option<Text> {
+    let call = received.exchanges.iter().find(|call| call.sent_to.port() != DNS_PORT)?;
     Some(Text::plain(run.pod_at(*call.routed_to.ip())?.object.to_string()))
 }
 
-/// Says where a Service has sent a refused request. For one of the lab's, only the cause says that, which a puzzle hides.
-fn service_of(run: &Run, probe: &Replies) -> Finding {
-    let Some(call) = probe.exchanges.last().filter(|call| matches!(call.end, CallEnd::Failed(_))) else {
+/// If the last connection has failed at a Service, says where the Service has sent it. That is left out for a Service of
+/// the lab, because finding the mistake in it may be the task.
+fn explain_failure_at_service(run: &Run, received: &Replies) -> Finding {
+    let Some(call) = received.exchanges.last().filter(|call| matches!(call.end, CallEnd::Failed(_))) else {
         return Finding::default();
     };
     let Some(Addressee { object: service, is_given }) = run.service_at(*call.sent_to.ip()) else {
@@ -378,7 +413,7 @@ fn service_of(run: &Run, probe: &Replies) -> Finding {
     Finding { stuck: Some(service), ..finding }
 }
 
-/// A request to a port that a Service lacks gets no answer, whatever the state of its pods.
+/// Returns a fact if a Service lacks a port. A request to it gets no answer, whatever the state of the pods.
 fn missing_port(run: &Run, service: &ObjectRef, wanted: u16) -> Option<Fact> {
     let found = run.workloads(service).ok()?;
     let ports = Service::from_value(&found.first()?.object).ok()?.spec?.ports?;
@@ -393,7 +428,7 @@ fn accepted() -> Text {
     text!("accepted", context = "connection")
 }
 
-pub(super) fn failure(why: Unreachable) -> Text {
+pub(super) fn describe_unreachable(why: Unreachable) -> Text {
     match why {
         Unreachable::Blocked => text!("dropped (itself, or its DNS query)"),
         Unreachable::UnknownHost => text!("unknown host name"),
@@ -408,8 +443,9 @@ pub(super) fn failure(why: Unreachable) -> Text {
 fn parse_target(to: &str) -> Option<(Target, Message)> {
     let uri: http::Uri = to.parse().ok()?;
     let authority = uri.authority().filter(|authority| !authority.host().is_empty())?;
+    let host = authority.host().to_owned();
     let (has_tls, default_port) = match uri.scheme_str() {
-        None => return Some(((authority.host().to_owned(), authority.port_u16()?), Message::Connect)),
+        None => return Some((Target { host, port: authority.port_u16()? }, Message::Connect)),
         Some("http") => (false, 80),
         Some("https") => (true, 443),
         Some(_) => return None,
@@ -418,7 +454,7 @@ fn parse_target(to: &str) -> Option<(Target, Message)> {
     let path = uri.query().map_or_else(|| uri.path().to_owned(), |query| format!("{}?{query}", uri.path()));
     let mut request = http::Request::get(path).body(Default::default()).ok()?;
     request.headers_mut().insert(HOST, HeaderValue::from_str(authority.as_str()).ok()?);
-    Some(((authority.host().to_owned(), port), Message::Http { request, has_tls }))
+    Some((Target { host, port }, Message::Http { request, has_tls }))
 }
 
 fn invalid_target(to: &str) -> Text {
@@ -431,7 +467,7 @@ mod tests {
 
     #[track_caller]
     fn check(to: &str, expected: Option<&str>) {
-        let parsed = parse_target(to).map(|((host, port), message)| match message {
+        let parsed = parse_target(to).map(|(Target { host, port }, message)| match message {
             Message::Http { request, has_tls } => format!("{host} {port} {} {has_tls}", request.uri()),
             _ => format!("{host} {port}"),
         });

@@ -5,19 +5,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use http::{Method, StatusCode};
 use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_notation::objects::RbacTarget;
 use labkit_reports::clients::{GRADER, is_external_user};
 use labkit_reports::request_info::{METHODS, RequestInfo, VERBS, is_client, is_dry_run};
 use labkit_run::findings::bounds::{like, wanted, within};
-use labkit_run::findings::{Fact, Finding};
+use labkit_run::findings::{Datum, Fact, Finding};
 use labkit_run::state::{FoldKey, Run};
 use labkit_run::{CheckResult, Validator};
 use labkit_sim::{Record, RecordId};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::during::{During, limited};
 use crate::check_verb::{CheckVerb, Input};
@@ -71,6 +72,21 @@ pub struct RequestsCheck {
 struct Exchange {
     at: Duration,
     request: HttpRequest,
+    /// Until a response is seen, it is 200 for a read, whose success the trace omits, and else [`NO_RESPONSE`].
+    code: u16,
+}
+
+/// The status code that a report has for a write without a response.
+const NO_RESPONSE: u16 = 0;
+
+/// A request in the evidence of the check.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct RequestEvidence<'a> {
+    method: &'a str,
+    target: &'a str,
+    user: &'a str,
+    user_agent: &'a str,
     code: u16,
 }
 
@@ -148,58 +164,73 @@ impl RequestsCheck {
         is_from_sender && self.code.is_none_or(|expected| expected == code)
     }
 
+    /// Reads the next record of the trace.
     fn add(&self, run: &Run, exchanges: &mut Exchanges, record: &Record) {
-        let Exchanges { counted, recent, nearest } = exchanges;
         if let Some(request) = record.payload_as::<HttpRequest>() {
             if &*record.from != GRADER
                 && self.selects(request)
                 && self.during.as_ref().is_none_or(|during| during.held_at(run, record.id))
             {
-                let code = if request.method == http::Method::GET { 200 } else { 0 };
-                recent.insert(record.id, Exchange { at: record.at, request: request.clone(), code });
+                let code = if request.method == Method::GET { StatusCode::OK.as_u16() } else { NO_RESPONSE };
+                exchanges
+                    .recent
+                    .insert(record.id, Exchange { at: record.at, request: request.clone(), code });
             }
         } else if let Some(response) = record.payload_as::<HttpResponse>()
-            && let Some(sent) = record.cause.and_then(|cause| recent.get_mut(&cause))
+            && let Some(exchange) = record.cause.and_then(|cause| exchanges.recent.get_mut(&cause))
         {
-            sent.code = response.code;
+            exchange.code = response.code;
         }
-        while let Some(oldest) =
-            recent.first_entry().filter(|old| old.get().at + RESPONSE_TIMEOUT < record.at)
+        self.classify_old_requests(exchanges, record.at);
+    }
+
+    /// Counts or drops the recent requests that can no longer get a response.
+    fn classify_old_requests(&self, exchanges: &mut Exchanges, now: Duration) {
+        while let Some(oldest) = exchanges.recent.first_entry()
+            && oldest.get().at + RESPONSE_TIMEOUT < now
         {
-            let sent = oldest.remove();
-            if self.accepts(&sent.request, sent.code) {
-                counted.push(sent);
-            } else if is_external_user(sent.request.user_name()) {
-                *nearest = Some(sent);
+            let exchange = oldest.remove();
+            if self.accepts(&exchange.request, exchange.code) {
+                exchanges.counted.push(exchange);
+            } else if exchange.is_from_student() {
+                exchanges.nearest = Some(exchange);
             }
         }
     }
 
     fn judge(&self, exchanges: &Exchanges) -> CheckResult {
-        let Exchanges { counted, recent, nearest } = exchanges;
-        let (recent, others): (Vec<_>, Vec<_>) =
-            recent.values().partition(|sent| self.accepts(&sent.request, sent.code));
-        let all: Vec<&Exchange> = counted.iter().chain(recent).collect();
-        let has_no_bound = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
-        let at_least = if has_no_bound { Some(1) } else { self.at_least };
-        let holds = within(all.len() as u64, self.is, at_least, self.at_most);
-        let filter = RequestsCheck { during: None, is: None, at_least: None, at_most: None, ..self.clone() };
-        let number = like(&wanted(self.is, at_least, self.at_most), &json!(filter));
-        let count = Fact::new(text!("matching requests"), all.len());
-        // The forbidden request is shown, and says more than its pattern.
-        let is_forbidden = !holds && self.is.or(self.at_most) == Some(0);
-        let mut facts = vec![if is_forbidden { count.evidently_wanting(0) } else { count.wanting(number) }];
-        let other =
-            others.into_iter().rfind(|sent| is_external_user(sent.request.user_name())).or(nearest.as_ref());
-        match (all.last(), other) {
-            (Some(last), _) => facts.push(Fact::new(text!("the last one"), last.describe())),
-            (None, Some(other)) => facts.push(Fact::new(text!("the nearest one"), other.describe())),
-            (None, None) => {}
+        let (accepted, rejected): (Vec<_>, Vec<_>) =
+            exchanges.recent.values().partition(|exchange| self.accepts(&exchange.request, exchange.code));
+        let matching: Vec<&Exchange> = exchanges.counted.iter().chain(accepted).collect();
+        let holds = within(matching.len() as u64, self.is, self.minimum(), self.at_most);
+
+        let count = Fact::new(text!("matching requests"), matching.len());
+        // A forbidden request is shown below, and says more than its pattern.
+        let has_forbidden_request = !holds && self.is.or(self.at_most) == Some(0);
+        let mut facts =
+            vec![if has_forbidden_request { count.evidently_wanting(0) } else { count.wanting(self.goal()) }];
+        let recent_miss = rejected.into_iter().rfind(|exchange| exchange.is_from_student());
+        if let Some(last) = matching.last() {
+            facts.push(Fact::new(text!("the last one"), last.describe()));
+        } else if let Some(nearest) = recent_miss.or(exchanges.nearest.as_ref()) {
+            facts.push(Fact::new(text!("the nearest one"), nearest.describe()));
         }
-        let finding =
-            Finding::about(limited(text!("API requests in this task"), self.during.as_ref()), facts);
-        let shown: Vec<Value> = all.iter().take(SHOWN_MAX).map(|sent| sent.evidence()).collect();
-        CheckResult::one(holds, finding).with_evidence(json!({"requests": shown}))
+
+        let subject = limited(text!("API requests in this task"), self.during.as_ref());
+        let evidence: Vec<_> = matching.iter().take(SHOWN_MAX).map(|exchange| exchange.evidence()).collect();
+        CheckResult::one(holds, Finding::about(subject, facts)).with_evidence(json!({"requests": evidence}))
+    }
+
+    /// `atLeast`, which is 1 for a check without any bound.
+    fn minimum(&self) -> Option<u64> {
+        let has_bound = self.is.is_some() || self.at_least.is_some() || self.at_most.is_some();
+        if has_bound { self.at_least } else { Some(1) }
+    }
+
+    /// Describes what the check asks for: `at least 1 like {verb: delete}`.
+    fn goal(&self) -> Datum {
+        let filter = RequestsCheck { during: None, is: None, at_least: None, at_most: None, ..self.clone() };
+        like(&wanted(self.is, self.minimum(), self.at_most), &json!(filter))
     }
 }
 
@@ -214,12 +245,18 @@ impl Exchange {
         )
     }
 
-    fn evidence(&self) -> Value {
-        let Exchange { request, code, .. } = self;
-        json!({
-            "method": request.method.as_str(), "target": &*request.target, "user": request.user_name(),
-            "userAgent": *request.user_agent, "code": code,
-        })
+    fn is_from_student(&self) -> bool {
+        is_external_user(self.request.user_name())
+    }
+
+    fn evidence(&self) -> RequestEvidence<'_> {
+        RequestEvidence {
+            method: self.request.method.as_str(),
+            target: &self.request.target,
+            user: self.request.user_name(),
+            user_agent: &self.request.user_agent,
+            code: self.code,
+        }
     }
 }
 

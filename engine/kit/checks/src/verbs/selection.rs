@@ -12,7 +12,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-const DEFAULT: &str = "default";
+const DEFAULT_NAMESPACE: &str = "default";
 
 /// Objects as kubectl names them, and optionally their fields: `deployment/web .spec.replicas`. The kind `all` stands for
 /// every kind. In a mapping, fields that are left out match everything.
@@ -50,7 +50,7 @@ impl Selection {
     fn parse(name: &str) -> Result<Selection, Text> {
         let ObjectName { objects, fields, .. } = ObjectName::of_fields(name)?;
         let ObjectRef { kind, api_version, name, namespace, label_selector, field_selector, .. } = objects;
-        let namespace = namespace.or_else(|| (!objects.all_namespaces).then(|| DEFAULT.to_owned()));
+        let namespace = namespace.or_else(|| (!objects.all_namespaces).then(|| DEFAULT_NAMESPACE.to_owned()));
         Ok(Selection { kind, api_version, name, namespace, label_selector, field_selector, fields })
     }
 
@@ -58,13 +58,14 @@ impl Selection {
         let is_in = |namespace: &str| match object["metadata"]["namespace"].as_str() {
             Some(actual) => actual == namespace,
             // As for kubectl, `node/worker1` is not limited by the default namespace.
-            None => namespace == DEFAULT && self.kind != ALL_KINDS,
+            None => namespace == DEFAULT_NAMESPACE && self.kind != ALL_KINDS,
         };
         (object["kind"] == *self.kind || self.kind == ALL_KINDS)
             && self.namespace.as_deref().is_none_or(is_in)
             && selects(&self.reference(), object)
     }
 
+    /// Whether the selection includes the field at `path`.
     pub(super) fn has_field(&self, path: &str) -> bool {
         self.fields.is_empty() || self.fields.iter().any(|field| covers(field, path))
     }
@@ -131,7 +132,7 @@ pub(super) fn value_at<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {
     })
 }
 
-/// `path` leaves out the items of lists, and `item_path` names them.
+/// Adds the differences below one path to `found`. `path` leaves out the items of lists, and `item_path` names them.
 fn collect_differences(
     path: &str,
     item_path: &str,

@@ -36,44 +36,63 @@ fn text_or_integer(_: &mut SchemaGenerator) -> Schema {
     json_schema!({"type": ["string", "integer"]})
 }
 
+/// A way in which a text fails a condition, with the value of that condition.
+enum Violation<'a> {
+    DiffersFrom(String),
+    Lacks(String),
+    Contains(String),
+    DoesNotMatch(&'a str),
+}
+
 impl TextMatch {
     pub(super) fn holds(&self, found: &str) -> bool {
-        let text = |value: &Option<Value>| value.as_ref().map(plain_text);
-        text(&self.equals).is_none_or(|whole| whole.trim() == found.trim())
-            && text(&self.contains).is_none_or(|part| found.contains(&part))
-            && text(&self.excludes).is_none_or(|part| !found.contains(&part))
-            && self
-                .matches
-                .as_ref()
-                .is_none_or(|pattern| compile(pattern).is_ok_and(|regex| regex.is_match(found)))
+        self.violations(found).is_empty()
     }
 
-    /// States a text beside each condition that it does not meet, or else by itself. Of a long text, the part that matters
-    /// is shown.
-    pub(super) fn facts(&self, label: &Text, found: &str) -> Vec<Fact> {
-        let text = |value: &Option<Value>| value.as_ref().map(plain_text);
-        let fact = |found: &str| Fact::new(label.clone(), found);
-        let quoted = |part: &str| Datum::from(part).text();
-        let mut facts = Vec::new();
-        if let Some(whole) = text(&self.equals).filter(|whole| whole.trim() != found.trim()) {
-            facts.push(fact(found.trim()).wanting(whole.trim()));
+    /// Returns the conditions that a text does not meet.
+    fn violations(&self, found: &str) -> Vec<Violation<'_>> {
+        let mut violations = Vec::new();
+        if let Some(whole) = self.equals.as_ref().map(plain_text)
+            && whole.trim() != found.trim()
+        {
+            violations.push(Violation::DiffersFrom(whole));
         }
-        if let Some(part) = text(&self.contains).filter(|part| !found.contains(part)) {
-            facts.push(fact(found.trim()).wanting(text!("a text with {shown}", shown = quoted(&part))));
+        if let Some(part) = self.contains.as_ref().map(plain_text)
+            && !found.contains(&part)
+        {
+            violations.push(Violation::Lacks(part));
         }
-        if let Some(part) = text(&self.excludes).filter(|part| found.contains(part)) {
-            let line = found.lines().find(|line| line.contains(&part)).unwrap_or(found);
-            facts.push(fact(line).wanting(text!("a text without {shown}", shown = quoted(&part))));
+        if let Some(part) = self.excludes.as_ref().map(plain_text)
+            && found.contains(&part)
+        {
+            violations.push(Violation::Contains(part));
         }
+        // The loader has reported a pattern that does not compile.
         if let Some(pattern) = &self.matches
             && !compile(pattern).is_ok_and(|regex| regex.is_match(found))
         {
-            facts.push(fact(found.trim()).wanting(text!("a match of /{pattern}/")));
+            violations.push(Violation::DoesNotMatch(pattern));
         }
-        if facts.is_empty() {
-            facts.push(fact(found.trim()));
-        }
-        facts
+        violations
+    }
+
+    /// Returns a fact for each condition that a text does not meet. If it meets all, the only fact is the text.
+    pub(super) fn facts(&self, label: &Text, found: &str) -> Vec<Fact> {
+        let whole_text = || Fact::new(label.clone(), found.trim());
+        let quoted = |part: &str| Datum::from(part).text();
+        let fact_of = |violation: Violation<'_>| match violation {
+            Violation::DiffersFrom(whole) => whole_text().wanting(whole.trim()),
+            Violation::Lacks(part) => {
+                whole_text().wanting(text!("a text with {shown}", shown = quoted(&part)))
+            }
+            Violation::Contains(part) => {
+                let line = found.lines().find(|line| line.contains(&part)).unwrap_or(found);
+                Fact::new(label.clone(), line).wanting(text!("a text without {shown}", shown = quoted(&part)))
+            }
+            Violation::DoesNotMatch(pattern) => whole_text().wanting(text!("a match of /{pattern}/")),
+        };
+        let facts: Vec<Fact> = self.violations(found).into_iter().map(fact_of).collect();
+        if facts.is_empty() { vec![whole_text()] } else { facts }
     }
 
     pub(super) fn validate(&self, at: &str, validator: &mut Validator<'_>) {

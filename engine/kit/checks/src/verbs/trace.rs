@@ -57,7 +57,8 @@ struct Messages {
 }
 
 impl Search {
-    /// A pattern that names no party stands for a message between the parties of the last match, such as its response.
+    /// Whether a record differs from the `next` pattern only in its content. A pattern that names no party stands for a
+    /// message between the parties of the last match, such as its response.
     fn is_near(&self, next: &MessagePattern, record: &Record) -> bool {
         let is_between_same_parties = |last: &TimelineEntry| {
             let takes_part = |party: &str| last.from == party || last.to == party;
@@ -72,17 +73,24 @@ impl Search {
 }
 
 impl TraceCheck {
+    /// Reads the next record of the trace. If a pattern names a user, records wait until their user is known.
     fn add(&self, messages: &mut Messages, record: &Record) {
-        let Messages { searched, recent } = messages;
-        let mut fields = self.order.iter().filter_map(|pattern| pattern.fields.as_ref());
-        if !fields.any(|fields| fields.get("user").is_some()) {
-            return self.advance(searched, record);
+        if !self.names_user() {
+            self.advance(&mut messages.searched, record);
+            return;
         }
-        let settled = recent.partition_point(|old| old.at + AUTHENTICATION_MAX < record.at);
-        for old in recent.drain(..settled) {
-            self.advance(searched, &old);
+        let authenticated = messages.recent.partition_point(|old| old.at + AUTHENTICATION_MAX < record.at);
+        for old in messages.recent.drain(..authenticated) {
+            self.advance(&mut messages.searched, &old);
         }
-        recent.push_back(record.clone());
+        messages.recent.push_back(record.clone());
+    }
+
+    fn names_user(&self) -> bool {
+        self.order
+            .iter()
+            .filter_map(|pattern| pattern.fields.as_ref())
+            .any(|fields| fields.get("user").is_some())
     }
 
     /// Whether a matching message was sent outside the situation in `while`. The situation is expensive to determine, so
@@ -119,6 +127,7 @@ impl TraceCheck {
         CheckResult { held, total, finding, error: None, evidence: json!({"met": met}).into() }
     }
 
+    /// Returns the state of the search with the recent records included.
     fn search(&self, messages: &Messages) -> Search {
         let mut search = messages.searched.clone();
         for record in &messages.recent {
@@ -127,17 +136,21 @@ impl TraceCheck {
         search
     }
 
+    /// Compares a record with the first pattern that has no match yet.
     fn advance(&self, search: &mut Search, record: &Record) {
         let Some(next) = self.order.get(search.matched.len()) else { return };
         if &*record.from == GRADER || record.payload_as::<HttpRequest>().is_some_and(is_dry_run) {
             search.ignored.insert(record.id);
-        } else if &*record.to != GRADER && record.cause.is_none_or(|cause| !search.ignored.contains(&cause)) {
-            if let Some(entry) = next.matching_entry(record) {
-                search.matched.push(entry);
-                search.nearest = None;
-            } else if search.is_near(next, record) {
-                search.nearest = Some(record.clone());
-            }
+            return;
+        }
+        if &*record.to == GRADER || record.cause.is_some_and(|cause| search.ignored.contains(&cause)) {
+            return;
+        }
+        if let Some(entry) = next.matching_entry(record) {
+            search.matched.push(entry);
+            search.nearest = None;
+        } else if search.is_near(next, record) {
+            search.nearest = Some(record.clone());
         }
     }
 }

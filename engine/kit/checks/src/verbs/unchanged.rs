@@ -58,6 +58,13 @@ const IGNORED: [&str; 3] = [
 /// The prefix of the taints that follow from a node's state.
 const STATE_TAINTS: &str = "node.kubernetes.io/";
 
+/// A change that the check forbids.
+struct Violation {
+    finding: Finding,
+    /// The time of the student's first write to the object, if there is one.
+    students_write_at: Option<Duration>,
+}
+
 impl CheckVerb for UnchangedCheck {
     fn is_portable(&self) -> bool {
         true
@@ -69,11 +76,13 @@ impl CheckVerb for UnchangedCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let mut changes = self.changes(run).into_iter().map(|(finding, _)| finding);
-            let Some(mut finding) = changes.by_ref().take(SHOWN_MAX).reduce(Finding::and) else {
+            let violations = self.violations(run);
+            let omitted = violations.len().saturating_sub(SHOWN_MAX);
+            let findings = violations.into_iter().take(SHOWN_MAX).map(|violation| violation.finding);
+            let Some(mut finding) = findings.reduce(Finding::and) else {
                 return CheckResult::met(Finding::of_note(text!("nothing has changed")));
             };
-            finding.omitted = changes.count();
+            finding.omitted = omitted;
             CheckResult::unmet(finding)
         })
     }
@@ -87,7 +96,7 @@ impl CheckVerb for UnchangedCheck {
     }
 
     fn broken_at(&self, run: &Run) -> Option<Duration> {
-        self.changes(run).into_iter().filter_map(|(_, at)| at).min()
+        self.violations(run).into_iter().filter_map(|violation| violation.students_write_at).min()
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -101,10 +110,10 @@ impl CheckVerb for UnchangedCheck {
 }
 
 impl UnchangedCheck {
-    /// Describes each forbidden change, with the time of the student's first write to its object.
-    fn changes(&self, run: &Run) -> Vec<(Finding, Option<Duration>)> {
+    /// Returns the forbidden changes since the start of the task.
+    fn violations(&self, run: &Run) -> Vec<Violation> {
         let writes = run.store.writes();
-        let mut changes = Vec::new();
+        let mut violations = Vec::new();
         for NetChange { before, after, students_write_at } in writes.net_changes() {
             // Without `of`, only the student's changes count.
             if self.of.is_empty() && students_write_at.is_none() {
@@ -115,11 +124,11 @@ impl UnchangedCheck {
             }
             let before = before.as_ref().map(|stored| run.store.decode(stored));
             let after = after.as_ref().map(|stored| run.store.decode(stored));
-            if let Some(finding) = self.change(before.as_deref(), after.as_deref()) {
-                changes.push((finding, *students_write_at));
+            if let Some(finding) = self.judge_change(before.as_deref(), after.as_deref()) {
+                violations.push(Violation { finding, students_write_at: *students_write_at });
             }
         }
-        changes
+        violations
     }
 
     /// Whether the field at `path` must not change.
@@ -129,51 +138,69 @@ impl UnchangedCheck {
         is_selected && !self.except.iter().any(selects)
     }
 
-    /// An object that has lost its protected fields has changed, whichever fields they are.
+    /// Whether the object must not be created or deleted. That is so as soon as any of its fields is protected.
     fn protects_existence(&self, object: &Value) -> bool {
         let selections = self.of.iter().filter(|selection| selection.matches(object));
         let mut fields = selections.flat_map(|selection| &selection.fields);
         self.protects(object, DELETION) || fields.any(|field| self.protects(object, field))
     }
 
-    fn change(&self, before: Option<&Value>, after: Option<&Value>) -> Option<Finding> {
+    /// Returns a finding if the change of one object is forbidden. A missing version means that the object does not exist.
+    fn judge_change(&self, before: Option<&Value>, after: Option<&Value>) -> Option<Finding> {
         // An encrypted object cannot be compared.
         let is_readable = [before, after].into_iter().flatten().all(|object| object["kind"].is_string());
         if !is_readable {
             return None;
         }
-        let known = before.or(after)?;
-        let whole = |found: Text, wanted: Datum| about(known, vec![Fact::new("", found).wanting(wanted)]);
-        let as_before = || Datum::from(text!("as it was"));
-        let (before, after) = match (before, after) {
-            (None, _) => {
-                let is_forbidden = self.nothing_added && self.protects_existence(known);
-                return is_forbidden.then(|| whole(text!("a new object"), Datum::Nothing));
-            }
-            (Some(before), None) => {
-                let was_terminating = !before["metadata"]["deletionTimestamp"].is_null();
-                if was_terminating || !self.protects_existence(known) {
-                    return None;
-                }
-                let finding = whole(text!("deleted", context = "object"), as_before());
-                return Some(Finding { command: None, ..finding });
-            }
-            (Some(before), Some(after)) => (without_state_taints(before), without_state_taints(after)),
-        };
+        match (before, after) {
+            (None, None) => None,
+            (None, Some(created)) => self.judge_creation(created),
+            (Some(deleted), None) => self.judge_deletion(deleted),
+            (Some(before), Some(after)) => self.judge_update(before, after),
+        }
+    }
+
+    fn judge_creation(&self, object: &Value) -> Option<Finding> {
+        if !self.nothing_added || !self.protects_existence(object) {
+            return None;
+        }
+        Some(about(object, vec![Fact::new("", text!("a new object")).wanting(Datum::Nothing)]))
+    }
+
+    fn judge_deletion(&self, object: &Value) -> Option<Finding> {
+        let was_terminating = !object["metadata"]["deletionTimestamp"].is_null();
+        if was_terminating || !self.protects_existence(object) {
+            return None;
+        }
+        // No command can show an object that is gone.
+        Some(Finding { command: None, ..about_loss(object, text!("deleted", context = "object")) })
+    }
+
+    fn judge_update(&self, original: &Value, current: &Value) -> Option<Finding> {
+        let before = without_state_taints(original);
+        let after = without_state_taints(current);
         let mut paths = differences(&before, &after);
-        paths.retain(|path, _| is_compared(path) && self.protects(known, path));
+        paths.retain(|path, _| is_compared(path) && self.protects(original, path));
+        if paths.is_empty() {
+            return None;
+        }
         if paths.contains_key(UID) {
-            return Some(whole(text!("deleted and created again"), as_before()));
+            return Some(about_loss(original, text!("deleted and created again")));
         }
         if paths.contains_key(DELETION) {
-            return Some(whole(text!("being deleted"), as_before()));
+            return Some(about_loss(original, text!("being deleted")));
         }
-        let fact = |path: &String| {
-            let original = value_at(&before, path).unwrap_or(&Value::Null);
-            field_fact(known, path, value_at(&after, path), Some(original))
+        let fact_of = |path: &String| {
+            let old_value = value_at(&before, path).unwrap_or(&Value::Null);
+            field_fact(original, path, value_at(&after, path), Some(old_value))
         };
-        (!paths.is_empty()).then(|| about(known, paths.values().map(fact).collect()))
+        Some(about(original, paths.values().map(fact_of).collect()))
     }
+}
+
+/// Says what has become of an object that had to stay.
+fn about_loss(object: &Value, fate: Text) -> Finding {
+    about(object, vec![Fact::new("", fate).wanting(Datum::from(text!("as it was")))])
 }
 
 fn is_compared(path: &str) -> bool {
@@ -188,11 +215,13 @@ fn is_managed(object: &Value) -> bool {
         || owners.any(|owner| owner["controller"] == true)
 }
 
+/// Removes the taints that the control plane sets on a node, such as `node.kubernetes.io/not-ready`.
 fn without_state_taints(object: &Value) -> Value {
     let mut object = object.clone();
     if let Some(taints) = object.pointer_mut("/spec/taints") {
-        let is_set = |taint: &&Value| !taint["key"].as_str().is_some_and(|key| key.starts_with(STATE_TAINTS));
-        let kept: Vec<Value> = taints.as_array().into_iter().flatten().filter(is_set).cloned().collect();
+        let is_manual =
+            |taint: &&Value| !taint["key"].as_str().is_some_and(|key| key.starts_with(STATE_TAINTS));
+        let kept: Vec<Value> = taints.as_array().into_iter().flatten().filter(is_manual).cloned().collect();
         *taints = if kept.is_empty() { Value::Null } else { kept.into() };
     }
     object

@@ -44,7 +44,9 @@ pub struct WroteCheck {
 }
 
 const TASK: &str = "task";
-const HEALED_AT: &str = "healedAt";
+/// `faults.ID` names a fault, and `faults.ID.healedAt` the end of it.
+const FAULT_PREFIX: &str = "faults.";
+const HEALED_SUFFIX: &str = ".healedAt";
 
 fn task() -> String {
     TASK.to_owned()
@@ -52,6 +54,13 @@ fn task() -> String {
 
 fn is_task(since: &String) -> bool {
     since == TASK
+}
+
+/// The meaning of `since`. A fault is named by its id.
+enum PeriodStart<'a> {
+    Task,
+    Injection(&'a str),
+    Healing(&'a str),
 }
 
 /// A write that the API server accepted.
@@ -62,6 +71,9 @@ struct Write {
     /// For example `POST /api/v1/namespaces/default/pods/web/binding`.
     request: String,
 }
+
+/// The API groups of Leases and of reviews.
+const UNCOUNTED_GROUPS: [&str; 3] = ["coordination.k8s.io", "authorization.k8s.io", "authentication.k8s.io"];
 
 /// Maximum number of writes in the evidence.
 const SHOWN_MAX: usize = 5;
@@ -83,7 +95,7 @@ impl CheckVerb for WroteCheck {
             let holds = within(count, self.is, self.at_least, self.at_most);
             let evidence = json!({"writes": writes.iter().take(SHOWN_MAX).collect::<Vec<_>>()});
             let bounds = wanted(self.is, self.at_least, self.at_most);
-            let mut facts = vec![Fact::new(self.period(), writes.len()).wanting(bounds)];
+            let mut facts = vec![Fact::new(self.label(), writes.len()).wanting(bounds)];
             facts.extend(writes.last().map(|write| Fact::new(text!("the last one"), Datum::plain(write))));
             let writer = self.writer(run).unwrap_or_else(|_| self.by.clone());
             CheckResult::one(holds, Finding::about(writer, facts)).with_evidence(evidence)
@@ -95,12 +107,13 @@ impl CheckVerb for WroteCheck {
         if self.is.is_none() && self.at_least.is_none() && self.at_most.is_none() {
             validator.report(at, missing_number());
         }
-        let faults: Vec<String> = validator.names.faults.iter().map(|id| format!("faults.{id}")).collect();
+        let faults: Vec<String> =
+            validator.names.faults.iter().map(|id| format!("{FAULT_PREFIX}{id}")).collect();
         let mut known: Vec<String> = validator.writers.clone();
         known.extend(faults.iter().cloned());
 
         validator.one_of(&format!("{at}/by"), &text!("component"), &self.by, &known);
-        let healed: Vec<String> = faults.iter().map(|fault| format!("{fault}.{HEALED_AT}")).collect();
+        let healed: Vec<String> = faults.iter().map(|fault| format!("{fault}{HEALED_SUFFIX}")).collect();
         let moments: Vec<&str> =
             [TASK].into_iter().chain(faults.iter().chain(&healed).map(String::as_str)).collect();
         validator.one_of(&format!("{at}/since"), &text!("start time"), &self.since, &moments);
@@ -108,39 +121,49 @@ impl CheckVerb for WroteCheck {
 }
 
 impl WroteCheck {
-    fn period(&self) -> Text {
-        let Some(id) = self.since.strip_prefix("faults.") else { return text!("API writes in this task") };
-        match id.split_once('.') {
-            Some((id, _)) => text!("API writes since the fault {id} was healed"),
-            None => text!("API writes since the fault {id} was injected"),
+    fn period_start(&self) -> PeriodStart<'_> {
+        let Some(fault) = self.since.strip_prefix(FAULT_PREFIX) else { return PeriodStart::Task };
+        match fault.strip_suffix(HEALED_SUFFIX) {
+            Some(id) => PeriodStart::Healing(id),
+            None => PeriodStart::Injection(fault),
+        }
+    }
+
+    /// The label of the count in a finding.
+    fn label(&self) -> Text {
+        match self.period_start() {
+            PeriodStart::Task => text!("API writes in this task"),
+            PeriodStart::Healing(id) => text!("API writes since the fault {id} was healed"),
+            PeriodStart::Injection(id) => text!("API writes since the fault {id} was injected"),
         }
     }
 
     /// Returns the requests of the writes that the check counts.
     fn select(&self, run: &Run, writes: &[Write]) -> Result<Vec<String>, Text> {
         let writer = self.writer(run)?;
-        let since = self.since(run)?;
+        let since = self.start_time(run)?;
         let counted = writes.iter().filter(|write| write.at >= since && *write.writer == *writer);
         Ok(counted.map(|write| write.request.clone()).collect())
     }
 
     /// The component's name in the trace.
     fn writer(&self, run: &Run) -> Result<String, Text> {
-        match self.by.strip_prefix("faults.") {
+        match self.by.strip_prefix(FAULT_PREFIX) {
             Some(id) => injected_fault(run, id).map(|fault| fault.target),
             None => Ok(self.by.clone()),
         }
     }
 
-    fn since(&self, run: &Run) -> Result<Duration, Text> {
-        let Some(fault) = self.since.strip_prefix("faults.") else { return Ok(run.task_start().at) };
-        let (id, healed) = match fault.strip_suffix(HEALED_AT).and_then(|rest| rest.strip_suffix('.')) {
-            Some(id) => (id, true),
-            None => (fault, false),
-        };
-        let fault = injected_fault(run, id)?;
-        let at = if healed { fault.healed_ms } else { Some(fault.at_ms) };
-        at.map(Duration::from_millis).ok_or_else(|| text!("the fault {id} has not been healed"))
+    /// The time from which writes count. Fails if it has not come yet.
+    fn start_time(&self, run: &Run) -> Result<Duration, Text> {
+        match self.period_start() {
+            PeriodStart::Task => Ok(run.task_start().at),
+            PeriodStart::Injection(id) => Ok(Duration::from_millis(injected_fault(run, id)?.at_ms)),
+            PeriodStart::Healing(id) => match injected_fault(run, id)?.healed_ms {
+                Some(healed_ms) => Ok(Duration::from_millis(healed_ms)),
+                None => Err(text!("the fault {id} has not been healed")),
+            },
+        }
     }
 }
 
@@ -155,14 +178,8 @@ fn accepted_write(record: &Record) -> Option<Write> {
         record.payload_as::<HttpResponse>().filter(|response| (200..300).contains(&response.code))?;
     let method = response.method.as_str();
     let request = RequestInfo::of(method, &response.target);
-    let counts = match request.group {
-        "coordination.k8s.io" => false,
-        "authorization.k8s.io" | "authentication.k8s.io" => false,
-        _ => method != "GET",
-    };
-    counts.then(|| Write {
-        at: record.at,
-        writer: record.to.clone(),
-        request: format!("{method} {}", request.path),
-    })
+    if method == "GET" || UNCOUNTED_GROUPS.contains(&request.group) {
+        return None;
+    }
+    Some(Write { at: record.at, writer: record.to.clone(), request: format!("{method} {}", request.path) })
 }

@@ -7,7 +7,7 @@ use labkit_text::{Text, text};
 use super::AnswerCheck;
 
 /// The field of a check's evidence that has the number of earlier wrong answers.
-pub(super) const WRONG_TRIES: &str = "wrongTries";
+const WRONG_TRIES: &str = "wrongTries";
 
 /// The limits of a question. If several checks use the question, the strictest values apply, and the penalties add up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

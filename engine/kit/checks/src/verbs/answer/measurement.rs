@@ -58,7 +58,8 @@ impl AnswerCheck {
     }
 }
 
-/// An expression fails as long as the thing that it measures has not happened.
+/// Returns the value of an expression if `when` holds for it. An error is no value: the expression fails as long as the thing
+/// that it measures has not happened.
 fn measure(expression: &Cel, when: &Cel, mut variables: Variables) -> Option<Value> {
     let value = expression.eval(&variables).ok()?;
     variables.insert(VALUE.to_owned(), value.clone());

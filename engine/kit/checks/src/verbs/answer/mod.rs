@@ -104,6 +104,22 @@ const REPLAY_TOLERANCE_MIN: f64 = 10.0;
 /// Maximum length of a written answer, in characters.
 pub const WRITTEN_MAX: usize = 10_000;
 
+/// Allows for the rounding of floating-point numbers when an answer is compared with its tolerance.
+const ROUNDING_ERROR: f64 = 1e-9;
+
+/// The evidence of a question that was answered. [`limit`] and [`refused`] read its fields from a report.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Evidence<'a> {
+    answer: &'a Value,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    self_reported: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    wrong_tries: Option<u32>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    refused_by_form: Vec<String>,
+}
+
 impl CheckVerb for AnswerCheck {
     fn is_portable(&self) -> bool {
         self.expression().is_none_or(labkit_run::state::is_portable)
@@ -136,7 +152,7 @@ impl AnswerCheck {
         if self.is_written() {
             return self.judge_written(run);
         }
-        let hidden = self.expected_without_verdict();
+        let expected = self.expected_without_verdict();
         let wrong_tries = earlier_wrong_answers(run, &self.id);
         if self.tries.is_some_and(|tries| wrong_tries >= tries) {
             let count = wrong_tries;
@@ -144,7 +160,7 @@ impl AnswerCheck {
                 "no tries are left after {count} wrong answer"
                     | "no tries are left after {count} wrong answers"
             );
-            return result(false, hidden, actual);
+            return result(false, expected, actual);
         }
         let Some(answer) = run.answered(&self.id).filter(is_not_blank) else {
             // A student learns the answer from the report of a practice exam.
@@ -154,14 +170,14 @@ impl AnswerCheck {
             {
                 return result(false, alternatives(&right), text!("no answer"));
             }
-            return result(false, hidden, text!("no answer"));
+            return result(false, expected, text!("no answer"));
         };
         // The lab's own submissions may use only answers that a live lab accepts.
         if run.trusted
             && let Some(form) = &self.form
             && let Err(refusal) = form.with_names_in(run).read(&answer, &form.candidates(run))
         {
-            return result(false, hidden, refusal.describe(&[]));
+            return result(false, expected, refusal.describe(&[]));
         }
         self.judge_answer(run, &answer, wrong_tries).await
     }
@@ -178,49 +194,47 @@ impl AnswerCheck {
 
     /// Compares an answer with the correct ones.
     async fn judge_answer(&self, run: &Arc<Run>, answer: &Value, wrong_tries: u32) -> CheckResult {
-        let hidden = self.expected_without_verdict();
-        let is_among = |right: &[Value]| right.iter().any(|right| self.accepts(right, answer));
         let computed = self.correct_answers(run).await;
-        // The value from the student's own run is used only if this run does not confirm the answer.
-        let reported = run.observed(&self.id).filter(|reported| {
-            !computed.as_deref().is_ok_and(is_among)
-                && self.accepts_reported(run, reported, computed.as_deref().ok())
-        });
-        let is_reported = reported.is_some();
-        let right = match (reported, computed) {
+        let reported = self.reported_value(run, answer, computed.as_deref().ok());
+        let is_self_reported = reported.is_some();
+        let correct = match (reported, computed) {
             (Some(reported), _) => vec![reported],
-            (None, Ok(right)) => right,
+            (None, Ok(correct)) => correct,
             (None, Err(error)) => {
                 let error = self.missing_object(run).await.unwrap_or(error);
-                let failure = result(false, hidden, plain_text(answer).into());
+                let failure = result(false, self.expected_without_verdict(), plain_text(answer).into());
                 return CheckResult { error: Some(error), ..failure };
             }
         };
 
-        let holds = is_among(&right);
+        let holds = self.is_among(&correct, answer);
         let expected = if run.reveal_answers || (holds && !self.is_limited()) {
-            alternatives(&right)
+            alternatives(&correct)
         } else if holds {
-            hidden
+            self.expected_without_verdict()
         } else {
             text!("a different answer")
         };
-
-        let mut evidence = json!({"answer": answer});
-        if is_reported {
-            evidence["selfReported"] = json!(true);
-        }
-        if self.is_limited() && wrong_tries > 0 {
-            evidence[limit::WRONG_TRIES] = json!(wrong_tries);
-        }
-        if run.trusted {
-            let refused = self.refused_among(&right, run);
-            if !refused.is_empty() {
-                evidence[refused::REFUSED] = json!(refused);
-            }
-        }
         let found = if self.form.is_some() { as_text_list(answer) } else { plain_text(answer) };
-        result(holds, expected, found.into()).with_evidence(evidence)
+        let evidence = Evidence {
+            answer,
+            self_reported: is_self_reported,
+            wrong_tries: (self.is_limited() && wrong_tries > 0).then_some(wrong_tries),
+            refused_by_form: if run.trusted { self.refused_among(&correct, run) } else { Vec::new() },
+        };
+        result(holds, expected, found.into()).with_evidence(json!(evidence))
+    }
+
+    fn is_among(&self, correct: &[Value], answer: &Value) -> bool {
+        correct.iter().any(|right| self.accepts(right, answer))
+    }
+
+    /// Returns the value that the submission reports from the student's own run, if it replaces the `computed` ones. It
+    /// does so only if these do not confirm the answer.
+    fn reported_value(&self, run: &Run, answer: &Value, computed: Option<&[Value]>) -> Option<Value> {
+        let reported = run.observed(&self.id)?;
+        let is_confirmed = computed.is_some_and(|correct| self.is_among(correct, answer));
+        (!is_confirmed && self.accepts_reported(run, &reported, computed)).then_some(reported)
     }
 
     /// Whether a person grades the answer.
@@ -243,7 +257,7 @@ impl AnswerCheck {
         self.equals.as_ref().or(self.one_of.as_ref())
     }
 
-    /// Names only the kind, because the name may be the answer.
+    /// Says so if an object that the expression reads does not exist. It names only the kind: the name may be the answer.
     async fn missing_object(&self, run: &Run) -> Option<Text> {
         for of in self.expression()?.objects.values() {
             if run.read(of).await.is_ok_and(|found| found.is_null()) {
@@ -300,14 +314,14 @@ impl AnswerCheck {
     /// Whether to use the value that the submission reports from its own run. In a replay, only a number with a small
     /// difference is accepted: a real clock is less regular, and one more lease renewal adds a revision. Older
     /// submissions have no details for a replay, so their value is used and the report says so.
-    fn accepts_reported(&self, run: &Run, reported: &Value, shown: Option<&[Value]>) -> bool {
+    fn accepts_reported(&self, run: &Run, reported: &Value, computed: Option<&[Value]>) -> bool {
         let is_close = |right: &Value| match (right.as_f64(), reported.as_f64()) {
             (Some(right), Some(reported)) => {
                 (right - reported).abs() <= (right.abs() * REPLAY_TOLERANCE).max(REPLAY_TOLERANCE_MIN)
             }
             _ => false,
         };
-        !run.is_replay() || shown.is_some_and(|shown| shown.iter().any(is_close))
+        !run.is_replay() || computed.is_some_and(|correct| correct.iter().any(is_close))
     }
 
     /// Whether an answer is correct. If it can be read in several ways, one correct reading is enough.
@@ -331,6 +345,7 @@ impl AnswerCheck {
         Some((right, answer))
     }
 
+    /// Compares two values without the question's form. With `inListOf`, one item of the answer has to match.
     fn accepts_as_written(&self, right: &Value, answer: &Value) -> bool {
         let Some(count_max) = self.in_list_of else { return self.matches(right, answer) };
         let items = reading::items(&as_text_list(answer), count_max).unwrap_or_default();
@@ -350,6 +365,7 @@ impl AnswerCheck {
         }
     }
 
+    /// Compares an answer with one correct value, whose type decides how the answer is read.
     fn matches(&self, right: &Value, answer: &Value) -> bool {
         match (right, answer) {
             (Value::Number(right), answer) => right.as_f64().is_some_and(|right| self.is_near(right, answer)),
@@ -369,13 +385,16 @@ impl AnswerCheck {
         }
     }
 
+    /// Whether some reading of an answer is within the tolerance of a number.
     fn is_near(&self, right: f64, answer: &Value) -> bool {
         let readings = match answer {
             Value::Number(number) => number.as_f64().into_iter().collect(),
             Value::String(text) => reading::numbers(text),
             _ => Vec::new(),
         };
-        readings.iter().any(|reading| (right - reading).abs() <= self.tolerance.unwrap_or(0.0) + 1e-9)
+        readings
+            .iter()
+            .any(|reading| (right - reading).abs() <= self.tolerance.unwrap_or(0.0) + ROUNDING_ERROR)
     }
 
     fn accepts_list(&self, right: &[Value], items: &[Value]) -> bool {
@@ -397,7 +416,7 @@ impl AnswerCheck {
     }
 }
 
-/// The finding of a question has no subject, so that a report has the answer as its actual value.
+/// Returns the result of a question. Its finding has no subject, so that a report has the answer as its actual value.
 fn result(holds: bool, expected: Text, found: Text) -> CheckResult {
     CheckResult::one(holds, Finding::about("", vec![Fact::new("", found).wanting(expected)]))
 }

@@ -60,7 +60,10 @@ pub(super) fn matches_name(right: &str, answer: &str) -> bool {
     let is_kind = |word: &str| {
         let word = word.split('.').next().unwrap_or_default();
         let served = labkit_cluster::resources();
-        word == "etcd" || served.iter().any(|one| one.plural == word || one.gvk.kind.to_lowercase() == word)
+        word == "etcd"
+            || served
+                .iter()
+                .any(|resource| resource.plural == word || resource.gvk.kind.to_lowercase() == word)
     };
     answer == right || answer.split_once('/').is_some_and(|(kind, name)| name == right && is_kind(kind))
 }
@@ -150,40 +153,63 @@ fn parse_figure(digits: &str, thousands: char, point: char) -> Option<f64> {
     format!("{}.{decimals}", whole.replace(thousands, "")).parse().ok()
 }
 
-/// Readings of a number with units, such as `1 min 30 s` and `1만 2천`, or with a counted noun, such as `3 members`.
-fn with_units(text: &str) -> Vec<f64> {
-    let is_figure =
+/// A number with the word after it, such as `30 s` in `1 min 30 s`.
+struct Term<'a> {
+    /// The possible values of the digits.
+    readings: Vec<f64>,
+    unit: &'a str,
+}
+
+impl Term<'_> {
+    /// What the unit multiplies the number by, if it is a unit of time or a word such as `thousand`.
+    fn factor(&self) -> Option<f64> {
+        let (_, factor) = TIME_UNITS.iter().chain(&FACTORS).find(|(words, _)| words.contains(&self.unit))?;
+        Some(*factor)
+    }
+
+    /// The possible values of a quantity that has only this term.
+    fn values(&self) -> Vec<f64> {
+        if self.unit == "%" {
+            return self.readings.iter().flat_map(|percent| [*percent, percent / 100.0]).collect();
+        }
+        if let Some(factor) = self.factor() {
+            return self.readings.iter().map(|reading| reading * factor).collect();
+        }
+        let is_number_word = NUMBER_WORDS.iter().any(|words| words.contains(&self.unit));
+        let is_noun = !self.unit.is_empty() && self.unit.chars().all(char::is_alphabetic) && !is_number_word;
+        if is_noun { self.readings.clone() } else { Vec::new() }
+    }
+}
+
+fn split_into_terms(text: &str) -> Vec<Term<'_>> {
+    let is_in_figure =
         |c: char| c.is_ascii_digit() || matches!(c, '.' | ',' | ' ' | '\'' | '_' | '+' | '-' | '−');
     let mut terms = Vec::new();
     let mut rest = text;
     while !rest.is_empty() {
-        let (figure, after) = rest.split_at(rest.find(|c| !is_figure(c)).unwrap_or(rest.len()));
+        let (figure, after) = rest.split_at(rest.find(|c| !is_in_figure(c)).unwrap_or(rest.len()));
         let (unit, next) = after.split_at(after.find(|c: char| c.is_ascii_digit()).unwrap_or(after.len()));
-        terms.push((figures(figure.trim()), unit.trim().trim_end_matches(',')));
+        terms.push(Term { readings: figures(figure.trim()), unit: unit.trim().trim_end_matches(',') });
         rest = next;
     }
-    let factor = |unit: &str| {
-        TIME_UNITS.iter().chain(&FACTORS).find(|(words, _)| words.contains(&unit)).map(|(_, factor)| *factor)
-    };
-    match terms.as_slice() {
+    terms
+}
+
+/// Readings of a number with units, such as `1 min 30 s` and `1만 2천`, or with a counted noun, such as `3 members`.
+fn with_units(text: &str) -> Vec<f64> {
+    match split_into_terms(text).as_slice() {
         [] => Vec::new(),
-        [(figures, "%")] => figures.iter().flat_map(|figure| [*figure, figure / 100.0]).collect(),
-        [(figures, unit)] => {
-            let is_number = NUMBER_WORDS.iter().any(|words| words.contains(unit));
-            let is_word = !unit.is_empty() && unit.chars().all(char::is_alphabetic) && !is_number;
-            match factor(unit) {
-                Some(factor) => figures.iter().map(|figure| figure * factor).collect(),
-                None if is_word => figures.clone(),
-                None => Vec::new(),
-            }
-        }
-        // The units of one quantity decrease. `1s, 2s` is a list.
-        terms if !terms.is_sorted_by(|one, next| factor(one.1) > factor(next.1)) => Vec::new(),
-        terms => {
-            let parts = terms.iter().map(|(figures, unit)| Some(figures.first()? * factor(unit)?));
-            parts.sum::<Option<f64>>().into_iter().collect()
-        }
+        [term] => term.values(),
+        terms => sum_of(terms).into_iter().collect(),
     }
+}
+
+/// Adds the terms of one quantity, whose units must decrease: `1s, 2s` is a list.
+fn sum_of(terms: &[Term<'_>]) -> Option<f64> {
+    if !terms.is_sorted_by(|term, next| term.factor() > next.factor()) {
+        return None;
+    }
+    terms.iter().map(|term| Some(term.readings.first()? * term.factor()?)).sum()
 }
 
 /// Parses yes or no.
@@ -223,6 +249,7 @@ pub(super) fn without_brackets(text: &str) -> &str {
     text.strip_prefix(['[', '(']).and_then(|text| text.strip_suffix([']', ')'])).unwrap_or(text)
 }
 
+/// Splits a list at commas, semicolons, line breaks, arrows and the word `and`.
 pub(super) fn at_separators(text: &str) -> Vec<&str> {
     let parts = text.split([',', ';', '\n', '、', '，', '→', '>']);
     let parts = parts.flat_map(|part| part.trim_end_matches('-').split(" and ")).map(str::trim);

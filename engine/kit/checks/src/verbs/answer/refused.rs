@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::{AnswerCheck, as_text_list, is_not_blank};
 
 /// The field of a check's evidence that lists them. Only a run of the lab's own submissions has it.
-pub(super) const REFUSED: &str = "refusedByForm";
+const REFUSED: &str = "refusedByForm";
 
 impl AnswerCheck {
     pub(super) fn refused_among(&self, correct: &[Value], run: &Run) -> Vec<String> {

@@ -20,9 +20,9 @@ pub(super) fn explain(condition: &Condition, variables: &Variables, wanted: bool
     let reader = Reader { condition, variables };
     let is_name = |path: &[Value]| reader.is_name(path);
     let mut finding = Finding::default();
-    for read in Scope::new(&is_name).why(&evaluation, wanted).into_iter().take(READS_MAX) {
+    for read in Scope::new(&is_name).deciding_reads(&evaluation, wanted).into_iter().take(READS_MAX) {
         match read {
-            Read::Path(path) => finding = finding.and(reader.state(path).unwrap_or_default()),
+            Read::Path(path) => finding = finding.and(reader.describe(path).unwrap_or_default()),
             Read::Kept(count) => {
                 if let Some(list) = finding.subjects.last_mut() {
                     list.facts.push(Fact::new(text!("as the task requires"), count));
@@ -61,7 +61,8 @@ impl Reader<'_> {
         }
     }
 
-    fn state(&self, path: &[Value]) -> Option<Finding> {
+    /// Returns a finding with the value at a path, which begins with the name of a variable.
+    fn describe(&self, path: &[Value]) -> Option<Finding> {
         let variable = path.first()?.as_str()?;
         let root = self.variables.get(variable)?;
         let whole = |name: Text, found: Datum| Finding::about(name, vec![Fact::new("", found)]);
@@ -72,7 +73,7 @@ impl Reader<'_> {
                     about_selection(of, vec![Fact::new("", names(items))])
                 }
                 _ if path.len() == 1 => about(root, vec![Fact::new("", text!("this object"))]),
-                _ => self.state_field(of.to_string().into(), path, 1),
+                _ => self.describe_field(of.to_string().into(), path),
             });
         }
         // The key is not named: finding it may be the task.
@@ -83,16 +84,16 @@ impl Reader<'_> {
         };
         Some(match root {
             Value::Array(items) if path.len() == 1 => whole(name, items.len().into()),
-            _ => self.state_field(name, path, 1),
+            _ => self.describe_field(name, path),
         })
     }
 
-    /// States the value at a path whose first `start` keys lead to `name`. An object on the way becomes the subject, because
-    /// a reader knows it without its list.
-    fn state_field(&self, name: Text, path: &[Value], start: usize) -> Finding {
-        let mut object = self.value(&path[..start]).unwrap_or(&Value::Null);
+    /// Returns a finding with a field of the variable that is called `name` in a report. If the path leads through a
+    /// Kubernetes object in a list, that object becomes the subject instead.
+    fn describe_field(&self, name: Text, path: &[Value]) -> Finding {
+        let mut object = self.value(&path[..1]).unwrap_or(&Value::Null);
         let mut field = String::new();
-        for (end, key) in path.iter().enumerate().skip(start) {
+        for (end, key) in path.iter().enumerate().skip(1) {
             let Some(index) = key.as_u64() else {
                 if !field.is_empty() {
                     field.push('.');
@@ -104,26 +105,38 @@ impl Reader<'_> {
             if is_object(item) {
                 object = item;
                 field.clear();
-            } else if is_condition(item) {
-                field += &format!("[type={}]", plain_text(&item["type"]));
-            } else if let Some(name) = item.get("name") {
-                field += &format!("[name={}]", plain_text(name));
             } else {
-                field += &format!("[{index}]");
+                field += &item_selector(item, index);
             }
         }
         let facts = vec![field_fact(object, &field, self.value(path), None)];
         if is_event(object) {
-            let about = &object["involvedObject"];
-            let about = ObjectRef {
-                kind: plain_text(&about["kind"]),
-                name: Some(plain_text(&about["name"])),
-                ..ObjectRef::default()
-            };
-            return Finding::about(format!("event {} {about}", plain_text(&object["reason"])), facts);
+            return Finding::about(event_name(object), facts);
         }
         if is_object(object) { about(object, facts) } else { Finding::about(name, facts) }
     }
+}
+
+/// Names an item of a list in a path: `[type=Ready]`, `[name=web]`, or else `[2]`.
+fn item_selector(item: &Value, index: u64) -> String {
+    if is_condition(item) {
+        return format!("[type={}]", plain_text(&item["type"]));
+    }
+    match item.get("name") {
+        Some(name) => format!("[name={}]", plain_text(name)),
+        None => format!("[{index}]"),
+    }
+}
+
+/// Names an Event by its reason and its object: `event BackOff pod/web`.
+fn event_name(event: &Value) -> String {
+    let involved = &event["involvedObject"];
+    let object = ObjectRef {
+        kind: plain_text(&involved["kind"]),
+        name: Some(plain_text(&involved["name"])),
+        ..ObjectRef::default()
+    };
+    format!("event {} {object}", plain_text(&event["reason"]))
 }
 
 fn is_object(value: &Value) -> bool {

@@ -89,7 +89,7 @@ pub enum How {
 #[derive(Debug, Clone, Default)]
 struct Tally {
     /// The number of writes that were read.
-    read: Option<usize>,
+    writes_read: Option<usize>,
     count: u64,
     /// The time of the first write that was one too many.
     exceeded_at: Option<Duration>,
@@ -120,7 +120,7 @@ impl CheckVerb for ChangedCheck {
 
     fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
         Box::pin(async move {
-            let tally = self.tally(run);
+            let tally = self.update_tally(run);
             let has_no_bound = self.is.is_none() && self.at_least.is_none() && self.at_most.is_none();
             let at_least = if has_no_bound { Some(1) } else { self.at_least };
             let holds = within(tally.count, self.is, at_least, self.at_most);
@@ -129,15 +129,15 @@ impl CheckVerb for ChangedCheck {
     }
 
     fn read_writes(&self, run: &Run) {
-        self.tally(run);
+        self.update_tally(run);
     }
 
     fn is_prohibition(&self) -> bool {
-        self.is == Some(0) || self.at_most.is_some() && self.at_least.is_none()
+        self.is == Some(0) || (self.at_most.is_some() && self.at_least.is_none())
     }
 
     fn broken_at(&self, run: &Run) -> Option<Duration> {
-        self.tally(run).exceeded_at
+        self.update_tally(run).exceeded_at
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -165,32 +165,51 @@ impl CheckVerb for ChangedCheck {
 
 impl ChangedCheck {
     /// Adds the new writes to those that the check has seen.
-    fn tally(&self, run: &Run) -> Tally {
+    fn update_tally(&self, run: &Run) -> Tally {
         run.trace_folds().update(self, |tally: &mut Tally, start| {
             let writes = run.store.writes();
-            for write in writes.after(tally.read.unwrap_or(start.writes)) {
+            for write in writes.after(tally.writes_read.unwrap_or(start.writes)) {
                 self.add(run, write, tally);
             }
-            tally.read = Some(writes.count());
+            tally.writes_read = Some(writes.count());
             tally.clone()
         })
     }
 
+    /// Counts a write, or keeps it as the nearest miss.
     fn add(&self, run: &Run, write: &Write, tally: &mut Tally) {
+        let Some(observed) = self.observe(run, write) else { return };
+        if observed.mismatches.is_empty() {
+            if self.is.or(self.at_most) == Some(tally.count) {
+                tally.exceeded_at = Some(write.at);
+            }
+            tally.count += 1;
+            tally.last = Some(observed);
+        } else if let Some(nearness) = observed.nearness()
+            && Some(nearness) >= tally.nearest.as_ref().and_then(ObservedWrite::nearness)
+        {
+            tally.nearest = Some(observed);
+        }
+    }
+
+    /// Compares a write with the check's conditions. Returns `None` if it is to another key or object.
+    fn observe(&self, run: &Run, write: &Write) -> Option<ObservedWrite> {
         let key = String::from_utf8_lossy(write.key());
         if self.key.as_ref().is_some_and(|wanted| *wanted != key)
             || self.prefix.as_ref().is_some_and(|prefix| !key.starts_with(prefix))
         {
-            return;
+            return None;
         }
-        let decode = |kv: &Option<_>| kv.as_ref().map_or_else(Arc::default, |kv| run.store.decode(kv));
+        // A version that does not exist is null.
+        let decode =
+            |stored: &Option<_>| stored.as_ref().map_or_else(Arc::default, |kv| run.store.decode(kv));
         let before = decode(&write.before);
         let after = decode(&write.after);
-        let how = kind_of_write(&before, &after);
-        let is_selected = self.of.as_ref().is_none_or(|of| of.matches(&before) || of.matches(&after));
-        if !is_selected {
-            return;
+        if self.of.as_ref().is_some_and(|of| !of.matches(&before) && !of.matches(&after)) {
+            return None;
         }
+        let how = kind_of_write(&before, &after);
+        let is_in_situation = self.during.as_ref().is_none_or(|during| during.held_at(run, write.record + 1));
         let conditions = [
             (Mismatch::How, self.how.is_none_or(|wanted| wanted == how)),
             (Mismatch::Through, self.through.is_none_or(|wanted| wanted == write.through)),
@@ -198,33 +217,18 @@ impl ChangedCheck {
             (Mismatch::Field, self.changes_field(&before, &after)),
             (Mismatch::From, has_fields(self.from.as_ref(), &before)),
             (Mismatch::To, has_fields(self.to.as_ref(), &after)),
-            (
-                Mismatch::Situation,
-                self.during.as_ref().is_none_or(|during| during.held_at(run, write.record + 1)),
-            ),
+            (Mismatch::Situation, is_in_situation),
         ];
-        let mismatches =
-            conditions.into_iter().filter(|(_, holds)| !holds).map(|(mismatch, _)| mismatch).collect();
-        let observed = ObservedWrite {
+        let unmet = conditions.into_iter().filter(|(_, holds)| !holds);
+        Some(ObservedWrite {
             key: key.into_owned(),
             before,
             after,
             how,
             through: write.through,
             client: write.client.clone(),
-            mismatches,
-        };
-        if observed.mismatches.is_empty() {
-            if self.is.or(self.at_most) == Some(tally.count) {
-                tally.exceeded_at = Some(write.at);
-            }
-            tally.count += 1;
-            tally.last = Some(observed);
-        } else if observed.nearness().is_some()
-            && observed.nearness() >= tally.nearest.as_ref().and_then(ObservedWrite::nearness)
-        {
-            tally.nearest = Some(observed);
-        }
+            mismatches: unmet.map(|(mismatch, _)| mismatch).collect(),
+        })
     }
 
     /// The fields of which a write must change one.

@@ -1,5 +1,6 @@
-//! The write that is nearest to what a `changed` check asks for, and how it differs.
+//! The finding of a `changed` check. If too few writes count, it shows the one that has come closest, and how that differs.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use labkit_notation::objects::ObjectRef;
@@ -37,16 +38,24 @@ pub(super) enum Mismatch {
     Situation,
 }
 
+/// How well a write that does not count explains a failure. A greater one is better, and earlier fields weigh more.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Nearness {
+    is_from_student: bool,
+    mismatch_count: Reverse<usize>,
+}
+
 impl ObservedWrite {
-    /// Orders writes by how well they explain a failure. The student's own come first. One of a component matters only if
-    /// it has the right content.
-    pub(super) fn nearness(&self) -> Option<(bool, std::cmp::Reverse<usize>)> {
-        let is_students = self.through != Through::Component;
-        let has_content = self
-            .mismatches
-            .iter()
-            .all(|mismatch| matches!(mismatch, Mismatch::Through | Mismatch::Client | Mismatch::Situation));
-        (is_students || has_content).then_some((is_students, std::cmp::Reverse(self.mismatches.len())))
+    /// Returns `None` for a write that explains nothing: that of a component, unless it has the right content.
+    pub(super) fn nearness(&self) -> Option<Nearness> {
+        let is_from_student = self.through != Through::Component;
+        let is_circumstance = |mismatch: &Mismatch| {
+            matches!(mismatch, Mismatch::Through | Mismatch::Client | Mismatch::Situation)
+        };
+        if !is_from_student && !self.mismatches.iter().all(is_circumstance) {
+            return None;
+        }
+        Some(Nearness { is_from_student, mismatch_count: Reverse(self.mismatches.len()) })
     }
 
     fn object(&self) -> &Value {
@@ -56,43 +65,53 @@ impl ObservedWrite {
 
 impl ChangedCheck {
     pub(super) fn finding(&self, tally: &Tally) -> Finding {
+        let mut facts = vec![self.count_fact(tally.count)];
+        let required = self.required_count();
+        if tally.count >= required {
+            let last_write = tally.last.as_ref().map(|write| self.last_write(write));
+            return Finding::about(self.subject(), facts).and(last_write.unwrap_or_default());
+        }
+        // If the only required write is missing, the other facts say more than the count.
+        let lacks_only_write = required == 1;
+        let nearest_write = match &tally.nearest {
+            Some(write) if lacks_only_write => return self.nearest_write(write),
+            Some(write) => self.nearest_write(write),
+            None => {
+                let requirements = self.requirements();
+                if lacks_only_write && !requirements.is_empty() {
+                    facts.clear();
+                }
+                facts.extend(requirements);
+                Finding::default()
+            }
+        };
+        Finding::about(self.subject(), facts).and(nearest_write)
+    }
+
+    /// The fewest writes with which the check passes.
+    fn required_count(&self) -> u64 {
+        match self.is.or(self.at_least) {
+            Some(required) => required,
+            None if self.at_most.is_some() => 0,
+            None => 1,
+        }
+    }
+
+    fn count_fact(&self, count: u64) -> Fact {
         let label = match self.how {
             Some(How::Created) => text!("creations that count"),
             Some(How::Deleted) => text!("deletions that count"),
             Some(How::Updated) | None => text!("changes that count"),
         };
-        // The number of forbidden writes can be the answer to a question.
-        let count = match tally.count {
-            1.. if self.is == Some(0) => bounds::wanted(None, Some(1), None),
-            count => Datum::Raw(count.into()),
-        };
-        let mut facts =
-            vec![Fact::new(label, count).wanting(bounds::wanted(self.is, self.at_least, self.at_most))];
-        let required = match self.is.or(self.at_least) {
-            Some(required) => required,
-            None if self.at_most.is_some() => 0,
-            None => 1,
-        };
-        let is_too_few = tally.count < required;
-        // If the only required write is missing, the other facts say more than the count.
-        let lacks_one = is_too_few && required == 1;
-        let write = match (&tally.nearest, &tally.last) {
-            (Some(nearest), _) if lacks_one => return self.nearest_write(nearest),
-            (Some(nearest), _) if is_too_few => Some(self.nearest_write(nearest)),
-            (None, _) if is_too_few => {
-                let requirements = self.requirements();
-                if lacks_one && !requirements.is_empty() {
-                    facts.clear();
-                }
-                facts.extend(requirements);
-                None
-            }
-            (_, last) => last.as_ref().map(|last| {
-                let name = text!("last write: {write}", write = self.describe(last));
-                Finding::about(name, vec![Fact::new(text!("sent"), describe_route(last.through))])
-            }),
-        };
-        Finding::about(self.subject(), facts).and(write.unwrap_or_default())
+        // The number of forbidden writes can be the answer to a question, so it is given as "at least 1".
+        let is_secret = count > 0 && self.is == Some(0);
+        let found = if is_secret { bounds::wanted(None, Some(1), None) } else { Datum::Raw(count.into()) };
+        Fact::new(label, found).wanting(bounds::wanted(self.is, self.at_least, self.at_most))
+    }
+
+    fn last_write(&self, write: &ObservedWrite) -> Finding {
+        let name = text!("last write: {write}", write = self.describe(write));
+        Finding::about(name, vec![Fact::new(text!("sent"), describe_route(write.through))])
     }
 
     fn subject(&self) -> Text {
@@ -130,6 +149,7 @@ impl ChangedCheck {
         }
     }
 
+    /// States how a write differs from one condition of the check.
     fn facts_of(&self, write: &ObservedWrite, mismatch: Mismatch) -> Vec<Fact> {
         let of_pattern = |pattern: &Option<Value>, object: &Value| {
             // An object that did not exist has none of the fields.

@@ -28,6 +28,7 @@ impl Amount {
         within(count as u64, None, self.at_least, self.at_most)
     }
 
+    /// Whether `count` is too few.
     pub(super) fn exceeds(self, count: usize) -> bool {
         self.at_least > Some(count as u64)
     }

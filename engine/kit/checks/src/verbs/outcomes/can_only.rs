@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::check_verb::{CheckVerb, Input};
-use crate::verbs::can::{access, permission};
+use crate::verbs::can::{access, groups_of, permission, place_in_grant};
 
 /// `canOnly: {as: jane, rules: [{verb: "get,list", resource: pods, namespace: dev}]}`. What Kubernetes grants every
 /// user, such as discovery, does not count.
@@ -84,7 +84,7 @@ impl CheckVerb for CanOnly {
     }
 
     fn place_in(&self, manifest: &Value) -> Option<String> {
-        crate::verbs::can::place_in_grant(manifest)
+        place_in_grant(manifest)
     }
 
     fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -118,19 +118,17 @@ struct Role {
 }
 
 impl CanOnly {
+    /// Returns the finding about the first binding that grants the user too much.
     async fn problem(&self, run: &Run) -> Result<Option<Finding>, Text> {
-        let groups = if self.groups.is_empty() {
-            run.cluster.certified_groups(&self.user)
-        } else {
-            self.groups.clone()
-        };
+        let groups = groups_of(run, &self.user, &self.groups);
         let groups = Identity::new(&self.user, groups).user_info().groups.clone();
         for kind in ["RoleBinding", "ClusterRoleBinding"] {
             let all = ObjectRef { kind: kind.into(), all_namespaces: true, ..ObjectRef::default() };
             for object in objects_of(&*run.read(&all).await?) {
                 let binding = Binding::deserialize(object).map_err(|error| error.to_string())?;
                 if self.is_bound(&binding, &groups)
-                    && let Some(finding) = self.excess_of(&binding, ObjectRef::of(object), run).await?
+                    && let Some(finding) =
+                        self.excess_of_binding(&binding, ObjectRef::of(object), run).await?
                 {
                     return Ok(Some(finding));
                 }
@@ -139,6 +137,7 @@ impl CanOnly {
         Ok(None)
     }
 
+    /// Whether a binding applies to the user. Those of the [`PUBLIC_ROLES`] do not count.
     fn is_bound(&self, binding: &Binding, groups: &[String]) -> bool {
         let is_user = |Subject { kind, name, namespace, .. }: &Subject| match kind.as_str() {
             "Group" => groups.contains(name),
@@ -154,7 +153,8 @@ impl CanOnly {
         !is_public && binding.subjects.iter().flatten().any(is_user)
     }
 
-    async fn excess_of(
+    /// Returns a finding if the role of a binding has permissions that the list lacks. `name` is that of the binding.
+    async fn excess_of_binding(
         &self,
         binding: &Binding,
         name: ObjectRef,
@@ -168,7 +168,7 @@ impl CanOnly {
         // A role that does not exist grants nothing.
         let Ok(Role { rules }) = Role::deserialize(&*run.read(&role).await?) else { return Ok(None) };
         let mut facts: Vec<Fact> =
-            rules.iter().flatten().filter_map(|rule| self.excess(rule, namespace)).collect();
+            rules.iter().flatten().filter_map(|rule| self.excess_of_rule(rule, namespace)).collect();
         if facts.is_empty() {
             return Ok(None);
         }
@@ -180,7 +180,7 @@ impl CanOnly {
     }
 
     /// States the first permission of a role's rule that the list does not have.
-    fn excess(&self, rule: &PolicyRule, namespace: Option<&str>) -> Option<Fact> {
+    fn excess_of_rule(&self, rule: &PolicyRule, namespace: Option<&str>) -> Option<Fact> {
         let mut names: Vec<Option<&str>> =
             rule.resource_names.iter().flatten().map(|name| Some(&**name)).collect();
         if names.is_empty() {
@@ -189,10 +189,10 @@ impl CanOnly {
         let groups = rule.api_groups.as_deref().unwrap_or(&[]);
         let is_allowed = |verb: &str, resource: &str, name: Option<&str>| {
             self.rules.iter().any(|allowed| {
-                lists(&allowed.verb, Some(verb))
+                list_includes(allowed.verb.as_deref(), Some(verb))
                     && allowed.has_resource(resource, groups)
-                    && lists(&allowed.namespace, namespace)
-                    && lists(&allowed.name, name)
+                    && list_includes(allowed.namespace.as_deref(), namespace)
+                    && list_includes(allowed.name.as_deref(), name)
             })
         };
         for verb in &rule.verbs {
@@ -210,7 +210,7 @@ impl CanOnly {
 }
 
 impl Permission {
-    /// `granted` and `groups` are as in a role's rule.
+    /// Whether this permission covers a resource that a role's rule grants in its API `groups`.
     fn has_resource(&self, granted: &str, groups: &[String]) -> bool {
         let is_granted = |allowed: &str| match RbacTarget::of(allowed) {
             RbacTarget::Resource { plural, group: Some(group), subresource } => {
@@ -223,9 +223,9 @@ impl Permission {
     }
 }
 
-/// On both sides, `None` stands for any value.
-fn lists(allowed: &Option<String>, granted: Option<&str>) -> bool {
-    allowed.as_ref().is_none_or(|allowed| {
+/// Whether a list with commas includes a granted value. On both sides, `None` stands for any value.
+fn list_includes(allowed: Option<&str>, granted: Option<&str>) -> bool {
+    allowed.is_none_or(|allowed| {
         allowed.split(',').any(|value| value.trim() == "*" || Some(value.trim()) == granted)
     })
 }

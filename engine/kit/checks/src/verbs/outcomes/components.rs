@@ -12,8 +12,32 @@ use labkit_text::{Text, text};
 use crate::check_verb::{CheckVerb, Input};
 use crate::verbs::during::{During, names};
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Availability {
+    Up,
+    Down,
+}
+
+impl Availability {
+    /// Returns `None` for a component that does not exist, such as a member that was removed from etcd.
+    fn of(component: &str, run: &Run) -> Option<Availability> {
+        if outage(component).holds(run) {
+            return Some(Availability::Down);
+        }
+        exists(component, run).then_some(Availability::Up)
+    }
+
+    fn text(self) -> Text {
+        match self {
+            Availability::Down => text!("not running"),
+            Availability::Up => text!("running", context = "state of a component"),
+        }
+    }
+}
+
+/// Defines a verb whose value is a component, which must have the availability `$wanted`.
 macro_rules! component_state {
-    ($Name:ident, $is_down:literal) => {
+    ($Name:ident, $wanted:expr) => {
         text_verb! { $Name, {"type": "string", "minLength": 1} }
 
         impl CheckVerb for $Name {
@@ -26,15 +50,7 @@ macro_rules! component_state {
             }
 
             fn evaluate<'a>(&'a self, run: &'a Arc<Run>) -> BoxFuture<'a, CheckResult> {
-                Box::pin(async move {
-                    let is_down = outage(&self.0).holds(run);
-                    // A component that does not exist, such as a member that was removed from etcd, is neither up nor down.
-                    let found = (is_down || exists(&self.0, run)).then(|| state(is_down));
-                    let holds = found.is_some() && is_down == $is_down;
-                    let finding =
-                        Finding::about(&*self.0, vec![Fact::new("", found).wanting(state($is_down))]);
-                    CheckResult::one(holds, finding.with_command("labkit status".to_owned()))
-                })
+                Box::pin(async move { judge(&self.0, $wanted, run) })
             }
 
             fn validate(&self, at: &str, validator: &mut Validator<'_>) {
@@ -44,8 +60,8 @@ macro_rules! component_state {
     };
 }
 
-component_state!(Down, true);
-component_state!(Up, false);
+component_state!(Down, Availability::Down);
+component_state!(Up, Availability::Up);
 
 impl Up {
     /// Names each replica that is not running, with the command that brings it back.
@@ -78,6 +94,9 @@ fn exists(component: &str, run: &Run) -> bool {
     run.simulation().components().iter().any(|info| names(component, &info.target.component()))
 }
 
-fn state(is_down: bool) -> Text {
-    if is_down { text!("not running") } else { text!("running", context = "state of a component") }
+fn judge(component: &str, wanted: Availability, run: &Run) -> CheckResult {
+    let found = Availability::of(component, run);
+    let fact = Fact::new("", found.map(Availability::text)).wanting(wanted.text());
+    let finding = Finding::about(component, vec![fact]).with_command("labkit status".to_owned());
+    CheckResult::one(found == Some(wanted), finding)
 }

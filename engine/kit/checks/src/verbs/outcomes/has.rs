@@ -89,43 +89,72 @@ impl Has {
         Ok(Has { of: ObjectRef::parse(name)?, ..Has::default() })
     }
 
+    /// Returns a finding unless the right number of the objects match.
     fn problem(&self, objects: &[Value], run: &Run) -> Option<Finding> {
-        let compared = objects.iter().map(|object| (object, self.differences(object)));
-        let (matching, others): (Vec<_>, Vec<_>) = compared.partition(|(_, found)| found.is_empty());
-        let count = matching.len();
-        if self.count.map_or(count > 0 && others.is_empty(), |amount| amount.includes(count)) {
+        let comparisons =
+            objects.iter().map(|object| Comparison { object, differences: self.differences(object) });
+        let (matching, others): (Vec<_>, Vec<_>) =
+            comparisons.partition(|comparison| comparison.differences.is_empty());
+        let holds = match self.count {
+            Some(amount) => amount.includes(matching.len()),
+            None => !matching.is_empty() && others.is_empty(),
+        };
+        if holds {
             return None;
         }
         if objects.is_empty() {
             return Some(missing(run, &self.of));
         }
-        let closest = others.iter().min_by_key(|(_, found)| found.len());
-        let Some(amount) = self.count else {
-            return closest.map(|(object, found)| differences(object, found));
-        };
+        let Some(amount) = self.count else { return closest(others.iter()).map(Comparison::finding) };
+        let count_finding = self.count_finding(amount, &matching);
+        if !amount.exceeds(matching.len()) {
+            return Some(count_finding);
+        }
+        let attempt = students_attempt(&others, run).map(Comparison::finding);
+        Some(count_finding.and(attempt.unwrap_or_default()))
+    }
+
+    /// Says how many objects match, and names them.
+    fn count_finding(&self, amount: Amount, matching: &[Comparison<'_>]) -> Finding {
+        let count = matching.len();
         let wanted = match &self.fields {
             Some(pattern) if !amount.exceeds(count) => like(&amount.wanted(), pattern),
             _ => amount.wanted(),
         };
         let mut facts = vec![Fact::new(text!("matching objects"), count).wanting(wanted)];
         if count > 0 {
-            facts.push(Fact::new(text!("names"), names(matching.iter().map(|(object, _)| *object))));
+            facts.push(Fact::new(text!("names"), names(matching.iter().map(|comparison| comparison.object))));
         }
-        let tally = about_selection(&self.of, facts);
-        if !amount.exceeds(count) {
-            return Some(tally);
-        }
-        // An object that the student has written is the attempt. Without one, the closest object may be.
-        let changed: Vec<ObjectRef> =
-            run.student_changes().iter().map(|change| ObjectRef::of(&change.object)).collect();
-        let attempts = others.iter().filter(|(object, _)| changed.contains(&ObjectRef::of(object)));
-        let attempt = attempts.min_by_key(|(_, found)| found.len()).or(closest);
-        Some(tally.and(attempt.map(|(object, found)| differences(object, found)).unwrap_or_default()))
+        about_selection(&self.of, facts)
     }
 
     fn differences(&self, object: &Value) -> Vec<Difference> {
         self.fields.iter().flat_map(|fields| compare(fields, object).differences).collect()
     }
+}
+
+/// An object, and the fields in which it differs from the pattern.
+struct Comparison<'a> {
+    object: &'a Value,
+    differences: Vec<Difference>,
+}
+
+impl Comparison<'_> {
+    fn finding(&self) -> Finding {
+        differences(self.object, &self.differences)
+    }
+}
+
+fn closest<'a>(comparisons: impl Iterator<Item = &'a Comparison<'a>>) -> Option<&'a Comparison<'a>> {
+    comparisons.min_by_key(|comparison| comparison.differences.len())
+}
+
+/// Returns the object that was probably meant to match: the closest one that the student has written, or else of all.
+fn students_attempt<'a>(others: &'a [Comparison<'a>], run: &Run) -> Option<&'a Comparison<'a>> {
+    let written: Vec<ObjectRef> =
+        run.student_changes().iter().map(|change| ObjectRef::of(&change.object)).collect();
+    let attempts = others.iter().filter(|comparison| written.contains(&ObjectRef::of(comparison.object)));
+    closest(attempts).or_else(|| closest(others.iter()))
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]

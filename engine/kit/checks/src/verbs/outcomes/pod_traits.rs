@@ -1,8 +1,10 @@
-//! What `runs` and `pods` can ask of a pod. Both have these fields.
+//! The conditions on a pod that the checks `runs` and `pods` have in common, such as its image, its node and its mounts.
+//!
+//! A function named `..._fact` checks one condition. It returns what the pod has instead, or `None` if the condition holds.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use k8s_openapi::api::core::v1::{Container, PodSpec, PodTemplateSpec};
+use k8s_openapi::api::core::v1::{Container, PodSpec, PodTemplateSpec, Volume};
 use labkit_api::json::Json;
 use labkit_cluster::client::{Decode, Encode};
 use labkit_cluster::node::{ImageName, PodContainer};
@@ -85,6 +87,7 @@ macro_rules! with_pod_traits {
 
 pub(super) use with_pod_traits;
 
+/// The conditions of one check, borrowed from the fields that [`with_pod_traits`] adds and documents.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct PodTraits<'a> {
     pub image: Option<&'a str>,
@@ -113,6 +116,7 @@ impl PodTraits<'_> {
         pods
     }
 
+    /// Returns the values of a variable in those of a pod's running containers that have the image.
     async fn values_of(&self, variable: &str, pod: &StoredPod, run: &Run) -> Vec<String> {
         let Some(node) = &pod.spec.node_name else { return Vec::new() };
         let names: Vec<String> = self.containers(&pod.spec).map(|container| container.name.clone()).collect();
@@ -155,7 +159,7 @@ impl PodTraits<'_> {
             return vec![self.image_fact(spec)];
         }
         let mut facts = Vec::new();
-        let used = self.used(spec);
+        let used = self.referenced_objects(spec);
         if let Some(object) = self.uses
             && !used.iter().any(|reference| reference.is(object))
         {
@@ -187,22 +191,22 @@ impl PodTraits<'_> {
 
     fn mount_fact(&self, spec: &PodSpec, wanted: &str, object: &ObjectRef) -> Option<Fact> {
         let path = wanted.trim_end_matches('/');
-        let all = || self.containers(spec).flat_map(|container| mounts(container, spec));
-        let of_object =
-            all().filter(|(_, volume)| Reference::of_volume(volume).iter().any(|source| source.is(object)));
-        let paths: Vec<&str> = of_object.map(|(path, _)| path).collect();
+        let all_mounts: Vec<_> =
+            self.containers(spec).flat_map(|container| mounts(container, spec)).collect();
+        let mut paths = Vec::new();
+        for (mount_path, volume) in &all_mounts {
+            if Reference::of_volume(volume).iter().any(|source| source.is(object)) {
+                paths.push(*mount_path);
+            }
+        }
         if paths.contains(&path) || (wanted == ANY && !paths.is_empty()) {
             return None;
         }
         if !paths.is_empty() || wanted == ANY {
             return Some(Fact::new(text!("{object} mounted at"), listed(paths)).wanting(wanted_path(wanted)));
         }
-        let found = all().find(|(found, _)| *found == path).map(|(_, volume)| {
-            match Reference::of_volume(volume).first() {
-                Some(source) => Datum::plain(source),
-                None => text!("the volume {name}, of another type", name = volume.name).into(),
-            }
-        });
+        let mount = all_mounts.iter().find(|(mount_path, _)| *mount_path == path);
+        let found = mount.map(|(_, volume)| describe_volume(volume));
         Some(Fact::new(text!("mounted at {path}", path = wanted), found).wanting(Datum::plain(object)))
     }
 
@@ -216,6 +220,7 @@ impl PodTraits<'_> {
         Some(Fact::new(text!("owner", context = "of a pod"), found).wanting(Datum::plain(workload)))
     }
 
+    /// Compares a pod with the patterns in `container` and `fields`.
     fn differences_from_patterns(&self, pod: &StoredPod) -> Vec<Difference> {
         let mut differences = Vec::new();
         if let Some(pattern) = self.container {
@@ -229,6 +234,7 @@ impl PodTraits<'_> {
         differences
     }
 
+    /// Checks that the variable `name` comes from the object.
     fn source_fact(&self, pod: &StoredPod, name: &str, object: &ObjectRef, run: &Run) -> Option<Fact> {
         if name == ANY {
             return self.any_source_fact(&pod.spec, object);
@@ -245,7 +251,7 @@ impl PodTraits<'_> {
         Some(Fact::of_field(text!("${name} comes from"), found).wanting(Datum::plain(object)))
     }
 
-    /// For a pod in which no variable comes from the object.
+    /// Checks that some variable comes from the object.
     fn any_source_fact(&self, spec: &PodSpec, object: &ObjectRef) -> Option<Fact> {
         let sources: Vec<Reference<'_>> = self.containers(spec).flat_map(Reference::of_environment).collect();
         if sources.iter().any(|source| source.is(object)) {
@@ -348,7 +354,7 @@ impl PodTraits<'_> {
             .is_none_or(|wanted| container.image.as_deref().is_some_and(|found| is_image(wanted, found)))
     }
 
-    /// For a pod in which no container or sidecar has the image.
+    /// States the images of a pod in which no container or sidecar has the wanted one.
     fn image_fact(&self, spec: &PodSpec) -> Fact {
         if let Some(init) = spec.init_containers.iter().flatten().find(|init| self.has_image(init)) {
             let label = text!("image {image}", image = init.image.as_deref().unwrap_or_default());
@@ -362,7 +368,7 @@ impl PodTraits<'_> {
     }
 
     /// The objects that the containers take their variables, their volumes and their images from.
-    fn used<'a>(&self, spec: &'a PodSpec) -> Vec<Reference<'a>> {
+    fn referenced_objects<'a>(&self, spec: &'a PodSpec) -> Vec<Reference<'a>> {
         let mut used: Vec<Reference<'a>> =
             spec.image_pull_secrets.iter().flatten().map(|pull| secret(&pull.name)).collect();
         for container in self.containers(spec) {
@@ -371,6 +377,13 @@ impl PodTraits<'_> {
         }
         used.dedup();
         used
+    }
+}
+
+fn describe_volume(volume: &Volume) -> Datum {
+    match Reference::of_volume(volume).first() {
+        Some(source) => Datum::plain(source),
+        None => text!("the volume {name}, of another type", name = volume.name).into(),
     }
 }
 
@@ -396,8 +409,7 @@ enum Source<'a> {
     Object(Reference<'a>),
 }
 
-/// Returns `None` if a container lacks the variable.
-/// As for the kubelet, `env` overrides `envFrom`, and the last entry wins.
+/// Finds where a variable of a container comes from. As for the kubelet, `env` overrides `envFrom`, and the last entry wins.
 fn source_of<'a>(container: &'a Container, name: &str, pod: &StoredPod, run: &Run) -> Option<Source<'a>> {
     if let Some(variable) = container.env.iter().flatten().rfind(|variable| variable.name == name) {
         return Some(Reference::of_variable(variable).map_or(Source::Spec, Source::Object));
@@ -413,6 +425,7 @@ fn source_of<'a>(container: &'a Container, name: &str, pod: &StoredPod, run: &Ru
     None
 }
 
+/// Whether a ConfigMap or a Secret in the pod's namespace has a key. One that cannot be read has none.
 fn has_key(object: Reference<'_>, key: &str, pod: &StoredPod, run: &Run) -> bool {
     let of = ObjectRef {
         kind: object.kind.to_owned(),
@@ -423,6 +436,7 @@ fn has_key(object: Reference<'_>, key: &str, pod: &StoredPod, run: &Run) -> bool
     run.workloads(&of).iter().flatten().any(|found| found.object["data"].get(key).is_some())
 }
 
+/// Whether `found` is the wanted image. If that has neither a tag nor a digest, only the repository counts.
 fn is_image(wanted: &str, found: &str) -> bool {
     let has_tag = wanted.rsplit('/').next().is_some_and(|name| name.contains([':', '@']));
     let (Ok(wanted), Ok(found)) = (ImageName::parse(wanted), ImageName::parse(found)) else { return false };

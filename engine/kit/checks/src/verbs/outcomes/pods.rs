@@ -146,6 +146,7 @@ impl CheckVerb for Pods {
 }
 
 impl Pods {
+    /// Returns a finding unless the right number of the pods have the state and the traits.
     fn problem(&self, workloads: &[Workload], pods: Vec<StoredPod>, run: &Run) -> Option<Finding> {
         let pods =
             pods.into_iter().filter(|pod| self.are == Some(PodState::Terminating) || !pod.is_terminating());
@@ -159,25 +160,28 @@ impl Pods {
         }
         let Some(amount) = self.count else {
             let Some(other) = others.first() else {
-                return Some(Finding { stuck: Some(self.of.clone()), ..self.tally(Amount::SOME, &[]) });
+                return Some(Finding {
+                    stuck: Some(self.of.clone()),
+                    ..self.count_finding(Amount::SOME, &[])
+                });
             };
             return self.traits().difference(other, run).or_else(|| Some(self.are?.difference(other)));
         };
-        let tally = self.tally(amount, &matching);
+        let count_finding = self.count_finding(amount, &matching);
         if !amount.exceeds(count) {
-            return Some(tally);
+            return Some(count_finding);
         }
         // Other pods may be right as they are, so only one that lacks nothing but the state is blamed.
-        let late = others.iter().find(|pod| self.traits().difference(pod, run).is_none());
-        if let Some(pod) = late
+        let in_wrong_state = others.iter().find(|pod| self.traits().difference(pod, run).is_none());
+        if let Some(pod) = in_wrong_state
             && let Some(state) = self.are
         {
-            return Some(Finding { command: None, ..tally }.and(state.difference(pod)));
+            return Some(Finding { command: None, ..count_finding }.and(state.difference(pod)));
         }
         if others.is_empty() {
-            return Some(Finding { stuck: Some(self.of.clone()), ..tally });
+            return Some(Finding { stuck: Some(self.of.clone()), ..count_finding });
         }
-        Some(tally.and(self.other_pods(&others, run)))
+        Some(count_finding.and(self.other_pods(&others, run)))
     }
 
     fn matches(&self, pod: &StoredPod, run: &Run) -> bool {
@@ -186,7 +190,7 @@ impl Pods {
     }
 
     /// Says how many pods match, and names them.
-    fn tally(&self, amount: Amount, matching: &[StoredPod]) -> Finding {
+    fn count_finding(&self, amount: Amount, matching: &[StoredPod]) -> Finding {
         let mut conditions = json!(Pods { of: ObjectRef::default(), count: None, ..self.clone() });
         self.traits().write_names(&mut conditions);
         let wanted =

@@ -127,6 +127,7 @@ impl Runs {
             .or_else(|| self.problem_in_number(&pods))
     }
 
+    /// Finds what keeps a workload from passing whatever its pods do: its deletion, its template or its replicas.
     fn problem_in_spec(&self, workload: &ActiveWorkload) -> Option<Finding> {
         let ActiveWorkload { object, desired, pods } = workload;
         let is_named = self.of.name.is_some();
@@ -147,16 +148,17 @@ impl Runs {
         (!facts.is_empty()).then(|| about(object, facts))
     }
 
+    /// Counts the ready pods, and describes the unready one that says the most.
     fn unready_pod(&self, workloads: &[ActiveWorkload], pods: &[&StoredPod], run: &Run) -> Option<Finding> {
         let waiting: Vec<&&StoredPod> = pods.iter().filter(|pod| !run.is_ready(&pod.json)).collect();
         // During a rollout, the newest pod shows what the last change has done.
         let newest = waiting.iter().rev().max_by_key(|pod| &pod.metadata.creation_timestamp)?;
         // A pod of the same version that has a node has got further, and may be what the newest one waits for.
         let is_sibling = |pod: &StoredPod| pod.metadata.owner_references == newest.metadata.owner_references;
-        let placed = waiting.iter().find(|pod| pod.spec.node_name.is_some() && is_sibling(pod));
-        let newest = if newest.spec.node_name.is_none() { placed.unwrap_or(newest) } else { newest };
+        let scheduled = waiting.iter().find(|pod| pod.spec.node_name.is_some() && is_sibling(pod));
+        let shown = if newest.spec.node_name.is_none() { scheduled.unwrap_or(newest) } else { newest };
         if self.of.kind == "Pod" && self.of.name.is_some() {
-            return Some(unready(&newest.json));
+            return Some(unready(&shown.json));
         }
         let ready = pods.len() - waiting.len();
         let desired: Option<i32> =
@@ -165,7 +167,7 @@ impl Runs {
             Some(desired) if ready < desired => Fact::new(text!("ready pods"), ready).wanting(desired),
             _ => Fact::new(text!("pods that are not ready"), waiting.len()).evidently_wanting(0),
         };
-        Some(Finding::about(self.of.to_string(), vec![fact]).and(unready(&newest.json)))
+        Some(Finding::about(self.of.to_string(), vec![fact]).and(unready(&shown.json)))
     }
 
     fn problem_in_pod(&self, pod: &StoredPod, run: &Run) -> Option<Finding> {

@@ -1,4 +1,4 @@
-//! Pods as their type has them. Patterns and findings still need the JSON.
+//! A pod from etcd, both decoded and as the JSON that patterns and findings need.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub(super) struct StoredPod {
 }
 
 impl StoredPod {
-    /// An encrypted pod has no fields.
+    /// Decodes a pod. One that is encrypted in etcd cannot be decoded, and gets empty fields.
     pub fn of(json: &Arc<Value>) -> StoredPod {
         let Pod { metadata, spec, status } = Pod::from_value(json).unwrap_or_default();
         StoredPod {

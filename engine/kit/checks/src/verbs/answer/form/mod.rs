@@ -199,6 +199,7 @@ impl AnswerForm {
         AnswerForm { answer_type: self.item_type(), of: None, ..self.clone() }
     }
 
+    /// Reads one value. If it is no candidate, it may have been typed in the Korean keyboard layout.
     fn read_item(&self, typed: &str, candidates: &[String]) -> Result<Value, Refusal> {
         let read = |text: &str| match self.item_type() {
             AnswerType::Number => units::read(text, self.unit),
@@ -213,6 +214,7 @@ impl AnswerForm {
         found.ok_or_else(|| Refusal::Unreadable(typed.to_owned()))
     }
 
+    /// Reads a list whose items are separated by punctuation, or else by spaces.
     fn read_list(&self, typed: &str, candidates: &[String]) -> Result<Vec<Value>, Refusal> {
         let read_all = |items: Vec<&str>| {
             let items = self.in_order(items).into_iter().map(|item| self.read_item(item, candidates));

@@ -7,6 +7,12 @@ use serde_json::Value;
 use super::names::bare_forms;
 use crate::verbs::answer::reading::{self, TIME_UNITS};
 
+/// Two readings of a number that are closer than this are the same.
+const READINGS_DIFFERENCE_MIN: f64 = 1e-6;
+
+/// A converted number is rounded to nine decimals, so that the division leaves no noise in it.
+const ROUNDING_SCALE: f64 = 1e9;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub enum AnswerUnit {
@@ -58,11 +64,11 @@ fn read_bare(text: &str, unit: Option<AnswerUnit>) -> Option<Value> {
     let readings = reading::numbers(quantity);
     let first = *readings.first()?;
     // `4.500` has two readings, and the comparison accepts either. It takes durations in seconds.
-    let is_ambiguous = readings.iter().any(|other| (other - first).abs() > 1e-6);
+    let is_ambiguous = readings.iter().any(|other| (other - first).abs() > READINGS_DIFFERENCE_MIN);
     if is_ambiguous && (!is_time || unit == Some(AnswerUnit::Seconds)) {
         return Some(Value::from(quantity));
     }
-    let rounded = (first / divisor * 1e9).round() / 1e9;
+    let rounded = (first / divisor * ROUNDING_SCALE).round() / ROUNDING_SCALE;
     // A whole number is printed, and therefore recorded, without a fraction.
     rounded.to_string().parse().ok()
 }

@@ -43,8 +43,9 @@ pub struct CertificateMatch {
 }
 
 impl CertificateMatch {
-    /// `authority` is the file in `signedBy`.
+    /// Returns a fact for each condition that the certificate in `pem` does not meet. `authority` is the file in `signedBy`.
     pub(super) fn unmet(&self, pem: &str, authority: Option<&Content>, now: Timestamp) -> Vec<Fact> {
+        // The first line tells a student more than the parser's error: it shows a key or a request in the wrong file.
         let Ok(certificate) = Certificate::parse(pem) else {
             let first_line = pem.trim().lines().next().unwrap_or_default();
             return vec![
@@ -74,6 +75,7 @@ impl CertificateMatch {
         }
         let names = certificate.names();
         let is_missing = |wanted: &&String| !names.iter().any(|name| name.eq_ignore_ascii_case(wanted));
+        // One missing name is enough, because the fact lists all that the certificate has.
         if let Some(name) = self.names.iter().find(is_missing) {
             let wanted = text!("an item {item}", item = name);
             facts.push(Fact::new(text!("alternative names"), listed(&names)).wanting(wanted));
@@ -105,7 +107,10 @@ impl CertificateMatch {
             let wanted = Duration::from_secs(seconds.into());
             let lifetime = certificate.not_before.duration_until(certificate.not_after).unsigned_abs();
             if !(wanted..=wanted + BACKDATING).contains(&lifetime) {
-                facts.push(Fact::new(text!("lifetime"), span(lifetime)).wanting(span(wanted)));
+                facts.push(
+                    Fact::new(text!("lifetime"), describe_lifetime(lifetime))
+                        .wanting(describe_lifetime(wanted)),
+                );
             }
         }
         facts
@@ -117,11 +122,12 @@ fn has_same_items(one: &[String], other: &[String]) -> bool {
     one.iter().collect::<BTreeSet<_>>() == other.iter().collect()
 }
 
-/// Such as `86400s (24h)`.
-fn span(duration: Duration) -> Datum {
+/// Formats a duration in seconds and in larger units: `86400s (24h)`.
+fn describe_lifetime(duration: Duration) -> Datum {
     Datum::plain(format!("{}s ({})", duration.as_secs(), format_duration(duration)))
 }
 
+/// Returns a fact unless a CA in the file at `path` has signed the certificate. A file that does not parse has no CA.
 fn unmet_signer(certificate: &Certificate, path: &str, authority: &Content) -> Option<Fact> {
     let authorities = match authority {
         Content::Text(pem) => Certificate::parse_all(pem).ok(),
