@@ -52,11 +52,18 @@ pub fn grade(lab: &LabFolder, submission: &Submission, options: &GradeOptions) -
     Grading::of(lab, submission, options).run(Keep::Report).report
 }
 
+/// The result of one replay.
+struct ReplayResult {
+    graded: GradedRun,
+    /// The [implied date](implied_date) of work that has not recorded one.
+    implied_date: Option<Timestamp>,
+}
+
 impl<'a> Grading<'a> {
     pub fn of(lab: &'a LabFolder, submission: &'a Submission, options: &'a GradeOptions) -> Grading<'a> {
-        let skipped =
-            submission.steps.iter().filter_map(|step| step.fast_forward).map(|time| time.simulated());
-        let until = STEPS_TIME + skipped.fold(submission.played_time().min(PLAYED_MAX), Duration::max);
+        let jumps = submission.steps.iter().filter_map(|step| step.fast_forward).map(|time| time.simulated());
+        let played_time = submission.played_time().min(PLAYED_MAX);
+        let until = STEPS_TIME + jumps.fold(played_time, Duration::max);
         Grading { lab, submission, options, until, progress: &|_, _| {} }
     }
 
@@ -73,9 +80,9 @@ impl<'a> Grading<'a> {
                 self.play(world, &script, variants.clone(), keep)
             })
         };
-        let (mut graded, implied_date) = match catch_unwind(AssertUnwindSafe(play)) {
-            Ok(played) => played,
-            Err(panic) => (failed_run(&script, format!("the grader: {}", message_of(&*panic))), None),
+        let ReplayResult { mut graded, implied_date } = match catch_unwind(AssertUnwindSafe(play)) {
+            Ok(result) => result,
+            Err(panic) => failed_replay(&script, format!("the grader: {}", message_of(&*panic))),
         };
         // Work without a recorded date is graded again at the date that its steps imply, and keeps the better result.
         if let Some(date) = implied_date {
@@ -96,16 +103,17 @@ impl<'a> Grading<'a> {
         let Grading { lab, submission, options, until, .. } = self;
         let was_exam = submission.played.as_ref().is_some_and(|played| played.exam.is_some());
         let seed = Seed(options.seed);
-        let (mut drawn, variants) = if was_exam { lab.draw_unmasked(seed) } else { lab.draw_variants(seed) };
+        let (mut drawn_lab, variants) =
+            if was_exam { lab.draw_unmasked(seed) } else { lab.draw_variants(seed) };
         if options.reveal_answers || was_exam {
-            for check in drawn.tasks.iter_mut().flat_map(|task| &mut task.checks) {
+            for check in drawn_lab.tasks.iter_mut().flat_map(|task| &mut task.checks) {
                 check.hide_nothing();
                 // The notes for the lab's author do not belong in a student's report.
                 check.is_revealed = !was_exam;
             }
         }
         let filled = if options.trusted { submission.with_variants(&variants) } else { submission.clone() };
-        (Script::of(drawn, filled, options.clone(), until), json!(variants))
+        (Script::of(drawn_lab, filled, options.clone(), until), json!(variants))
     }
 
     /// Adds what the submission's files say about a finished report.
@@ -122,6 +130,7 @@ impl<'a> Grading<'a> {
         report
     }
 
+    /// Grades the submission as if it had recorded this start date.
     fn run_at(self, date: Timestamp, keep: Keep) -> GradedRun {
         let mut dated = self.submission.clone();
         if let Some(played) = &mut dated.played {
@@ -130,17 +139,11 @@ impl<'a> Grading<'a> {
         Grading { submission: &dated, ..self }.run(keep)
     }
 
-    /// Also returns the [implied date](implied_date) of work that has none.
-    async fn play(
-        self,
-        world: World,
-        script: &Arc<Script>,
-        variants: Value,
-        keep: Keep,
-    ) -> (GradedRun, Option<Timestamp>) {
+    /// Boots a cluster in `world`, plays and judges all tasks, and fills in the report.
+    async fn play(self, world: World, script: &Arc<Script>, variants: Value, keep: Keep) -> ReplayResult {
         let run = match script.boot(&world).await {
             Ok(run) => run,
-            Err(error) => return (failed_run(script, format!("boot: {error}")), None),
+            Err(error) => return failed_replay(script, format!("boot: {error}")),
         };
         let observation = match keep {
             Keep::Observation => Some(Observation::begin(run.simulation())),
@@ -149,8 +152,8 @@ impl<'a> Grading<'a> {
         };
         let mut report = empty(&script.lab, self.options.seed, &self.options.submission);
         let run_max = self.until.max(STEPS_TIME).saturating_add(CHECKS_TIME);
-        let played = tokio::time::timeout(run_max, self.play_tasks(&run, script, &mut report)).await;
-        if played.is_err() {
+        let ending = tokio::time::timeout(run_max, self.play_tasks(&run, script, &mut report)).await;
+        if ending.is_err() {
             report.bugs.push(format!("the run exceeded {run_max:?} of virtual time"));
         }
         complete_report(&run, &mut report, variants);
@@ -162,35 +165,36 @@ impl<'a> Grading<'a> {
         let observation = observation.map(|observation| observation.end(run.simulation()));
         let mut graded = GradedRun::read(&run, report, keep).await;
         graded.observation = observation.unwrap_or_default();
-        let implied = implied_date(&run, &script.submission).await;
-        if let Ok(Some(last)) = played {
-            last.judge_in_place(&run, script, &mut graded.report).await;
+        let implied_date = implied_date(&run, &script.submission).await;
+        if let Ok(Some(last_task)) = ending {
+            last_task.judge_in_place(&run, script, &mut graded.report).await;
         }
-        (graded, implied)
+        ReplayResult { graded, implied_date }
     }
 
+    /// Plays each task, and adds its verdicts to the report. Returns the last task if it has yet to come to rest.
     async fn play_tasks(self, run: &Arc<Run>, script: &Arc<Script>, report: &mut Report) -> Option<LastTask> {
         let total = script.submission.steps.len() + script.lab.tasks.len();
         let mut done = 0;
-        let mut advance = || {
+        let mut report_progress = || {
             done = total.min(done + 1);
             (self.progress)(done, total);
         };
         let mut replay = Replay::begin(script, run, &mut report.bugs).await;
-        let mut earlier = Vec::new();
-        let mut last = None;
-        while let Some(index) = replay.play_task(&mut advance).await {
+        let mut earlier_tasks = Vec::new();
+        let mut last_task = None;
+        while let Some(index) = replay.play_task(&mut report_progress).await {
             let task = &script.lab.tasks[index];
             let watches = std::mem::take(&mut replay.watches);
             let mut judged = judge_present(run, script, index, &watches).await;
             if needs_look_ahead(run, task, &judged) {
                 let present = judged.clone();
                 if can_rest_in_place(run, script, index, &present) {
-                    last = Some(LastTask { index, watches, present });
+                    last_task = Some(LastTask { index, watches, present });
                 } else {
                     let end_of_task = EndOfTask {
                         script: script.clone(),
-                        earlier: earlier.clone(),
+                        earlier: earlier_tasks.clone(),
                         present,
                         is_fully_recorded: true,
                     };
@@ -204,11 +208,11 @@ impl<'a> Grading<'a> {
             let checks = report.tasks[index].checks.clone();
             run.gaps.read_objects(run.simulation());
             run.note_verdicts(index, &task.id, &checks);
-            earlier.push(JudgedTask { checks, until: run.now() });
-            advance();
+            earlier_tasks.push(JudgedTask { checks, until: run.now() });
+            report_progress();
         }
         replay.complete(report);
-        last
+        last_task
     }
 }
 
@@ -231,8 +235,8 @@ impl LastTask {
     }
 }
 
-/// Whether a task can do without a second cluster. The end of a run heals its faults, and a state that a copy has confirmed
-/// in the live lab needs a copy again.
+/// Whether a task can come to rest in the graded cluster, which saves a second one. Only the last task can. It must have no
+/// faults, which the end of a run heals, and must not be one whose state the live lab has confirmed in a copy.
 fn can_rest_in_place(run: &Run, script: &Script, index: usize, present: &[Judgement]) -> bool {
     let task = &script.lab.tasks[index];
     let has_faults = run.has_active_fault() || task.is_in_progress(run);
@@ -240,6 +244,7 @@ fn can_rest_in_place(run: &Run, script: &Script, index: usize, present: &[Judgem
     index + 1 == script.tasks.len() && !has_faults && !has_used_copy
 }
 
+/// Returns the verdicts of a task at its end, before the cluster is left to come to rest.
 async fn judge_present(run: &Arc<Run>, script: &Script, index: usize, watches: &Watches) -> Vec<Judgement> {
     let task = &script.lab.tasks[index];
     match &script.tasks[index].played {
@@ -250,6 +255,7 @@ async fn judge_present(run: &Arc<Run>, script: &Script, index: usize, watches: &
     }
 }
 
+/// Evaluates a task until it passes, for at most [`REPLAY_GRACE`].
 async fn judge_with_grace(run: &Arc<Run>, task: &Task, watches: &Watches) -> Vec<Judgement> {
     let deadline = Instant::now() + REPLAY_GRACE;
     loop {
@@ -262,9 +268,10 @@ async fn judge_with_grace(run: &Arc<Run>, task: &Task, watches: &Watches) -> Vec
     }
 }
 
-fn failed_run(script: &Script, bug: String) -> GradedRun {
+/// The result of a replay that a bug of labkit has prevented.
+fn failed_replay(script: &Script, bug: String) -> ReplayResult {
     let report = empty(&script.lab, script.options.seed, &script.options.submission);
-    GradedRun::of_report(Report { bugs: vec![bug], ..report })
+    ReplayResult { graded: GradedRun::of_report(Report { bugs: vec![bug], ..report }), implied_date: None }
 }
 
 fn message_of(panic: &(dyn Any + Send)) -> &str {

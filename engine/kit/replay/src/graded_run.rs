@@ -28,6 +28,7 @@ pub enum Keep {
     Observation,
 }
 
+/// The report of a graded run, with the further data that [`Keep`] has asked for.
 #[derive(Debug, Default)]
 pub struct GradedRun {
     pub report: Report,
@@ -38,6 +39,7 @@ pub struct GradedRun {
     states: Vec<StateChange>,
     requests: Vec<RequestReport>,
     loads: BTreeSet<String>,
+    /// For each task, the last record before its setup and the last one of it.
     task_setups: Vec<(RecordId, RecordId)>,
     /// The last record of the boot.
     booted: RecordId,
@@ -89,7 +91,7 @@ impl GradedRun {
         }
     }
 
-    /// Requires [`Keep::History`].
+    /// Returns the whole report, and the history that the student may see. Requires [`Keep::History`].
     pub fn into_history(self, lab: &LabFolder, options: &GradeOptions) -> (Report, RunHistory) {
         let GradedRun { report, trace, store, task_setups, booted, .. } = self;
         let has_passed = |task: usize| {

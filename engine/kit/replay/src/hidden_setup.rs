@@ -17,14 +17,14 @@ const EFFECTS_TIME: Duration = Duration::from_secs(2);
 
 /// For each task, when its setup is shown. The lab's own setup belongs to the first task.
 #[derive(Debug)]
-pub struct SetupPolicy(Vec<Shown>);
+pub struct SetupPolicy(Vec<ShownFrom>);
 
 #[derive(Debug, Clone, Copy)]
-enum Shown {
-    AtOnce,
-    AfterTask,
+enum ShownFrom {
+    Start,
+    EndOfTask,
     /// An exam never gets this far, because its last task does not end.
-    AfterLab,
+    EndOfLab,
 }
 
 impl SetupPolicy {
@@ -33,14 +33,14 @@ impl SetupPolicy {
         let shown = lab.tasks.iter().enumerate().map(|(index, task)| {
             let has_lab_setup = index == 0 && !lab.setup.is_empty();
             if task.setup.is_empty() && !has_lab_setup {
-                Shown::AtOnce
+                ShownFrom::Start
             } else if !lab.mode().shows_results() || (lab.hides_faults && has_lab_setup) {
                 // In an exam, a student could move on, read the setup, and then reset the task.
-                Shown::AfterLab
+                ShownFrom::EndOfLab
             } else if !lab.hides_faults && task.shows_setup {
-                Shown::AtOnce
+                ShownFrom::Start
             } else {
-                Shown::AfterTask
+                ShownFrom::EndOfTask
             }
         });
         SetupPolicy(shown.collect())
@@ -50,9 +50,9 @@ impl SetupPolicy {
     pub fn hidden(&self, begun: usize, has_ended: impl Fn(usize) -> bool) -> Vec<usize> {
         let is_over = (0..self.0.len()).all(&has_ended);
         let is_hidden = |index: &usize| match self.0[*index] {
-            Shown::AtOnce => false,
-            Shown::AfterTask => !has_ended(*index),
-            Shown::AfterLab => !is_over,
+            ShownFrom::Start => false,
+            ShownFrom::EndOfTask => !has_ended(*index),
+            ShownFrom::EndOfLab => !is_over,
         };
         (0..begun.min(self.0.len())).filter(is_hidden).collect()
     }

@@ -52,6 +52,7 @@ pub(crate) fn is_unfinished(run: &Run, task: &Task, present: &[Judgement]) -> bo
     task.is_in_progress(run) || undecided(task, present).iter().any(|(_, judged)| !judged.passed)
 }
 
+/// Returns the checks whose verdict time alone can change.
 fn undecided<'a>(task: &'a Task, present: &'a [Judgement]) -> Vec<(&'a Check, &'a Judgement)> {
     task.checks.iter().zip(present).filter(|(check, judged)| check.is_undecided(judged)).collect()
 }
@@ -71,6 +72,7 @@ pub async fn look_ahead(run: &Arc<Run>, end_of_task: EndOfTask) -> Option<Vec<Ju
     world.aside(world.seed().0, in_replay).await.flatten()
 }
 
+/// Whether all undecided checks hold in a copy of the cluster, and keep holding.
 async fn is_confirmed_by_copy(run: &Arc<Run>, task: &Task, present: &[Judgement]) -> bool {
     let mut checks = Vec::new();
     for (check, _) in undecided(task, present) {
@@ -95,7 +97,8 @@ async fn is_confirmed_by_copy(run: &Arc<Run>, task: &Task, present: &[Judgement]
     world.aside(world.seed().derive("rest").0, |world| in_copy(world).boxed()).await == Some(true)
 }
 
-/// `now` and `has_diverged` describe the original run.
+/// Repeats the work in `world` up to the end of the task, and judges it at rest there. Returns `None` if the replay does not
+/// boot, or runs into a bug. `now` and `has_diverged` describe the original run.
 async fn judge_in_replay(
     world: World,
     end_of_task: EndOfTask,
@@ -104,6 +107,7 @@ async fn judge_in_replay(
 ) -> Option<Vec<Judgement>> {
     let EndOfTask { script, earlier, mut present, is_fully_recorded } = end_of_task;
     let run = script.boot(&world).await.ok()?;
+    // The original run has reported the failures of the setup.
     let mut replay = Replay::begin(&script, &run, &mut Vec::new()).await;
     for judged in &earlier {
         let index = replay.play_task(&mut || {}).await?;

@@ -11,9 +11,10 @@ use labkit_run::state::workloads::selects;
 use parking_lot::Mutex;
 use serde_json::Value;
 
-/// Their renewals would be most of the versions.
+/// Only the first version of a lease is kept, because renewals would be most of the versions.
 const LEASES: [&str; 2] = ["/registry/leases/", "/registry/masterleases/"];
 
+/// The objects of a run, as etcd has stored them.
 #[derive(Debug, Clone, Default)]
 pub struct Observation {
     at_end: Vec<Bytes>,

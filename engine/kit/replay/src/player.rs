@@ -42,6 +42,7 @@ struct TimedCue {
     cue: Cue,
 }
 
+/// Gives the cues for some work, each at its time.
 pub struct Player<'a> {
     run: &'a Run,
     work: &'a [TaskWork],
@@ -52,16 +53,25 @@ pub struct Player<'a> {
     /// When the previous cue was given.
     previous_at: Duration,
     /// When the task began, according to the work.
-    began: Duration,
+    task_began: Duration,
     /// How far the replay is behind the recorded times.
     delay: Duration,
 }
 
 impl<'a> Player<'a> {
-    /// `began` is the time at which the first task of the work has begun.
-    pub fn new(run: &'a Run, work: &'a [TaskWork], began: Duration) -> Player<'a> {
+    /// `task_began` is the time at which the first task of the work has begun.
+    pub fn new(run: &'a Run, work: &'a [TaskWork], task_began: Duration) -> Player<'a> {
         let cues = work.first().map_or_else(VecDeque::new, |first| cues_of(first, 0));
-        Player { run, work, task: 0, cues, previous: None, previous_at: began, began, delay: Duration::ZERO }
+        Player {
+            run,
+            work,
+            task: 0,
+            cues,
+            previous: None,
+            previous_at: task_began,
+            task_began,
+            delay: Duration::ZERO,
+        }
     }
 
     /// Waits until the next cue is due. Returns `None` at the end of the work.
@@ -71,8 +81,9 @@ impl<'a> Player<'a> {
         }
         let TimedCue { at, mut cue } = self.cues.pop_front()?;
         if let Some(at) = at {
+            // A setup or the checks may have taken longer than they did live.
             if matches!(self.previous, Some(Cue::Open(_) | Cue::End(_))) {
-                self.delay = self.run.now().saturating_sub(self.began + at);
+                self.delay = self.run.now().saturating_sub(self.task_began + at);
             }
             self.run.sleep_until(self.due(at)).await;
         }
@@ -88,8 +99,9 @@ impl<'a> Player<'a> {
         Some(cue)
     }
 
+    /// Converts a time in the task to a time of the run.
     fn due(&self, at: Duration) -> Duration {
-        (self.began + self.delay + at).min(self.run.until)
+        (self.task_began + self.delay + at).min(self.run.until)
     }
 
     /// Turns to a task whose setup has just ended.
@@ -97,12 +109,12 @@ impl<'a> Player<'a> {
         if index == self.task {
             return;
         }
-        let took = self.run.now().saturating_sub(self.previous_at);
-        self.began = match (&self.work[self.task].played, &self.work[index].played) {
-            (Some(before), Some(played)) => {
-                let setup =
-                    played.setup.map(|setup| setup.0).filter(|setup| took <= *setup + SETUP_DELAY_MAX);
-                self.began + time_of_leaving(before) + setup.unwrap_or(took)
+        let setup_time = self.run.now().saturating_sub(self.previous_at);
+        self.task_began = match (&self.work[self.task].played, &self.work[index].played) {
+            (Some(previous_task), Some(next_task)) => {
+                let recorded = next_task.setup.map(|setup| setup.0);
+                let recorded = recorded.filter(|recorded| setup_time <= *recorded + SETUP_DELAY_MAX);
+                self.task_began + time_of_leaving(previous_task) + recorded.unwrap_or(setup_time)
             }
             _ => self.run.now(),
         };
@@ -139,8 +151,8 @@ fn time_of_leaving(played: &PlayedTask) -> Duration {
 fn cues_of(work: &TaskWork, index: usize) -> VecDeque<TimedCue> {
     let played = work.played.as_ref();
     let lasted = played.map(|played| played.lasted.0);
-    let count = work.steps.iter().take_while(|step| !step.after_task).count();
-    let (during_task, after_task) = work.steps.split_at(count);
+    let count_in_task = work.steps.iter().take_while(|step| !step.after_task).count();
+    let (during_task, after_task) = work.steps.split_at(count_in_task);
 
     let mut cues: VecDeque<TimedCue> = during_task.iter().map(cue_of_step).collect();
     cues.push_back(TimedCue { at: lasted, cue: Cue::End(index) });

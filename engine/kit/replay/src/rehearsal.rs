@@ -13,6 +13,7 @@ use crate::grade::Grading;
 use crate::options::for_verdicts;
 use crate::replay::Script;
 
+/// The requests of a lab's own steps, and the etcd keys before and after them.
 #[derive(Debug, Default)]
 pub struct Rehearsal {
     /// The keys of the objects that the cluster had before the first step.
@@ -51,6 +52,7 @@ async fn rehearse_in(world: World, script: &Script) -> Rehearsal {
     let mut steps = Vec::new();
     for (place, step) in steps_of(script) {
         let last_before = world.trace().last_id();
+        // Only the requests matter, and a step that fails has sent some too.
         let _ = run_unlisted(&run, step).await;
         let records = world.trace().since(last_before);
         let of_step = records.iter().filter(|record| &*record.from == KUBECTL);

@@ -48,16 +48,17 @@ pub(crate) struct Replay<'a> {
 }
 
 impl Script {
+    /// Divides the steps of a submission among the tasks that the student has begun.
     pub(crate) fn of(lab: Lab, submission: Submission, options: GradeOptions, until: Duration) -> Script {
         let mut steps = steps_by_task(&lab, &submission.steps);
         if submission.is_for_earlier_version_of(&lab) {
             steps.entry(0).or_default().splice(0..0, lab.submission.earlier.clone());
         }
         let played = submission.played.as_ref().map(|played| &played.tasks);
-        let begun = played.map_or(usize::MAX, Vec::len).min(lab.tasks.len());
+        let begun_count = played.map_or(usize::MAX, Vec::len).min(lab.tasks.len());
         let first_of_sources = first_task_of_sources(&lab, &submission, &options);
         let mut tasks = Vec::new();
-        for index in 0..begun {
+        for index in 0..begun_count {
             let steps = steps.remove(&index).unwrap_or_default();
             if first_of_sources.is_some_and(|first| first <= index) {
                 tasks.push(TaskWork { steps: source_steps(&steps), played: None });
@@ -171,6 +172,7 @@ impl<'a> Replay<'a> {
         }
     }
 
+    /// Begins a task whose setup has run.
     fn open(&mut self, index: usize) {
         let Script { lab, submission, options, .. } = self.script;
         self.webhooks.begin_task(index);
@@ -181,6 +183,7 @@ impl<'a> Replay<'a> {
         self.watches = begin_task(self.run, &lab.tasks[index], work_ahead, Duration::MAX);
     }
 
+    /// Waits for the faults of a task that was not recorded, and gives the answers that no step has given.
     async fn end(&self, index: usize) {
         let run = self.run;
         let task = &self.script.lab.tasks[index];
@@ -196,6 +199,7 @@ impl<'a> Replay<'a> {
                 && run.answered(&question.id).is_none()
             {
                 let step = Step::answer(&question.id, answer.clone());
+                // The report lists the step with its error.
                 let _ = run_step(run, &step, Templates::of_submission(run), None).await;
             }
         }

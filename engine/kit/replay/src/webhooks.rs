@@ -1,8 +1,8 @@
-//! The answers of webhooks on the student's computer, which a replay cannot reach. An answer is stored only if it differs
-//! from the previous one about its subject, such as the creation of the pod `web`.
+//! Records the answers of webhooks on the student's computer, and repeats them in a replay, which cannot reach them. An answer
+//! is stored only if it differs from the previous one about its subject, such as the creation of the pod `web`.
 //!
-//! Admission reviews get their answers in the recorded order, because a replay repeats every write. Reads and checks cause
-//! the other reviews too, and a replay repeats few of them, so these get the answer that the webhook gave at that time.
+//! Admission reviews get their answers in the recorded order, because a replay repeats every write. Other reviews are also
+//! caused by reads, of which a replay repeats few, so they get the answer that the webhook gave at that time.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -33,27 +33,34 @@ pub struct RecordedAnswer {
 pub struct WebhookLog {
     pub answers: Vec<RecordedAnswer>,
     task: usize,
-    /// By URL and subject.
-    calls: BTreeMap<(String, String), u32>,
+    call_counts: BTreeMap<Topic, u32>,
+}
+
+/// A webhook, and the subject that it is asked about.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Topic {
+    url: String,
+    subject: String,
 }
 
 impl WebhookLog {
     pub fn begin_task(&mut self, index: usize) {
         self.task = index;
-        self.calls.clear();
+        self.call_counts.clear();
     }
 
     /// Returns the recorded answer to the next call. `at_ms` counts from the same moment as the times of the answers.
     pub fn replay(&mut self, at_ms: u64, url: &str, request: &Value) -> Option<Answer> {
-        let about = WebhookAnswer::subject_of(request);
-        let calls = self.calls.entry((url.to_owned(), about.clone())).or_default();
-        let position = (self.task, *calls);
-        *calls = calls.saturating_add(1);
-        let mut known = self.answers.iter().filter(|recorded| recorded.answer.is_for(url, &about));
+        let subject = WebhookAnswer::subject_of(request);
+        let call_count =
+            self.call_counts.entry(Topic { url: url.to_owned(), subject: subject.clone() }).or_default();
+        let earlier_calls = *call_count;
+        *call_count = earlier_calls.saturating_add(1);
+        let mut known = self.answers.iter().filter(|recorded| recorded.answer.is_for(url, &subject));
         let is_admission = request["kind"] == "AdmissionReview";
         let latest = known.clone().rfind(|recorded| {
             if is_admission {
-                (recorded.task, recorded.answer.after) <= position
+                (recorded.task, recorded.answer.after) <= (self.task, earlier_calls)
             } else {
                 (recorded.task, recorded.at_ms) <= (self.task, at_ms + ANSWER_TIME_MS)
             }
@@ -74,10 +81,11 @@ impl WebhookLog {
         let mut of_task = self.answers.iter().filter(|recorded| recorded.task == self.task);
         let previous = of_task.rfind(|recorded| recorded.answer.is_for(url, &answer.about));
         let previous = previous.map(|recorded| &recorded.answer);
-        let calls = self.calls.entry((url.to_owned(), answer.about.clone())).or_default();
+        let call_count =
+            self.call_counts.entry(Topic { url: url.to_owned(), subject: answer.about.clone() }).or_default();
         // A resume may have made fewer calls than the run that it repeats.
-        answer.after = previous.map_or(0, |previous| previous.after.saturating_add(1)).max(*calls);
-        *calls = answer.after.saturating_add(1);
+        answer.after = previous.map_or(0, |previous| previous.after.saturating_add(1)).max(*call_count);
+        *call_count = answer.after.saturating_add(1);
         if previous.is_some_and(|previous| previous.to_answer(request) == answer.to_answer(request)) {
             return None;
         }

@@ -32,6 +32,7 @@ static ID: LazyLock<Regex> = LazyLock::new(|| {
         .expect("the pattern is valid")
 });
 
+/// Returns the fingerprint of a submission. `report` is the result of grading it.
 pub(super) fn of(lab: &LabFolder, submission: &Submission, report: &Report) -> Fingerprint {
     // Every student has start/, which may itself be a recording.
     let start = &lab.start.steps;
@@ -40,12 +41,12 @@ pub(super) fn of(lab: &LabFolder, submission: &Submission, report: &Report) -> F
     let times = Times::of(steps.iter().filter_map(time_of));
     let has_recorded_steps = steps.iter().all(is_recorded);
     let is_own_run = seed.is_some() && has_recorded_steps;
+    let has_solution_seed = seed.is_some() && seed == seed_of(&lab.solution);
     Fingerprint {
         seed,
         attempt_seeds: BTreeSet::new(),
         ids: ids(lab, submission, report, seed.is_some()),
-        is_solution: (seed.is_some() && seed == seed_of(&lab.solution))
-            || (!is_own_run && contains_solution(lab, submission)),
+        is_solution: has_solution_seed || (!is_own_run && contains_solution(lab, submission)),
         is_seed_removed: submission.played.is_none() && has_recorded_steps && times.is_measured(),
         times,
         passages: passages(lab, submission),
@@ -84,10 +85,12 @@ fn time_of(step: &Step) -> Option<StepTime<'_>> {
     })
 }
 
+/// Returns the random seed of the live lab, if the submission has one that labkit has generated.
 fn seed_of(submission: &Submission) -> Option<u64> {
     submission.played.as_ref().map(|played| played.chance).filter(|seed| *seed >= SEED_MIN)
 }
 
+/// Whether a step looks as if a live lab had recorded it.
 fn is_recorded(step: &Step) -> bool {
     step.at.is_some() && step.task.is_some() && !TYPED_VERBS.contains(&step.verb_name())
 }
@@ -115,21 +118,34 @@ fn ids(lab: &LabFolder, submission: &Submission, report: &Report, has_run: bool)
     ids
 }
 
-/// Whether a submission has two thirds of the solution's steps, its program, or an answer that only works in a solution.
+/// Whether a submission has a part of the lab's solution that a student would hardly write in the same way.
 fn contains_solution(lab: &LabFolder, submission: &Submission) -> bool {
-    let of_solution = &actions(&lab.solution) - &actions(&lab.start);
-    let shared = of_solution.intersection(&actions(submission)).count();
-    let has_expression = submission.answers.iter().any(|(id, answer)| {
+    has_solution_expression(lab, submission)
+        || has_solution_program(lab, submission)
+        || has_solution_steps(lab, submission)
+}
+
+/// Whether an answer is one of the solution's expressions, which work only in a solution.
+fn has_solution_expression(lab: &LabFolder, submission: &Submission) -> bool {
+    submission.answers.iter().any(|(id, answer)| {
         let is_expression = contains_template(answer) || Condition::from_answer(answer).is_some();
         is_expression
             && lab.solution.answers.get(id) == Some(answer)
             && lab.start.answers.get(id) != Some(answer)
-    });
-    let sources = last_sources(submission);
-    let is_given = |source: &str| lab.skeletons.values().any(|skeleton| skeleton == source);
-    let has_program =
-        last_sources(&lab.solution).into_iter().any(|source| sources.contains(&source) && !is_given(source));
-    has_expression || has_program || (shared > 0 && shared * 3 >= of_solution.len() * 2)
+    })
+}
+
+fn has_solution_program(lab: &LabFolder, submission: &Submission) -> bool {
+    let submitted = last_sources(submission);
+    let is_skeleton = |source: &str| lab.skeletons.values().any(|skeleton| skeleton == source);
+    last_sources(&lab.solution).into_iter().any(|source| submitted.contains(&source) && !is_skeleton(source))
+}
+
+/// Whether a submission has two thirds of the steps that the solution adds to `start/`.
+fn has_solution_steps(lab: &LabFolder, submission: &Submission) -> bool {
+    let of_solution = &actions(&lab.solution) - &actions(&lab.start);
+    let shared = of_solution.intersection(&actions(submission)).count();
+    shared > 0 && shared * 3 >= of_solution.len() * 2
 }
 
 /// Returns the verbs of the steps with their arguments, without waits, file names and the order of fields.
