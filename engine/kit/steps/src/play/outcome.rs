@@ -27,7 +27,8 @@ pub(super) async fn run_and_compare(run: &Arc<Run>, step: &Step) -> StepResult {
     result
 }
 
-/// A session with a container is recorded when it opens, so its exit code does not count.
+/// Returns whether the cluster has accepted a step. A session with a container is recorded when it opens, so its exit code
+/// does not count.
 pub fn outcome_of(run: &Run, step: &Step, result: &StepResult) -> StepOutcome {
     let session = step.exec.as_ref().and_then(|exec| run.pod_session(exec.session?));
     StepOutcome::of_success(session.map_or(result.is_ok(), |session| session.has_connected()))

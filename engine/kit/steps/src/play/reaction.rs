@@ -3,9 +3,10 @@
 
 use labkit_run::state::Run;
 
-/// A cluster under load is never quiet.
+/// Limits the wait, because a cluster under load is never quiet.
 const ROUNDS_MAX: usize = 8;
 
+/// Waits until the cluster has not changed for its reaction time.
 pub async fn await_reaction(run: &Run) {
     let mut before = run.cluster.fingerprint();
     for _ in 0..ROUNDS_MAX {

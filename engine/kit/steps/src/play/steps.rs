@@ -26,6 +26,9 @@ const PENDING_OUTPUT: &str = "(no response yet)";
 /// Minimum time to wait for a step, so that steps in quick succession run in order.
 const STEP_TIMEOUT_MIN: Duration = Duration::from_secs(1);
 
+/// The template that a load generator replaces with the number of each write.
+const LOAD_COUNTER: &str = "n";
+
 /// Progress of a step.
 pub enum StepProgress {
     Done(StepResult),
@@ -50,61 +53,81 @@ impl Templates {
 }
 
 /// Runs a step and adds it to the report. If the step sends a request to the cluster, the function waits for at most
-/// `timeout`.
+/// `timeout`, and the report gets the result when it arrives.
 pub async fn run_step(
     run: &Arc<Run>,
     step: &Step,
     templates: Templates,
     timeout: Option<Duration>,
 ) -> Result<(), Text> {
-    let at = run.now();
-    let after = run.last_message();
-    let mut pending = None;
-    let evaluated = if templates == Templates::Evaluated {
-        with_templates_evaluated(run, step).await
-    } else if step.only.is_empty() {
-        Ok(step.clone())
-    } else {
-        Err(text!("a student's submission cannot use `only`"))
-    };
-    let (command, outcome) = match evaluated {
-        Ok(step) => {
-            let left = run.until.saturating_sub(at);
-            let outcome = match tokio::time::timeout(left, perform(run, &step, timeout)).await {
-                Ok(StepProgress::Done(outcome)) => outcome,
-                Ok(StepProgress::Waiting(task)) => {
-                    pending = Some(task);
-                    Ok(PENDING_OUTPUT.to_owned())
-                }
-                Err(_elapsed) => {
-                    let limit = format_duration(run.until);
-                    Err(text!("the run has reached its time limit of {limit}").into())
-                }
-            };
-            (step.command(), outcome)
-        }
-        Err(error) => (step.command(), Err(error.into())),
-    };
-    let error = outcome.as_ref().err().map(|failure| failure.error.clone());
+    let started_at = run.now();
     let mut report = StepReport {
-        command: shortened(command),
         kind: kind_of(step),
-        at_ms: millis(at),
-        after,
+        at_ms: millis(started_at),
+        after: run.last_message(),
         ..StepReport::default()
     };
-    set_outcome(&mut report, outcome);
-    let index = run.record_step(report);
-    if let Some(task) = pending {
-        let run = run.clone();
-        run.component().clone().spawn(async move {
-            // The world already reports a panic as a bug.
-            if let Ok(outcome) = task.await {
-                run.complete_step(index, outcome);
-            }
-        });
+    let progress = match prepare(run, step, templates).await {
+        Ok(prepared) => {
+            report.command = shortened(prepared.command());
+            perform_within_limit(run, &prepared, started_at, timeout).await
+        }
+        Err(error) => {
+            report.command = shortened(step.command());
+            StepProgress::Done(Err(error.into()))
+        }
+    };
+    match progress {
+        StepProgress::Done(outcome) => {
+            let error = outcome.as_ref().err().map(|failure| failure.error.clone());
+            set_outcome(&mut report, outcome);
+            run.record_step(report);
+            error.map_or(Ok(()), Err)
+        }
+        StepProgress::Waiting(task) => {
+            record_pending(run, report, task);
+            Ok(())
+        }
     }
-    error.map_or(Ok(()), Err)
+}
+
+/// Evaluates the templates of an author's step, or refuses a student's step that has a field for authors.
+async fn prepare(run: &Run, step: &Step, templates: Templates) -> Result<Step, Text> {
+    match templates {
+        Templates::Evaluated => with_templates_evaluated(run, step).await,
+        Templates::Literal if step.only.is_empty() => Ok(step.clone()),
+        Templates::Literal => Err(text!("a student's submission cannot use `only`")),
+    }
+}
+
+/// Like [`perform`], but fails the step at the time limit of the run.
+async fn perform_within_limit(
+    run: &Arc<Run>,
+    step: &Step,
+    started_at: Duration,
+    timeout: Option<Duration>,
+) -> StepProgress {
+    let time_left = run.until.saturating_sub(started_at);
+    match tokio::time::timeout(time_left, perform(run, step, timeout)).await {
+        Ok(progress) => progress,
+        Err(_elapsed) => {
+            let limit = format_duration(run.until);
+            StepProgress::Done(Err(text!("the run has reached its time limit of {limit}").into()))
+        }
+    }
+}
+
+/// Adds a step that is still running to the report, and completes its entry when `task` ends.
+fn record_pending(run: &Arc<Run>, mut report: StepReport, task: JoinHandle<StepResult>) {
+    set_outcome(&mut report, Ok(PENDING_OUTPUT.to_owned()));
+    let index = run.record_step(report);
+    let run = run.clone();
+    run.component().clone().spawn(async move {
+        // The world already reports a panic as a bug.
+        if let Ok(outcome) = task.await {
+            run.complete_step(index, outcome);
+        }
+    });
 }
 
 fn kind_of(step: &Step) -> StepKind {
@@ -186,7 +209,7 @@ async fn evaluate_templates(run: &Run, value: &mut Value) -> Result<(), Text> {
     template::expressions(value, "", &mut found);
     let mut known = BTreeMap::new();
     for (_, expression) in found {
-        if expression != "n" && !known.contains_key(&expression) {
+        if expression != LOAD_COUNTER && !known.contains_key(&expression) {
             let cel = Cel::compile(&expression).map_err(|error| error.to_string())?;
             let result = run.evaluate(&Condition::alone(cel)).await;
             let result = result.map_err(|error| error.map(|error| format!("${{{expression}}}: {error}")))?;

@@ -26,13 +26,34 @@ pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration
 const PREPARED_KINDS: [&str; 3] = ["Namespace", "CustomResourceDefinition", "ResourceQuota"];
 const PREPARATION_TIME: Duration = Duration::from_secs(1);
 
-/// Twice the default grace period of a pod.
+/// How long a forced apply waits for the old object to disappear: twice the default grace period of a pod.
 const DELETION_SECONDS_MAX: u32 = 60;
 
 /// `apply: {file: web.yaml}`
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub struct Apply(pub Manifest);
+
+/// What applying has done to an object.
+#[derive(Clone, Copy)]
+enum Action {
+    Created,
+    Configured,
+    Unchanged,
+    Replaced,
+}
+
+impl Action {
+    /// The word that kubectl prints after the object's name.
+    fn word(self) -> &'static str {
+        match self {
+            Action::Created => "created",
+            Action::Configured => "configured",
+            Action::Unchanged => "unchanged",
+            Action::Replaced => "replaced",
+        }
+    }
+}
 
 impl StepVerb for Apply {
     fn is_portable(&self) -> bool {
@@ -42,13 +63,13 @@ impl StepVerb for Apply {
     fn run<'a>(&'a self, run: &'a Arc<Run>, step: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             let client = step.client(run)?;
-            let mut printed = Vec::new();
+            let mut lines = Vec::new();
             for item in self.0.items()? {
                 let (resource, object) =
                     item.resolve(&client).await.map_err(|error| self.with_place("", error))?;
                 let namespace = &object.metadata.namespace;
-                if self.0.create_namespace && create_namespace(&client, namespace).await {
-                    printed.push(namespace_created(namespace));
+                if self.0.create_namespace {
+                    lines.extend(create_missing_namespace(&client, namespace).await);
                 }
                 let action = if self.0.force {
                     apply_by_force(&client, &resource, &object).await
@@ -57,9 +78,9 @@ impl StepVerb for Apply {
                 };
                 let action = action
                     .map_err(|error| self.with_place(&refused_field(&error), error.to_string().into()))?;
-                printed.push(format!("{} {action}", kubectl_name(&resource, &object.metadata.name)));
+                lines.push(format!("{} {}", kubectl_name(&resource, &object.metadata.name), action.word()));
             }
-            Ok(printed.join("\n"))
+            Ok(lines.join("\n"))
         })
     }
 
@@ -102,46 +123,47 @@ fn namespace_created(name: &str) -> String {
     format!("namespace/{name} created")
 }
 
-/// Returns whether the namespace was missing and is created. If the API server refuses it, it also refuses the object.
-async fn create_namespace(client: &Client, name: &str) -> bool {
+/// Creates a namespace unless it exists, and returns the line of output if it has. A refusal is not reported here, because
+/// the API server then also refuses the object.
+async fn create_missing_namespace(client: &Client, name: &str) -> Option<String> {
+    // An object of the cluster's scope has none.
+    if name.is_empty() {
+        return None;
+    }
     let namespaces = resource("Namespace", Some("v1")).expect("a built-in kind");
-    if name.is_empty() || !client.get(&namespaces, "", name).await.is_err_and(|error| error.is_not_found()) {
-        return false;
+    let is_missing = client.get(&namespaces, "", name).await.is_err_and(|error| error.is_not_found());
+    if !is_missing {
+        return None;
     }
     let manifest = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}});
     let namespace = Object::from_value(manifest).expect("a valid object");
     let is_created = client.create(&namespaces, &namespace).await.is_ok();
     tokio::time::sleep(PREPARATION_TIME).await;
-    is_created
+    is_created.then(|| namespace_created(name))
 }
 
-/// Like `kubectl apply --force`, but it deletes nothing for an object that could not be created either.
-async fn apply_by_force(
-    client: &Client,
-    resource: &Resource,
-    object: &Object,
-) -> Result<&'static str, Error> {
-    let metadata = &object.metadata;
-    // The manifest of an existing object may lack required fields, so only the decoding counts here.
-    let refusal = create_as_dry_run(client, resource, object).await?;
-    let is_valid = match refusal {
-        Some(status) if status.code == StatusCode::BAD_REQUEST => return Err(Error::Api(status.into())),
-        Some(status) => status.code == StatusCode::CONFLICT,
+/// Like `kubectl apply --force`: an object that cannot be changed is deleted and created again. Unlike kubectl, it deletes
+/// nothing for a manifest that could not be created either.
+async fn apply_by_force(client: &Client, resource: &Resource, object: &Object) -> Result<Action, Error> {
+    let can_be_created = match create_as_dry_run(client, resource, object).await? {
         None => true,
+        // The manifest does not decode, for example because it has an unknown field.
+        Some(status) if status.code == StatusCode::BAD_REQUEST => return Err(Error::Api(status.into())),
+        // Any other refusal is no error yet: the manifest for an existing object may lack required fields.
+        Some(status) => status.code == StatusCode::CONFLICT,
     };
-    if metadata.name.is_empty() {
-        return client.create(resource, object).await.map(|_| "created");
+    // An object with `generateName` cannot be applied.
+    if object.metadata.name.is_empty() {
+        client.create(resource, object).await?;
+        return Ok(Action::Created);
     }
     let mut action = apply(client, resource, object).await;
     let status = action.as_ref().err().and_then(Error::status);
-    if is_valid && status.is_some_and(|status| status.code == StatusCode::UNPROCESSABLE_ENTITY) {
-        client.delete(resource, &metadata.namespace, &metadata.name, &DeleteOptions::default()).await?;
-        for _ in 0..DELETION_SECONDS_MAX {
-            if client.get(resource, &metadata.namespace, &metadata.name).await.is_err() {
-                action = apply(client, resource, object).await.map(|_| "replaced");
-                break;
-            }
-            tokio::time::sleep(Duration::from_secs(1)).await;
+    let is_immutable = status.is_some_and(|status| status.code == StatusCode::UNPROCESSABLE_ENTITY);
+    if can_be_created && is_immutable {
+        let is_gone = delete_and_wait(client, resource, object).await?;
+        if is_gone {
+            action = apply(client, resource, object).await.map(|_| Action::Replaced);
         }
     }
     if PREPARED_KINDS.contains(&object.kind.as_str()) {
@@ -150,7 +172,20 @@ async fn apply_by_force(
     action
 }
 
-/// Returns the refusal, if there is one.
+/// Deletes an object. Returns whether it has disappeared within [`DELETION_SECONDS_MAX`].
+async fn delete_and_wait(client: &Client, resource: &Resource, object: &Object) -> Result<bool, Error> {
+    let metadata = &object.metadata;
+    client.delete(resource, &metadata.namespace, &metadata.name, &DeleteOptions::default()).await?;
+    for _ in 0..DELETION_SECONDS_MAX {
+        if client.get(resource, &metadata.namespace, &metadata.name).await.is_err() {
+            return Ok(true);
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+    Ok(false)
+}
+
+/// Tries to create an object without storing it. Returns the API server's refusal, if there is one.
 async fn create_as_dry_run(
     client: &Client,
     resource: &Resource,
@@ -162,8 +197,8 @@ async fn create_as_dry_run(
     Ok(if code < 300 { None } else { serde_json::from_slice(&body).ok() })
 }
 
-/// Returns the word that kubectl prints, such as `created`.
-async fn apply(client: &Client, resource: &Resource, object: &Object) -> Result<&'static str, Error> {
+/// Creates an object, or patches it with a three-way merge.
+async fn apply(client: &Client, resource: &Resource, object: &Object) -> Result<Action, Error> {
     let namespace = &object.metadata.namespace;
     let name = &object.metadata.name;
     let modified = with_last_applied(object.to_value());
@@ -172,21 +207,22 @@ async fn apply(client: &Client, resource: &Resource, object: &Object) -> Result<
         Err(error) if error.is_not_found() => {
             let object = Object::from_value(modified).expect("only an annotation was added");
             client.create(resource, &object).await?;
-            return Ok("created");
+            return Ok(Action::Created);
         }
         Err(error) => return Err(error),
     };
     let last_applied = live["metadata"]["annotations"][LAST_APPLIED].as_str();
+    // An annotation that does not parse counts as missing, so the patch removes no field.
     let last_applied = last_applied.and_then(|text| serde_json::from_str(text).ok()).unwrap_or(Value::Null);
     let patch = apply_patch(&resource.gvk, &last_applied, &modified, &live);
     if patch.as_object().is_none_or(serde_json::Map::is_empty) {
-        return Ok("unchanged");
+        return Ok(Action::Unchanged);
     }
     // Clients do not know the merge keys of custom resources.
     let is_built_in = is_built_in(&resource.gvk.api_version());
     let kind = if is_built_in { PatchKind::Strategic } else { PatchKind::Merge };
     client.patch(resource, namespace, name, None, kind, patch).await?;
-    Ok("configured")
+    Ok(Action::Configured)
 }
 
 /// Adds the `last-applied-configuration` annotation, in the same format as kubectl.

@@ -22,6 +22,7 @@ use crate::step_verb::{StepContext, StepVerb};
 /// How long pods get to start or to stop.
 const POD_TIMEOUT: Duration = Duration::from_secs(90);
 
+/// Defines a step whose value is a workload. `$act` carries it out, and `$account` tells a student about it.
 macro_rules! disruption {
     ($Name:ident, $verb:literal, $act:ident, portable: $is_portable:literal, $account:expr) => {
         #[derive(Debug, Clone, PartialEq, serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
@@ -65,7 +66,7 @@ disruption!(Hang, "hang", hang, portable: false, |pods| text!("We made {pods} ha
 disruption!(Leak, "leak", leak, portable: false, |pods| text!("We made {pods} leak memory."));
 disruption!(LoseNode, "loseNode", lose_node, portable: false, |pods| text!("We powered off a node with {pods}."));
 
-/// Ends when as many new pods are ready, or when they have had their time.
+/// Deletes the pods, and waits until as many new ones are ready. The check reports it if they are not.
 async fn replace_pods(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     let old = run.pods(of)?;
     let client = run.kubectl()?;
@@ -96,7 +97,7 @@ async fn leak(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     Ok(())
 }
 
-/// Takes the node with the most of the pods, which is the worst case.
+/// Powers off the node with the most of the pods, which is the worst case.
 async fn lose_node(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     let pods = ready_pods(run, of).await?;
     let mut pods_by_node: BTreeMap<&str, usize> = BTreeMap::new();
@@ -108,7 +109,7 @@ async fn lose_node(run: &Arc<Run>, of: &ObjectRef) -> Result<(), Text> {
     Ok(())
 }
 
-/// Returns at least one pod.
+/// Waits for all pods to become ready, and returns those that are. Fails if none is.
 async fn ready_pods(run: &Run, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> {
     let mut pods =
         wait_for_pods(run, of, |pods| !pods.is_empty() && pods.iter().all(|pod| run.is_ready(pod))).await?;
@@ -116,6 +117,7 @@ async fn ready_pods(run: &Run, of: &ObjectRef) -> Result<Vec<Arc<Value>>, Text> 
     if pods.is_empty() { Err(text!("no pod is ready")) } else { Ok(pods) }
 }
 
+/// Returns the pods once `is_done` accepts them, or as they are after [`POD_TIMEOUT`].
 async fn wait_for_pods(
     run: &Run,
     of: &ObjectRef,

@@ -90,7 +90,7 @@ impl EtcdRequest {
         decode_base64(&mut value)?;
         let mut request: Request = serde_json::from_value(value)?;
         if let (Request::Txn(txn), Some(succeeded)) = (&mut request, self.succeeded) {
-            fix_results(txn, &mut [succeeded].into_iter().chain(self.nested.iter().copied()));
+            force_results(txn, &mut [succeeded].into_iter().chain(self.nested.iter().copied()));
         }
         Ok(request)
     }
@@ -118,7 +118,7 @@ fn compares_revisions(txn: &TxnRequest) -> bool {
 }
 
 /// Gives the comparisons with revisions the results that a transaction and its nested ones had live.
-fn fix_results(txn: &mut TxnRequest, results: &mut impl Iterator<Item = bool>) {
+fn force_results(txn: &mut TxnRequest, results: &mut impl Iterator<Item = bool>) {
     let Some(succeeded) = results.next() else { return };
     for compare in txn.compare.iter_mut().filter(|compare| is_revision(&compare.target)) {
         // Every key has a greater revision, even one that does not exist.
@@ -128,7 +128,7 @@ fn fix_results(txn: &mut TxnRequest, results: &mut impl Iterator<Item = bool>) {
     let operations = if succeeded { &mut txn.success } else { &mut txn.failure };
     for operation in operations {
         if let RequestOp::Txn(nested) = operation {
-            fix_results(nested, results);
+            force_results(nested, results);
         }
     }
 }

@@ -41,6 +41,7 @@ impl Kubectl {
         words[start..].to_vec()
     }
 
+    /// Returns the step with another flag for kubectl itself, or `None` if its quotes are unbalanced.
     pub fn with_flag(&self, flag: &str) -> Option<Kubectl> {
         let mut words = self.words().ok()?;
         let end = words.iter().position(|word| word == "--").unwrap_or(words.len());
@@ -59,17 +60,11 @@ impl Kubectl {
         };
         // An operator inside a quoted script is part of a longer word.
         let is_operator = |token: &&str| OPERATORS.contains(token) && words.iter().any(|word| word == token);
-        let reads_input = |word: &String| {
-            matches!(word.as_str(), "-" | "-f-" | "-i" | "-it" | "-ti" | "-iq" | "-qi")
-                || word.starts_with("--stdin")
-                || word.ends_with("=-")
-                || word.ends_with("/dev/stdin")
-        };
         if words[0] == "kubectl" {
             Some(text!("leave out the word `kubectl`"))
         } else if let Some(operator) = command.split_whitespace().find(is_operator) {
             Some(text!("this step runs kubectl without a shell, so it cannot use `{operator}`"))
-        } else if !input.trim().is_empty() && !words.iter().any(reads_input) {
+        } else if !input.trim().is_empty() && !words.iter().any(|word| selects_stdin(word)) {
             Some(text!(
                 "the lines after the first are standard input, but the command does not read it; add `-f -` or `-i`, or \
                  write one step for each command"
@@ -78,6 +73,14 @@ impl Kubectl {
             None
         }
     }
+}
+
+/// Whether an argument makes kubectl read its standard input.
+fn selects_stdin(word: &str) -> bool {
+    matches!(word, "-" | "-f-" | "-i" | "-it" | "-ti" | "-iq" | "-qi")
+        || word.starts_with("--stdin")
+        || word.ends_with("=-")
+        || word.ends_with("/dev/stdin")
 }
 
 impl StepVerb for Kubectl {

@@ -32,6 +32,9 @@ pub struct LoadStep {
     pub etcdctl: String,
 }
 
+/// Stands for the number of a write.
+const COUNTER: &str = "${n}";
+
 fn default_total() -> u32 {
     10_000
 }
@@ -43,7 +46,7 @@ fn default_timeout() -> LabDuration {
 impl LoadStep {
     /// Key and value of write number `n`. The loader has checked that the command is a `put`.
     fn write(&self, n: u32) -> Result<(String, String), Text> {
-        write_of(&self.etcdctl.replace("${n}", &n.to_string()))
+        write_of(&self.etcdctl.replace(COUNTER, &n.to_string()))
     }
 }
 
@@ -69,8 +72,8 @@ impl StepVerb for LoadStep {
         Box::pin(async move {
             let id = step.id.ok_or_else(missing_id)?;
             self.write(1)?;
-            let step = self.clone();
-            let write = move |n| step.write(n).expect("the first write was valid, so are the others");
+            let load = self.clone();
+            let write = move |n| load.write(n).expect("the first write was valid, so are the others");
             let writes = (1..=self.total).map(write);
             run.start_load(id, self.rate.interval(), self.timeout.0, writes)?;
             Ok(format!("writing {} as load/{id}", self.rate))
@@ -91,9 +94,9 @@ impl StepVerb for LoadStep {
             ),
             Some(_) => {}
         }
-        if let Err(message) = write_of(&self.etcdctl.replace("${n}", "1")) {
+        if let Err(message) = self.write(1) {
             validator.report(&format!("{at}/etcdctl"), message);
-        } else if !self.etcdctl.contains("${n}") {
+        } else if !self.etcdctl.contains(COUNTER) {
             let message = text!("all writes would be identical; use ${{n}} in the key or value");
             validator.report(&format!("{at}/etcdctl"), message);
         }

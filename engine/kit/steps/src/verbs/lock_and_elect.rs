@@ -42,6 +42,7 @@ pub(super) async fn start(
     let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
     let (sender, receiver) = oneshot::channel();
     let process = world.component(&name);
+    // Sending fails only if the step was cancelled. The process goes on without it.
     process.spawn(async move {
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let contender = match Contender::start(&client, &words).await {

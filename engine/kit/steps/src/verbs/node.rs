@@ -46,12 +46,13 @@ pub struct NodeCommand {
 
 /// Output of a command.
 #[derive(Debug, Default)]
-struct Printed {
+struct Streams {
     stdout: Vec<u8>,
     stderr: Vec<u8>,
 }
 
 impl NodeCommand {
+    /// Runs the command without a terminal, until it ends or is interrupted.
     async fn execute(&self, run: &Run) -> StepResult {
         let editor = ScriptedEditor::of(&self.edits);
         let Session { input, mut output } =
@@ -61,23 +62,24 @@ impl NodeCommand {
             // The command may have exited already.
             let _ = input.send(message).await;
         }
-        let mut printed = Printed::default();
+        let mut streams = Streams::default();
         let ending = async {
             while let Some(message) = output.recv().await {
                 match message {
-                    Output::Stdout(bytes) => append(&mut printed.stdout, &bytes),
-                    Output::Stderr(bytes) => append(&mut printed.stderr, &bytes),
+                    Output::Stdout(bytes) => append(&mut streams.stdout, &bytes),
+                    Output::Stderr(bytes) => append(&mut streams.stderr, &bytes),
                     Output::End(end) => return end.map_err(Text::plain),
                 }
             }
             Err(text!("the node {node} was powered off", node = self.name))
         };
         let end = match self.interrupt_after {
+            // The step has asked for the interruption, so that counts as a success.
             Some(after) => tokio::time::timeout(after.0, ending).await.unwrap_or(Ok(0)),
             None => ending.await,
         };
-        let output = as_text(&printed.stdout);
-        let error = as_text(&printed.stderr);
+        let output = as_text(&streams.stdout);
+        let error = as_text(&streams.stderr);
         match editor.check().and(end) {
             Ok(0) => Ok(output),
             Ok(code) if error.is_empty() => Err(StepFailure { output, error: text!("exit code {code}") }),
@@ -85,8 +87,24 @@ impl NodeCommand {
             Err(error) => Err(StepFailure { output, error }),
         }
     }
+
+    /// Types the step's input into a terminal, or closes the terminal if there is none.
+    async fn use_terminal(&self, run: &Arc<Run>, terminal: u32) -> StepResult {
+        if self.stdin.is_none() && self.edits.is_empty() {
+            run.close_terminal(terminal);
+            return Ok(String::new());
+        }
+        if let Some(timeout) = self.interrupt_after {
+            let lines = self.stdin.as_ref().and_then(Content::text).unwrap_or_default();
+            let output = run.enter_lines(&self.name, terminal, lines, timeout.0).await?;
+            return Ok(as_text(&output.as_bytes()[..output.len().min(OUTPUT_MAX)]));
+        }
+        let keys = self.stdin.as_ref().map(|keys| keys.0.as_slice());
+        Ok(run.type_into_terminal((&self.name, terminal), keys, &self.edits).await?)
+    }
 }
 
+/// Appends to a stream, and drops what exceeds [`OUTPUT_MAX`].
 fn append(text: &mut Vec<u8>, bytes: &[u8]) {
     let space = OUTPUT_MAX.saturating_sub(text.len());
     text.extend_from_slice(&bytes[..bytes.len().min(space)]);
@@ -100,20 +118,8 @@ impl StepVerb for NodeCommand {
     fn run<'a>(&'a self, run: &'a Arc<Run>, _: StepContext<'a>) -> BoxFuture<'a, StepResult> {
         Box::pin(async move {
             match self.terminal {
+                Some(terminal) => self.use_terminal(run, terminal).await,
                 None => self.execute(run).await,
-                Some(number) if self.stdin.is_none() && self.edits.is_empty() => {
-                    run.close_terminal(number);
-                    Ok(String::new())
-                }
-                Some(number) if let Some(timeout) = self.interrupt_after => {
-                    let lines = self.stdin.as_ref().and_then(Content::text).unwrap_or_default();
-                    let output = run.enter_lines(&self.name, number, lines, timeout.0).await?;
-                    Ok(as_text(&output.as_bytes()[..output.len().min(OUTPUT_MAX)]))
-                }
-                Some(number) => {
-                    let keys = self.stdin.as_ref().map(|keys| keys.0.as_slice());
-                    Ok(run.type_into_terminal((&self.name, number), keys, &self.edits).await?)
-                }
             }
         })
     }

@@ -115,11 +115,12 @@ impl RequestPatch {
 }
 
 impl Request {
-    fn path(&self) -> &str {
+    fn path_without_query(&self) -> &str {
         self.path.split('?').next().unwrap_or_default()
     }
 
-    /// Returns the status code and the body of the response.
+    /// Sends the request, and returns the status code and the body of the response. A body that is not JSON, such as a log,
+    /// is null. The request is repeated if a controller has changed the object since its version was read.
     async fn send(&self, run: &Run, client: &Client) -> Result<(u16, Value), StepFailure> {
         let content_type = self.patch_type.map_or("application/json", RequestPatch::content_type);
         let mut request = self.with_versions(run).await?;
@@ -160,17 +161,19 @@ impl StepVerb for Request {
     /// Requests are allowed together with the equivalent verb: a DELETE, for example, with `delete`. Reads are always
     /// allowed.
     fn is_equivalent_to(&self, verbs: &[&str]) -> bool {
-        let any = |these: &[&str]| these.iter().any(|verb| verbs.contains(verb));
+        let allows_any = |equivalents: &[&str]| equivalents.iter().any(|verb| verbs.contains(verb));
         match self.method {
             RequestMethod::Get => true,
-            _ if any(&["kubectl"]) => true,
-            RequestMethod::Post if self.path().ends_with("/eviction") => any(&["delete", "create"]),
-            RequestMethod::Post => any(&["create", "apply"]),
-            RequestMethod::Put | RequestMethod::Patch if self.path().ends_with("/scale") => {
-                any(&["scale", "patch", "apply", "replace"])
+            _ if allows_any(&["kubectl"]) => true,
+            RequestMethod::Post if self.path_without_query().ends_with("/eviction") => {
+                allows_any(&["delete", "create"])
             }
-            RequestMethod::Put | RequestMethod::Patch => any(&["patch", "apply", "replace"]),
-            RequestMethod::Delete => any(&["delete"]),
+            RequestMethod::Post => allows_any(&["create", "apply"]),
+            RequestMethod::Put | RequestMethod::Patch if self.path_without_query().ends_with("/scale") => {
+                allows_any(&["scale", "patch", "apply", "replace"])
+            }
+            RequestMethod::Put | RequestMethod::Patch => allows_any(&["patch", "apply", "replace"]),
+            RequestMethod::Delete => allows_any(&["delete"]),
         }
     }
 
@@ -196,14 +199,14 @@ fn kubectl_output(method: RequestMethod, response: &Value) -> String {
     let kind = response["kind"].as_str();
     let name = response["metadata"]["name"].as_str();
     let (Some(kind), Some(name)) = (kind, name) else { return String::new() };
-    let done = match method {
+    let action = match method {
         RequestMethod::Get => return String::new(),
         RequestMethod::Post => "created",
         RequestMethod::Put => "replaced",
         RequestMethod::Patch => "patched",
         RequestMethod::Delete => "deleted",
     };
-    format!("{}/{name} {done}", kind.to_lowercase())
+    format!("{}/{name} {action}", kind.to_lowercase())
 }
 
 #[cfg(test)]

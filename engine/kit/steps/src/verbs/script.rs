@@ -21,6 +21,7 @@ use serde_json::Value;
 
 use crate::step_verb::{RequestTarget, StepContext, StepVerb};
 
+/// The longest time for which a script may run.
 const MINUTES_MAX: u64 = 10;
 /// The size of the end of each stream that is kept.
 const OUTPUT_BYTES_MAX: usize = 64 << 10;
@@ -58,13 +59,13 @@ enum Place {
 }
 
 impl Script {
-    /// Fails if the script cannot start, or does not end.
+    /// Runs the script on its node or in its container. Fails if it cannot start, or does not end.
     pub async fn execute(&self, run: &Run) -> Result<CommandOutput, Text> {
         let command = self.command_line()?;
         let nodes = run.cluster.simulation().map(|simulation| simulation.spec().node_names());
         match self.place(&nodes.unwrap_or_default())? {
-            Place::Node(node) => on_node(run, &node, command).await,
-            Place::Container { of, name } => within_limit(in_container(run, &of, name, command)).await,
+            Place::Node(node) => run_on_node(run, &node, command).await,
+            Place::Container { of, name } => within_limit(run_in_container(run, &of, name, command)).await,
         }
     }
 
@@ -83,7 +84,7 @@ impl Script {
         }
     }
 
-    /// The nodes of the control plane are the first of `nodes`.
+    /// Parses `in`. The default is the first of `nodes`, which begin with those of the control plane.
     fn place(&self, nodes: &[String]) -> Result<Place, Text> {
         let Some(place) = &self.place else {
             let missing = || text!("a script needs a node; add `nodes: {{count: 1}}` to the lab's cluster");
@@ -121,7 +122,8 @@ async fn within_limit<T>(work: impl Future<Output = T>) -> Result<T, Text> {
     ended.map_err(|_| text!("the script had not ended after {MINUTES_MAX} minutes, so labkit stopped it"))
 }
 
-async fn on_node(run: &Run, node: &str, arguments: Vec<String>) -> Result<CommandOutput, Text> {
+/// Runs `env` with these arguments on a node. A node without a kubeconfig gets one for that time.
+async fn run_on_node(run: &Run, node: &str, arguments: Vec<String>) -> Result<CommandOutput, Text> {
     let machine = run.simulation().machine(node).ok_or_else(|| text!("there is no node {node}"))?;
     let kubeconfig =
         if machine.read_file(ROOT_KUBECONFIG).is_ok() { None } else { kubeconfig_for_nodes(run).await };
@@ -172,7 +174,8 @@ fn keep_end(stream: &mut Vec<u8>, bytes: &[u8]) {
     stream.drain(..stream.len().saturating_sub(OUTPUT_BYTES_MAX));
 }
 
-async fn in_container(
+/// Runs `env` with these arguments through `kubectl exec`.
+async fn run_in_container(
     run: &Run,
     of: &ObjectRef,
     name: Option<String>,
@@ -185,8 +188,8 @@ async fn in_container(
     words.extend(["--".to_owned(), "env".to_owned()]);
     words.extend(arguments);
     let mut output = run.run_kubectl((words, b""), None).await;
-    let of_kubectl = format!("command terminated with exit code {}\n", output.code);
-    output.stderr = output.stderr.trim_end_matches(&of_kubectl).to_owned();
+    let kubectl_message = format!("command terminated with exit code {}\n", output.code);
+    output.stderr = output.stderr.trim_end_matches(&kubectl_message).to_owned();
     output
 }
 

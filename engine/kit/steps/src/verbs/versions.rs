@@ -15,6 +15,8 @@ use super::request::{Request, RequestMethod, RequestPatch};
 const CURRENT: &str = "current";
 /// Placeholder for an outdated resourceVersion.
 const STALE: &str = "stale";
+/// The version that a replay sends for [`STALE`].
+const OLDEST_VERSION: &str = "1";
 /// Ends the placeholder for the version of a read, such as `12-ago`: that many revisions before the current one.
 const AGO: &str = "-ago";
 
@@ -69,7 +71,7 @@ impl Request {
         let current = if needs_current { self.read_version(run).await? } else { String::new() };
         request.change_versions(|version| match version.as_str() {
             CURRENT => version.clone_from(&current),
-            STALE => "1".clone_into(version),
+            STALE => OLDEST_VERSION.clone_into(version),
             other => {
                 if let Some(Ok(distance)) = other.strip_suffix(AGO).map(str::parse::<u32>) {
                     *version = (run.cluster.revision() - i64::from(distance)).max(1).to_string();
@@ -79,8 +81,8 @@ impl Request {
         Ok(request)
     }
 
-    /// The student did not send this read, so it neither needs the student's permissions nor counts in checks. The result
-    /// is empty if the object does not exist.
+    /// Returns the current version of the request's object, or an empty string if it does not exist. The grader reads it, so
+    /// that the read neither needs the student's permissions nor counts in checks.
     async fn read_version(&self, run: &Run) -> Result<String, StepFailure> {
         let info = RequestInfo::of(Method::GET.as_str(), &self.path);
         let parent = info.subresource.and_then(|name| info.path.strip_suffix(name)?.strip_suffix('/'));
@@ -90,6 +92,7 @@ impl Request {
         Ok(found.pointer(IN_OBJECT).and_then(Value::as_str).unwrap_or_default().to_owned())
     }
 
+    /// Calls `change` with each resource version in the query and in the body.
     fn change_versions(&mut self, mut change: impl FnMut(&mut String)) {
         if let Some((path, query)) = self.path.split_once('?') {
             let mut parameters: Vec<String> = query.split('&').map(str::to_owned).collect();
