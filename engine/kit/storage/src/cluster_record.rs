@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use labkit_screen::Failure;
 use serde::{Deserialize, Serialize};
 
-use crate::files::{cannot_write, write_atomically};
+use crate::files::{PRIVATE_FILE, cannot_write, write_atomically};
 use crate::lab_state::LabState;
 use crate::state::State;
 
@@ -24,6 +24,7 @@ pub struct ClusterRecord {
 }
 
 impl LabState {
+    /// Returns `None` if the lab has not run on a real cluster, or if its record cannot be read.
     pub fn cluster_record(&self) -> Option<ClusterRecord> {
         serde_json::from_slice(&fs::read(self.cluster_record_file()).ok()?).ok()
     }
@@ -32,10 +33,11 @@ impl LabState {
         let path = self.cluster_record_file();
         let bytes = serde_json::to_vec(record).map_err(std::io::Error::other);
         bytes
-            .and_then(|bytes| write_atomically(&path, &bytes, 0o600))
+            .and_then(|bytes| write_atomically(&path, &bytes, PRIVATE_FILE))
             .map_err(|error| cannot_write(&path, &error))
     }
 
+    /// Deletes the record, and the lab's folder if that leaves it empty. The record may be gone already.
     pub fn forget_cluster(&self) {
         let _ = fs::remove_file(self.cluster_record_file());
         let _ = fs::remove_dir(&self.dir);

@@ -2,12 +2,30 @@
 
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, ErrorKind, Write};
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use labkit_work::Release;
+
+/// The modes of a file and a folder to which only their owner has access.
+pub(crate) const PRIVATE_FILE: u32 = 0o600;
+const PRIVATE_FOLDER: u32 = 0o700;
+
+/// Creates a folder and its parents, for their owner only. An existing folder stays as it is.
+pub(crate) fn create_private_folder(path: &Path) -> io::Result<()> {
+    fs::DirBuilder::new().recursive(true).mode(PRIVATE_FOLDER).create(path)
+}
+
+/// Like [`write_atomically`] for a private file, but returns only once the content is on the disk.
+pub(crate) fn write_durably(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let mut file = tempfile::NamedTempFile::new_in(path.parent().unwrap_or(Path::new(".")))?;
+    file.write_all(bytes)?;
+    file.as_file().sync_all()?;
+    file.persist(path)?;
+    Ok(())
+}
 
 /// Writes a file under a temporary name and renames it, so that nobody reads a part of it. The umask applies to `mode`.
 pub fn write_atomically(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
@@ -75,13 +93,13 @@ pub fn is_disk_full(error: &io::Error) -> bool {
 
 /// Waits for the lock of a file, and holds it until the result is dropped.
 pub fn lock(path: &Path) -> io::Result<File> {
-    let file = OpenOptions::new().write(true).create(true).truncate(false).mode(0o600).open(path)?;
+    let file = OpenOptions::new().write(true).create(true).truncate(false).mode(PRIVATE_FILE).open(path)?;
     file.lock().map(|()| file)
 }
 
 /// Restricts a file to its owner.
 pub fn make_private(path: &Path) -> io::Result<()> {
-    fs::set_permissions(path, fs::Permissions::from_mode(0o600))
+    fs::set_permissions(path, Permissions::from_mode(PRIVATE_FILE))
 }
 
 #[cfg(test)]

@@ -4,8 +4,8 @@
 //! crashed lab are recognized even if its process id is in use again.
 
 use std::fs::{self, File, OpenOptions, TryLockError};
-use std::io::{self, Read, Write};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt};
+use std::io::{self, Write};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
@@ -13,8 +13,20 @@ use labkit_course::Mode;
 use labkit_screen::Failure;
 use serde::{Deserialize, Serialize};
 
-use crate::files::cannot_write;
+use crate::files::{PRIVATE_FILE, cannot_write, create_private_folder};
 use crate::owner::Owner;
+
+const SOCKET: &str = "control.sock";
+
+/// Maximum length of a Unix socket's path that every system accepts.
+const SOCKET_PATH_MAX: usize = 100;
+
+/// How often [`LabState::claim`] tries to get the lock, and how long it waits in between.
+const CLAIM_ATTEMPTS: u32 = 20;
+const CLAIM_PAUSE: Duration = Duration::from_millis(5);
+
+/// How often [`LabState::wait_until_ended`] looks at the lock.
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// The files of one lab in the state folder.
 #[derive(Debug, Clone)]
@@ -115,14 +127,13 @@ impl LabState {
 
     /// Waits until the lab has ended. Returns `false` after the timeout.
     pub fn wait_until_ended(&self, timeout: Duration) -> bool {
-        let step = Duration::from_millis(2);
         let mut waited = Duration::ZERO;
         while self.is_running() {
             if waited >= timeout {
                 return false;
             }
-            std::thread::sleep(step);
-            waited += step;
+            std::thread::sleep(POLL_INTERVAL);
+            waited += POLL_INTERVAL;
         }
         true
     }
@@ -130,32 +141,36 @@ impl LabState {
     /// Locks the lab for this process. Returns `None` if another process runs it.
     pub fn claim(&self) -> io::Result<Option<RunLock>> {
         // Another process may hold the lock briefly in `is_running`, or delete the file in `remove_if_stale`.
-        for _ in 0..20 {
-            fs::DirBuilder::new().recursive(true).mode(0o700).create(&self.dir)?;
-            let mut options = OpenOptions::new();
-            let options = options.read(true).write(true).create(true).truncate(false).mode(0o600);
-            let mut file = options.open(self.pid_file())?;
+        for _ in 0..CLAIM_ATTEMPTS {
+            let mut file = self.open_pid_file()?;
             match file.try_lock() {
-                Err(TryLockError::WouldBlock) => std::thread::sleep(Duration::from_millis(5)),
-                Err(TryLockError::Error(error)) => return Err(error),
-                Ok(()) => {
-                    if is_at_path(&file, &self.pid_file()) {
-                        file.set_len(0)?;
-                        writeln!(file, "{}", std::process::id())?;
-                        let _ = fs::remove_file(self.socket());
-                        return Ok(Some(RunLock { _lock: file, lab: self.clone() }));
-                    }
+                Ok(()) if is_at_path(&file, &self.pid_file()) => {
+                    file.set_len(0)?;
+                    writeln!(file, "{}", std::process::id())?;
+                    // Only a crashed lab has left a socket. If it stays, binding the new one reports that.
+                    let _ = fs::remove_file(self.socket());
+                    return Ok(Some(RunLock { _lock: file, lab: self.clone() }));
                 }
+                // The file was deleted after it was opened, so its lock excludes nobody.
+                Ok(()) => {}
+                Err(TryLockError::WouldBlock) => std::thread::sleep(CLAIM_PAUSE),
+                Err(TryLockError::Error(error)) => return Err(error),
             }
         }
         Ok(None)
     }
 
+    /// Opens the `pid` file without changing it, and creates it if necessary.
+    fn open_pid_file(&self) -> io::Result<File> {
+        create_private_folder(&self.dir)?;
+        let mut options = OpenOptions::new();
+        options.read(true).write(true).create(true).truncate(false).mode(PRIVATE_FILE);
+        options.open(self.pid_file())
+    }
+
     /// Returns the id of the process that runs this lab.
     pub fn process_id(&self) -> Option<u32> {
-        let mut text = String::new();
-        File::open(self.pid_file()).ok()?.read_to_string(&mut text).ok()?;
-        text.trim().parse().ok()
+        fs::read_to_string(self.pid_file()).ok()?.trim().parse().ok()
     }
 
     /// Writes a file that only its owner can read.
@@ -163,6 +178,7 @@ impl LabState {
         write_private(path, text).map_err(|error| cannot_write(path, &error))
     }
 
+    /// Deletes all files but the log. Errors are ignored: a lab has only some of them, and the next start overwrites them.
     fn remove_files(&self) {
         for path in [self.kubeconfig(), self.env(), self.socket(), self.occupant_file()] {
             let _ = fs::remove_file(path);
@@ -179,6 +195,7 @@ impl Drop for RunLock {
         if fs::metadata(self.lab.log()).is_ok_and(|log| log.len() == 0) {
             let _ = fs::remove_file(self.lab.log());
         }
+        // This fails if a log or the record of a real cluster is left.
         let _ = fs::remove_dir(&self.lab.dir);
     }
 }
@@ -191,11 +208,6 @@ fn is_at_path(file: &File, path: &Path) -> bool {
     }
 }
 
-const SOCKET: &str = "control.sock";
-
-/// Maximum length of a Unix socket's path that every system accepts.
-const SOCKET_PATH_MAX: usize = 100;
-
 /// Calls `act` with a path of the lab's socket that is short enough for a socket address. If the path is too long, the
 /// current directory changes during the call. This is only safe in a process with one thread.
 pub fn with_socket_path<T>(lab: &LabState, act: impl FnOnce(&Path) -> io::Result<T>) -> io::Result<T> {
@@ -205,17 +217,18 @@ pub fn with_socket_path<T>(lab: &LabState, act: impl FnOnce(&Path) -> io::Result
     }
     let before = std::env::current_dir();
     std::env::set_current_dir(&lab.dir)?;
-    let done = act(Path::new(SOCKET));
+    let result = act(Path::new(SOCKET));
     if let Ok(before) = before {
         std::env::set_current_dir(before)?;
     }
-    done
+    result
 }
 
 fn write_private(path: &Path, text: &str) -> io::Result<()> {
     if let Some(folder) = path.parent() {
-        fs::DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
+        create_private_folder(folder)?;
     }
-    let mut file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path)?;
+    let mut file =
+        OpenOptions::new().write(true).create(true).truncate(true).mode(PRIVATE_FILE).open(path)?;
     file.write_all(text.as_bytes())
 }

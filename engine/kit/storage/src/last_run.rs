@@ -11,7 +11,7 @@ use labkit_screen::Failure;
 use labkit_text::{Text, text};
 use serde_json::Value;
 
-use crate::files::{cannot_read, write_atomically};
+use crate::files::{PRIVATE_FILE, cannot_read, write_atomically};
 use crate::state::State;
 
 /// Replaces the stored report and the store's history. Errors are ignored, because the report is only a convenience.
@@ -19,9 +19,9 @@ pub fn store(report: &Report, history: Option<&StoreHistory>) {
     let Ok(state) = State::open() else { return };
     // Without this, a failed write would leave the history of an earlier run beside the new report.
     let _ = store_files(&state).map(fs::remove_file);
-    let _ = write_atomically(&state.last_run_file(), &report.to_compact_json(), 0o600);
+    let _ = write_atomically(&state.last_run_file(), &report.to_compact_json(), PRIVATE_FILE);
     if let Some(history) = history {
-        let _ = write_atomically(&state.last_store_file(), &history.encode(), 0o600);
+        let _ = write_atomically(&state.last_store_file(), &history.encode(), PRIVATE_FILE);
     }
 }
 

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::course_key::CourseKey;
-use crate::files::{cannot_read, cannot_write, create_parent, write_atomically, write_file};
+use crate::files::{PRIVATE_FILE, cannot_read, cannot_write, create_parent, write_atomically, write_file};
 use crate::lab_state::LabState;
 use crate::real_time;
 use crate::state::State;
@@ -71,7 +71,8 @@ impl SavedExam {
     pub fn save(&self) -> Result<(), Failure> {
         let file = self.folder.join(FILE);
         let content = json!(self).to_string();
-        let written = create_parent(&file).and_then(|()| write_atomically(&file, content.as_bytes(), 0o600));
+        let written =
+            create_parent(&file).and_then(|()| write_atomically(&file, content.as_bytes(), PRIVATE_FILE));
         written.map_err(|error| cannot_write(&file, &error))
     }
 

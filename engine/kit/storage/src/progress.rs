@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_live::{BestScore, BestScores};
@@ -16,7 +16,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{cannot_write, check_release, lock};
+use crate::files::{cannot_write, check_release, lock, write_durably};
 use crate::real_time;
 use crate::state::State;
 
@@ -61,6 +61,7 @@ pub fn record(screen: &Screen, course: &CourseKey, lab: &str, reached: BestScore
     }
 }
 
+/// Records the points of a lab if they are the best so far.
 pub fn try_record(course: &CourseKey, lab: &str, reached: BestScore) -> Result<(), Failure> {
     let files = RecordFiles::of(&State::open()?)?;
     let reached = BestScore { at: Some(real_time::date()), ..reached };
@@ -105,22 +106,26 @@ impl RecordFiles {
         Ok(RecordFiles { points, legacy: state.legacy_progress_file() })
     }
 
+    /// Reads `progress.json`. If it is damaged, there is nothing to import.
     fn legacy(&self) -> LegacyRecord {
         read(&self.legacy).unwrap_or_default()
+    }
+
+    /// Reads `points.json`. A file that someone has broken by hand is renamed, so that nothing is lost, and counts as empty.
+    fn read_or_set_aside(&self) -> io::Result<Record> {
+        match read(&self.points) {
+            Err(error) if error.kind() == io::ErrorKind::InvalidData => {
+                fs::rename(&self.points, self.points.with_extension("json.unreadable"))?;
+                Ok(Record::default())
+            }
+            result => result,
+        }
     }
 
     /// Changes the entry of a course under a lock, and returns its scores.
     fn change(&self, key: &CourseKey, change: impl FnOnce(&mut Course)) -> io::Result<BestScores> {
         let _lock = lock(&self.points.with_extension("lock"))?;
-        let before = match read(&self.points) {
-            Ok(record) => record,
-            Err(error) if error.kind() == io::ErrorKind::InvalidData => {
-                // Someone has edited the file by hand. It is renamed, so that nothing is lost.
-                fs::rename(&self.points, self.points.with_extension("json.unreadable"))?;
-                Record::default()
-            }
-            Err(error) => return Err(error),
-        };
+        let before = self.read_or_set_aside()?;
         let mut record = before.clone();
         let course = record.course(key, &self.legacy());
         change(course);
@@ -129,10 +134,7 @@ impl RecordFiles {
         record.courses.retain(|course| !course.labs.is_empty() || course.student.is_some());
         if record != before {
             record.made_with = Some(Release::current());
-            let mut fresh = tempfile::NamedTempFile::new_in(self.points.parent().unwrap_or(Path::new(".")))?;
-            fresh.write_all(serde_json::to_string_pretty(&record)?.as_bytes())?;
-            fresh.as_file().sync_all()?;
-            fresh.persist(&self.points)?;
+            write_durably(&self.points, serde_json::to_string_pretty(&record)?.as_bytes())?;
         }
         Ok(labs)
     }
@@ -148,16 +150,21 @@ impl Record {
         }
         let course = &mut self.courses[index];
         course.known.remember(key);
-        let id = course.known.id.as_deref();
-        let old =
-            LEGACY_TITLES.iter().filter(|(course_id, _)| Some(*course_id) == id).map(|(_, title)| *title);
-        for title in old.chain(course.known.titles.iter().map(String::as_str)) {
-            for (lab, best) in legacy.get(title).into_iter().flatten() {
-                let score = course.labs.entry(lab.clone()).or_insert(*best);
-                score.points = score.points.max(best.points);
-            }
-        }
+        course.import(legacy);
         course
+    }
+}
+
+impl Course {
+    /// Raises the scores to those that the first release has recorded under any title of this course.
+    fn import(&mut self, legacy: &LegacyRecord) {
+        let id = self.known.id.as_deref();
+        let built_in = LEGACY_TITLES.iter().filter(|(course_id, _)| Some(*course_id) == id);
+        let titles = built_in.map(|(_, title)| *title).chain(self.known.titles.iter().map(String::as_str));
+        for (lab, best) in titles.filter_map(|title| legacy.get(title)).flatten() {
+            let score = self.labs.entry(lab.clone()).or_insert(*best);
+            score.points = score.points.max(best.points);
+        }
     }
 }
 

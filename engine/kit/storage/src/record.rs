@@ -1,9 +1,9 @@
-//! The student's [`Record`] of each course: a file of lines in a folder of `records/`, which `course.json` assigns to its
-//! course. A class server keeps the same file for each member.
+//! Stores the student's [`Record`] of misses and reviews. Each course has a numbered folder in `records/`, with the record as a
+//! file of lines, and with a `course.json` that names the course. A class server keeps the same file for each member.
 
-use std::fs::{self, DirBuilder, OpenOptions};
+use std::fs::{self, OpenOptions};
 use std::io::{self, ErrorKind, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use labkit_course::Mode;
@@ -14,7 +14,7 @@ use labkit_sim::seed::fnv1a;
 use labkit_text::{Text, text};
 
 use crate::course_key::{CourseKey, KnownCourse};
-use crate::files::{cannot_write, lock, write_atomically};
+use crate::files::{PRIVATE_FILE, cannot_write, create_private_folder, lock, write_atomically};
 use crate::owner::Owner;
 use crate::progress::best_scores;
 use crate::real_time;
@@ -22,10 +22,10 @@ use crate::saved::SavedWork;
 use crate::saved::student::Student;
 use crate::state::State;
 
-const LINES: &str = "record.jsonl";
-const COURSE: &str = "course.json";
-/// Contains the ID of the member of a class whose record is in [`LINES`].
-const MEMBER: &str = "member";
+const RECORD_FILE: &str = "record.jsonl";
+const COURSE_FILE: &str = "course.json";
+/// Contains the ID of the member of a class whose record is in [`RECORD_FILE`].
+const MEMBER_FILE: &str = "member";
 
 /// The record in a folder. Its writers must not overlap.
 pub struct RecordFile {
@@ -41,10 +41,10 @@ pub struct UpdatedRecord {
 
 impl RecordFile {
     pub fn in_folder(folder: &Path) -> RecordFile {
-        RecordFile { path: folder.join(LINES) }
+        RecordFile { path: folder.join(RECORD_FILE) }
     }
 
-    /// Also returns the number of damaged lines. A missing file is empty.
+    /// Returns the record, and the number of damaged lines. A missing file is empty.
     pub fn read(&self) -> io::Result<(Record, usize)> {
         let mut record = Record::default();
         let damaged = match fs::read(&self.path) {
@@ -62,7 +62,7 @@ impl RecordFile {
         }
         let is_cut_off = fs::read(&self.path).is_ok_and(|old| old.last().is_some_and(|last| *last != b'\n'));
         let separator = if is_cut_off { "\n" } else { "" };
-        let mut file = OpenOptions::new().append(true).create(true).mode(0o600).open(&self.path)?;
+        let mut file = OpenOptions::new().append(true).create(true).mode(PRIVATE_FILE).open(&self.path)?;
         file.write_all(format!("{separator}{lines}").as_bytes())
     }
 
@@ -70,11 +70,12 @@ impl RecordFile {
     fn repair(&self, readable: &Record) -> io::Result<PathBuf> {
         let copy = self.path.with_extension("jsonl.damaged");
         fs::copy(&self.path, &copy)?;
-        write_atomically(&self.path, readable.to_text().as_bytes(), 0o600)?;
+        write_atomically(&self.path, readable.to_text().as_bytes(), PRIVATE_FILE)?;
         Ok(copy)
     }
 }
 
+/// Adds an event to the record of a course.
 pub fn add(course: &CourseKey, event: Event) -> Result<(), Failure> {
     merge(course, event.to_line().as_bytes())
 }
@@ -117,18 +118,11 @@ pub fn update(course: &CourseKey, student: &Student) -> Result<UpdatedRecord, Fa
     scores.retain(|lab, _| {
         owner.folders(&all, lab).is_empty() || owner.saved_work(&all, lab, student).is_some()
     });
-    let mut record = Record::default();
-    for saved in &all {
-        let is_own = owner.saved_work(&all, &saved.lab, student).is_some_and(|work| work.name == saved.name);
-        // Work that cannot be read is reported when its lab starts.
-        if is_own && let Ok(loaded) = saved.read() {
-            let _ = record.add_work(&loaded.work);
-        }
-    }
+    let mut record = record_of_work(&all, &owner, student);
     if record == Record::default() && scores.is_empty() && find_folder(&state, course).is_none() {
         return Ok(UpdatedRecord { record, warning: None });
     }
-    let stored = with_folder(&state, course, |folder| {
+    let damaged_copy = with_folder(&state, course, |folder| {
         let file = RecordFile::in_folder(folder);
         let (stored, damaged) = file.read()?;
         record.merge(stored.to_text().as_bytes());
@@ -137,7 +131,7 @@ pub fn update(course: &CourseKey, student: &Student) -> Result<UpdatedRecord, Fa
         file.append(&record.missing_from(&stored))?;
         Ok(copy)
     });
-    let warning = match stored {
+    let warning = match damaged_copy {
         Ok(None) => None,
         Ok(Some(copy)) => Some(text!(
             "a part of your record for reviews was damaged, and is left out. Your work is not affected. The damaged file is kept as {file}",
@@ -151,21 +145,34 @@ pub fn update(course: &CourseKey, student: &Student) -> Result<UpdatedRecord, Fa
     Ok(UpdatedRecord { record, warning })
 }
 
+/// Returns the events in the student's saved work. Work that cannot be read is left out, and is reported when its lab starts.
+fn record_of_work(all: &[SavedWork], owner: &Owner, student: &Student) -> Record {
+    let mut record = Record::default();
+    for saved in all {
+        let is_students =
+            owner.saved_work(all, &saved.lab, student).is_some_and(|work| work.name == saved.name);
+        if is_students && let Ok(loaded) = saved.read() {
+            let _ = record.add_work(&loaded.work);
+        }
+    }
+    record
+}
+
 /// Makes the record that of a member of the course's class. The first member takes over the record from before joining.
 /// That of another member is set aside until they join again.
 pub fn claim(course: &CourseKey, id: &str) -> Result<(), Failure> {
     with_folder(&State::open()?, course, |folder| {
         let set_aside = |member: &str| folder.join(format!("{:016x}.jsonl", fnv1a(member.as_bytes())));
-        match fs::read_to_string(folder.join(MEMBER)) {
+        match fs::read_to_string(folder.join(MEMBER_FILE)) {
             Ok(member) if member == id => return Ok(()),
             Ok(member) => {
-                rename_if_present(&folder.join(LINES), &set_aside(&member))?;
-                rename_if_present(&set_aside(id), &folder.join(LINES))?;
+                rename_if_present(&folder.join(RECORD_FILE), &set_aside(&member))?;
+                rename_if_present(&set_aside(id), &folder.join(RECORD_FILE))?;
             }
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             Err(error) => return Err(error),
         }
-        write_atomically(&folder.join(MEMBER), id.as_bytes(), 0o600)
+        write_atomically(&folder.join(MEMBER_FILE), id.as_bytes(), PRIVATE_FILE)
     })
 }
 
@@ -173,40 +180,57 @@ fn rename_if_present(from: &Path, to: &Path) -> io::Result<()> {
     if from.exists() { fs::rename(from, to) } else { Ok(()) }
 }
 
-/// Uses the folder of a course under a lock, and creates it if necessary.
+/// The folder of a course in `records/`, with the content of its `course.json`.
+struct CourseFolder {
+    path: PathBuf,
+    course: KnownCourse,
+}
+
+impl CourseFolder {
+    /// Returns `None` if the folder names no course. It then belongs to none.
+    fn read(path: PathBuf) -> Option<CourseFolder> {
+        let json = fs::read(path.join(COURSE_FILE)).ok()?;
+        Some(CourseFolder { course: serde_json::from_slice(&json).ok()?, path })
+    }
+
+    /// Chooses the first free number in `root`, without creating the folder.
+    fn unused(root: &Path) -> CourseFolder {
+        let mut paths = (1..).map(|number: u32| root.join(number.to_string()));
+        let path = paths.find(|path| !path.exists()).expect("the numbers do not end");
+        CourseFolder { path, course: KnownCourse::default() }
+    }
+
+    /// Adds the present title and folder of the course to `course.json`, and creates the folder if necessary.
+    fn remember(&mut self, key: &CourseKey) -> io::Result<()> {
+        let before = self.course.clone();
+        self.course.remember(key);
+        if self.course == before {
+            return Ok(());
+        }
+        let json = serde_json::to_vec(&self.course).expect("its paths are in UTF-8");
+        create_private_folder(&self.path)?;
+        write_atomically(&self.path.join(COURSE_FILE), &json, PRIVATE_FILE)
+    }
+}
+
+/// Calls `action` with the folder of a course, under a lock. Creates the folder if necessary.
 fn with_folder<T>(
     state: &State,
     course: &CourseKey,
     action: impl FnOnce(&Path) -> io::Result<T>,
 ) -> Result<T, Failure> {
     let root = state.records();
-    let create = |folder: &Path| DirBuilder::new().recursive(true).mode(0o700).create(folder);
-    let _lock =
-        create(&root).and_then(|()| lock(&root.join("lock"))).map_err(|error| cannot_write(&root, &error))?;
-    let (folder, known) = find_folder(state, course).unwrap_or_else(|| {
-        let mut folders = (1..).map(|number: u32| root.join(number.to_string()));
-        (folders.find(|folder| !folder.exists()).expect("the numbers do not end"), KnownCourse::default())
-    });
-    let mut current = known.clone();
-    current.remember(course);
-    if current != known {
-        let json = serde_json::to_vec(&current).expect("its paths are in UTF-8");
-        let written = create(&folder).and_then(|()| write_atomically(&folder.join(COURSE), &json, 0o600));
-        written.map_err(|error| cannot_write(&folder, &error))?;
-    }
-    action(&folder).map_err(|error| cannot_write(&folder.join(LINES), &error))
+    create_private_folder(&root).map_err(|error| cannot_write(&root, &error))?;
+    let _lock = lock(&root.join("lock")).map_err(|error| cannot_write(&root, &error))?;
+    let mut folder = find_folder(state, course).unwrap_or_else(|| CourseFolder::unused(&root));
+    folder.remember(course).map_err(|error| cannot_write(&folder.path, &error))?;
+    action(&folder.path).map_err(|error| cannot_write(&folder.path.join(RECORD_FILE), &error))
 }
 
-fn find_folder(state: &State, course: &CourseKey) -> Option<(PathBuf, KnownCourse)> {
-    let mut folders: Vec<(PathBuf, KnownCourse)> = Vec::new();
-    for entry in fs::read_dir(state.records()).ok()?.flatten() {
-        if let Ok(json) = fs::read(entry.path().join(COURSE))
-            && let Ok(known) = serde_json::from_slice(&json)
-        {
-            folders.push((entry.path(), known));
-        }
-    }
-    folders.sort_by(|(one, _), (other, _)| one.cmp(other));
-    let index = course.position(folders.iter().map(|(_, known)| Some(known)))?;
+fn find_folder(state: &State, course: &CourseKey) -> Option<CourseFolder> {
+    let entries = fs::read_dir(state.records()).ok()?.flatten();
+    let mut folders: Vec<_> = entries.filter_map(|entry| CourseFolder::read(entry.path())).collect();
+    folders.sort_by(|one, other| one.path.cmp(&other.path));
+    let index = course.position(folders.iter().map(|folder| Some(&folder.course)))?;
     Some(folders.swap_remove(index))
 }

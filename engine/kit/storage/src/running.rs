@@ -80,12 +80,17 @@ fn not_running(wanted: &str, running: &[LabState]) -> Failure {
         ));
     }
     let message = text!("the lab {wanted} is not running");
-    Failure::usage(message).next(match names(running).as_str() {
-        "" => format!("labkit shell {wanted}").into(),
-        names => text!("currently running: {names}. This command is for a whole lab. To act on one component, use labkit fault"),
-    })
+    if running.is_empty() {
+        return Failure::usage(message).next(format!("labkit shell {wanted}"));
+    }
+    let names = names(running);
+    let next = text!(
+        "currently running: {names}. This command is for a whole lab. To act on one component, use labkit fault"
+    );
+    Failure::usage(message).next(next)
 }
 
+/// The error for a command without a lab. It suggests cleaning up after the last one, or continuing it.
 fn no_lab_running(state: &State) -> Failure {
     let message = text!("no lab is running");
     if let Some(lab) = state.with_abandoned_cluster().first() {
@@ -111,7 +116,10 @@ fn terminals_lab_not_running(own: &str, running: &[LabState]) -> Failure {
     let message = text!("this terminal belongs to the lab {own}, which is not running");
     let first = &running[0].name;
     let names = names(running);
-    Failure::usage(message).next(text!("currently running: {names}. Pass --lab {first} for one command, or run labkit shell {first} to switch this terminal to that lab"))
+    let next = text!(
+        "currently running: {names}. Pass --lab {first} for one command, or run labkit shell {first} to switch this terminal to that lab"
+    );
+    Failure::usage(message).next(next)
 }
 
 fn several_running(running: &[LabState]) -> Failure {

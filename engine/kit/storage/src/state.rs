@@ -6,20 +6,21 @@
 
 use std::fs::{self, File};
 use std::io;
-use std::os::unix::fs::{DirBuilderExt, MetadataExt};
+use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 
 use labkit_course::Mode;
 use labkit_screen::Failure;
 use labkit_text::text;
 
-use crate::files::{cannot_create, cannot_write, lock};
+use crate::files::{cannot_create, cannot_write, create_private_folder, lock};
 use crate::lab_state::{LabState, RunLock};
 use crate::owner::Owner;
 
 /// The variable that names the lab of a terminal.
 pub const LAB_VARIABLE: &str = "LABKIT_LAB";
 
+/// The user's state folder. It also knows the paths in the data folder.
 #[derive(Debug, Clone)]
 pub struct State {
     root: PathBuf,
@@ -37,8 +38,7 @@ impl State {
     }
 
     fn open_at(root: PathBuf) -> Result<State, Failure> {
-        let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&root);
-        made.map_err(|error| {
+        create_private_folder(&root).map_err(|error| {
             cannot_create(&root, &error).next(text!("choose a writable folder: export XDG_STATE_HOME=DIR"))
         })?;
         let owner = fs::metadata(&root).map(|metadata| metadata.uid());
@@ -78,7 +78,15 @@ impl State {
 
     /// Returns the running labs, sorted by name. Deletes the files of crashed ones.
     pub fn running(&self) -> Vec<LabState> {
-        self.labs().filter(|lab| lab.is_running() || !lab.remove_if_stale()).collect()
+        let mut running = Vec::new();
+        for lab in self.labs() {
+            // A lab that starts between the two calls keeps its files, and counts as running.
+            let has_ended = !lab.is_running() && lab.remove_if_stale();
+            if !has_ended {
+                running.push(lab);
+            }
+        }
+        running
     }
 
     /// Returns the labs that have a folder, sorted by name.
@@ -156,26 +164,32 @@ impl State {
         lock(&self.data().join("journals.lock"))
     }
 
+    /// Returns the folder of the student's own data, and creates it. If that is impossible, the state folder takes its place.
     fn data(&self) -> PathBuf {
-        let home = || folder("HOME").filter(|home| home.is_dir()).map(|home| home.join(".local/share"));
-        let data = folder("XDG_DATA_HOME").or_else(home).map(|data| data.join("labkit"));
-        let made =
-            |folder: &PathBuf| fs::DirBuilder::new().recursive(true).mode(0o700).create(folder).is_ok();
-        data.filter(made).unwrap_or_else(|| self.root.clone())
+        let base = path_variable("XDG_DATA_HOME").or_else(|| Some(home()?.join(".local/share")));
+        let Some(folder) = base.map(|base| base.join("labkit")) else { return self.root.clone() };
+        match create_private_folder(&folder) {
+            Ok(()) => folder,
+            Err(_) => self.root.clone(),
+        }
     }
 }
 
 /// Reads a folder from a variable. Relative paths are ignored, as the XDG specification requires.
-fn folder(name: &str) -> Option<PathBuf> {
+fn path_variable(name: &str) -> Option<PathBuf> {
     let path = std::env::var_os(name).map(PathBuf::from);
     path.filter(|path| path.is_absolute() && path.parent().is_some())
 }
 
+fn home() -> Option<PathBuf> {
+    path_variable("HOME").filter(|home| home.is_dir())
+}
+
 fn root() -> Result<PathBuf, Failure> {
-    if let Some(state) = folder("XDG_STATE_HOME") {
+    if let Some(state) = path_variable("XDG_STATE_HOME") {
         return Ok(state.join("labkit"));
     }
-    if let Some(home) = folder("HOME").filter(|home| home.is_dir()) {
+    if let Some(home) = home() {
         return Ok(home.join(".local/state/labkit"));
     }
     temporary_root()

@@ -18,7 +18,7 @@ use crate::files::{cannot_read, cannot_write, is_disk_full, lock};
 
 pub(super) const NAMES: [&str; 2] = ["work.jsonl", "work-copy.jsonl"];
 
-/// Writes both files.
+/// Saves work to both files.
 pub struct Copies {
     saved: SavedWork,
     work: Work,
@@ -28,8 +28,13 @@ pub struct Copies {
 }
 
 /// The size of a file and the time of its last change.
-type Stamp = (u64, SystemTime);
+#[derive(PartialEq)]
+struct Stamp {
+    size: u64,
+    modified: SystemTime,
+}
 
+/// A failure to save work.
 #[derive(Debug)]
 pub struct StoreError {
     pub failure: Failure,
@@ -51,13 +56,14 @@ impl Copies {
         Copies { saved, work, stamps: None, warnings: Vec::new() }
     }
 
-    /// Returns once the changes are durable. After an error, the next save includes them.
+    /// Adds changes to the work, and returns once they are durable. After an error, the next save includes them.
     pub fn store(&mut self, changes: &Changes) -> Result<(), StoreError> {
-        let stamps = self.stamps.take();
+        let last_stamps = self.stamps.take();
         let merged = self.work.merge_lines(changes.to_text().as_bytes());
         let merged = merged.map_err(|error| self.saved.failure(&error))?;
         let _lock = self.lock()?;
-        if stamps.is_some() && stamps == read_stamps(&self.saved) {
+        let are_files_untouched = last_stamps.is_some() && last_stamps == read_stamps(&self.saved);
+        if are_files_untouched {
             for file in files(&self.saved) {
                 file.store(&self.work, &merged.changes)
                     .map_err(|error| StoreError::of(&file.path, &error))?;
@@ -65,7 +71,8 @@ impl Copies {
         } else {
             let contents = merge_files(&self.saved, &mut self.work)?;
             contents.iter().try_for_each(|content| content.complete(&self.work))?;
-            if stamps.is_some() {
+            // Whoever has read the work has reported the damage from before the first save.
+            if last_stamps.is_some() {
                 self.warn_about_damage(&contents, &merged.changes);
             }
         }
@@ -83,6 +90,7 @@ impl Copies {
         std::mem::take(&mut self.warnings)
     }
 
+    /// Warns about each file that is damaged, or that lacks more than the `new` changes.
     fn warn_about_damage(&mut self, contents: &[Content], new: &Changes) {
         for content in contents {
             let missing = self.work.missing_from(&content.work);
@@ -112,6 +120,7 @@ impl Content {
         written.map_err(|error| StoreError::of(&self.file.path, &error))
     }
 
+    /// Whether the file has the whole work, and nothing else.
     fn is_intact(&self, whole: &Work) -> bool {
         let is_empty = self.work.bytes() == 0 && self.file.path.exists();
         !self.is_damaged && !is_empty && whole.missing_from(&self.work).is_empty()
@@ -169,7 +178,7 @@ fn files(saved: &SavedWork) -> [WorkFile; 2] {
 fn read_stamps(saved: &SavedWork) -> Option<Vec<Stamp>> {
     let stamp = |file: &WorkFile| {
         let metadata = fs::metadata(&file.path).ok()?;
-        Some((metadata.len(), metadata.modified().ok()?))
+        Some(Stamp { size: metadata.len(), modified: metadata.modified().ok()? })
     };
     files(saved).iter().map(stamp).collect()
 }

@@ -16,10 +16,9 @@ pub(crate) mod student;
 pub(crate) mod summary;
 
 use std::collections::BTreeSet;
-use std::fs::{self, DirBuilder};
+use std::fs;
 use std::hash::{BuildHasher, RandomState};
-use std::io::{self, Write};
-use std::os::unix::fs::DirBuilderExt;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use labkit_course::LabFolder;
@@ -29,6 +28,7 @@ use labkit_work::{EndReason, JournalHeader, Work, WorkError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::files::{create_private_folder, write_durably};
 use crate::lab_state::LabState;
 use crate::real_time;
 use crate::state::State;
@@ -37,7 +37,7 @@ use copies::Copies;
 /// The name of the value with the ID of this computer.
 const COMPUTER: &str = "computer";
 
-/// Its folders may not exist.
+/// The place of one student's work in one lab. Its folders may not exist.
 #[derive(Debug, Clone, PartialEq)]
 pub struct SavedWork {
     pub lab: String,
@@ -47,7 +47,7 @@ pub struct SavedWork {
     pub snapshots: PathBuf,
 }
 
-/// The content of a folder.
+/// The work that was read from a [`SavedWork`].
 #[derive(Debug, Clone)]
 pub struct Loaded {
     pub work: Work,
@@ -111,6 +111,7 @@ impl SavedWork {
         self.folder.join(copies::NAMES[0])
     }
 
+    /// Turns an error in the work into a failure that names its file.
     pub fn failure(&self, error: &WorkError) -> Failure {
         let file = self.work_file().display().to_string();
         match error {
@@ -140,15 +141,11 @@ impl SavedWork {
             return Ok(());
         }
         self.create_folder()?;
-        let mut file = tempfile::NamedTempFile::new_in(&self.folder)?;
-        file.write_all(&content)?;
-        file.as_file().sync_all()?;
-        file.persist(self.file(name))?;
-        Ok(())
+        write_durably(&self.file(name), &content)
     }
 
     fn create_folder(&self) -> io::Result<()> {
-        DirBuilder::new().recursive(true).mode(0o700).create(&self.folder)
+        create_private_folder(&self.folder)
     }
 }
 
@@ -179,6 +176,7 @@ pub fn attempts_name(lab: &LabFolder) -> String {
     format!("exam-{:016x}", lab.digest())
 }
 
+/// Lists a folder. One that is missing or cannot be read is empty.
 fn names_in(folder: &Path) -> BTreeSet<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     entries.filter_map(|entry| entry.file_name().into_string().ok()).collect()

@@ -8,7 +8,7 @@ use labkit_screen::{Failure, Screen};
 use labkit_text::text;
 
 use super::student::{Continues, Student};
-use super::{SavedWork, copies, shared};
+use super::{Loaded, SavedWork, copies, shared};
 use crate::course_key::KnownCourse;
 use crate::owner::Owner;
 use crate::state::State;
@@ -45,36 +45,53 @@ impl Owner {
         student: &Student,
         continues: Continues,
     ) -> Result<SavedWork, Failure> {
+        // Without the lock, as on a read-only disk, the lab starts all the same.
         let _lock = state.lock_data();
         let mut folders = self.folders(&SavedWork::all(state), lab.name());
         if folders.is_empty() {
             folders.push(first_free(state, lab.name(), |saved| saved.owner().is_none()));
         }
         take_shared_work(screen, state, &folders[0], lab)?;
-        let mut course = folders[0].owner().map(|owner| owner.course).unwrap_or_default();
-        course.remember(&self.course);
-        let owner = Owner { course, mode: self.mode };
+        let owner = self.with_history_of(&folders[0]);
         for saved in &folders {
             saved.store_value(OWNER, &owner);
         }
-        let saved = student.select(&folders, continues).cloned().unwrap_or_else(|| {
-            if let Some(advice) = student.advice(&folders, None).pop() {
-                screen.warn(advice);
+        let saved = match student.select(&folders, continues) {
+            Some(saved) => saved.clone(),
+            None => {
+                if let Some(advice) = student.advice(&folders, None).pop() {
+                    screen.warn(advice);
+                }
+                first_free(state, lab.name(), |saved| !saved.folder.exists())
             }
-            first_free(state, lab.name(), |saved| !saved.folder.exists())
-        });
+        };
         let loaded = saved.migrate()?;
         saved.store_value(OWNER, &owner);
         if let Student::Member(id) = student {
             saved.claim(id);
         }
-        if !loaded.warnings.is_empty() {
-            for warning in &loaded.warnings {
-                screen.warn(warning);
-            }
-            saved.store(&loaded.work).unwrap_or_else(|failure| screen.warn(failure.message));
-        }
+        report_and_repair(screen, &saved, &loaded);
         Ok(saved)
+    }
+
+    /// Returns this owner with the earlier titles and folders of its course, as `saved` has recorded them.
+    fn with_history_of(&self, saved: &SavedWork) -> Owner<KnownCourse> {
+        let mut course = saved.owner().map(|owner| owner.course).unwrap_or_default();
+        course.remember(&self.course);
+        Owner { course, mode: self.mode }
+    }
+}
+
+/// Shows the warnings from reading the work, if there are any, and then rewrites its files.
+fn report_and_repair(screen: &Screen, saved: &SavedWork, loaded: &Loaded) {
+    if loaded.warnings.is_empty() {
+        return;
+    }
+    for warning in &loaded.warnings {
+        screen.warn(warning);
+    }
+    if let Err(failure) = saved.store(&loaded.work) {
+        screen.warn(failure.message);
     }
 }
 
@@ -103,6 +120,8 @@ fn first_free(state: &State, lab: &str, is_free: impl Fn(&SavedWork) -> bool) ->
     names.map(|name| SavedWork::at(state, &name)).find(is_free).expect("the names do not end")
 }
 
+/// Moves the work for this lab out of the folder that an earlier release has shared between all courses, and tells the
+/// student about any that stays behind.
 fn take_shared_work(
     screen: &Screen,
     state: &State,
@@ -110,22 +129,33 @@ fn take_shared_work(
     lab: &LabFolder,
 ) -> Result<(), Failure> {
     let name = lab.name();
-    let released = SavedWork::at(state, &format!("{name}{}", shared::SUFFIX));
-    let is_new = saved.owner().is_none();
-    let mut moved = Ok(());
-    if is_new && saved.name == name && !released.folder.exists() && copies::modified(saved).is_none() {
+    let shared_work = SavedWork::at(state, &format!("{name}{}", shared::SUFFIX));
+    let is_first_use = saved.owner().is_none();
+    let is_shared_folder = is_first_use
+        && saved.name == name
+        && !shared_work.folder.exists()
+        && copies::modified(saved).is_none();
+    let renaming = if is_shared_folder {
         // The files of a newer release must not be moved.
         saved.read()?;
-        moved = shared::rename_folders(saved, &released);
+        shared::rename_folders(saved, &shared_work)
+    } else {
+        Ok(())
+    };
+    let result = renaming.and_then(|()| shared::take_work(&shared_work, saved, lab));
+
+    let remaining =
+        [&shared_work.folder, &shared_work.snapshots].into_iter().filter(|folder| folder.exists());
+    let left = remaining.map(|folder| folder.display().to_string()).collect::<Vec<_>>().join(", ");
+    if left.is_empty() {
+        return Ok(());
     }
-    moved = moved.and_then(|()| shared::take_work(&released, saved, lab));
-    let left = [&released.folder, &released.snapshots].into_iter().filter(|folder| folder.exists());
-    let left = left.map(|folder| folder.display().to_string()).collect::<Vec<_>>().join(", ");
-    match moved {
-        _ if left.is_empty() => {}
-        Err(error) => screen.warn(text!("cannot move the saved work out of {left}: {error}")),
-        Ok(()) if is_new => screen.warn(text!("some saved work for {name} is from another course, an exam, or other files of the lab. It is kept in {left} until you start the lab that it belongs to")),
-        Ok(()) => {}
+    if let Err(error) = result {
+        screen.warn(text!("cannot move the saved work out of {left}: {error}"));
+    } else if is_first_use {
+        screen.warn(text!(
+            "some saved work for {name} is from another course, an exam, or other files of the lab. It is kept in {left} until you start the lab that it belongs to"
+        ));
     }
     Ok(())
 }

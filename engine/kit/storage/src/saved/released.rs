@@ -51,13 +51,13 @@ impl Imported {
     }
 }
 
-/// Adds the files that have not been imported yet. Returns `None` if there are none.
+/// Adds the files that have not been imported yet. Returns the digests to store afterwards, or `None` if nothing is new.
 pub(super) fn import(saved: &SavedWork, loaded: &mut Loaded) -> Result<Option<Imported>, Failure> {
-    let left_off = loaded.latest().map(|latest| latest.at);
-    let mut known = Imported::default();
-    if left_off.is_some() {
-        known = saved.load_value(IMPORTED).unwrap_or_default();
-    }
+    let last_saved_at = loaded.latest().map(|latest| latest.at);
+    let is_first_import = last_saved_at.is_none();
+    // If the work is lost, the digests no longer say what it contains.
+    let known: Imported =
+        if is_first_import { Imported::default() } else { saved.load_value(IMPORTED).unwrap_or_default() };
     let mut files = read_files(saved, loaded);
     let present = Imported(files.iter().map(|file| fnv1a(&file.content)).collect());
     files.retain(|file| !known.0.contains(&fnv1a(&file.content)));
@@ -65,31 +65,41 @@ pub(super) fn import(saved: &SavedWork, loaded: &mut Loaded) -> Result<Option<Im
         return Ok(None);
     }
     let mut has_other_student = false;
-    for (path, mut journal) in parse_files(files, loaded)? {
+    for (path, journal) in parse_files(files, loaded)? {
         if let Some(id) = other_student(saved, &journal.header) {
             loaded.warnings.push(kept_apart(&saved.lab, id, &path));
             has_other_student = true;
-            continue;
-        }
-        let mut placement = Placement::Latest;
-        if left_off >= Some(journal.header.at) {
-            placement = Placement::Aside;
-            journal.header.end = loaded.latest().and_then(|latest| latest.end);
-        }
-        if let Err(error) = add(loaded, &journal, placement) {
+        } else if let Err(error) = add_journal(loaded, journal, last_saved_at) {
             warn_unreadable(loaded, &path, &error);
         }
     }
     // A snapshot does not name its student. Those that are taken from now on are in the work already.
-    if left_off.is_none() && !has_other_student {
-        for name in names_in(&saved.snapshots).iter().filter(|name| name.ends_with(".json")) {
-            let path = saved.snapshots.join(name);
-            if let Err(error) = add_snapshot(loaded, &path) {
-                warn_unreadable(loaded, &path, &error);
-            }
-        }
+    if is_first_import && !has_other_student {
+        add_snapshots(saved, loaded);
     }
     Ok(Some(present))
+}
+
+/// Adds a journal. It becomes the latest version only if it is newer than the last save of this release.
+fn add_journal(
+    loaded: &mut Loaded,
+    mut journal: Journal,
+    last_saved_at: Option<Timestamp>,
+) -> Result<(), WorkError> {
+    if last_saved_at.is_none_or(|saved_at| saved_at < journal.header.at) {
+        return add(loaded, &journal, Placement::Latest);
+    }
+    journal.header.end = loaded.latest().and_then(|latest| latest.end);
+    add(loaded, &journal, Placement::Aside)
+}
+
+fn add_snapshots(saved: &SavedWork, loaded: &mut Loaded) {
+    for name in names_in(&saved.snapshots).iter().filter(|name| name.ends_with(".json")) {
+        let path = saved.snapshots.join(name);
+        if let Err(error) = add_snapshot(loaded, &path) {
+            warn_unreadable(loaded, &path, &error);
+        }
+    }
 }
 
 /// Returns the journals, the latest first.
@@ -113,6 +123,7 @@ fn parse_files(files: Vec<JournalFile>, loaded: &mut Loaded) -> Result<Vec<(Path
         Release::check_file(&content)
             .map_err(|newer| Failure::newer_release(&path.to_string_lossy(), &newer))?;
         let is_archived = ARCHIVED.contains(&name);
+        // The versions of the current journal come first, and one readable version is enough.
         if !is_archived && !journals.is_empty() {
             continue;
         }
@@ -137,6 +148,7 @@ fn other_student<'a>(saved: &SavedWork, header: &'a JournalHeader) -> Option<&'a
     (record.settled.contains(&header.at) && !is_same_id(id, &record.student)).then_some(id)
 }
 
+/// Adds a snapshot to the history, with the date of its file. It never counts as newer than the latest version.
 fn add_snapshot(loaded: &mut Loaded, path: &Path) -> Result<(), WorkError> {
     let Some(latest) = loaded.latest() else { return Ok(()) };
     let content = fs::read(path).map_err(serde_json::Error::io)?;

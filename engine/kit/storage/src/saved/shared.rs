@@ -17,6 +17,11 @@ pub(super) const SUFFIX: &str = "@released";
 /// Values that the work of every owner may depend on.
 const SHARED_VALUES: [&str; 3] = ["secret", "kubeconfig", "ports"];
 
+/// A journal that the earlier release could not read.
+const DAMAGED_JOURNAL: &str = "damaged";
+/// Holds disk space for a running lab, and contains no work.
+const RESERVE_FILE: &str = "reserve";
+
 pub(super) fn rename_folders(from: &SavedWork, to: &SavedWork) -> io::Result<()> {
     rename_if_there(&from.folder, &to.folder)?;
     rename_if_there(&from.snapshots, &to.snapshots)
@@ -24,33 +29,62 @@ pub(super) fn rename_folders(from: &SavedWork, to: &SavedWork) -> io::Result<()>
 
 /// Moves the work that fits the lab, without overwriting any. Deletes the folders that it leaves without work.
 pub(super) fn take_work(from: &SavedWork, to: &SavedWork, lab: &LabFolder) -> io::Result<()> {
-    let fits = |file: &Path| parse(file).is_some_and(|parsed| is_same_version(&parsed, lab));
-    let current = CURRENT.iter().find_map(|name| parse(&from.file(name)));
-    let has_current = CURRENT.iter().any(|name| to.file(name).exists());
-    if !has_current && current.is_none_or(|current| is_same_version(&current, lab)) {
-        CURRENT.iter().rev().try_for_each(|name| take_file(&from.file(name), &to.file(name)))?;
-    }
-    let free = ARCHIVED.iter().map(|name| to.file(name)).filter(|file| !file.exists());
-    for (file, place) in ARCHIVED.iter().map(|name| from.file(name)).filter(|file| fits(file)).zip(free) {
-        take_file(&file, &place)?;
-    }
-    for name in ["damaged", &attempts_name(lab)] {
+    take_current_journal(from, to, lab)?;
+    take_earlier_attempts(from, to, lab)?;
+    for name in [DAMAGED_JOURNAL, &attempts_name(lab)] {
         take_file(&from.file(name), &to.file(name))?;
     }
-    for name in SHARED_VALUES.into_iter().filter(|name| from.file(name).exists() && !to.file(name).exists()) {
-        fs::copy(from.file(name), to.file(name))?;
+    for name in SHARED_VALUES {
+        if from.file(name).exists() && !to.file(name).exists() {
+            fs::copy(from.file(name), to.file(name))?;
+        }
     }
-    for name in names_in(&from.snapshots).iter().filter(|name| fits(&from.snapshots.join(name))) {
-        take_file(&from.snapshots.join(name), &to.snapshots.join(name))?;
+    for name in names_in(&from.snapshots) {
+        let snapshot = from.snapshots.join(&name);
+        if fits(&snapshot, lab) {
+            take_file(&snapshot, &to.snapshots.join(&name))?;
+        }
     }
-    // This fails if snapshots are left.
-    let _ = fs::remove_dir(&from.snapshots);
-    let is_work =
-        |name: &String| name != "reserve" && !SHARED_VALUES.contains(&name.trim_end_matches(".json"));
-    if from.folder.exists() && !from.snapshots.exists() && !names_in(&from.folder).iter().any(is_work) {
-        fs::remove_dir_all(&from.folder)?;
+    remove_if_without_work(from)
+}
+
+/// Moves all versions of the current journal, unless it belongs to another lab or `to` has one.
+fn take_current_journal(from: &SavedWork, to: &SavedWork, lab: &LabFolder) -> io::Result<()> {
+    let latest_readable = CURRENT.iter().find_map(|name| parse(&from.file(name)));
+    let is_of_other_lab = latest_readable.is_some_and(|journal| !is_same_version(&journal, lab));
+    if is_of_other_lab || CURRENT.iter().any(|name| to.file(name).exists()) {
+        return Ok(());
+    }
+    for name in CURRENT.iter().rev() {
+        take_file(&from.file(name), &to.file(name))?;
     }
     Ok(())
+}
+
+/// Moves the archived journals that fit the lab to the free places in the archive of `to`.
+fn take_earlier_attempts(from: &SavedWork, to: &SavedWork, lab: &LabFolder) -> io::Result<()> {
+    let attempts = ARCHIVED.iter().map(|name| from.file(name)).filter(|file| fits(file, lab));
+    let free_places = ARCHIVED.iter().map(|name| to.file(name)).filter(|file| !file.exists());
+    for (attempt, place) in attempts.zip(free_places) {
+        take_file(&attempt, &place)?;
+    }
+    Ok(())
+}
+
+fn remove_if_without_work(saved: &SavedWork) -> io::Result<()> {
+    // This fails if snapshots are left.
+    let _ = fs::remove_dir(&saved.snapshots);
+    let is_work =
+        |name: &String| name != RESERVE_FILE && !SHARED_VALUES.contains(&name.trim_end_matches(".json"));
+    if saved.folder.exists() && !saved.snapshots.exists() && !names_in(&saved.folder).iter().any(is_work) {
+        fs::remove_dir_all(&saved.folder)?;
+    }
+    Ok(())
+}
+
+/// Whether a file has work for this version of the lab. One that cannot be read stays where it is.
+fn fits(file: &Path, lab: &LabFolder) -> bool {
+    parse(file).is_some_and(|parsed| is_same_version(&parsed, lab))
 }
 
 fn take_file(from: &Path, to: &Path) -> io::Result<()> {

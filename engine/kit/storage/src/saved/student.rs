@@ -46,13 +46,14 @@ enum Suitability {
 }
 
 impl Student {
-    /// Finds the student's among the folders of one lab in one course.
+    /// Finds the student's folder among those of one lab in one course. Of equally suitable ones, the latest wins.
     pub fn select<'a>(&self, folders: &'a [SavedWork], continues: Continues) -> Option<&'a SavedWork> {
         let rated = folders.iter().filter_map(|saved| Some((self.rate(saved, continues)?, saved)));
         let (_, best) = rated.max_by_key(|(suitability, saved)| (*suitability, copies::modified(saved)))?;
         Some(best)
     }
 
+    /// Returns how well a folder suits the student, or `None` if it is somebody else's.
     fn rate(&self, saved: &SavedWork, continues: Continues) -> Option<Suitability> {
         let claimant = saved.claimant();
         let (Student::Member(id) | Student::Named(id)) = self else {
@@ -83,6 +84,8 @@ impl Student {
         others.filter_map(|other| self.advice_about(other, selected)).collect()
     }
 
+    /// Returns the advice for one folder. There is none if it has no readable work, if another member of the class has
+    /// claimed it, or if the selected folder has its latest state already.
     fn advice_about(&self, saved: &SavedWork, selected: Option<&SavedWork>) -> Option<Text> {
         let claimant = saved.claimant();
         let is_member = matches!(self, Student::Member(_));
@@ -130,6 +133,7 @@ impl SavedWork {
     }
 }
 
+/// Tells a member of a class how to restore the work that was saved under another ID.
 pub(super) fn kept_apart(lab: &str, id: &str, file: &Path) -> Text {
     let file = file.display().to_string();
     text!(

@@ -9,6 +9,7 @@ use serde::de::IgnoredAny;
 
 use super::Loaded;
 
+/// How far one version of saved work has got, and how its lab has ended.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Summary {
     pub version: Version,
