@@ -1,6 +1,6 @@
 //! A problem in a file: its position, a message, and the next step to take.
 
-use std::fmt::{self, Write as _};
+use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -8,6 +8,13 @@ use labkit_text::{Language, Text, text};
 use miette::{GraphicalReportHandler, GraphicalTheme, LabeledSpan, NamedSource, SourceCode};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
+/// Maximum width of a quoted source line, in columns.
+const WIDTH_MAX: usize = 160;
+/// The number of characters that a cut line keeps before the marked position.
+const CONTEXT_CHARS: usize = 40;
+const CARETS_MAX: usize = 60;
+
+/// A problem at a position in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Diagnostic {
     /// Path of the file, relative to the folder that was loaded.
@@ -63,19 +70,23 @@ impl Diagnostic {
         let message = self.message.for_language(language);
         let mut out = format!("{}:{}:{}: {message}\n", self.file, self.line, self.column);
         if let Some(line) = self.source.lines().nth(self.line - 1) {
-            let shown = shortened(line, self.column - 1);
-            let number = self.line.to_string();
-            let margin = " ".repeat(number.len());
-            let rest_of_line = line.chars().skip(self.column - 1).collect::<String>();
-            let marked = self.source[self.span.clone()].lines().next().unwrap_or_default();
-            let carets = marked.width().clamp(1, rest_of_line.width().max(1)).min(60);
-            let _ = writeln!(out, " {number} | {}", shown.text);
-            let _ = writeln!(out, " {margin} | {}{}", " ".repeat(shown.before), "^".repeat(carets));
+            out += &self.excerpt(line);
         }
         if let Some(help) = &self.help {
-            let _ = writeln!(out, "   = {}", help.for_language(language));
+            out += &format!("   = {}\n", help.for_language(language));
         }
         out
+    }
+
+    /// Formats the source line, with carets below the span.
+    fn excerpt(&self, line: &str) -> String {
+        let DisplayLine { text, before } = shortened(line, self.column - 1);
+        let number = self.line.to_string();
+        let margin = " ".repeat(number.len());
+        let rest_of_line: String = line.chars().skip(self.column - 1).collect();
+        let marked = self.source[self.span.clone()].lines().next().unwrap_or_default();
+        let caret_count = marked.width().min(rest_of_line.width()).clamp(1, CARETS_MAX);
+        format!(" {number} | {text}\n {margin} | {}{}\n", " ".repeat(before), "^".repeat(caret_count))
     }
 
     /// Formats the diagnostic with miette, in colours. Lines are not wrapped, because they contain paths and commands.
@@ -107,15 +118,14 @@ struct DisplayLine {
 }
 
 /// Prepares a line for display: tabs become spaces, control characters become `·`, and a long line is cut around
-/// `place`.
-fn shortened(line: &str, place: usize) -> DisplayLine {
-    const WIDTH_MAX: usize = 160;
+/// `marked_index`.
+fn shortened(line: &str, marked_index: usize) -> DisplayLine {
     let plain = |c: char| match c {
         '\t' => ' ',
         c if c.is_control() => '·',
         c => c,
     };
-    let skipped = if line.width() > WIDTH_MAX { place.saturating_sub(40) } else { 0 };
+    let skipped = if line.width() > WIDTH_MAX { marked_index.saturating_sub(CONTEXT_CHARS) } else { 0 };
     let mut text = String::from(if skipped > 0 { "…" } else { "" });
     let mut before = text.width();
     for (index, c) in line.chars().enumerate().skip(skipped) {
@@ -123,7 +133,7 @@ fn shortened(line: &str, place: usize) -> DisplayLine {
             text.push('…');
             break;
         }
-        if index < place {
+        if index < marked_index {
             before += plain(c).width().unwrap_or(0);
         }
         text.push(plain(c));
@@ -131,6 +141,7 @@ fn shortened(line: &str, place: usize) -> DisplayLine {
     DisplayLine { text, before }
 }
 
+/// A [`Diagnostic`] in one language, in the form that miette renders.
 #[derive(Debug)]
 struct MietteDiagnostic {
     message: String,

@@ -43,8 +43,8 @@ impl fmt::Display for LabDuration {
 }
 
 /// Maximum time that a lab may skip: the validity period of its CA.
-const SKIPPED_TIME_MAX: Duration = Duration::from_secs(3650 * DAY);
-const DAY: u64 = 24 * 3600;
+const SKIPPED_TIME_MAX: Duration = Duration::from_secs(3650 * DAY_SECONDS);
+const DAY_SECONDS: u64 = 24 * 3600;
 
 /// Time that `fastForward` skips. It may be longer than other durations, and may use days: `366d`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,14 +52,17 @@ pub struct SkippedTime(pub Duration);
 
 impl SkippedTime {
     pub fn parse(text: &str) -> Result<SkippedTime, Text> {
-        let days = text.split_once('d').and_then(|(days, rest)| Some((days.parse::<u32>().ok()?, rest)));
-        let (days, rest) = match days {
-            Some((days, "")) => (days, Ok(Duration::ZERO)),
-            Some((days, rest)) => (days, parse_duration(rest)),
-            None => (0, parse_duration(text)),
+        let (days, rest) = match text.split_once('d') {
+            Some((days, rest)) => (days.parse::<u32>().map_err(|_| not_a_duration(text))?, rest),
+            None => (0, text),
         };
-        let rest = rest.map_err(|_| not_a_duration(text))?;
-        let skipped = Duration::from_secs(u64::from(days) * DAY).saturating_add(rest);
+        let has_only_days = rest.is_empty() && !text.is_empty();
+        let rest = if has_only_days {
+            Duration::ZERO
+        } else {
+            parse_duration(rest).map_err(|_| not_a_duration(text))?
+        };
+        let skipped = Duration::from_secs(u64::from(days) * DAY_SECONDS).saturating_add(rest);
         if skipped > SKIPPED_TIME_MAX {
             Err(text!("{text} is too long; the clock can advance by at most 3650d at a time"))
         } else {
@@ -76,8 +79,8 @@ impl From<LabDuration> for SkippedTime {
 
 impl fmt::Display for SkippedTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let days = self.0.as_secs() / DAY;
-        let rest = self.0 - Duration::from_secs(days * DAY);
+        let days = self.0.as_secs() / DAY_SECONDS;
+        let rest = self.0 - Duration::from_secs(days * DAY_SECONDS);
         // Earlier releases read a longer time only if it has days.
         if self.0 > LAB_DURATION_MAX {
             write!(f, "{days}d")?;
@@ -156,6 +159,7 @@ impl fmt::Display for Rate {
     }
 }
 
+/// Implements serde's traits and a schema for a type that has `parse` and `Display`.
 macro_rules! string_serde {
     ($Type:ident, $format:literal) => {
         impl Serialize for $Type {

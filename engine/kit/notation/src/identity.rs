@@ -39,16 +39,22 @@ impl Identity {
         Identity(WithGroups { user: user.to_owned(), groups, ..WithGroups::default() })
     }
 
-    /// Returns the identity of a user, without the groups that are implicit.
+    /// Returns the shortest identity that stands for a user: without the groups that the API server adds by itself.
     pub fn of(user: &UserInfo) -> Identity {
-        let with_groups = |count: usize| {
+        let with_first_groups = |count: usize| {
             let UserInfo { name, uid, mut groups, extra } = user.clone();
             groups.truncate(count);
             Identity(WithGroups { user: name, groups, uid, extra, impersonated_by: None })
         };
-        let all = user.groups.len();
-        let mut shorter = [0, all.saturating_sub(1)].into_iter().map(with_groups);
-        shorter.find(|identity| identity.user_info() == *user).unwrap_or_else(|| with_groups(all))
+        // Either all groups are implicit, as for a service account, or only the last one, system:authenticated.
+        let group_count = user.groups.len();
+        for count in [0, group_count.saturating_sub(1)] {
+            let identity = with_first_groups(count);
+            if identity.user_info() == *user {
+                return identity;
+            }
+        }
+        with_first_groups(group_count)
     }
 
     pub fn anonymous() -> Identity {

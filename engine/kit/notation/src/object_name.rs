@@ -13,6 +13,7 @@ use crate::shell_words::{self, shell_quoted};
 /// Stands for every kind where a lab selects objects of several kinds.
 pub const ALL_KINDS: &str = "all";
 
+/// A parsed name: the objects that it selects, and optionally a container or some fields of them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ObjectName {
     pub objects: ObjectRef,
@@ -28,6 +29,7 @@ impl ObjectName {
         ObjectName::of_container(text).and(ObjectName::of_fields(text))
     }
 
+    /// Parses a name that may have a container, but no fields.
     pub fn of_container(text: &str) -> Result<ObjectName, Text> {
         let name = ObjectName::parse(text)?;
         match name.fields.first() {
@@ -36,6 +38,7 @@ impl ObjectName {
         }
     }
 
+    /// Parses a name that may have fields, but no container.
     pub fn of_fields(text: &str) -> Result<ObjectName, Text> {
         let name = ObjectName::parse(text)?;
         if name.container.is_some() { Err(unexpected("-c")) } else { Ok(name) }
@@ -45,14 +48,18 @@ impl ObjectName {
         let mut words = shell_words::split(text)?.into_iter();
         let mut name = ObjectName::default();
         while let Some(word) = words.next() {
-            let (flag, value) =
-                word.split_once('=').map_or((&*word, None), |(flag, value)| (flag, Some(value)));
+            let (flag, attached) = match word.split_once('=') {
+                Some((flag, value)) => (flag, Some(value.to_owned())),
+                None => (word.as_str(), None),
+            };
             let Some(slot) = name.slot_of(flag) else {
                 name.add_word(&word)?;
                 continue;
             };
-            let value = value.map(str::to_owned).or_else(|| words.next());
-            *slot = Some(value.ok_or_else(|| text!("{argument} needs a value", argument = flag))?);
+            let Some(value) = attached.or_else(|| words.next()) else {
+                return Err(text!("{argument} needs a value", argument = flag));
+            };
+            *slot = Some(value);
         }
         let objects = &name.objects;
         if objects.kind.is_empty() {
@@ -65,6 +72,7 @@ impl ObjectName {
         Ok(name)
     }
 
+    /// Returns the field in which the value of a flag is stored, or `None` if the word is no flag with a value.
     fn slot_of(&mut self, flag: &str) -> Option<&mut Option<String>> {
         match flag {
             "-n" | "--namespace" => Some(&mut self.objects.namespace),
@@ -75,6 +83,7 @@ impl ObjectName {
         }
     }
 
+    /// Reads an operand, or a flag without a value.
     fn add_word(&mut self, word: &str) -> Result<(), Text> {
         let objects = &mut self.objects;
         match word {
@@ -83,21 +92,28 @@ impl ObjectName {
             _ if word.starts_with('.') => self.fields.push(word[1..].to_owned()),
             _ if word.starts_with('-') || objects.name.is_some() => return Err(unexpected(word)),
             _ if !objects.kind.is_empty() => objects.name = Some(word.to_owned()),
-            _ => match word.split('/').collect::<Vec<_>>()[..] {
-                [resource] => objects.kind = kind_of(resource),
-                [resource, name] if !name.is_empty() => {
-                    objects.kind = kind_of(resource);
-                    objects.name = Some(name.to_owned());
-                }
-                [namespace, resource, name] => {
-                    let near = format!("{resource}/{name} -n {namespace}");
-                    return Err(text!("did you mean `{near}`?"));
-                }
-                _ => return Err(unexpected(word)),
-            },
+            _ => set_resource(objects, word)?,
         }
         Ok(())
     }
+}
+
+/// Reads the first operand, which is `RESOURCE` or `RESOURCE/NAME`.
+fn set_resource(objects: &mut ObjectRef, word: &str) -> Result<(), Text> {
+    let parts: Vec<&str> = word.split('/').collect();
+    match parts[..] {
+        [resource] => objects.kind = kind_of(resource),
+        [resource, name] if !name.is_empty() => {
+            objects.kind = kind_of(resource);
+            objects.name = Some(name.to_owned());
+        }
+        [namespace, resource, name] => {
+            let near = format!("{resource}/{name} -n {namespace}");
+            return Err(text!("did you mean `{near}`?"));
+        }
+        _ => return Err(unexpected(word)),
+    }
+    Ok(())
 }
 
 impl ObjectRef {
@@ -158,7 +174,7 @@ impl fmt::Display for ObjectRef {
     }
 }
 
-/// A custom kind stays as it is written. The loader reports one that the lab does not define.
+/// Returns the kind of a resource name. A custom kind stays as it is written; the loader reports an undefined one.
 fn kind_of(resource: &str) -> String {
     built_in_kind(&resource.to_lowercase()).map_or(resource, |kind| kind.kind).to_owned()
 }

@@ -60,7 +60,7 @@ impl ObjectRef {
         Ok(ObjectName::of_objects(name)?.objects)
     }
 
-    /// Whether the file has left the objects out.
+    /// Whether the reference is empty, because the lab file has no `of`.
     pub fn is_missing(&self) -> bool {
         self.kind.is_empty()
     }
@@ -174,9 +174,17 @@ impl RbacTarget<'_> {
         if text.starts_with('/') {
             return RbacTarget::Path(text);
         }
-        let (name, subresource) = text.split_once('/').map_or((text, None), |(name, sub)| (name, Some(sub)));
-        let (plural, group) = name.split_once('.').map_or((name, None), |(name, group)| (name, Some(group)));
+        let (name, subresource) = split_suffix(text, '/');
+        let (plural, group) = split_suffix(name, '.');
         RbacTarget::Resource { plural, group, subresource }
+    }
+}
+
+/// Splits a text at the first separator, if it has one.
+fn split_suffix(text: &str, separator: char) -> (&str, Option<&str>) {
+    match text.split_once(separator) {
+        Some((name, suffix)) => (name, Some(suffix)),
+        None => (text, None),
     }
 }
 
@@ -190,32 +198,33 @@ pub fn built_in_kind(resource: &str) -> Option<&'static Kind> {
     })
 }
 
-/// Finds the resource of a built-in kind.
+/// Finds the resource of a built-in kind. The error suggests a similar kind, or the versions that have this one.
 pub fn resource(kind: &str, api_version: Option<&str>) -> Result<Resource, Text> {
-    built_in(kind, api_version).ok_or_else(|| {
-        let mut kinds = BTreeSet::new();
-        let mut versions = Vec::new();
-        for resource in labkit_kinds::stored::resources() {
-            kinds.insert(resource.gvk.kind.as_str());
-            if resource.gvk.kind == kind {
-                versions.push(resource.gvk.api_version());
-            }
+    built_in(kind, api_version).ok_or_else(|| unknown_kind(kind, api_version.unwrap_or_default()))
+}
+
+fn unknown_kind(kind: &str, version: &str) -> Text {
+    let mut kinds = BTreeSet::new();
+    let mut versions = Vec::new();
+    for resource in labkit_kinds::stored::resources() {
+        kinds.insert(resource.gvk.kind.as_str());
+        if resource.gvk.kind == kind {
+            versions.push(resource.gvk.api_version());
         }
-        if versions.is_empty() {
-            let help = suggestion(kind, kinds);
-            return text!("unknown kind `{kind}`; {help}");
-        }
-        let version = api_version.unwrap_or_default();
-        let served = list_of(versions.iter().map(String::as_str));
-        text!("the kind `{kind}` does not exist in `{version}`; it is served in {served}")
-    })
+    }
+    if versions.is_empty() {
+        let help = suggestion(kind, kinds);
+        return text!("unknown kind `{kind}`; {help}");
+    }
+    let served = list_of(versions.iter().map(String::as_str));
+    text!("the kind `{kind}` does not exist in `{version}`; it is served in {served}")
 }
 
 fn built_in(kind: &str, api_version: Option<&str>) -> Option<Resource> {
     let wanted = api_version.map(|version| GroupVersionKind::parse(version, kind));
-    let is_meant =
+    let is_wanted =
         |resource: &&Resource| wanted.as_ref().map_or(resource.gvk.kind == kind, |gvk| resource.gvk == *gvk);
-    labkit_kinds::stored::resources().iter().find(is_meant).cloned()
+    labkit_kinds::stored::resources().iter().find(is_wanted).cloned()
 }
 
 /// Finds the resource of a kind. Custom kinds are looked up in the API server's discovery documents.
@@ -242,10 +251,10 @@ pub async fn discover_plural(
     plural: &str,
     group: Option<&str>,
 ) -> Result<Option<Resource>, Error> {
-    let is_meant = |resource: &&Resource| {
+    let is_wanted = |resource: &&Resource| {
         resource.plural == plural && group.is_none_or(|group| resource.gvk.group == group)
     };
-    if let Some(found) = labkit_kinds::stored::resources().iter().find(is_meant) {
+    if let Some(found) = labkit_kinds::stored::resources().iter().find(is_wanted) {
         return Ok(Some(found.clone()));
     }
     let mut versions = custom_versions(client).await?;
@@ -286,6 +295,7 @@ pub fn collect_custom_kinds(value: &Value, custom: &mut CustomKinds) {
         }
         Value::Array(items) => items.iter().for_each(|value| collect_custom_kinds(value, custom)),
         Value::String(text) if text.contains(DEFINITION) => {
+            // The text may be prose, and the step that has an invalid manifest reports it.
             let documents = parse_manifest(text).unwrap_or_default();
             for document in documents.iter().filter(|document| document.is_object()) {
                 collect_custom_kinds(document, custom);

@@ -35,7 +35,7 @@ pub fn pieces(text: &str) -> Result<Vec<Piece>, Text> {
         if start > 0 {
             pieces.push(Piece::Plain(before.to_owned()));
         }
-        let end = closing(inner).ok_or_else(|| text!("`{text}`: `${{` has no closing `}}`"))?;
+        let end = closing_brace(inner).ok_or_else(|| text!("`{text}`: `${{` has no closing `}}`"))?;
         pieces.push(Piece::Expression(inner[..end].trim().to_owned()));
         rest = &inner[end + 1..];
     }
@@ -46,7 +46,7 @@ pub fn pieces(text: &str) -> Result<Vec<Piece>, Text> {
 }
 
 /// Index of the `}` that ends a template. Braces in strings and nested braces are skipped.
-fn closing(text: &str) -> Option<usize> {
+fn closing_brace(text: &str) -> Option<usize> {
     let mut depth = 0;
     let mut quote = None;
     for (index, c) in text.char_indices() {
@@ -102,6 +102,8 @@ pub fn contains_template(value: &Value) -> bool {
     }
 }
 
+/// One of the passes that fill in the templates of a text.
+///
 /// Variants are filled in when a lab starts, and the expressions of a step when it runs. The last pass over a text
 /// removes its escapes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -125,6 +127,7 @@ pub fn substitute(value: &mut Value, known: &BTreeMap<String, Value>, pass: Pass
                     *text = text.replace(&format!("{ESCAPE}{name}}}"), &format!("${}", plain_text(variant)));
                 }
             }
+            // A text with an unclosed `${` has no templates.
             let Ok(pieces) = pieces(text) else { return };
             if let [Piece::Expression(name)] = pieces.as_slice()
                 && let Some(known) = known.get(name)
@@ -146,6 +149,7 @@ pub fn substitute(value: &mut Value, known: &BTreeMap<String, Value>, pass: Pass
     }
 }
 
+/// Returns the text that takes the place of a piece. A template with an unknown name stays a template.
 fn filled_piece(piece: &Piece, known: &BTreeMap<String, Value>, pass: Pass) -> String {
     let mut source = match piece {
         Piece::Plain(plain) => return plain.clone(),

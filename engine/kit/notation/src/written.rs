@@ -21,32 +21,24 @@ const COMPONENTS: [&str; 8] = [
     "kubelet",
 ];
 
+/// The duration of the tolerations that admission adds to each pod.
+const DEFAULT_TOLERATION_SECONDS: i64 = 300;
+
 /// Annotations that kubectl keeps for itself, or copies in an undo.
 const BOOKKEEPING: [&str; 3] =
     [LAST_APPLIED, "deployment.kubernetes.io/revision", "kubectl.kubernetes.io/restartedAt"];
 
-/// Returns `None` for an object that a controller manages, or that is being deleted.
+/// Returns the manifest from which a person could have created a stored object, or `None` if the cluster has created the
+/// object or is deleting it.
 pub fn written(stored: &Value) -> Option<Value> {
     let metadata = &stored["metadata"];
-    let is_managed = controller_of(stored).is_some()
-        || matches!(stored["kind"].text(), "Event" | "Lease")
-        || metadata["annotations"].get("pv.kubernetes.io/provisioned-by").is_some();
-    if is_managed || metadata.get("deletionTimestamp").is_some() {
+    if is_managed(stored) || metadata.get("deletionTimestamp").is_some() {
         return None;
     }
-    let entries = metadata["managedFields"].items();
-    let is_of_person =
-        |entry: &&Value| !COMPONENTS.contains(&entry["manager"].text()) && entry["subresource"] != "status";
-    let mut owned = json!({});
-    for entry in entries.iter().filter(is_of_person) {
-        merge_patch(&mut owned, &entry["fieldsV1"]);
-    }
     let mut manifest = identity(stored);
+    let owned = fields_of_persons(stored);
     if owned == json!({}) {
-        // An object with nothing but a name has no managed fields.
-        let may_be_empty = matches!(stored["kind"].text(), "ServiceAccount" | "ConfigMap");
-        let is_built_in = stored.name() == "default" || stored.namespace().starts_with("kube-");
-        return (entries.is_empty() && may_be_empty && !is_built_in).then_some(manifest);
+        return is_created_empty(stored).then_some(manifest);
     }
     merge_patch(&mut manifest, &owned_part(stored, &owned));
     // The defaults of a custom kind are in its definition. Until a second write, the applied manifest shows what they added.
@@ -58,6 +50,31 @@ pub fn written(stored: &Value) -> Option<Value> {
     }
     remove_additions(&mut manifest);
     Some(manifest)
+}
+
+/// Whether a controller or a provisioner has created an object.
+fn is_managed(stored: &Value) -> bool {
+    controller_of(stored).is_some()
+        || matches!(stored["kind"].text(), "Event" | "Lease")
+        || stored["metadata"]["annotations"].get("pv.kubernetes.io/provisioned-by").is_some()
+}
+
+/// Returns the fields that managers other than the cluster's components own, in the format `FieldsV1`.
+fn fields_of_persons(stored: &Value) -> Value {
+    let mut owned = json!({});
+    for entry in stored["metadata"]["managedFields"].items() {
+        if !COMPONENTS.contains(&entry["manager"].text()) && entry["subresource"] != "status" {
+            merge_patch(&mut owned, &entry["fieldsV1"]);
+        }
+    }
+    owned
+}
+
+/// Whether a person has created an object with nothing but a name. Such an object has no managed fields.
+fn is_created_empty(stored: &Value) -> bool {
+    let may_be_empty = matches!(stored["kind"].text(), "ServiceAccount" | "ConfigMap");
+    let is_of_system = stored.name() == "default" || stored.namespace().starts_with("kube-");
+    may_be_empty && !is_of_system && stored["metadata"]["managedFields"].items().is_empty()
 }
 
 /// Removes what the API server and kubectl have added to fields that a person owns.
@@ -78,7 +95,7 @@ fn remove_additions(manifest: &mut Value) {
     }
     for pointer in ["/metadata", "/spec/template/metadata"] {
         if let Some(metadata) = manifest.pointer_mut(pointer) {
-            tidy(metadata);
+            remove_bookkeeping(metadata);
         }
     }
 }
@@ -103,10 +120,11 @@ pub fn pod_pointer(object: &Value) -> Option<&'static str> {
 }
 
 fn is_default_toleration(toleration: &Value) -> bool {
-    toleration["key"].text().starts_with("node.kubernetes.io/") && toleration["tolerationSeconds"] == 300
+    toleration["key"].text().starts_with("node.kubernetes.io/")
+        && toleration["tolerationSeconds"] == DEFAULT_TOLERATION_SECONDS
 }
 
-fn tidy(metadata: &mut Value) {
+fn remove_bookkeeping(metadata: &mut Value) {
     if let Some(annotations) = metadata.get_mut("annotations") {
         for name in BOOKKEEPING {
             annotations.remove(name);
@@ -117,7 +135,7 @@ fn tidy(metadata: &mut Value) {
     }
 }
 
-/// `owned` is in the format `FieldsV1`. An empty set stands for the whole value.
+/// Returns the part of a value that `owned` selects. That is in the format `FieldsV1`, where an empty set selects all.
 fn owned_part(value: &Value, owned: &Value) -> Value {
     let members = owned.entries();
     match value {
@@ -144,7 +162,7 @@ fn owned_part(value: &Value, owned: &Value) -> Value {
     }
 }
 
-/// `member` is `k:` with the keys of an item, or `v:` with its value.
+/// Whether a member of a `FieldsV1` set refers to an item: `k:` is followed by its keys, and `v:` by its value.
 fn is_member(item: &Value, member: &str) -> bool {
     let Some((form, json)) = member.split_once(':') else { return false };
     let Ok(wanted) = serde_json::from_str::<Value>(json) else { return false };
@@ -158,16 +176,16 @@ fn is_member(item: &Value, member: &str) -> bool {
 /// Leaves out the fields that the API server would fill in again.
 pub fn without_defaults(manifest: &Value) -> Value {
     let Some(whole) = with_defaults(manifest) else { return manifest.clone() };
-    let mut pointers = Vec::new();
-    collect_fields(manifest, "", &mut pointers);
+    let mut fields = Vec::new();
+    collect_fields(manifest, "", &mut fields);
     // Students write these two although they have a default, and can get them wrong.
-    pointers.retain(|(_, key)| key != "emptyDir" && key != "targetPort");
+    fields.retain(|field| field.key != "emptyDir" && field.key != "targetPort");
     // A Job gets its default `completions` only once it has no `parallelism`.
-    pointers.sort_by_key(|(_, key)| key == "completions");
+    fields.sort_by_key(|field| field.key == "completions");
     let mut shortest = manifest.clone();
-    for (parent, key) in pointers {
+    for field in fields {
         let mut shorter = shortest.clone();
-        let removed = shorter.pointer_mut(&parent).and_then(|parent| parent.remove(&key));
+        let removed = shorter.pointer_mut(&field.parent).and_then(|parent| parent.remove(&field.key));
         if removed.is_some() && with_defaults(&shorter).as_ref() == Some(&whole) {
             shortest = shorter;
         }
@@ -181,7 +199,7 @@ pub fn resource_name(manifest: &Value) -> String {
     format!("{}.{group}", manifest["kind"].text().to_lowercase())
 }
 
-/// Returns `None` for a custom kind.
+/// Fills in the API server's defaults. Returns `None` for a custom kind, or if the manifest is no object.
 pub fn with_defaults(manifest: &Value) -> Option<Value> {
     let kind = built_in_kind(&resource_name(manifest))?;
     let mut object = Object::from_value(manifest.clone()).ok()?;
@@ -203,11 +221,18 @@ fn without_blanks(value: Value) -> Value {
     }
 }
 
-/// Collects each field as the pointer of its parent and its key. A parent comes before its fields.
-fn collect_fields(value: &Value, pointer: &str, fields: &mut Vec<(String, String)>) {
+/// The place of a field in a manifest.
+struct FieldPlace {
+    /// The JSON pointer of its mapping.
+    parent: String,
+    key: String,
+}
+
+/// Collects the fields that may have a default. A parent comes before its fields.
+fn collect_fields(value: &Value, pointer: &str, fields: &mut Vec<FieldPlace>) {
     for (key, field) in value.entries() {
         if !pointer.is_empty() || !["apiVersion", "kind", "metadata", "data"].contains(&key) {
-            fields.push((pointer.to_owned(), key.to_owned()));
+            fields.push(FieldPlace { parent: pointer.to_owned(), key: key.to_owned() });
             collect_fields(field, &format!("{pointer}/{}", escaped(key)), fields);
         }
     }

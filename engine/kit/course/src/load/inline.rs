@@ -162,5 +162,5 @@ fn objects_in_folder(files: &dyn Files, folder: &str, path: &str) -> Result<Vec<
 pub(super) fn parse_objects(path: &str, bytes: &[u8]) -> Result<Vec<Value>, Diagnostic> {
     let text = decode(path, bytes)?;
     parse_manifest(&text)
-        .map_err(|problem| Diagnostic::new(path, &text.into(), problem.place, problem.message))
+        .map_err(|problem| Diagnostic::new(path, &text.into(), problem.span, problem.message))
 }

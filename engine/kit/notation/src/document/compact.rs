@@ -1,75 +1,123 @@
-//! Writes YAML as the course's own files have it: a mapping or a list that fits on its line is in flow style.
+//! Writes compact YAML, in the style of hand-written lab files: a mapping or a list that fits on one line is in flow
+//! style, and any other one is in block style.
 
 use labkit_api::yaml_scalar;
 use serde::Serialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 use super::to_yaml;
 
+/// The maximum number of characters in a line, including its line break.
 const WIDTH: usize = 110;
+/// The number of spaces for each level of nesting. It is also the width of `- `.
+const INDENT: usize = 2;
 
-/// Lists whose items are always on lines of their own.
-const LONG_LISTS: [&str; 5] = ["checks", "setup", "steps", "tasks", "all"];
+/// The fields of lab files whose lists are in block style even if they would fit on one line.
+const BLOCK_LISTS: [&str; 5] = ["checks", "setup", "steps", "tasks", "all"];
 
+/// Decides the style of a list, and of the mappings that are its items.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ListStyle {
+    FlowIfShort,
+    Block,
+}
+
+/// Formats a mapping as compact YAML. Any other value is formatted by [`to_yaml`].
+///
+/// # Panics
+/// Panics if the value cannot be represented as JSON.
 pub fn to_compact_yaml(value: &impl Serialize) -> String {
     let value = serde_json::to_value(value).expect("the value is plain data");
+    let Value::Object(fields) = &value else { return to_yaml(&value) };
     let mut yaml = String::new();
-    write_block(&value, 0, &mut yaml);
-    // Rare texts, such as those with control characters, need the general form.
-    if serde_yaml::from_str::<Value>(&yaml).is_ok_and(|read| read == value) { yaml } else { to_yaml(&value) }
+    write_entries(fields, "", 0, &mut yaml);
+    // Rare strings, such as those with control characters, need the escapes of the general writer.
+    let round_trips = serde_yaml::from_str::<Value>(&yaml).is_ok_and(|parsed| parsed == value);
+    if round_trips { yaml } else { to_yaml(&value) }
 }
 
-/// Writes the entries of a mapping, each on a line of its own.
-fn write_block(mapping: &Value, indent: usize, yaml: &mut String) {
-    for (key, value) in mapping.as_object().into_iter().flatten() {
-        let start = format!("{:indent$}{}:", "", flow_text(key));
-        write_value(&start, value, indent, LONG_LISTS.contains(&key.as_str()), yaml);
+/// Writes a mapping in block style. Its first line begins with `first_margin`, and the others with `indent` spaces.
+fn write_entries(fields: &Map<String, Value>, first_margin: &str, indent: usize, yaml: &mut String) {
+    let other_margin = spaces(indent);
+    for (index, (key, value)) in fields.iter().enumerate() {
+        let margin = if index == 0 { first_margin } else { &other_margin };
+        let style =
+            if BLOCK_LISTS.contains(&key.as_str()) { ListStyle::Block } else { ListStyle::FlowIfShort };
+        write_value(&format!("{margin}{}:", flow_text(key)), value, indent, style, yaml);
     }
 }
 
-fn write_value(start: &str, value: &Value, indent: usize, is_long_list: bool, yaml: &mut String) {
-    let line = match value {
-        Value::String(text) if is_plain(text) => format!("{start} {text}\n"),
-        _ => format!("{start} {}\n", to_flow_yaml(value)),
-    };
-    let fits = line.chars().count() <= WIDTH && !line.contains("\\n");
-    let inner = indent + 2;
+/// Writes a value after `prefix`, which is its indented key or dash.
+fn write_value(prefix: &str, value: &Value, indent: usize, style: ListStyle, yaml: &mut String) {
+    let inner = indent + INDENT;
     match value {
-        Value::Object(fields) if !fits && !fields.is_empty() => {
-            *yaml += &format!("{start}\n");
-            write_block(value, inner, yaml);
+        Value::Object(fields) if !fields.is_empty() && !fits_on_line(prefix, value) => {
+            *yaml += &format!("{prefix}\n");
+            write_entries(fields, &spaces(inner), inner, yaml);
         }
-        Value::Array(items) if (!fits || is_long_list) && !items.is_empty() => {
-            *yaml += &format!("{start}\n");
+        Value::Array(items) if !items.is_empty() && needs_block(prefix, value, style) => {
+            *yaml += &format!("{prefix}\n");
             for item in items {
-                write_item(item, inner, is_long_list, yaml);
+                write_item(item, inner, style, yaml);
             }
         }
-        Value::String(text)
-            if text.contains('\n') && !text.starts_with([' ', '\n']) && !text.ends_with("\n\n") =>
-        {
-            *yaml += &format!("{start} |{}\n", if text.ends_with('\n') { "" } else { "-" });
-            for line in text.lines() {
-                if !line.is_empty() {
-                    *yaml += &format!("{:inner$}{line}", "");
-                }
-                yaml.push('\n');
-            }
-        }
-        _ => *yaml += &line,
+        Value::String(text) if suits_literal_block(text) => write_literal_block(prefix, text, inner, yaml),
+        Value::String(text) if is_plain(text) => *yaml += &format!("{prefix} {text}\n"),
+        _ => *yaml += &flow_line(prefix, value),
     }
 }
 
-fn write_item(item: &Value, indent: usize, is_long_list: bool, yaml: &mut String) {
-    let start = format!("{:indent$}-", "");
-    let is_short = !is_long_list && indent + 2 + to_flow_yaml(item).chars().count() < WIDTH;
-    if is_short || item.as_object().is_none_or(|fields| fields.is_empty()) {
-        return write_value(&start, item, indent, false, yaml);
+/// Writes an item of a list in block style.
+fn write_item(item: &Value, indent: usize, style: ListStyle, yaml: &mut String) {
+    let dash = format!("{}-", spaces(indent));
+    if let Value::Object(fields) = item
+        && !fields.is_empty()
+        && (style == ListStyle::Block || is_too_wide(&flow_line(&dash, item)))
+    {
+        write_entries(fields, &format!("{dash} "), indent + INDENT, yaml);
+    } else {
+        write_value(&dash, item, indent, ListStyle::FlowIfShort, yaml);
     }
-    let mut block = String::new();
-    write_block(item, indent + 2, &mut block);
-    // The dash replaces the beginning of the first line's indentation.
-    *yaml += &format!("{start}{}", &block[indent + 1..]);
+}
+
+/// Writes a string of several lines after `|`, or after `|-` if it has no final line break.
+fn write_literal_block(prefix: &str, text: &str, indent: usize, yaml: &mut String) {
+    let header = if text.ends_with('\n') { "|" } else { "|-" };
+    *yaml += &format!("{prefix} {header}\n");
+    for line in text.lines() {
+        if !line.is_empty() {
+            *yaml += &spaces(indent);
+            *yaml += line;
+        }
+        yaml.push('\n');
+    }
+}
+
+/// Whether a string has several lines, and needs neither an indentation indicator nor `|+`.
+fn suits_literal_block(text: &str) -> bool {
+    text.contains('\n') && !text.starts_with([' ', '\n']) && !text.ends_with("\n\n")
+}
+
+fn needs_block(prefix: &str, list: &Value, style: ListStyle) -> bool {
+    style == ListStyle::Block || !fits_on_line(prefix, list)
+}
+
+/// Whether a collection is readable in flow style: it is short, and would contain no `\n` escape.
+fn fits_on_line(prefix: &str, collection: &Value) -> bool {
+    let line = flow_line(prefix, collection);
+    !is_too_wide(&line) && !line.contains("\\n")
+}
+
+fn is_too_wide(line: &str) -> bool {
+    line.chars().count() > WIDTH
+}
+
+fn flow_line(prefix: &str, value: &Value) -> String {
+    format!("{prefix} {}\n", to_flow_yaml(value))
+}
+
+fn spaces(count: usize) -> String {
+    " ".repeat(count)
 }
 
 /// Writes a value on one line, such as `{of: deployment/web, pods: 3}`.
@@ -91,6 +139,7 @@ pub fn to_flow_yaml(value: &Value) -> String {
     }
 }
 
+/// Formats a string for flow style, where more characters need quotes.
 fn flow_text(text: &str) -> String {
     if is_plain(text) && !text.contains([',', ':', '[', ']', '{', '}', '?']) {
         text.to_owned()

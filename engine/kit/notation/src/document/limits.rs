@@ -6,7 +6,8 @@ use labkit_api::yaml_events;
 use labkit_text::{Text, text};
 use saphyr_parser::Event;
 
-use super::tree::TEXT_BYTES_PER_VALUE;
+use super::scalars::anchor_id;
+use super::tree::scalar_weight;
 
 /// Maximum nesting depth of a manifest.
 const MANIFEST_DEPTH_MAX: usize = 96;
@@ -16,53 +17,77 @@ const MANIFEST_VALUES_MAX: usize = 200_000;
 /// Checks the limits for a manifest of one or more YAML documents. Returns a message if a limit is exceeded. Syntax
 /// errors are ignored here; the code that reads the manifest reports them.
 pub(super) fn exceeded_limit(text: &str) -> Option<Text> {
-    // The number of values behind each anchor.
-    let mut anchors: BTreeMap<usize, usize> = BTreeMap::new();
-    // The anchor of each open collection, and its number of values so far.
-    let mut open: Vec<(usize, usize)> = Vec::new();
-    let mut total = 0_usize;
     let too_deep = || text!("nested more than {MANIFEST_DEPTH_MAX} levels deep");
+    let mut counter = ValueCounter::default();
     for event in yaml_events(text) {
-        let (event, _) = match event {
-            Ok(event) => event,
+        match event {
+            Ok((event, _)) => counter.count(&event),
             // The scanner reads ahead, so it may reach its own recursion limit before this loop reaches the maximum
             // depth.
             Err(error) if error.info().contains("recursion limit") => return Some(too_deep()),
             Err(_) => return None,
-        };
-        let complete = match event {
-            Event::Scalar(text, _, anchor, _) => Some((anchor, 1 + text.len() / TEXT_BYTES_PER_VALUE)),
-            Event::Alias(anchor) => Some((0, anchors.get(&anchor).copied().unwrap_or(1))),
-            Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
-                open.push((anchor, 1));
-                total += 1;
-                None
-            }
-            Event::SequenceEnd | Event::MappingEnd => {
-                // The parts of this collection have been counted already.
-                let (anchor, values) = open.pop()?;
-                total = total.saturating_sub(values);
-                Some((anchor, values))
-            }
-            _ => None,
-        };
-        if let Some((anchor, values)) = complete {
-            total = total.saturating_add(values);
-            if anchor != 0 {
-                anchors.insert(anchor, values);
-            }
-            if let Some((_, sum)) = open.last_mut() {
-                *sum = sum.saturating_add(values);
-            }
         }
-        if open.len() > MANIFEST_DEPTH_MAX {
+        if counter.open.len() > MANIFEST_DEPTH_MAX {
             return Some(too_deep());
         }
-        if total > MANIFEST_VALUES_MAX {
+        if counter.total > MANIFEST_VALUES_MAX {
             return Some(text!("more than {MANIFEST_VALUES_MAX} values once aliases are expanded"));
         }
     }
     None
+}
+
+/// Counts the values that a text has once its aliases are expanded.
+#[derive(Default)]
+struct ValueCounter {
+    total: usize,
+    /// The number of values behind each anchor.
+    anchors: BTreeMap<usize, usize>,
+    /// The collections that have not ended yet, the innermost last.
+    open: Vec<OpenCollection>,
+}
+
+struct OpenCollection {
+    anchor: Option<usize>,
+    /// The number of its values so far, including itself.
+    value_count: usize,
+}
+
+impl ValueCounter {
+    fn count(&mut self, event: &Event<'_>) {
+        match event {
+            Event::Scalar(text, _, anchor, _) => {
+                let value_count = scalar_weight(text);
+                self.total += value_count;
+                self.end_node(anchor_id(*anchor), value_count);
+            }
+            Event::Alias(anchor) => {
+                let value_count = self.anchors.get(anchor).copied().unwrap_or(1);
+                self.total += value_count;
+                self.end_node(None, value_count);
+            }
+            Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
+                self.total += 1;
+                self.open.push(OpenCollection { anchor: anchor_id(*anchor), value_count: 1 });
+            }
+            Event::SequenceEnd | Event::MappingEnd => {
+                if let Some(collection) = self.open.pop() {
+                    self.end_node(collection.anchor, collection.value_count);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds the values of a complete node to its anchor and to its parent.
+    fn end_node(&mut self, anchor: Option<usize>, value_count: usize) {
+        if let Some(anchor) = anchor {
+            self.anchors.insert(anchor, value_count);
+        }
+        if let Some(parent) = self.open.last_mut() {
+            parent.value_count += value_count;
+        }
+    }
 }
 
 #[cfg(test)]

@@ -39,28 +39,32 @@ fn plain_space(c: char) -> Option<&'static str> {
     })
 }
 
-/// Matches lookalike characters where YAML expects syntax: at the start of a value or list item, and after a key.
+/// The capture groups of [`LOOKALIKE`]. Exactly one of them takes part in a match.
+const GROUPS: [&str; 6] = ["colon", "dash", "bracket", "quote", "inner", "comma"];
+
+/// Matches lookalike characters where YAML expects syntax.
 static LOOKALIKE: LazyLock<Regex> = LazyLock::new(|| {
-    let quotes = "[“”„‟«»‘’‚‛「」]";
-    let pattern = format!(
-        r"^\s*(?:-\s+)*(?:[\w./-]+(?<colon>[：﹕])|(?<dash>[–—―•·−－])\s|(?<bracket>[［｛]))|(?:^\s*|[:,\[{{]\s*|-\s+)(?<quote>{quotes})|[:,]\s*(?<inner>[［｛])|(?<comma>，)\s*[\w-]+\s*:"
-    );
+    let at_line_start = r"^\s*(?:-\s+)*(?:[\w./-]+(?<colon>[：﹕])|(?<dash>[–—―•·−－])\s|(?<bracket>[［｛]))";
+    let opening_quote = r"(?:^\s*|[:,\[{]\s*|-\s+)(?<quote>[“”„‟«»‘’‚‛「」])";
+    let inner_bracket = r"[:,]\s*(?<inner>[［｛])";
+    let comma_before_key = r"(?<comma>，)\s*[\w-]+\s*:";
+    let pattern = [at_line_start, opening_quote, inner_bracket, comma_before_key].join("|");
     Regex::new(&pattern).expect("the pattern is valid")
 });
 
 /// A character that looks like YAML syntax.
 struct Lookalike {
     /// Byte range in the line.
-    place: Range<usize>,
+    span: Range<usize>,
     is_quote: bool,
     message: Text,
 }
 
+/// Finds the first lookalike character in a line.
 fn lookalike(line: &str) -> Option<Lookalike> {
-    let found = LOOKALIKE.captures(line)?;
-    let names = ["colon", "dash", "bracket", "quote", "inner", "comma"];
-    let (name, found) = names.into_iter().find_map(|name| Some((name, found.name(name)?)))?;
-    let is_quote = name == "quote";
+    let captures = LOOKALIKE.captures(line)?;
+    let found = GROUPS.iter().find_map(|group| captures.name(group))?;
+    let is_quote = captures.name("quote").is_some();
     let sign = found.as_str();
     let plain = intended_character(sign);
     let message = if is_quote {
@@ -68,7 +72,7 @@ fn lookalike(line: &str) -> Option<Lookalike> {
     } else {
         text!("`{sign}` looks like YAML's `{plain}`, but is a different character")
     };
-    Some(Lookalike { place: found.range(), is_quote, message })
+    Some(Lookalike { span: found.range(), is_quote, message })
 }
 
 /// Adds a help text to a problem if its value begins with a typographic quote.
@@ -76,7 +80,7 @@ pub fn add_quote_help(problem: Diagnostic) -> Diagnostic {
     let line_start = problem.source[..problem.span.start].rfind('\n').map_or(0, |newline| newline + 1);
     let line = problem.source[line_start..].lines().next().unwrap_or_default();
     match lookalike(line) {
-        Some(found) if line_start + found.place.start == problem.span.start => {
+        Some(found) if line_start + found.span.start == problem.span.start => {
             problem.with_help(found.message)
         }
         _ => problem,
@@ -95,37 +99,51 @@ fn intended_character(sign: &str) -> &'static str {
     }
 }
 
-/// Finds a likely cause of a syntax error near the byte where the parser failed. Returns its position and a message.
-/// Tabs are checked first, because they are invisible.
-pub(crate) fn find_cause(source: &str, at: usize) -> Option<(Range<usize>, Text)> {
-    // Inside `{...}` and `[...]`, the parser stops at the brace of a template.
-    if let Some(start) = at.checked_sub(1)
-        && source.get(start..).is_some_and(|rest| rest.starts_with("${"))
-    {
-        let template = source[start..].split_inclusive('}').next().and_then(|rest| rest.lines().next());
-        let template = template.unwrap_or_default();
-        let message = text!(
-            "inside braces or brackets, YAML reads `{template}` as the start of a mapping; put the whole value in quotes"
-        );
-        return Some((start..start + template.len(), message));
+/// The likely cause of a syntax error.
+pub(super) struct Cause {
+    /// Byte range in the source.
+    pub span: Range<usize>,
+    pub message: Text,
+}
+
+/// Finds a likely cause of a syntax error near the byte offset at which the parser failed.
+pub(super) fn find_cause(source: &str, offset: usize) -> Option<Cause> {
+    if let Some(cause) = unquoted_template(source, offset) {
+        return Some(cause);
     }
-    let failed = source[..at.min(source.len())].matches('\n').count();
-    let near = lines_around(source, failed);
-    for line in &near {
-        let indent = &line.text[..line.text.len() - line.text.trim_start_matches([' ', '\t']).len()];
-        if let Some(column) = indent.find('\t') {
-            let start = line.offset + column;
-            return Some((start..start + 1, text!("a tab is not allowed in indentation; use spaces")));
-        }
+    let error_line = source[..offset.min(source.len())].matches('\n').count();
+    let lines = lines_around(source, error_line);
+    // Tabs come first, because they are invisible.
+    if let Some(cause) = lines.iter().find_map(tab_in_indentation) {
+        return Some(cause);
     }
-    for line in &near {
+    for line in &lines {
         let Some(found) = lookalike(line.text) else { continue };
         // A typographic quote causes an error on its own line. The effect of other characters may show up a line later.
-        if !found.is_quote || line.index == failed {
-            return Some((line.offset + found.place.start..line.offset + found.place.end, found.message));
+        if !found.is_quote || line.index == error_line {
+            let span = line.offset + found.span.start..line.offset + found.span.end;
+            return Some(Cause { span, message: found.message });
         }
     }
     None
+}
+
+/// Detects a `${...}` inside `{...}` or `[...]`, where the parser stops at the template's brace.
+fn unquoted_template(source: &str, offset: usize) -> Option<Cause> {
+    let start = offset.checked_sub(1)?;
+    let rest = source.get(start..).filter(|rest| rest.starts_with("${"))?;
+    let template = rest.split_inclusive('}').next()?.lines().next()?;
+    let message = text!(
+        "inside braces or brackets, YAML reads `{template}` as the start of a mapping; put the whole value in quotes"
+    );
+    Some(Cause { span: start..start + template.len(), message })
+}
+
+fn tab_in_indentation(line: &Line<'_>) -> Option<Cause> {
+    let content = line.text.trim_start_matches([' ', '\t']);
+    let indentation = &line.text[..line.text.len() - content.len()];
+    let start = line.offset + indentation.find('\t')?;
+    Some(Cause { span: start..start + 1, message: text!("a tab is not allowed in indentation; use spaces") })
 }
 
 struct Line<'a> {
@@ -182,10 +200,10 @@ mod tests {
     use super::*;
 
     #[track_caller]
-    fn check(line: &str, place: Option<(usize, &str)>) {
+    fn check(line: &str, span: Option<(usize, &str)>) {
         let found = lookalike(line);
-        let found = found.as_ref().map(|found| (found.place.start, found.message.en.as_str()));
-        match (found, place) {
+        let found = found.as_ref().map(|found| (found.span.start, found.message.en.as_str()));
+        match (found, span) {
             (None, None) => {}
             (Some((at, message)), Some((expected, says))) => {
                 assert!(at == expected && message.contains(says), "{line}: {at} {message}");

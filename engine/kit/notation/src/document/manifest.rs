@@ -12,18 +12,33 @@ use super::limits::exceeded_limit;
 use super::lookalikes::{find_cause, invalid_yaml, with_plain_spaces};
 use super::scalars::{read_manifest_as_kubectl, spellings};
 
-/// A syntax error in a manifest.
+/// The reason why a manifest cannot be parsed.
+#[derive(Debug)]
 pub struct ManifestError {
-    /// Byte range in the text.
-    pub place: Range<usize>,
+    /// Byte range in the manifest.
+    pub span: Range<usize>,
     pub message: Text,
 }
 
 impl ManifestError {
-    /// Error message for a manifest inside another file. It includes the line number within the manifest, starting at
-    /// 1.
+    /// Locates and describes an error of the YAML parser.
+    fn of_syntax(text: &str, error: &serde_yaml::Error) -> ManifestError {
+        let offset = match error.location() {
+            Some(location) => byte_at(text, location.line(), location.column()),
+            None => 0,
+        };
+        match find_cause(text, offset) {
+            Some(cause) => ManifestError { span: cause.span, message: cause.message },
+            None => ManifestError { span: offset..offset, message: invalid_yaml(&error.to_string()) },
+        }
+    }
+
+    /// Formats the error with its line number, for a manifest that is embedded in another file.
+    ///
+    /// # Panics
+    /// May panic if `text` is not the manifest that was parsed.
     pub fn within(self, text: &str) -> Text {
-        let line = text[..self.place.start].matches('\n').count() + 1;
+        let line = text[..self.span.start].matches('\n').count() + 1;
         let message = self.message;
         text!("line {line} of the manifest: {message}")
     }
@@ -32,21 +47,24 @@ impl ManifestError {
 /// Parses a text with several YAML documents. Empty documents are skipped.
 pub fn parse_manifest(text: &str) -> Result<Vec<Value>, ManifestError> {
     if let Some(message) = exceeded_limit(text) {
-        return Err(ManifestError { place: 0..0, message });
+        return Err(ManifestError { span: 0..0, message });
     }
-    // Special spaces may be intended, so they are replaced only if the text is invalid or misread with them.
-    let parsed = match (parse(text), with_plain_spaces(text)) {
-        (Err(error), Some(plain)) => parse(&plain).map_err(|_| error),
-        (Ok(documents), Some(plain)) if documents.iter().any(has_special_space) => parse(&plain),
-        (parsed, _) => parsed,
-    };
-    let documents = parsed.map_err(|error| {
-        let at = error.location().map_or(0, |place| byte_at(text, place.line(), place.column()));
-        let (place, message) =
-            find_cause(text, at).unwrap_or_else(|| (at..at, invalid_yaml(&error.to_string())));
-        ManifestError { place, message }
-    })?;
-    Ok(documents.into_iter().filter(|document| !document.is_null()).collect())
+    let mut documents = parse_with_retry(text).map_err(|error| ManifestError::of_syntax(text, &error))?;
+    documents.retain(|document| !document.is_null());
+    Ok(documents)
+}
+
+/// Parses a text, and tries again with plain spaces if special ones have made it invalid or changed its structure.
+/// Otherwise, they may be intended.
+fn parse_with_retry(text: &str) -> Result<Vec<Value>, serde_yaml::Error> {
+    let first_attempt = parse(text);
+    let Some(plain) = with_plain_spaces(text) else { return first_attempt };
+    match first_attempt {
+        Ok(documents) if documents.iter().any(has_special_space) => parse(&plain),
+        Ok(documents) => Ok(documents),
+        // The position of the first error is the one that refers to the user's text.
+        Err(first_error) => parse(&plain).map_err(|_| first_error),
+    }
 }
 
 fn parse(text: &str) -> Result<Vec<Value>, serde_yaml::Error> {
@@ -64,25 +82,32 @@ fn parse(text: &str) -> Result<Vec<Value>, serde_yaml::Error> {
 
 /// Whether the parser treated a special space as part of a key or value, because YAML only knows plain spaces.
 fn has_special_space(value: &Value) -> bool {
-    let begins_with_one = |text: &str| text.starts_with(|c: char| !c.is_ascii() && c.is_whitespace());
     match value {
-        Value::String(text) => text.split_once(':').is_some_and(|(key, value)| {
-            let is_key = !key.is_empty() && key.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
-            is_key && !text.contains('\n') && begins_with_one(value)
-        }),
+        Value::String(text) => is_misread_entry(text),
         Value::Array(items) => items.iter().any(has_special_space),
         Value::Object(fields) => {
-            fields.iter().any(|(key, value)| begins_with_one(key) || has_special_space(value))
+            fields.iter().any(|(key, field)| starts_with_special_space(key) || has_special_space(field))
         }
         _ => false,
     }
 }
 
+/// Whether a string looks like `name: web`, but was not read as a mapping because a special space follows the colon.
+fn is_misread_entry(text: &str) -> bool {
+    let Some((key, rest)) = text.split_once(':') else { return false };
+    let is_key = !key.is_empty() && key.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
+    is_key && !text.contains('\n') && starts_with_special_space(rest)
+}
+
+fn starts_with_special_space(text: &str) -> bool {
+    text.starts_with(|c: char| !c.is_ascii() && c.is_whitespace())
+}
+
 /// Converts a line and a column in characters to a byte offset. Both start at 1.
 fn byte_at(text: &str, line: usize, column: usize) -> usize {
     let start: usize = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum();
-    let within = text[start..].char_indices().nth(column.saturating_sub(1));
-    within.map_or(text.len(), |(byte, _)| start + byte)
+    let character = text[start..].char_indices().nth(column.saturating_sub(1));
+    character.map_or(text.len(), |(byte, _)| start + byte)
 }
 
 #[cfg(test)]
@@ -95,9 +120,9 @@ mod tests {
     fn check_refusal(text: &str, place: Range<usize>, says: &str) {
         let problem = parse_manifest(text).expect_err("the manifest is invalid");
         assert!(
-            problem.place == place && problem.message.en.contains(says),
+            problem.span == place && problem.message.en.contains(says),
             "{:?} {}",
-            problem.place,
+            problem.span,
             problem.message.en
         );
     }
@@ -113,7 +138,7 @@ mod tests {
             assert_eq!(parse_manifest(text).ok(), plain, "{text}");
         }
         let prose = "data: {a: 'one\u{a0}two: three'}";
-        assert_eq!(parse_manifest(prose).ok().unwrap()[0]["data"]["a"], "one\u{a0}two: three");
+        assert_eq!(parse_manifest(prose).unwrap()[0]["data"]["a"], "one\u{a0}two: three");
     }
 
     #[test]
@@ -149,7 +174,7 @@ mod tests {
             {apiVersion: v1, kind: ConfigMap, immutable: &a yes, data: {a: *a, mode: 0400}}\n---\n\
             kind: List\nitems:\n- apiVersion: example.com/v1\n  kind: Website\n  metadata: {labels: {tls: off}}\n  \
             spec: {<<: {tls: off}, mode: 0400, quoted: 'off', tagged: !!str off}\n";
-        let read = parse_manifest(text).ok().unwrap();
+        let read = parse_manifest(text).unwrap();
         assert_eq!(
             (&read[0]["immutable"], &read[0]["data"]),
             (&json!(true), &json!({"a": "yes", "mode": "0400"}))

@@ -19,27 +19,28 @@ pub(super) fn spellings(text: &str) -> Vec<Value> {
     let mut documents = Vec::new();
     let mut anchors = BTreeMap::new();
     let mut open: Vec<OpenCollection> = Vec::new();
+    // The text is valid, so there are no errors to skip.
     for (event, _) in yaml_events(text).map_while(Result::ok) {
         let (anchor, node) = match event {
             Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
                 let is_mapping = matches!(event, Event::MappingStart(..));
-                open.push(OpenCollection { anchor, is_mapping, nodes: Vec::new() });
+                open.push(OpenCollection { anchor: anchor_id(anchor), is_mapping, nodes: Vec::new() });
                 continue;
             }
             Event::SequenceEnd | Event::MappingEnd => {
-                let OpenCollection { anchor, is_mapping, nodes } =
-                    open.pop().expect("the parser closes what it opened");
-                (anchor, if is_mapping { mapping(nodes) } else { Value::Array(nodes) })
+                let collection = open.pop().expect("the parser closes what it opened");
+                (collection.anchor, collection.into_value())
             }
             Event::Scalar(text, style, anchor, tag) => {
                 let is_key = open.last().is_some_and(OpenCollection::expects_key);
-                let is_ambiguous = tag.is_none() && is_ambiguous(&text, style);
-                (anchor, if is_key || is_ambiguous { Value::from(text) } else { Value::Null })
+                let keeps_text = is_key || (tag.is_none() && is_ambiguous(&text, style));
+                let node = if keeps_text { Value::from(text) } else { Value::Null };
+                (anchor_id(anchor), node)
             }
-            Event::Alias(anchor) => (0, anchors.get(&anchor).cloned().unwrap_or_default()),
+            Event::Alias(anchor) => (None, anchors.get(&anchor).cloned().unwrap_or_default()),
             _ => continue,
         };
-        if anchor != 0 {
+        if let Some(anchor) = anchor {
             anchors.insert(anchor, node.clone());
         }
         match open.last_mut() {
@@ -50,21 +51,30 @@ pub(super) fn spellings(text: &str) -> Vec<Value> {
     documents
 }
 
+/// Converts the parser's id of an anchor, which is 0 for a node without one.
+pub(super) fn anchor_id(id: usize) -> Option<usize> {
+    (id != 0).then_some(id)
+}
+
 /// A mapping or a list whose end the parser has not reached.
 struct OpenCollection {
-    /// 0 if it has none.
-    anchor: usize,
+    anchor: Option<usize>,
     is_mapping: bool,
     /// Its items, or its keys and values in turn.
     nodes: Vec<Value>,
 }
 
 impl OpenCollection {
+    fn into_value(self) -> Value {
+        if self.is_mapping { mapping(self.nodes) } else { Value::Array(self.nodes) }
+    }
+
     fn expects_key(&self) -> bool {
         self.is_mapping && self.nodes.len().is_multiple_of(2)
     }
 }
 
+/// Whether an unquoted scalar is a number, a boolean or null in YAML 1.1 that is not written in its usual form.
 pub(super) fn is_ambiguous(text: &str, style: ScalarStyle) -> bool {
     style == ScalarStyle::Plain
         && yaml_scalar::resolve(text).is_some_and(|value| !is_written_as(&value, text))
@@ -151,6 +161,7 @@ pub fn read_manifest_as_kubectl(manifest: &mut Value, spellings: &Value) {
 pub fn read_fields_as_kubectl(kind: Option<&GroupVersionKind>, fields: &mut Value, spellings: &Value) {
     let mut merged = fields.clone();
     let mut spellings = spellings.clone();
+    // With an invalid `<<`, the fields stay as they are written.
     if merge_keys::apply(&mut merged).and_then(|()| merge_keys::apply(&mut spellings)).is_ok() {
         *fields = merged;
     }
@@ -201,25 +212,29 @@ pub fn to_yaml(value: &impl Serialize) -> String {
     if yaml.contains(['\u{2028}', '\u{2029}']) {
         return serde_json::to_string_pretty(value).expect("the value is plain data") + "\n";
     }
-    let is_ambiguous = |text: &str| {
-        yaml_scalar::resolve(text).is_some()
-            && matches!(Scalar::parse_from_cow(text.into()), Scalar::String(_))
-    };
-    let events = yaml_events(&yaml).map_while(Result::ok);
-    let unquoted = events.filter_map(|(event, span)| match event {
-        Event::Scalar(text, ScalarStyle::Plain, ..) if is_ambiguous(&text) => Some((span.start, text.len())),
-        _ => None,
-    });
-    let unquoted: Vec<_> = unquoted.collect();
+    quote_for_yaml_1_1(&yaml)
+}
+
+/// Puts quotes around the plain scalars that are strings only in YAML 1.2, such as `no`.
+fn quote_for_yaml_1_1(yaml: &str) -> String {
     let mut lines: Vec<String> = yaml.split_inclusive('\n').map(str::to_owned).collect();
+    let events: Vec<_> = yaml_events(yaml).map_while(Result::ok).collect();
     // From the end, so that a quote does not move the positions that are still to come.
-    for (start, length) in unquoted.into_iter().rev() {
-        let line = &mut lines[start.line() - 1];
-        let at: usize = line.chars().take(start.col()).map(char::len_utf8).sum();
-        line.insert(at + length, '\'');
-        line.insert(at, '\'');
+    for (event, span) in events.into_iter().rev() {
+        if let Event::Scalar(text, ScalarStyle::Plain, ..) = event
+            && is_string_only_in_yaml_1_2(&text)
+        {
+            let line = &mut lines[span.start.line() - 1];
+            let offset: usize = line.chars().take(span.start.col()).map(char::len_utf8).sum();
+            line.insert(offset + text.len(), '\'');
+            line.insert(offset, '\'');
+        }
     }
     lines.concat()
+}
+
+fn is_string_only_in_yaml_1_2(text: &str) -> bool {
+    yaml_scalar::resolve(text).is_some() && matches!(Scalar::parse_from_cow(text.into()), Scalar::String(_))
 }
 
 #[cfg(test)]

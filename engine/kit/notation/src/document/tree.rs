@@ -14,7 +14,7 @@ use serde_json::{Map, Value};
 
 use super::decode::decode;
 use super::lookalikes::{find_cause, invalid_yaml};
-use super::scalars::is_ambiguous;
+use super::scalars::{anchor_id, is_ambiguous};
 use crate::FILE_BYTES_MAX;
 use crate::diagnostic::Diagnostic;
 
@@ -22,10 +22,10 @@ use crate::diagnostic::Diagnostic;
 pub const DEPTH_MAX: usize = 100;
 /// Maximum number of values in a document.
 pub const VALUES_MAX: usize = 1_000_000;
-/// The same for a document with aliases, after they are expanded.
+/// Maximum number of values in a document with aliases, after they are expanded.
 const EXPANDED_VALUES_MAX: usize = 50_000;
 /// Number of bytes after which a long text counts as an additional value.
-pub(super) const TEXT_BYTES_PER_VALUE: usize = 256;
+const TEXT_BYTES_PER_VALUE: usize = 256;
 /// Maximum number of problems reported for one document.
 pub const PROBLEMS_MAX: usize = 100;
 
@@ -42,7 +42,7 @@ struct Node {
     /// Byte range in the source.
     span: Range<usize>,
     /// Number of values in this node, including itself.
-    values: usize,
+    value_count: usize,
     kind: Kind,
 }
 
@@ -69,29 +69,31 @@ pub enum Part {
 }
 
 impl Document {
-    /// Decodes a file. Fails if the file is too large or not valid text.
+    /// Decodes the bytes of a file to the text that [`Document::parse`] takes. Fails if the file is too large or binary.
     pub fn text(file: &str, bytes: &[u8]) -> Result<String, Diagnostic> {
         if bytes.len() <= FILE_BYTES_MAX {
             return decode(file, bytes);
         }
-        let size = bytes.len() >> 10;
-        let most = FILE_BYTES_MAX >> 10;
-        let size = text!("the file size of {size} KiB exceeds the limit of {most} KiB");
-        let help = text!("move unrelated data to another file");
-        Err(Diagnostic::of_file(file, size).with_help(help))
+        let message = text!(
+            "the file size of {size} KiB exceeds the limit of {most} KiB",
+            size = bytes.len() / 1024,
+            most = FILE_BYTES_MAX / 1024
+        );
+        Err(Diagnostic::of_file(file, message).with_help(text!("move unrelated data to another file")))
     }
 
     /// Parses a file with a single document. Reports all problems that can be found without a schema.
     pub fn parse(file: &str, text: &str) -> Result<Document, Vec<Diagnostic>> {
         let source: Arc<str> = text.into();
         let mut reader = Reader::new(file, &source);
-        let root = reader.read(text);
+        let root = reader.read();
         match root {
             Some(root) if reader.problems.is_empty() => Ok(Document { file: file.to_owned(), source, root }),
             _ => Err(reader.problems),
         }
     }
 
+    /// Returns the content without its positions.
     pub fn value(&self) -> Value {
         self.root.to_value(|value, _| value.clone())
     }
@@ -101,8 +103,10 @@ impl Document {
         self.root.to_value(|_, spelling| spelling.into())
     }
 
-    /// Rewrites `{key: a, other: b}` as `{key: {key: a, other: b}}` in the mappings at a path, if `a` is a scalar. The
-    /// path passes through all items of a list. Positions stay as they are.
+    /// Expands a shorthand: rewrites `{key: a, other: b}` as `{key: {key: a, other: b}}` if `a` is a scalar.
+    ///
+    /// This applies to each mapping at `path`, which has no indexes and passes through all items of a list. The entries
+    /// keep their positions in the source.
     pub fn nest(&mut self, path: &[&str], key: &str, others: &[&str]) {
         self.root.nest(path, key, others);
     }
@@ -135,6 +139,7 @@ impl Document {
         span
     }
 
+    /// Creates a diagnostic for the key or the value at a JSON pointer.
     pub fn problem(&self, pointer: &str, part: Part, message: impl Into<Text>) -> Diagnostic {
         Diagnostic::new(&self.file, &self.source, self.locate(pointer, part), message)
     }
@@ -154,17 +159,7 @@ impl Node {
                     entry.value.nest(rest, key, others);
                 }
             }
-            (Kind::Mapping(entries), []) => {
-                let is_other = |entry: &Entry| others.contains(&entry.key.as_str());
-                let moved: Vec<Entry> = entries.iter().filter(|&entry| is_other(entry)).cloned().collect();
-                if let Some(outer) = entries.iter_mut().find(|entry| entry.key == key)
-                    && matches!(outer.value.kind, Kind::Scalar(..))
-                    && !moved.is_empty()
-                {
-                    outer.value.kind = Kind::Mapping([vec![outer.clone()], moved].concat());
-                    entries.retain(|entry| !is_other(entry));
-                }
-            }
+            (Kind::Mapping(entries), []) => nest_entries(entries, key, others),
         }
     }
 
@@ -182,111 +177,174 @@ impl Node {
     }
 }
 
+/// Moves the entries named `others` into the value of `key`. See [`Document::nest`].
+fn nest_entries(entries: &mut Vec<Entry>, key: &str, others: &[&str]) {
+    let is_other = |entry: &Entry| others.contains(&entry.key.as_str());
+    let moved: Vec<Entry> = entries.iter().filter(|entry| is_other(entry)).cloned().collect();
+    let Some(outer) = entries.iter_mut().find(|entry| entry.key == key) else { return };
+    if moved.is_empty() || !matches!(outer.value.kind, Kind::Scalar(..)) {
+        return;
+    }
+    let mut nested = vec![outer.clone()];
+    nested.extend(moved);
+    outer.value.kind = Kind::Mapping(nested);
+    entries.retain(|entry| !is_other(entry));
+}
+
+/// Shortens a span to its first line.
 fn first_line(source: &str, span: Range<usize>) -> Range<usize> {
     let end = source[span.clone()].find('\n').map_or(span.end, |newline| span.start + newline);
     span.start..end
 }
 
-/// A collection that is not yet closed.
-struct OpenCollection {
-    start: usize,
-    anchor: usize,
-    values: usize,
-    kind: Kind,
-    /// The key of a mapping entry whose value comes next.
-    key: Option<(String, Range<usize>)>,
-    /// Start position of each key in a mapping.
-    keys: BTreeMap<String, usize>,
+/// The number of values that a scalar counts as. A long one counts as several, because aliases copy it.
+pub(super) fn scalar_weight(text: &str) -> usize {
+    1 + text.len() / TEXT_BYTES_PER_VALUE
 }
 
+/// A collection whose end the parser has not reached.
+struct OpenCollection {
+    /// Byte offset in the source.
+    start: usize,
+    anchor: Option<usize>,
+    value_count: usize,
+    content: OpenContent,
+}
+
+enum OpenContent {
+    Sequence(Vec<Node>),
+    Mapping(OpenMapping),
+}
+
+#[derive(Default)]
+struct OpenMapping {
+    entries: Vec<Entry>,
+    /// The key whose value comes next.
+    pending_key: Option<Node>,
+    /// The byte offset of each key, to report duplicates.
+    key_offsets: BTreeMap<String, usize>,
+}
+
+impl OpenMapping {
+    /// Takes a node as the next key. Fails if it is no string or a duplicate; its value is expected all the same.
+    fn add_key(&mut self, node: Node, source: &str) -> Result<(), Text> {
+        let key = key_text(&node);
+        let offset = node.span.start;
+        self.pending_key = Some(node);
+        let Some(key) = key else { return Err(text!("a key must be a string")) };
+        let Some(earlier) = self.key_offsets.insert(key.clone(), offset) else { return Ok(()) };
+        let line = source[..earlier].matches('\n').count() + 1;
+        Err(text!("duplicate key `{key}`; first defined on line {line}"))
+    }
+}
+
+/// Builds the tree from the events of the parser.
 struct Reader<'a> {
     file: &'a str,
     source: &'a Arc<str>,
     /// Byte offset of each character. Empty for ASCII text.
-    bytes_of_chars: Vec<usize>,
+    char_offsets: Vec<usize>,
     anchors: BTreeMap<usize, Node>,
+    /// The innermost collection is last.
     open: Vec<OpenCollection>,
     root: Option<Node>,
-    values: usize,
+    value_count: usize,
     values_max: usize,
     problems: Vec<Diagnostic>,
 }
 
 impl<'a> Reader<'a> {
     fn new(file: &'a str, source: &'a Arc<str>) -> Reader<'a> {
-        let bytes_of_chars = if source.is_ascii() {
+        let char_offsets = if source.is_ascii() {
             Vec::new()
         } else {
-            source.char_indices().map(|(byte, _)| byte).collect()
+            source.char_indices().map(|(offset, _)| offset).collect()
         };
         Reader {
             file,
             source,
-            bytes_of_chars,
+            char_offsets,
             anchors: BTreeMap::new(),
             open: Vec::new(),
             root: None,
-            values: 0,
+            value_count: 0,
             values_max: VALUES_MAX,
             problems: Vec::new(),
         }
     }
 
-    fn read(&mut self, text: &str) -> Option<Node> {
-        let mut documents = 0;
-        for event in yaml_events(text) {
+    /// Returns the root, or `None` after a problem that ends the reading.
+    fn read(&mut self) -> Option<Node> {
+        let source = self.source;
+        let mut has_document = false;
+        for event in yaml_events(source) {
             let (event, span) = match event {
-                Ok(event) => event,
+                Ok((event, span)) => (event, self.byte_range(&span)),
                 Err(error) => {
                     self.syntax_error(error.marker().index(), error.info());
                     return None;
                 }
             };
-            let bytes = self.bytes(&span);
-            match event {
-                Event::DocumentStart(_) => {
-                    documents += 1;
-                    if documents > 1 {
-                        self.problem(
-                            bytes,
-                            text!("found a second YAML document; only one is allowed per file"),
-                        );
-                        return None;
-                    }
+            if matches!(event, Event::DocumentStart(_)) {
+                if has_document {
+                    self.problem(span, text!("found a second YAML document; only one is allowed per file"));
+                    return None;
                 }
-                Event::Scalar(text, style, anchor, tag) => {
-                    let node = self.scalar(text, style, tag.as_deref(), bytes);
-                    self.complete(node, anchor);
-                }
-                Event::SequenceStart(anchor, tag) => {
-                    self.begin(Kind::Sequence(Vec::new()), anchor, tag.as_deref(), bytes)
-                }
-                Event::MappingStart(anchor, tag) => {
-                    self.begin(Kind::Mapping(Vec::new()), anchor, tag.as_deref(), bytes)
-                }
-                Event::SequenceEnd | Event::MappingEnd => self.end(bytes),
-                Event::Alias(anchor) => self.alias(anchor, bytes),
-                Event::Nothing | Event::StreamStart | Event::StreamEnd | Event::DocumentEnd => {}
+                has_document = true;
             }
+            self.add_event(event, span.clone());
             if self.problems.len() >= PROBLEMS_MAX {
                 return None;
             }
-            if self.open.len() > DEPTH_MAX || self.values > self.values_max {
-                let values_max = self.values_max;
-                let message = if self.values > values_max {
-                    text!("more than {values_max} values once aliases are expanded")
-                } else {
-                    text!("nested more than {DEPTH_MAX} levels deep")
-                };
-                self.problem(self.bytes(&span), message);
+            if let Some(message) = self.exceeded_limit() {
+                self.problem(span, message);
                 return None;
             }
         }
-        let empty = matches!(&self.root, None | Some(Node { kind: Kind::Scalar(Value::Null, _), .. }));
-        if empty && self.problems.is_empty() {
+        let is_empty = matches!(&self.root, None | Some(Node { kind: Kind::Scalar(Value::Null, _), .. }));
+        if is_empty && self.problems.is_empty() {
             self.problem(0..0, text!("the file is empty"));
         }
         self.root.take()
+    }
+
+    fn add_event(&mut self, event: Event<'_>, span: Range<usize>) {
+        match event {
+            Event::Scalar(text, style, anchor, tag) => {
+                let node = self.scalar(text, style, tag.as_deref(), span);
+                self.add_node(node, anchor_id(anchor));
+            }
+            Event::SequenceStart(anchor, tag) => {
+                self.refuse_tag(tag.as_deref(), &span);
+                self.begin_collection(OpenContent::Sequence(Vec::new()), anchor_id(anchor), span.start);
+            }
+            Event::MappingStart(anchor, tag) => {
+                self.refuse_tag(tag.as_deref(), &span);
+                self.begin_collection(
+                    OpenContent::Mapping(OpenMapping::default()),
+                    anchor_id(anchor),
+                    span.start,
+                );
+            }
+            Event::SequenceEnd | Event::MappingEnd => self.end_collection(span.end),
+            Event::Alias(anchor) => self.expand_alias(anchor, span),
+            Event::Nothing
+            | Event::StreamStart
+            | Event::StreamEnd
+            | Event::DocumentStart(_)
+            | Event::DocumentEnd => {}
+        }
+    }
+
+    fn exceeded_limit(&self) -> Option<Text> {
+        let values_max = self.values_max;
+        if self.value_count > values_max {
+            Some(text!("more than {values_max} values once aliases are expanded"))
+        } else if self.open.len() > DEPTH_MAX {
+            Some(text!("nested more than {DEPTH_MAX} levels deep"))
+        } else {
+            None
+        }
     }
 
     fn scalar(
@@ -297,9 +355,8 @@ impl<'a> Reader<'a> {
         span: Range<usize>,
     ) -> Node {
         self.refuse_tag(tag, &span);
-        // A long text counts as several values, because aliases copy it.
-        let values = 1 + text.len() / TEXT_BYTES_PER_VALUE;
-        self.values += values;
+        let value_count = scalar_weight(&text);
+        self.value_count += value_count;
         let spelling = is_ambiguous(&text, style).then(|| text.to_string());
         let value = match Scalar::parse_from_cow_and_metadata(text.clone(), style, None) {
             Some(Scalar::Boolean(value)) => Value::Bool(value),
@@ -314,81 +371,67 @@ impl<'a> Reader<'a> {
             Some(Scalar::String(value)) => Value::from(value.into_owned()),
             Some(Scalar::Null) | None => Value::Null,
         };
-        Node { span, values, kind: Kind::Scalar(value, spelling) }
+        Node { span, value_count, kind: Kind::Scalar(value, spelling) }
     }
 
-    fn begin(&mut self, kind: Kind, anchor: usize, tag: Option<&Tag>, span: Range<usize>) {
-        self.refuse_tag(tag, &span);
-        self.values += 1;
-        self.open.push(OpenCollection {
-            start: span.start,
-            anchor,
-            values: 1,
-            kind,
-            key: None,
-            keys: BTreeMap::new(),
-        });
+    fn begin_collection(&mut self, content: OpenContent, anchor: Option<usize>, start: usize) {
+        self.value_count += 1;
+        self.open.push(OpenCollection { start, anchor, value_count: 1, content });
     }
 
-    fn end(&mut self, span: Range<usize>) {
-        let open = self.open.pop().expect("the parser closes what it opened");
-        let node = Node { span: open.start..span.end.max(open.start), values: open.values, kind: open.kind };
-        self.complete(node, open.anchor);
+    fn end_collection(&mut self, end: usize) {
+        let OpenCollection { start, anchor, value_count, content } =
+            self.open.pop().expect("the parser closes what it opened");
+        let kind = match content {
+            OpenContent::Sequence(items) => Kind::Sequence(items),
+            OpenContent::Mapping(mapping) => Kind::Mapping(mapping.entries),
+        };
+        self.add_node(Node { span: start..end.max(start), value_count, kind }, anchor);
     }
 
-    fn alias(&mut self, anchor: usize, span: Range<usize>) {
+    fn expand_alias(&mut self, anchor: usize, span: Range<usize>) {
         self.values_max = EXPANDED_VALUES_MAX;
-        match self.anchors.get(&anchor) {
-            None => {
-                let message = text!("an alias cannot be used inside its own anchor");
-                self.problem(span.clone(), message);
-                self.complete(Node { span, values: 1, kind: Kind::Scalar(Value::Null, None) }, 0);
-            }
-            // The limit is checked before copying, so that nested aliases cannot grow without bound.
-            Some(node) if self.values + node.values > self.values_max => self.values = self.values_max + 1,
-            Some(node) => {
-                let node = Node { span, ..node.clone() };
-                self.values += node.values;
-                self.complete(node, 0);
-            }
+        let Some(original) = self.anchors.get(&anchor) else {
+            self.problem(span.clone(), text!("an alias cannot be used inside its own anchor"));
+            self.add_node(Node { span, value_count: 1, kind: Kind::Scalar(Value::Null, None) }, None);
+            return;
+        };
+        self.value_count += original.value_count;
+        // Beyond the limit, the reading ends with this event. The copy is skipped, because it could be huge.
+        if self.value_count <= self.values_max {
+            let copy = Node { span, ..original.clone() };
+            self.add_node(copy, None);
         }
     }
 
-    fn complete(&mut self, node: Node, anchor: usize) {
-        if anchor != 0 {
+    /// Adds a complete node to the innermost open collection, or makes it the root.
+    fn add_node(&mut self, node: Node, anchor: Option<usize>) {
+        if let Some(anchor) = anchor {
             self.anchors.insert(anchor, node.clone());
         }
-        let Some(open) = self.open.last_mut() else {
+        let Some(parent) = self.open.last_mut() else {
             self.root = Some(node);
             return;
         };
-        match &mut open.kind {
-            Kind::Sequence(items) => {
-                open.values += node.values;
+        let mapping = match &mut parent.content {
+            OpenContent::Mapping(mapping) => mapping,
+            OpenContent::Sequence(items) => {
+                parent.value_count += node.value_count;
                 items.push(node);
+                return;
             }
-            Kind::Mapping(entries) => match open.key.take() {
-                None => self.begin_entry(node),
-                Some((key, key_span)) => {
-                    open.values += node.values;
-                    entries.push(Entry { key, key_span, value: node });
-                }
-            },
-            Kind::Scalar(..) => unreachable!("only collections are open"),
-        }
-    }
-
-    /// Takes a node as the next key of the innermost mapping.
-    fn begin_entry(&mut self, node: Node) {
-        let mapping = self.open.last_mut().expect("a key is inside a mapping");
-        let Some(key) = key_text(&node) else {
-            mapping.key = Some((String::new(), node.span.clone()));
-            return self.problem(node.span, text!("a key must be a string"));
         };
-        mapping.key = Some((key.clone(), node.span.clone()));
-        if let Some(earlier) = mapping.keys.insert(key.clone(), node.span.start) {
-            let line = self.source[..earlier].matches('\n').count() + 1;
-            self.problem(node.span, text!("duplicate key `{key}`; first defined on line {line}"));
+        let Some(key_node) = mapping.pending_key.take() else {
+            let span = node.span.clone();
+            if let Err(message) = mapping.add_key(node, self.source) {
+                self.problem(span, message);
+            }
+            return;
+        };
+        parent.value_count += node.value_count;
+        // A key that is no string has been reported.
+        if let Some(key) = key_text(&key_node) {
+            mapping.entries.push(Entry { key, key_span: key_node.span, value: node });
         }
     }
 
@@ -400,28 +443,29 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn syntax_error(&mut self, index: usize, info: &str) {
-        let at = self.byte(index);
-        if let Some((place, message)) = find_cause(self.source, at) {
-            return self.problem(place, message);
+    fn syntax_error(&mut self, char_index: usize, info: &str) {
+        let offset = self.byte_offset(char_index);
+        match find_cause(self.source, offset) {
+            Some(cause) => self.problem(cause.span, cause.message),
+            None => self.problem(offset..offset + 1, invalid_yaml(info)),
         }
-        self.problem(at..at + 1, invalid_yaml(info));
     }
 
     fn problem(&mut self, span: Range<usize>, message: Text) {
         self.problems.push(Diagnostic::new(self.file, self.source, span, message));
     }
 
-    fn bytes(&self, span: &Span) -> Range<usize> {
-        let start = self.byte(span.start.index());
-        start..self.byte(span.end.index()).max(start)
+    /// Converts a span of the parser, which counts characters.
+    fn byte_range(&self, span: &Span) -> Range<usize> {
+        let start = self.byte_offset(span.start.index());
+        start..self.byte_offset(span.end.index()).max(start)
     }
 
-    fn byte(&self, index: usize) -> usize {
-        if self.bytes_of_chars.is_empty() {
+    fn byte_offset(&self, index: usize) -> usize {
+        if self.char_offsets.is_empty() {
             index.min(self.source.len())
         } else {
-            self.bytes_of_chars.get(index).copied().unwrap_or(self.source.len())
+            self.char_offsets.get(index).copied().unwrap_or(self.source.len())
         }
     }
 }

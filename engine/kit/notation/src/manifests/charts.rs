@@ -16,14 +16,14 @@ use crate::document::{decode_leniently, parse_manifest};
 const CHARTS_MAX: usize = 20;
 
 /// The endings of screenshots and reports, which no template reads.
-const NOT_READ: [&str; 12] =
+const ATTACHMENT_ENDINGS: [&str; 12] =
     [".bmp", ".docx", ".gif", ".hwp", ".hwpx", ".jpeg", ".jpg", ".mov", ".mp4", ".pdf", ".png", ".pptx"];
 
-/// Together with hidden files, these stand for the usual `.helmignore`.
-const LEFTOVERS: [&str; 5] = [".bak", ".orig", ".swp", ".tmp", "~"];
+/// The endings of editors' backups. They are skipped like hidden files, as with the usual `.helmignore`.
+const BACKUP_ENDINGS: [&str; 5] = [".bak", ".orig", ".swp", ".tmp", "~"];
 
 /// The beginnings of the paths without which a chart is not complete.
-const PARTS: [&str; 5] = ["Chart.yaml", "charts/", "crds/", "templates/", "values"];
+const REQUIRED_PREFIXES: [&str; 5] = ["Chart.yaml", "charts/", "crds/", "templates/", "values"];
 
 /// The folders of the charts, without subcharts. Each is empty, or ends with a slash.
 pub(super) struct Charts(Vec<String>);
@@ -40,7 +40,7 @@ impl Charts {
     /// Whether a file means nothing without its chart, so that it is not applied as it is.
     pub fn owns(&self, file: &ManifestFile) -> bool {
         let mut inside = self.0.iter().filter_map(|folder| file.path.strip_prefix(folder));
-        inside.any(is_part)
+        inside.any(is_required)
     }
 
     pub fn is_empty(&self) -> bool {
@@ -52,9 +52,10 @@ impl Charts {
         let mut inside = self.0.iter().filter_map(|folder| path.strip_prefix(folder));
         inside.any(|inside| !inside.split('/').any(|name| name.starts_with('.')))
             && !has_manifest_ending(path)
-            && !NOT_READ.iter().chain(&LEFTOVERS).any(|end| path.to_lowercase().ends_with(end))
+            && !ATTACHMENT_ENDINGS.iter().chain(&BACKUP_ENDINGS).any(|end| path.to_lowercase().ends_with(end))
     }
 
+    /// Renders each chart, and adds its objects or its problem. `all` are the files of the whole folder.
     pub fn add_to(&self, manifests: &mut Manifests, all: &[ManifestFile]) {
         for (index, folder) in self.0.iter().enumerate() {
             let path = format!("{folder}Chart.yaml");
@@ -69,15 +70,33 @@ impl Charts {
     }
 }
 
+/// Renders the chart in `folder`, and adds its objects. Hooks are only mentioned in notes.
 fn add_chart(manifests: &mut Manifests, folder: &str, all: &[ManifestFile]) -> Result<(), Text> {
-    // A report gives each problem one line.
-    let of_helm = |error: labkit_helm::Error| {
-        let message = error.to_string();
-        let lines: Vec<&str> = message.lines().map(str::trim).collect();
-        Text::plain(lines.join(" "))
-    };
-    let chart = Chart::from_files(files_in(folder, all, &mut manifests.notes)?).map_err(of_helm)?;
-    let target = Target {
+    let files = files_in(folder, all, &mut manifests.notes)?;
+    let chart = Chart::from_files(files).map_err(helm_message)?;
+    let no_overrides = json!({});
+    let rendered = render(&chart, &no_overrides, &first_release(&chart)).map_err(helm_message)?;
+    manifests.notes.extend(rendered.gaps.iter().map(|gap| gap.text()));
+    for hook in rendered.hooks.iter().filter(|hook| !is_test(hook)) {
+        let path = template_path(folder, hook);
+        manifests.notes.push(text!("{path} is not applied, because it is a hook"));
+    }
+    let crds = definitions(&chart, &no_overrides).map_err(helm_message)?;
+    for document in crds.iter().chain(&rendered.documents) {
+        let file = template_path(folder, document);
+        let values = parse_manifest(&document.text)
+            .map_err(|error| text!("in {file}: {reason}", reason = error.message))?;
+        for (_, value) in values.into_iter().flat_map(with_items) {
+            // The lines of the output are not those of the template.
+            manifests.add_object(value, Origin::start_of(file.clone()));
+        }
+    }
+    Ok(())
+}
+
+/// Describes an installation under the chart's own name. Its time and seed are fixed, so the output is reproducible.
+fn first_release(chart: &Chart) -> Target {
+    Target {
         name: chart.name().to_owned(),
         namespace: "default".to_owned(),
         revision: 1,
@@ -85,43 +104,39 @@ fn add_chart(manifests: &mut Manifests, folder: &str, all: &[ManifestFile]) -> R
         capabilities: Capabilities::default(),
         seed: 0,
         now: jiff::Timestamp::constant(VIRTUAL_EPOCH_SECONDS, 0),
-    };
-    let rendered = render(&chart, &json!({}), &target).map_err(of_helm)?;
-    let path_of = |document: &Document| {
-        format!("{folder}{}", document.source.split_once('/').map_or("", |(_, inside)| inside))
-    };
-    manifests.notes.extend(rendered.gaps.iter().map(|gap| gap.text()));
-    for hook in &rendered.hooks {
-        // Helm runs a test only on request.
-        if !hook.object["metadata"]["annotations"]["helm.sh/hook"].text().starts_with("test") {
-            manifests.notes.push(text!("{path} is not applied, because it is a hook", path = path_of(hook)));
-        }
     }
-    for document in definitions(&chart, &json!({})).map_err(of_helm)?.iter().chain(&rendered.documents) {
-        let file = path_of(document);
-        let values = parse_manifest(&document.text)
-            .map_err(|error| text!("in {file}: {reason}", reason = error.message))?;
-        for (_, value) in values.into_iter().flat_map(with_items) {
-            // The lines of the output are not those of the template.
-            let origin =
-                Origin { file: file.clone(), lines_before: 0, document: None, pointer: String::new() };
-            manifests.add_object(value, origin);
-        }
-    }
-    Ok(())
 }
 
-fn is_part(path: &str) -> bool {
-    PARTS.iter().any(|part| path.starts_with(part))
+/// Joins the lines of an error, because a report gives each problem one line.
+fn helm_message(error: labkit_helm::Error) -> Text {
+    let message = error.to_string();
+    let lines: Vec<&str> = message.lines().map(str::trim).collect();
+    Text::plain(lines.join(" "))
 }
 
+/// Whether a hook is a test, which Helm runs only on request.
+fn is_test(hook: &Document) -> bool {
+    hook.object["metadata"]["annotations"]["helm.sh/hook"].text().starts_with("test")
+}
+
+/// Returns the path of a document's template. Helm's own path begins with the chart's name instead of its folder.
+fn template_path(folder: &str, document: &Document) -> String {
+    let inside = document.source.split_once('/').map_or("", |(_, inside)| inside);
+    format!("{folder}{inside}")
+}
+
+fn is_required(path: &str) -> bool {
+    REQUIRED_PREFIXES.iter().any(|part| path.starts_with(part))
+}
+
+/// Collects the files of a chart. An unreadable one is an error if the chart requires it, and otherwise gets a note.
 fn files_in(folder: &str, all: &[ManifestFile], notes: &mut Vec<Text>) -> Result<Files, Text> {
     let mut files = Files::new();
     for ManifestFile { path: file, content } in all {
         let Some(inside) = file.strip_prefix(folder) else { continue };
         let bytes = match content {
             Ok(bytes) => bytes,
-            Err(reason) if is_part(inside) => return Err(text!("in {file}: {reason}")),
+            Err(reason) if is_required(inside) => return Err(text!("in {file}: {reason}")),
             Err(reason) => {
                 notes.push(text!("in {file}: {reason}"));
                 continue;

@@ -7,27 +7,30 @@ use std::sync::LazyLock;
 
 use regex::{Captures, Regex};
 
-/// `submission (1)`, `submission copy 2`, `submission - Copy (2)`, `submission-1`, `Copy of submission`.
+/// Matches the names of copies: `submission (1)`, `submission copy 2`, `submission - Copy (2)`, `submission-1`,
+/// `Copy of submission`.
 static COPY: LazyLock<Regex> = LazyLock::new(|| {
     let copied =
         r"(?: -)? (?:copy|복사본|사본)(?: ?\(?(?<copy>\d+)\)?)?|의 사본| ?\((?<download>\d+)\)| (?<mac>\d+)";
     // After `-7`, Canvas appends a UUID.
     let again = r"-(?<again>\d{1,2})|-(?<uuid>[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})";
     let pattern = format!(r"^(?:copy of |사본 - )?(?<stem>.+?)(?:{again}|{copied})?$");
-    Regex::new(&pattern).expect("a constant")
+    Regex::new(&pattern).expect("the pattern is valid")
 });
 
-/// `deploy_old.yaml`, `backup-deploy.yaml`, `deploy.bak2.yaml`
-static SET_ASIDE: LazyLock<Regex> = LazyLock::new(|| {
-    Regex::new(r"(?:^|[-_. (])(?:old|bak|backup|orig|original|copy|백업|이전)\d*[-_. )]").expect("a constant")
+/// Matches the names of earlier versions: `deploy_old.yaml`, `backup-deploy.yaml`, `deploy.bak2.yaml`
+static BACKUP_NAME: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"(?:^|[-_. (])(?:old|bak|backup|orig|original|copy|백업|이전)\d*[-_. )]")
+        .expect("the pattern is valid")
 });
 
 /// How well a file name matches. The greatest value is the best match.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct NameMatch {
     /// Number that a platform adds when a student submits again. The last submission counts.
-    again: u32,
+    resubmission: u32,
     is_exact: bool,
+    /// The number that an operating system or a browser has given a copy.
     copy: u32,
 }
 
@@ -35,7 +38,7 @@ pub struct NameMatch {
 /// `.yml`, `.yaml.txt`, `(1)`.
 pub fn match_name(wanted: &str, name: &str) -> Option<NameMatch> {
     if wanted == name {
-        return Some(NameMatch { again: 0, is_exact: true, copy: 0 });
+        return Some(NameMatch { resubmission: 0, is_exact: true, copy: 0 });
     }
     let wanted = normalize(wanted);
     let name = normalize(name);
@@ -46,14 +49,19 @@ pub fn match_name(wanted: &str, name: &str) -> Option<NameMatch> {
         return None;
     }
     let number = |group: &str| copy.name(group).and_then(|number| number.as_str().parse().ok()).unwrap_or(0);
-    let again = if stem == wanted_stem {
+    let resubmission = if stem == wanted_stem {
         0
     } else if copy.name("uuid").is_some() {
+        // Canvas adds a UUID only after it has used up its numbers.
         u32::MAX
     } else {
         number("again")
     };
-    Some(NameMatch { again, is_exact: false, copy: number("copy") + number("download") + number("mac") })
+    Some(NameMatch {
+        resubmission,
+        is_exact: false,
+        copy: number("copy") + number("download") + number("mac"),
+    })
 }
 
 /// Returns the name that a file had before it was copied or uploaded again: `web.yaml` for `Web (1).yml`.
@@ -76,13 +84,14 @@ pub struct Precedence {
     name: Option<NameMatch>,
 }
 
+/// Ranks a file among those of its folder.
 pub fn precedence(path: &str) -> Precedence {
     let (folder, name) = path.rsplit_once('/').unwrap_or(("", path));
     let original = original_name(name);
-    let is_set_aside = SET_ASIDE.is_match(&original)
-        || folder.split('/').any(|part| SET_ASIDE.is_match(&format!("{}.", part.to_lowercase())));
+    let is_backup = BACKUP_NAME.is_match(&original)
+        || folder.split('/').any(|part| BACKUP_NAME.is_match(&format!("{}.", part.to_lowercase())));
     Precedence {
-        is_current: !is_set_aside,
+        is_current: !is_backup,
         depth: Reverse(path.matches('/').count()),
         is_visible: !path.split('/').any(|part| part.starts_with('.')),
         original_path: (with_wide_numbers(folder), with_wide_numbers(&original)),
@@ -90,8 +99,9 @@ pub fn precedence(path: &str) -> Precedence {
     }
 }
 
+/// Pads each number with zeros, so that names sort in numerical order.
 fn with_wide_numbers(name: &str) -> String {
-    static NUMBER: LazyLock<Regex> = LazyLock::new(|| Regex::new("[0-9]+").expect("a constant"));
+    static NUMBER: LazyLock<Regex> = LazyLock::new(|| Regex::new("[0-9]+").expect("the pattern is valid"));
     NUMBER.replace_all(name, |number: &Captures<'_>| format!("{:0>20}", &number[0])).into_owned()
 }
 

@@ -34,6 +34,10 @@ pub const MANIFEST_BYTES_MAX: usize = 1 << 20;
 const ASSIGNED_METADATA: [&str; 5] =
     ["resourceVersion", "uid", "creationTimestamp", "generation", "managedFields"];
 
+/// The beginnings of the API versions of files that describe no object of a cluster.
+const LABKIT_GROUP: &str = "labkit.dev/";
+const KUSTOMIZE_GROUP: &str = "kustomize.config.k8s.io/";
+
 /// A file that may be a manifest. `content` is the reason if it cannot be read.
 #[derive(Debug, Clone)]
 pub struct ManifestFile {
@@ -41,12 +45,14 @@ pub struct ManifestFile {
     pub content: Result<Vec<u8>, Text>,
 }
 
+/// An object, with the place in the files that defines it.
 #[derive(Debug, Clone)]
 pub struct FoundObject {
     pub value: Value,
     pub origin: Arc<Origin>,
 }
 
+/// The result of reading a folder of manifests.
 #[derive(Debug, Default)]
 pub struct Manifests {
     /// In an order in which they can be created.
@@ -101,7 +107,7 @@ impl NeededFiles {
 }
 
 impl Manifests {
-    /// If several files define an object, the last one counts.
+    /// Reads all files of a folder. If several files define an object, the last one counts.
     pub fn read(files: &[ManifestFile]) -> Manifests {
         Manifests::read_part(files, files, files)
     }
@@ -135,6 +141,7 @@ impl Manifests {
         manifests
     }
 
+    /// Adds the objects of a plain manifest, or notes that the file belongs to another tool.
     fn add_file(&mut self, file: &ManifestFile) {
         let path = &file.path;
         if let Ok(bytes) = &file.content
@@ -145,47 +152,20 @@ impl Manifests {
             }
             return;
         }
-        let text = match &file.content {
-            Ok(bytes) if bytes.len() > MANIFEST_BYTES_MAX => {
-                Err(Diagnostic::of_file(path, text!("the file exceeds the limit of 1 MiB per manifest")))
-            }
-            Ok(bytes) => decode_leniently(path, bytes),
-            Err(reason) => Err(Diagnostic::of_file(path, reason.clone())),
-        };
-        let source: Arc<str> = match text {
-            Ok(text) => text.into(),
+        let ParsedFile { objects, problems } = match file.decode() {
+            Ok(text) => ParsedFile::parse(path, &text.into()),
             Err(problem) => return self.problems.push(problem),
         };
-        let known_problems = self.problems.len();
-        let mut found = Vec::new();
-        let mut start = 0;
-        let mut lines_before = 0;
-        for document in documents(&source) {
-            match parse_manifest(document) {
-                Ok(values) => {
-                    let positions = Document::parse(path, document).ok().map(Arc::new);
-                    for (pointer, value) in values.into_iter().flat_map(with_items) {
-                        let origin =
-                            Origin { file: path.clone(), lines_before, document: positions.clone(), pointer };
-                        found.push((value, origin));
-                    }
-                }
-                Err(error) => {
-                    let place = start + error.place.start..start + error.place.end;
-                    self.problems.push(Diagnostic::new(path, &source, place, error.message));
-                }
-            }
-            start += document.len();
-            lines_before += document.matches('\n').count();
-        }
-        if self.problems.len() == known_problems && found.iter().all(|(value, _)| is_of_other_tool(value)) {
+        if problems.is_empty() && objects.iter().all(|(value, _)| is_of_other_tool(value)) {
             return self.other_files.push(path.clone());
         }
-        for (value, origin) in found {
+        self.problems.extend(problems);
+        for (value, origin) in objects {
             self.add_object(value, origin);
         }
     }
 
+    /// Adds a note that lists the YAML files without an object.
     fn name_other_files(&mut self) {
         // JSON files are usually the data of the application.
         let yaml_files = self.other_files.iter().rev().filter(|path| !path.to_lowercase().contains(".json"));
@@ -200,12 +180,13 @@ impl Manifests {
         }
     }
 
+    /// Adds an object without the fields that the API server sets. The files of labkit and Kustomize are skipped.
     fn add_object(&mut self, mut value: Value, origin: Origin) {
         let version = value["apiVersion"].text();
-        if version.starts_with("labkit.dev/") {
+        if version.starts_with(LABKIT_GROUP) {
             return;
         }
-        if version.starts_with("kustomize.config.k8s.io/") {
+        if version.starts_with(KUSTOMIZE_GROUP) {
             let file = &origin.file;
             return self.notes.push(text!("{file} is not built, because its name is not kustomization.yaml"));
         }
@@ -218,7 +199,7 @@ impl Manifests {
         self.objects.push(FoundObject { value, origin: Arc::new(origin) });
     }
 
-    /// Also sorts the objects, so that neither the names of the files nor the order in them makes a difference.
+    /// Drops all but the last definition of each object, and sorts the objects in the order of their creation.
     fn keep_last_definitions(&mut self) {
         let mut by_name: BTreeMap<ObjectKey, FoundObject> = BTreeMap::new();
         for (index, object) in std::mem::take(&mut self.objects).into_iter().enumerate() {
@@ -246,6 +227,58 @@ impl Manifests {
     }
 }
 
+impl ManifestFile {
+    fn decode(&self) -> Result<String, Diagnostic> {
+        match &self.content {
+            Ok(bytes) if bytes.len() > MANIFEST_BYTES_MAX => Err(Diagnostic::of_file(
+                &self.path,
+                text!("the file exceeds the limit of 1 MiB per manifest"),
+            )),
+            Ok(bytes) => decode_leniently(&self.path, bytes),
+            Err(reason) => Err(Diagnostic::of_file(&self.path, reason.clone())),
+        }
+    }
+}
+
+/// The objects in the valid documents of a file, and a problem for each other document.
+#[derive(Default)]
+struct ParsedFile {
+    objects: Vec<(Value, Origin)>,
+    problems: Vec<Diagnostic>,
+}
+
+impl ParsedFile {
+    fn parse(path: &str, source: &Arc<str>) -> ParsedFile {
+        let mut file = ParsedFile::default();
+        let mut offset = 0;
+        let mut lines_before = 0;
+        for text in documents(source) {
+            match parse_manifest(text) {
+                Ok(values) => {
+                    // This parser is stricter. If it fails, the objects only lack the lines of their fields.
+                    let document = Document::parse(path, text).ok().map(Arc::new);
+                    for (pointer, value) in values.into_iter().flat_map(with_items) {
+                        let origin = Origin {
+                            file: path.to_owned(),
+                            lines_before,
+                            document: document.clone(),
+                            pointer,
+                        };
+                        file.objects.push((value, origin));
+                    }
+                }
+                Err(error) => {
+                    let span = offset + error.span.start..offset + error.span.end;
+                    file.problems.push(Diagnostic::new(path, source, span, error.message));
+                }
+            }
+            offset += text.len();
+            lines_before += text.matches('\n').count();
+        }
+        file
+    }
+}
+
 /// Identifies an object. Objects are created in the order of their keys.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct ObjectKey {
@@ -268,9 +301,7 @@ fn is_of_other_tool(document: &Value) -> bool {
         return resource(document["kind"].text(), None).is_err();
     }
     // A misnamed kustomization has a note of its own, and a file of labkit needs none.
-    !is_built_in(version)
-        && !version.starts_with("kustomize.config.k8s.io/")
-        && !version.starts_with("labkit.dev/")
+    !is_built_in(version) && !version.starts_with(KUSTOMIZE_GROUP) && !version.starts_with(LABKIT_GROUP)
 }
 
 /// Returns the namespace in which an object is created. It is empty for a built-in kind that has none, even if the
@@ -300,17 +331,29 @@ fn with_items(document: Value) -> Vec<(String, Value)> {
     items.map(|(index, item)| (format!("/items/{index}"), item.clone())).collect()
 }
 
-/// An object can depend on those of earlier stages. Admission comes last, because it may refuse the others.
+/// The stages in which objects are created. An object can depend on those of earlier stages.
+enum Stage {
+    NamespacesAndDefinitions,
+    ClassesVolumesAndLimits,
+    OtherBuiltIn,
+    Workloads,
+    CustomResources,
+    /// Comes last, because it may refuse the others.
+    Admission,
+}
+
+/// Returns the rank of an object in the order of creation. An object can depend on those of a lower rank.
 pub fn stage(object: &Value) -> u8 {
     let version = object["apiVersion"].text();
-    match object["kind"].text() {
-        "Namespace" | "CustomResourceDefinition" => 0,
+    let stage = match object["kind"].text() {
+        "Namespace" | "CustomResourceDefinition" => Stage::NamespacesAndDefinitions,
         "PriorityClass" | "StorageClass" | "IngressClass" | "PersistentVolume" | "LimitRange"
-        | "ResourceQuota" => 1,
-        _ if version.starts_with("admissionregistration.k8s.io/") => 5,
-        "Pod" | "ReplicationController" => 3,
-        _ if version.starts_with("apps/") || version.starts_with("batch/") => 3,
-        _ if is_built_in(version) => 2,
-        _ => 4,
-    }
+        | "ResourceQuota" => Stage::ClassesVolumesAndLimits,
+        _ if version.starts_with("admissionregistration.k8s.io/") => Stage::Admission,
+        "Pod" | "ReplicationController" => Stage::Workloads,
+        _ if version.starts_with("apps/") || version.starts_with("batch/") => Stage::Workloads,
+        _ if is_built_in(version) => Stage::OtherBuiltIn,
+        _ => Stage::CustomResources,
+    };
+    stage as u8
 }

@@ -24,6 +24,11 @@ impl PartialEq for Origin {
 }
 
 impl Origin {
+    /// The origin of an object whose line is unknown, such as a generated one.
+    pub(super) fn start_of(file: String) -> Origin {
+        Origin { file, lines_before: 0, document: None, pointer: String::new() }
+    }
+
     /// Returns `FILE:LINE` for a path such as `spec.containers[0].image` or `spec.containers[name=web].image`. If the
     /// file lacks that field, the line is that of its nearest parent.
     pub fn place(&self, path: &str) -> String {

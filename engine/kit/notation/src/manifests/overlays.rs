@@ -21,6 +21,7 @@ pub(super) fn missing_files(files: &[ManifestFile]) -> BTreeSet<String> {
     used.into_iter().filter(is_missing).collect()
 }
 
+/// The kustomizations in a folder, and the progress of building those that are overlays.
 pub(super) struct Overlays<'a> {
     folder: Folder<'a>,
     /// The directories that have a kustomization.
@@ -29,15 +30,15 @@ pub(super) struct Overlays<'a> {
     used: BTreeSet<String>,
     /// The directories of the overlays that are still to be built.
     pending: BTreeSet<&'a str>,
-    attempts: usize,
+    build_count: usize,
     /// The kustomization files whose objects have been added, in that order.
     applied: Vec<String>,
-    /// The kind, namespace and name of each of these objects.
-    defined: BTreeSet<[String; 3]>,
+    /// The objects that these overlays have defined.
+    defined: BTreeSet<ObjectId>,
 }
 
 impl<'a> Overlays<'a> {
-    /// The overlays are those of `users` that none of the `users` uses.
+    /// Finds the kustomizations in `files`. The overlays are those among `users` that none of them refers to.
     pub fn find(files: &'a [ManifestFile], users: &'a [ManifestFile]) -> Overlays<'a> {
         let folder = Folder(files.iter().map(|file| (file.path.as_str(), file)).collect());
         let directories: BTreeSet<_> = files.iter().filter_map(kustomization_directory).collect();
@@ -60,7 +61,7 @@ impl<'a> Overlays<'a> {
             directories,
             used,
             pending,
-            attempts: 0,
+            build_count: 0,
             applied: Vec::new(),
             defined: BTreeSet::new(),
         }
@@ -98,23 +99,20 @@ impl<'a> Overlays<'a> {
     }
 
     fn add_overlay(&mut self, path: &str, directory: &str, manifests: &mut Manifests) {
-        self.attempts += 1;
-        if self.attempts > OVERLAYS_MAX {
+        self.build_count += 1;
+        if self.build_count > OVERLAYS_MAX {
             let message = text!("the manifests contain more than {OVERLAYS_MAX} overlays");
             return manifests.problems.push(Diagnostic::of_file(path, message));
         }
         let built = match build(&self.folder, "", directory) {
             Ok(built) => built,
-            Err(error) => return manifests.problems.push(problem(path, &error)),
+            Err(error) => return manifests.problems.push(build_problem(path, &error)),
         };
-        // The summary explains these replacements. The usual note would name the same file of a base twice.
-        let names: BTreeSet<_> = built.objects.iter().map(|object| name_of(&object.value)).collect();
-        let is_replaced = |object: &FoundObject| {
-            let name = name_of(&object.value);
-            names.contains(&name) && self.defined.contains(&name)
-        };
-        manifests.objects.retain(|object| !is_replaced(object));
-        self.defined.extend(names);
+        // Objects of earlier overlays are replaced without the usual note, which would name the same file of a base twice.
+        let ids: BTreeSet<_> = built.objects.iter().map(|object| ObjectId::of(&object.value)).collect();
+        let replaced: BTreeSet<_> = ids.intersection(&self.defined).collect();
+        manifests.objects.retain(|object| !replaced.contains(&ObjectId::of(&object.value)));
+        self.defined.extend(ids);
         self.applied.push(path.to_owned());
         let mut sources = BTreeMap::new();
         for object in built.objects {
@@ -167,9 +165,23 @@ fn is_component(file: &ManifestFile) -> bool {
     kustomization_directory(file).is_some() && text_of(file).lines().any(is_kind)
 }
 
-fn name_of(object: &serde_json::Value) -> [String; 3] {
-    let namespace = if object.namespace().is_empty() { "default" } else { object.namespace() };
-    [object["kind"].text(), namespace, object.name()].map(str::to_owned)
+/// Identifies an object across overlays.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct ObjectId {
+    kind: String,
+    namespace: String,
+    name: String,
+}
+
+impl ObjectId {
+    fn of(object: &serde_json::Value) -> ObjectId {
+        let namespace = if object.namespace().is_empty() { "default" } else { object.namespace() };
+        ObjectId {
+            kind: object["kind"].text().to_owned(),
+            namespace: namespace.to_owned(),
+            name: object.name().to_owned(),
+        }
+    }
 }
 
 /// Returns the place where an object is written, before any patch. A generated one has the first line of its
@@ -180,16 +192,11 @@ fn origin_of(built: &BuiltObject, written: &[FoundObject]) -> Origin {
     };
     match written.iter().find(is_same) {
         Some(object) => Origin::clone(&object.origin),
-        None => Origin {
-            file: built.source.file.clone(),
-            lines_before: 0,
-            document: None,
-            pointer: String::new(),
-        },
+        None => Origin::start_of(built.source.file.clone()),
     }
 }
 
-fn problem(overlay: &str, error: &Error) -> Diagnostic {
+fn build_problem(overlay: &str, error: &Error) -> Diagnostic {
     let file = if error.file.is_empty() { overlay } else { &error.file };
     let reason = match &error.cause {
         Cause::Invalid(message) => Text::plain(message.clone()),

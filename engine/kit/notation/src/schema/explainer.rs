@@ -16,6 +16,20 @@ use crate::template::escaped;
 /// Maximum number of characters of a wrong field name or notation that a message repeats.
 const QUOTED_MAX: usize = 200;
 
+/// Maximum number of characters of a wrong string that a message repeats.
+const QUOTED_VALUE_MAX: usize = 40;
+/// A message lists the fields of an expected mapping only if there are at most this many.
+const LISTED_FIELDS_MAX: usize = 8;
+
+/// A known field that an unknown one is probably a misspelling of.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct IntendedField<'a> {
+    /// The JSON pointer of the mapping.
+    mapping: &'a str,
+    name: &'a str,
+}
+
+/// A fully compiled schema that describes why a document is invalid.
 pub(super) struct Explainer {
     schema: Value,
     validator: Validator,
@@ -27,19 +41,20 @@ impl Explainer {
         Explainer { schema, validator }
     }
 
+    /// Returns the violations of the schema, in the order of the file.
     pub(super) fn problems(&self, document: &Document, value: &Value) -> Vec<Diagnostic> {
         let mut problems = Vec::new();
         let errors: Vec<ValidationError<'_>> = self.validator.iter_errors(value).take(PROBLEMS_MAX).collect();
-        let misspelt: BTreeSet<(&str, &str)> = errors.iter().flat_map(|error| self.misspelt(error)).collect();
+        let intended: BTreeSet<_> = errors.iter().flat_map(|error| self.intended_fields(error)).collect();
         for error in &errors {
-            let is_reported = match error.kind() {
-                ValidationErrorKind::Required { property } => misspelt
-                    .contains(&(error.instance_path().as_str(), property.as_str().unwrap_or_default())),
-                _ => false,
-            };
-            if !is_reported {
-                self.explain(document, error, &mut problems);
+            // A misspelt field is reported as unknown, and not also as missing.
+            if let ValidationErrorKind::Required { property } = error.kind()
+                && let Some(name) = property.as_str()
+                && intended.contains(&IntendedField { mapping: error.instance_path().as_str(), name })
+            {
+                continue;
             }
+            self.explain(document, error, &mut problems);
         }
         problems.sort_by_key(|problem| problem.span.start);
         // A field can match both `properties` and `patternProperties`.
@@ -66,7 +81,7 @@ impl Explainer {
     /// Explains an error that stands for exactly one problem.
     fn problem(&self, document: &Document, error: &ValidationError<'_>) -> Diagnostic {
         let pointer = error.instance_path().as_str();
-        let name = field_name(pointer);
+        let name = field_prefix(pointer);
         let found = describe_value(error.instance());
         let at_key = |message: Text| document.problem(pointer, Part::Key, message);
         let at_value = |message: Text| document.problem(pointer, Part::Value, message);
@@ -178,18 +193,18 @@ impl Explainer {
             }
         }
         types.dedup();
-        let message = mismatch(&field_name(here), join_with_or(&types), describe_value(error.instance()));
+        let message = mismatch(&field_prefix(here), join_with_or(&types), describe_value(error.instance()));
         problems.push(document.problem(here, Part::Value, message));
     }
 
-    /// Known fields that unknown fields probably refer to, each with the JSON pointer of its mapping.
-    fn misspelt<'a>(&'a self, error: &'a ValidationError<'_>) -> Vec<(&'a str, &'a str)> {
+    /// Returns the known fields that resemble the unknown ones of an error.
+    fn intended_fields<'a>(&'a self, error: &'a ValidationError<'_>) -> Vec<IntendedField<'a>> {
         let ValidationErrorKind::AdditionalProperties { unexpected } = error.kind() else {
             return Vec::new();
         };
         let known = self.known_fields(error);
         let intended = unexpected.iter().filter_map(|field| did_you_mean(field, known.iter().copied()));
-        intended.map(|field| (error.instance_path().as_str(), field)).collect()
+        intended.map(|name| IntendedField { mapping: error.instance_path().as_str(), name }).collect()
     }
 
     fn known_fields(&self, error: &ValidationError<'_>) -> Vec<&str> {
@@ -211,30 +226,33 @@ impl Explainer {
         document.problem(&pointer, Part::Key, message).with_help(help)
     }
 
+    /// Describes the types that the schema allows, such as "a string or a list".
     fn expected_type(&self, error: &ValidationError<'_>, kind: &TypeKind) -> Text {
-        let names: Vec<String> = match kind {
-            TypeKind::Single(kind) => vec![kind.to_string()],
-            TypeKind::Multiple(kinds) => kinds.iter().map(|kind| kind.to_string()).collect(),
-        };
-        let names = names.iter().map(|name| match name.as_str() {
-            "object" => {
-                let fields = self.sibling(error, &["properties"]).and_then(Value::as_object);
-                match fields.filter(|fields| fields.len() <= 8) {
-                    Some(fields) => {
-                        let fields = list_of(fields.keys().map(String::as_str));
-                        text!("a mapping with {fields}")
-                    }
-                    None => text!("a mapping"),
-                }
+        let descriptions: Vec<Text> = match kind {
+            TypeKind::Single(kind) => vec![self.describe_type(error, &kind.to_string())],
+            TypeKind::Multiple(kinds) => {
+                kinds.iter().map(|kind| self.describe_type(error, &kind.to_string())).collect()
             }
+        };
+        join_with_or(&descriptions)
+    }
+
+    fn describe_type(&self, error: &ValidationError<'_>, json_type: &str) -> Text {
+        match json_type {
+            "object" => match self.sibling(error, &["properties"]).and_then(Value::as_object) {
+                Some(fields) if fields.len() <= LISTED_FIELDS_MAX => {
+                    let fields = list_of(fields.keys().map(String::as_str));
+                    text!("a mapping with {fields}")
+                }
+                _ => text!("a mapping"),
+            },
             "array" => text!("a list"),
             "string" => text!("a string"),
             "integer" => text!("an integer"),
             "number" => text!("a number"),
             "boolean" => text!("true or false"),
             other => Text::plain(other),
-        });
-        join_with_or(&names.collect::<Vec<_>>())
+        }
     }
 
     /// Looks up a keyword next to the one that failed.
@@ -280,7 +298,7 @@ fn constant<'a>(branch: &'a [ValidationError<'static>]) -> Option<&'a str> {
 /// Reports a value that is not one of the allowed options.
 fn invalid_option(document: &Document, error: &ValidationError<'_>, options: Vec<&str>) -> Diagnostic {
     let pointer = error.instance_path().as_str();
-    let name = field_name(pointer);
+    let name = field_prefix(pointer);
     let found = describe_value(error.instance());
     let known = list_of(options.clone());
     let message = text!("{name}found {found}; expected one of {known}");
@@ -293,7 +311,7 @@ fn invalid_option(document: &Document, error: &ValidationError<'_>, options: Vec
 
 /// Name of the field for the start of a message, such as "`points`: ". For a list item it is the list's name and the
 /// index.
-fn field_name(pointer: &str) -> String {
+fn field_prefix(pointer: &str) -> String {
     let mut segments = pointer.rsplit('/').filter(|segment| !segment.is_empty());
     match (segments.next(), segments.next()) {
         (None, _) => String::new(),
@@ -315,7 +333,7 @@ fn describe_value(value: &Value) -> Text {
         Value::Null => text!("an empty value"),
         Value::Bool(value) => Text::plain(format!("`{value}`")),
         Value::Number(number) => text!("the number {number}"),
-        Value::String(text) => Text::plain(format!("`{}`", shortened(text, 40))),
+        Value::String(text) => Text::plain(format!("`{}`", shortened(text, QUOTED_VALUE_MAX))),
         Value::Array(_) => text!("a list"),
         Value::Object(_) => text!("a mapping"),
     }

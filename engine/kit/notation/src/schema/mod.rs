@@ -46,6 +46,7 @@ fn options() -> ValidationOptions<'static> {
     options.with_keyword(ONE_OF_FIELDS, |parent, names, _path| Ok(Box::new(OneOfFields::new(parent, names))))
 }
 
+/// Validates documents against one JSON schema, which is compiled on demand.
 pub struct SchemaValidator {
     lazy: Arc<LazySchema>,
     /// Needed only for an invalid document.

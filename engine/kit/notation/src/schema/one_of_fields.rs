@@ -12,8 +12,11 @@ pub(super) const ONE_OF_FIELDS: &str = "x-one-of-fields";
 /// Validates that exactly one field of a group is set. Reports nothing if an unknown field is set instead, because that
 /// error is reported separately.
 pub(super) struct OneOfFields {
+    /// What the mapping is called in messages, such as "step".
     what: String,
+    /// The fields of which exactly one must be set.
     names: Vec<String>,
+    /// All fields that the mapping may have.
     known: Vec<String>,
 }
 
