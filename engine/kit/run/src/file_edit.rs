@@ -1,8 +1,9 @@
-//! The changes that an editor has made to a file. Like a patch, each change has its lines and those around them, so it
-//! finds its place in a file that differs in the replay, or fails. Keys are masked, because they differ between
-//! the runs of a submission without a seed for them, such as a lab's solution.
+//!
+//! As in a patch, each change has the lines around it, so it also finds its place in a file that differs slightly. Keys
+//! and certificates are masked in these lines, because they can differ between runs.
 
 use std::cmp::Reverse;
+use std::ops::Range;
 use std::sync::LazyLock;
 
 use labkit_cluster::shell::{changed_lines, lines_of};
@@ -85,18 +86,17 @@ impl FileEdit {
     pub fn between(file: &str, old: &[u8], new: Option<&[u8]>) -> FileEdit {
         let old_lines = lines_of(old);
         let new_lines = lines_of(new.unwrap_or(old));
-        let masked = masked(&old_lines);
-        let changes = changed_lines(&old_lines, &new_lines).into_iter().map(|(removed, added)| LineChange {
-            line: removed.start as u32 + 1,
-            remove: removed.len() as u32,
-            insert: Content(new_lines[added].concat()),
-            context: Some(EditContext {
-                before: masked[removed.start.saturating_sub(CONTEXT_LINES)..removed.start].to_vec(),
-                after: masked[removed.end..].iter().take(CONTEXT_LINES).cloned().collect(),
-                removed: masked[removed].to_vec(),
-            }),
-        });
-        FileEdit { file: file.to_owned(), changes: changes.collect(), failed: new.is_none() }
+        let masked_lines = masked(&old_lines);
+        let mut changes = Vec::new();
+        for (removed, added) in changed_lines(&old_lines, &new_lines) {
+            changes.push(LineChange {
+                line: removed.start as u32 + 1,
+                remove: removed.len() as u32,
+                insert: Content(new_lines[added].concat()),
+                context: Some(EditContext::around(&masked_lines, removed)),
+            });
+        }
+        FileEdit { file: file.to_owned(), changes, failed: new.is_none() }
     }
 
     /// Returns the content after the edit.
@@ -139,6 +139,14 @@ impl LineChange {
 }
 
 impl EditContext {
+    fn around(lines: &[String], removed: Range<usize>) -> EditContext {
+        EditContext {
+            before: lines[removed.start.saturating_sub(CONTEXT_LINES)..removed.start].to_vec(),
+            after: lines[removed.end..].iter().take(CONTEXT_LINES).cloned().collect(),
+            removed: lines[removed].to_vec(),
+        }
+    }
+
     /// Returns the number of equal lines if the change can start at this index.
     fn fit(&self, lines: &[String], start: usize) -> Option<usize> {
         let (before, rest) = lines.split_at_checked(start)?;
@@ -151,10 +159,18 @@ impl EditContext {
             let mut pairs = self.removed.iter().zip(removed);
             fits_before && fits_after && pairs.all(|(old, new)| is_similar(Some(old), Some(new)))
         };
-        let pairs = self.before.iter().rev().zip(before.iter().rev());
-        let pairs = pairs.chain(self.removed.iter().zip(removed)).chain(self.after.iter().zip(after));
-        fits.then(|| pairs.filter(|(old, new)| old == new).count())
+        if !fits {
+            return None;
+        }
+        let equal_before = count_equal(self.before.iter().rev(), before.iter().rev());
+        let equal_removed = count_equal(self.removed.iter(), removed.iter());
+        let equal_after = count_equal(self.after.iter(), after.iter());
+        Some(equal_before + equal_removed + equal_after)
     }
+}
+
+fn count_equal<'a>(old: impl Iterator<Item = &'a String>, new: impl Iterator<Item = &'a String>) -> usize {
+    old.zip(new).filter(|(old, new)| old == new).count()
 }
 
 /// Whether two lines differ at most in their numbers, such as times and resource versions. `None` is an end of the file.
@@ -169,13 +185,17 @@ fn masked(lines: &[&[u8]]) -> Vec<String> {
     let mut is_in_pem = false;
     for line in lines {
         let line = String::from_utf8_lossy(line);
-        is_in_pem &= !line.contains("-----END ");
+        if line.contains("-----END ") {
+            is_in_pem = false;
+        }
         masked.push(if is_in_pem {
             MASK.to_owned()
         } else {
             DATA.replace_all(line.trim_end(), MASK).into_owned()
         });
-        is_in_pem |= line.trim_start().starts_with("-----BEGIN ");
+        if line.trim_start().starts_with("-----BEGIN ") {
+            is_in_pem = true;
+        }
     }
     masked
 }

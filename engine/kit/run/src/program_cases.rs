@@ -1,4 +1,4 @@
-//! Generates the runs of a program's trial from its undisturbed run.
+//! then repeats that run with faults at some of its writes or steps.
 
 use labkit_cluster::WriteEffect;
 use labkit_sim::Seed;
@@ -8,11 +8,13 @@ use serde::{Deserialize, Serialize};
 
 /// The seeds of a live lab are 1 to this number.
 pub const LIVE_SEEDS: u64 = 2;
+/// Grading tries the seeds from 1 to this number.
 pub const GRADING_SEEDS: u64 = 5;
 
 /// A fault is tried at no more than this number of writes, which are spread evenly.
 const WRITES_MAX: usize = 12;
 
+/// Maximum number of combinations of inputs that a trial tries.
 pub const COMBINATIONS_MAX: usize = 36;
 
 const FAULTS_PER_SEED: usize = 3;
@@ -71,6 +73,11 @@ pub struct Case {
 }
 
 impl Case {
+    /// Whether this case has all disruptions of another one.
+    fn covers(&self, other: &Case) -> bool {
+        other.disruptions.iter().all(|disruption| self.disruptions.contains(disruption))
+    }
+
     /// Returns the run with the same inputs and no faults. If it fails too, it is easier to understand.
     pub fn without_faults(&self) -> Option<Case> {
         (self.seed > 0 && !self.disruptions.is_empty()).then(|| Case { disruptions: Vec::new(), ..*self })
@@ -81,20 +88,21 @@ impl Baseline {
     /// Returns a case for each single disruption, and then one for each seed from 1 to `seeds` that gives a new combination,
     /// or has inputs.
     pub fn cases(&self, faults: &[ProgramFault], seeds: u64, has_inputs: bool) -> Vec<Case> {
-        let disruptions = faults.iter().flat_map(|fault| self.disruptions(*fault));
-        let mut cases: Vec<_> =
-            disruptions.map(|disruption| Case { disruptions: vec![disruption], ..Case::default() }).collect();
-        for case in (1..=seeds).map(|seed| self.random_case(faults, seed)) {
-            let repeats = |other: &Case| {
-                case.disruptions.iter().all(|disruption| other.disruptions.contains(disruption))
-            };
-            if has_inputs || (case.disruptions.len() > 1 && !cases.iter().any(repeats)) {
+        let mut cases: Vec<Case> = Vec::new();
+        for disruption in faults.iter().flat_map(|fault| self.disruptions(*fault)) {
+            cases.push(Case { disruptions: vec![disruption], ..Case::default() });
+        }
+        for seed in 1..=seeds {
+            let case = self.random_case(faults, seed);
+            let is_new = case.disruptions.len() > 1 && !cases.iter().any(|other| other.covers(&case));
+            if has_inputs || is_new {
                 cases.push(case);
             }
         }
         cases
     }
 
+    /// Draws a case with up to three different disruptions.
     pub fn random_case(&self, faults: &[ProgramFault], seed: u64) -> Case {
         // A program often reads one owned kind to decide about another, which hides a bug until both are stale.
         if seed == 1 && faults.contains(&ProgramFault::StaleCache) && self.watched.len() > 2 {
@@ -119,30 +127,34 @@ impl Baseline {
         Case { seed, combination: 0, disruptions }
     }
 
+    /// Returns a disruption for each moment at which a fault can happen.
     fn disruptions(&self, fault: ProgramFault) -> Vec<Disruption> {
-        let effect = match fault {
+        match fault {
             ProgramFault::StaleCache => {
-                return self
-                    .watched
-                    .iter()
-                    .map(|resource| Disruption::StaleCache { resource: resource.clone() })
-                    .collect();
+                self.watched.iter().cloned().map(|resource| Disruption::StaleCache { resource }).collect()
             }
             ProgramFault::Downtime => {
-                return self.step_groups.iter().map(|&step| Disruption::Downtime { step }).collect();
+                self.step_groups.iter().map(|&step| Disruption::Downtime { step }).collect()
             }
-            ProgramFault::Crash => WriteEffect::Crash,
-            ProgramFault::LostReply => WriteEffect::LostReply,
-            ProgramFault::LostRequest => WriteEffect::LostRequest,
-            ProgramFault::Conflict => WriteEffect::Conflict,
-            ProgramFault::ServerError => WriteEffect::ServerError,
-            ProgramFault::TooManyRequests => WriteEffect::TooManyRequests,
-            ProgramFault::Pause => WriteEffect::Pause,
-        };
-        // Only an update can have a conflict.
-        let writes =
-            (1..).zip(&self.writes).filter(|(_, is_update)| **is_update || effect != WriteEffect::Conflict);
-        let numbers: Vec<u32> = writes.map(|(number, _)| number).collect();
+            ProgramFault::Crash => self.disrupted_writes(WriteEffect::Crash),
+            ProgramFault::LostReply => self.disrupted_writes(WriteEffect::LostReply),
+            ProgramFault::LostRequest => self.disrupted_writes(WriteEffect::LostRequest),
+            ProgramFault::Conflict => self.disrupted_writes(WriteEffect::Conflict),
+            ProgramFault::ServerError => self.disrupted_writes(WriteEffect::ServerError),
+            ProgramFault::TooManyRequests => self.disrupted_writes(WriteEffect::TooManyRequests),
+            ProgramFault::Pause => self.disrupted_writes(WriteEffect::Pause),
+        }
+    }
+
+    /// Applies an effect to up to [`WRITES_MAX`] writes, which are numbered from 1.
+    fn disrupted_writes(&self, effect: WriteEffect) -> Vec<Disruption> {
+        let mut numbers: Vec<u32> = Vec::new();
+        for (number, &is_update) in (1..).zip(&self.writes) {
+            // Only an update can have a conflict.
+            if is_update || effect != WriteEffect::Conflict {
+                numbers.push(number);
+            }
+        }
         let count = numbers.len().min(WRITES_MAX);
         let evenly_spread = (0..count).map(|index| numbers[index * numbers.len() / count]);
         evenly_spread.map(|number| Disruption::Write { number, effect }).collect()

@@ -1,12 +1,13 @@
-//! Keeps what a student has to find out of the findings of checks: the variants that the page does not print, and what
-//! a check declares with `hide`.
+//!
+//! These are the variants (values that differ between students) that the lab's page does not print, and the parts of a
+//! finding that a check declares with `hide`.
 
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use labkit_notation::objects::ObjectRef;
 use labkit_notation::template::{Piece, expressions, pieces, plain_text};
-use labkit_reports::finding::{Datum, Finding, LabelKind};
+use labkit_reports::finding::{Datum, Fact, Finding, LabelKind};
 use labkit_text::{Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -38,9 +39,7 @@ impl Secrets {
     pub fn of(check: &Value, values: &BTreeMap<String, Value>) -> Secrets {
         let mut used = Vec::new();
         expressions(check, "", &mut used);
-        // An answer's check hides the correct answer itself. Hints and sentences are meant to be read.
-        used.retain(|(pointer, _)| !["/answer", "/hint"].iter().any(|field| pointer.starts_with(field)));
-        used.retain(|(pointer, _)| !pointer.contains("/says/"));
+        used.retain(|(pointer, _)| may_hold_secret(pointer));
         let texts = used.iter().filter_map(|(pointer, _)| check.pointer(pointer)?.as_str());
         let mut words = Vec::new();
         for text in texts {
@@ -71,13 +70,13 @@ impl Secrets {
             run.student_steps().into_iter().map(|step| step.report.command).collect();
         for change in run.student_changes() {
             texts.push(ObjectRef::of(&change.object).to_string());
-            texts.extend(change.fields().into_iter().map(|(path, value)| format!("{path} {value}")));
+            texts.extend(change.fields().into_iter().map(|field| format!("{} {}", field.path, field.value)));
         }
         let words = self.words.iter().map(|word| &word.plain);
         words.filter(|word| texts.iter().any(|text| has_word(text, word))).cloned().collect()
     }
 
-    /// Leaves these words as they are in what is found.
+    /// Returns these secrets, except that [`Secrets::found`] does not mask the given words.
     pub fn knowing(&self, words: &[String]) -> Secrets {
         Secrets { words: self.words.clone(), known: [&self.known, words].concat() }
     }
@@ -108,30 +107,41 @@ impl Secrets {
         if self.is_empty() {
             return;
         }
-        let has_secret = |text: &str| self.written(text) != text;
         for subject in &mut finding.subjects {
             subject.name = subject.name.map(|name| self.written(name));
         }
         for fact in finding.facts_mut() {
-            fact.label = fact.label.map(|label| self.written(label));
-            fact.found = match std::mem::replace(&mut fact.found, Datum::Nothing) {
-                Datum::Raw(value) => Datum::Raw(self.found_in(&value)),
-                Datum::Words(words) => Datum::Words(words.map(|words| self.found(words))),
-                other => other,
-            };
-            let is_secret = |wanted: &Datum| match wanted {
-                Datum::Raw(value) => has_secret(&plain_text(value)),
-                other => has_secret(&other.text().en),
-            };
-            if fact.wanted.as_ref().is_some_and(is_secret) {
-                fact.wanted = Some(Datum::Hidden);
-            }
+            self.hide_in_fact(fact);
         }
-        // The author's own sentence may state a variant.
-        let says = finding.says.take();
-        finding.sentences_mut().for_each(|sentence| *sentence = sentence.map(|text| self.found(text)));
-        finding.says = says;
-        finding.command.take_if(|command| has_secret(command));
+        // The author's own sentence may state a variant, so it is set aside while the others are masked.
+        let authors_sentence = finding.says.take();
+        for sentence in finding.sentences_mut() {
+            *sentence = sentence.map(|text| self.found(text));
+        }
+        finding.says = authors_sentence;
+        finding.command.take_if(|command| self.occur_in(command));
+    }
+
+    fn hide_in_fact(&self, fact: &mut Fact) {
+        fact.label = fact.label.map(|label| self.written(label));
+        match &mut fact.found {
+            Datum::Raw(value) => *value = self.found_in(value),
+            Datum::Words(words) => *words = words.map(|words| self.found(words)),
+            _ => {}
+        }
+        let wants_secret = match &fact.wanted {
+            Some(Datum::Raw(value)) => self.occur_in(&plain_text(value)),
+            Some(other) => self.occur_in(&other.text().en),
+            None => false,
+        };
+        if wants_secret {
+            fact.wanted = Some(Datum::Hidden);
+        }
+    }
+
+    /// Whether a text contains a secret word.
+    fn occur_in(&self, text: &str) -> bool {
+        self.written(text) != text
     }
 
     /// Masks the strings and the keys of a value from the cluster.
@@ -176,6 +186,13 @@ impl Hide {
     }
 }
 
+/// Whether the variants in a field of a check are secret. An answer's check hides the correct answer itself, and hints
+/// and sentences are meant to be read.
+fn may_hold_secret(pointer: &str) -> bool {
+    !pointer.starts_with("/answer") && !pointer.starts_with("/hint") && !pointer.contains("/says/")
+}
+
+/// Implements [`Hide::Wanted`].
 fn hide_wanted(finding: &mut Finding) {
     for subject in &mut finding.subjects {
         if subject.is_missing() {

@@ -124,7 +124,7 @@ pub trait LabCluster: Debug + Send + Sync {
     fn certified_groups(&self, user: &str) -> Vec<String>;
 }
 
-/// How long the judge watches a cluster. Minutes cost nothing in the simulation, but a real cluster takes real time.
+/// How long checks watch a cluster. Minutes cost nothing in the simulation, but a real cluster takes real time.
 #[derive(Debug, Clone, Copy)]
 pub struct Times {
     /// How long a state has to hold, and how long a cluster at rest has not changed.
@@ -139,14 +139,14 @@ pub struct Times {
     pub poll_interval: Duration,
 }
 
-/// Whose step is running. A real cluster gives a student fewer rights than the lab.
+/// The author of the running step. A real cluster gives a student fewer rights than the lab.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Actor {
     Lab,
     Student,
 }
 
-/// Gets each write, and a function that finds out its author.
+/// A callback that gets each write to etcd, and a function that looks up its author.
 pub type WriteObserver = Box<dyn FnMut(&KeyWrite, &dyn Fn() -> Author) + Send>;
 
 /// Where a write comes from.

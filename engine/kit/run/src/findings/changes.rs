@@ -1,5 +1,3 @@
-//! States a change of the student: the object, and the fields that the student has written.
-
 use labkit_api::json::Json;
 use labkit_api::patch::LAST_APPLIED;
 use labkit_notation::document::to_flow_yaml;
@@ -21,11 +19,22 @@ const MANIFEST_BYTES_MAX: usize = 8192;
 /// The parts of the metadata that people write.
 const METADATA: [&str; 4] = ["labels", "annotations", "finalizers", "ownerReferences"];
 
-/// A path, such as `.spec.replicas`, with its new value. That of a removed field is null.
-type Field = (String, Value);
+/// A field that the student has set or removed.
+pub(crate) struct Field {
+    /// Such as `.spec.replicas`.
+    pub path: String,
+    /// Null if the field was removed.
+    pub value: Value,
+}
+
+impl Field {
+    fn new(path: &str, value: &Value) -> Field {
+        Field { path: path.to_owned(), value: value.clone() }
+    }
+}
 
 impl Change {
-    /// Returns `None` for a change that has left all fields as they were.
+    /// Describes the change for a finding. Returns `None` if it has left all fields as they were.
     pub fn subject(&self) -> Option<Subject> {
         let object = ObjectRef::of(&self.object);
         let fields = self.fields();
@@ -38,7 +47,7 @@ impl Change {
             }
         };
         let mut facts = Vec::new();
-        for (path, value) in fields.iter().take(FIELDS_MAX) {
+        for Field { path, value } in fields.iter().take(FIELDS_MAX) {
             let found = if value.is_null() {
                 text!("removed", context = "field").into()
             } else {
@@ -70,8 +79,8 @@ impl Change {
         let mut fields = Vec::new();
         Versions { before: &before, after: &after, explicit: &explicit }.collect("", &mut fields);
         if self.object["kind"] == "Secret" {
-            for (_, value) in fields.iter_mut().filter(|(path, _)| path.starts_with(".data")) {
-                hide_data(value);
+            for field in fields.iter_mut().filter(|field| field.path.starts_with(".data")) {
+                hide_data(&mut field.value);
             }
         }
         fields
@@ -106,7 +115,7 @@ fn hide_data(value: &mut Value) {
     }
 }
 
-/// A pod that a kubelet has rejected or evicted has the reason in its status.
+/// States that the cluster has deleted an object. A pod that a kubelet has rejected or evicted has a reason.
 fn removal(last: &Value) -> Fact {
     let found = match last["status"]["reason"].as_str() {
         Some(reason) => text!("deleted by the cluster, with the status {reason}"),
@@ -133,8 +142,8 @@ impl Versions<'_> {
         }
         let shown = if explicit.is_null() { after } else { explicit };
         let is_new = before.is_null() && path != ".metadata";
-        if is_new && to_flow_yaml(shown).len() <= VALUE_WIDTH_MAX {
-            fields.push((path.to_owned(), shown.clone()));
+        if is_new && is_short(shown) {
+            fields.push(Field::new(path, shown));
             return;
         }
         match after {
@@ -152,11 +161,11 @@ impl Versions<'_> {
             {
                 self.collect_items(path, fields);
             }
-            _ => fields.push((path.to_owned(), shown.clone())),
+            _ => fields.push(Field::new(path, shown)),
         }
     }
 
-    /// Items are paired by their names, or else by their positions.
+    /// Adds the differences between two lists. Items are paired by their names, or else by their positions.
     fn collect_items(self, path: &str, fields: &mut Vec<Field>) {
         for (index, after) in self.after.items().iter().enumerate() {
             if self.before.items().contains(after) {
@@ -172,8 +181,8 @@ impl Versions<'_> {
             let id = name.map_or_else(|| index.to_string(), |name| format!("name={name}"));
             let place = format!("{path}[{id}]");
             let shown = if explicit.is_null() { after } else { explicit };
-            if before.is_null() && to_flow_yaml(shown).len() <= VALUE_WIDTH_MAX {
-                fields.push((format!("{path}[{index}]"), shown.clone()));
+            if before.is_null() && is_short(shown) {
+                fields.push(Field::new(&format!("{path}[{index}]"), shown));
             } else if before.is_null() {
                 // The path already has the name.
                 Versions { before: &json!({"name": name}), after: shown, explicit }.collect(&place, fields);
@@ -182,6 +191,10 @@ impl Versions<'_> {
             }
         }
     }
+}
+
+fn is_short(value: &Value) -> bool {
+    to_flow_yaml(value).len() <= VALUE_WIDTH_MAX
 }
 
 fn is_blank(value: &Value) -> bool {

@@ -10,7 +10,8 @@ use super::objects::about;
 use super::patterns::datum_of_pattern;
 use crate::pattern::{Difference, Operator, compare, has_operator};
 
-/// States where an object differs. If that is in its status, the finding asks for the cause.
+/// Describes where an object differs from a pattern. If only its status differs, the object is marked as stuck, so that
+/// the report looks for the cause.
 pub fn differences(object: &Value, differences: &[Difference]) -> Finding {
     let is_waiting = differences.iter().all(|difference| difference.path.starts_with("status"));
     let finding = about(object, facts_of_differences(object, differences));
@@ -31,6 +32,7 @@ pub fn field_fact(object: &Value, path: &str, found: Option<&Value>, wanted: Opt
     Fact { wanted: wanted.map(datum_of_pattern), ..Fact::of_field(label, found.cloned()) }
 }
 
+/// Describes one difference. That of an absent mapping is split into its fields where this is easier to read.
 fn facts(object: &Value, difference: &Difference) -> Vec<Fact> {
     let Difference { path, expected, actual } = difference;
     if let Some(list) = difference.list_path() {
@@ -61,7 +63,7 @@ fn facts(object: &Value, difference: &Difference) -> Vec<Fact> {
     vec![field_fact(object, path, actual.as_ref(), Some(expected))]
 }
 
-/// A condition is easier to read beside its own field than inside of a mapping.
+/// Describes each field that an absent mapping would need.
 fn facts_of_missing_fields(object: &Value, path: &str, fields: &Map<String, Value>) -> Vec<Fact> {
     let mut missing = Vec::new();
     for (name, expected) in fields {
@@ -105,6 +107,7 @@ fn narrowed(found: &Value, pattern: &Value) -> Value {
     }
 }
 
+/// Decodes a value of a Secret. A pattern, or anything else that is not base64, stays as it is.
 fn decoded(value: &Value) -> Datum {
     let Some(bytes) = value.as_str().and_then(|text| BASE64_STANDARD.decode(text).ok()) else {
         return datum_of_pattern(value);

@@ -32,30 +32,43 @@ impl Comparison {
         let partners = assign(&candidates, actual.len());
         let is_complete = partners.iter().flatten().count() == expected.len();
 
-        // The items whose position matters must form a subsequence of the actual list.
-        let mut rest = actual.iter();
-        let mut ordered = expected.iter().filter(|item| has_place(path, item));
-        let is_disordered = is_complete && !ordered.all(|item| rest.any(|found| fits(item, found)));
+        let is_disordered = is_complete && !is_in_order(path, expected, actual);
         if is_disordered || (expected.is_empty() && !actual.is_empty()) {
-            return self.differs(path, &expected.into(), Some(&actual.into()));
+            return self.add_difference(path, &expected.into(), Some(&actual.into()));
         }
         for (index, item) in expected.iter().enumerate() {
-            // An item without a match is compared with the most similar item that is still free.
-            let free = (0..actual.len()).filter(|place| partners[*place].is_none());
-            let counterparts = free.filter(|place| is_counterpart(path, item, &actual[*place]));
-            let closest =
-                || counterparts.min_by_key(|place| compare(item, &actual[*place]).differences.len());
             let matched = partners.iter().position(|partner| *partner == Some(index));
-            match matched.or_else(closest) {
+            match matched.or_else(|| most_similar(path, item, actual, &partners)) {
                 Some(place) => self.value(&path_of(path, &actual[place], place), item, Some(&actual[place])),
-                None => self.differs(&path_of(path, item, index), item, Some(&actual.into())),
+                None => self.add_difference(&path_of(path, item, index), item, Some(&actual.into())),
             }
         }
     }
 }
 
+/// Returns the index of the unassigned item that differs least from an expected item without a match.
+fn most_similar(list: &str, expected: &Value, actual: &[Value], partners: &[Option<usize>]) -> Option<usize> {
+    let free = (0..actual.len()).filter(|place| partners[*place].is_none());
+    let counterparts = free.filter(|place| is_counterpart(list, expected, &actual[*place]));
+    counterparts.min_by_key(|place| compare(expected, &actual[*place]).differences.len())
+}
+
+/// Returns the name and the value of the field that identifies an item.
 fn key_of(item: &Value) -> Option<(&'static str, &Value)> {
     KEYS.into_iter().map(|key| (key, &item[key])).find(|(_, id)| id.is_string() || id.is_number())
+}
+
+/// Whether the expected items whose position matters form a subsequence of the actual list.
+fn is_in_order(list: &str, expected: &[Value], actual: &[Value]) -> bool {
+    let item_path = format!("{list}[0]");
+    let mut rest = actual;
+    for item in expected.iter().filter(|item| has_place(list, item)) {
+        let Some(index) = rest.iter().position(|found| matches_at(&item_path, item, Some(found))) else {
+            return false;
+        };
+        rest = &rest[index + 1..];
+    }
+    true
 }
 
 /// Whether the differences from this item explain why nothing matches.
@@ -95,7 +108,11 @@ fn find_place(
             continue;
         }
         tried[place] = true;
-        if partners[place].is_none_or(|other| find_place(other, candidates, partners, tried)) {
+        let is_available = match partners[place] {
+            Some(other) => find_place(other, candidates, partners, tried),
+            None => true,
+        };
+        if is_available {
             partners[place] = Some(item);
             return true;
         }

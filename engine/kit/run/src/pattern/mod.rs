@@ -66,29 +66,22 @@ impl Comparison {
     pub fn is_match(&self) -> bool {
         self.differences.is_empty()
     }
+
+    /// Compares the value at a path, which may be absent, with its pattern.
     fn value(&mut self, path: &str, expected: &Value, actual: Option<&Value>) {
         let actual = actual.filter(|actual| !actual.is_null());
         let holds = match (expected, actual) {
             (Value::Object(fields), _) if fields.keys().any(|name| Operator::named(name).is_some()) => {
-                fields.iter().all(|(name, operand)| match Operator::named(name) {
-                    Some(operator) => operator.holds(path, operand, actual),
-                    None => matches_at(
-                        &child_path(path, name),
-                        operand,
-                        actual.and_then(|actual| actual.get(name)),
-                    ),
-                })
+                conditions_hold(path, fields, actual)
             }
-            (Value::Object(fields), Some(Value::Object(found)))
-                if fields.is_empty() && empty_selects_all(path) =>
-            {
+            (Value::Object(fields), Some(Value::Object(found))) => {
+                if !(fields.is_empty() && empty_selects_all(path)) {
+                    return self.fields(path, fields, found);
+                }
                 found.iter().all(|(name, value)| means_absent(&child_path(path, name), value))
             }
-            (Value::Object(fields), Some(Value::Object(found))) => return self.fields(path, fields, found),
-            (Value::Object(fields), None)
-                if !fields.is_empty() && (only_groups_fields(path) || leads_to_operator(expected)) =>
-            {
-                fields.iter().all(|(name, field)| matches_at(&child_path(path, name), field, None))
+            (Value::Object(fields), None) if applies_to_absent_mapping(path, expected) => {
+                conditions_hold(path, fields, None)
             }
             (Value::Array(items), Some(Value::Array(found))) => return self.list(path, items, found),
             (_, None) => means_absent(path, expected),
@@ -98,7 +91,7 @@ impl Comparison {
         if holds {
             self.value_count += 1;
         } else {
-            self.differs(path, expected, actual);
+            self.add_difference(path, expected, actual);
         }
     }
 
@@ -121,7 +114,7 @@ impl Comparison {
             && let Some(first) = command.and_then(|command| command.get(0))
             && let Some((program, _)) = first.text().split_once(' ')
         {
-            self.differs(&format!("{path}[0]"), &program.into(), Some(first));
+            self.add_difference(&format!("{path}[0]"), &program.into(), Some(first));
         } else if let Some(arguments) = actual.get("args") {
             let words = command.into_iter().chain([arguments]).flat_map(Json::items);
             self.value(path, search, Some(&words.cloned().collect()));
@@ -130,7 +123,7 @@ impl Comparison {
         }
     }
 
-    fn differs(&mut self, path: &str, expected: &Value, actual: Option<&Value>) {
+    fn add_difference(&mut self, path: &str, expected: &Value, actual: Option<&Value>) {
         self.value_count += 1;
         self.differences.push(Difference {
             path: path.to_owned(),
@@ -138,6 +131,20 @@ impl Comparison {
             actual: actual.cloned(),
         });
     }
+}
+
+/// Whether all operators and all fields of a mapping in a pattern hold. They count as one value.
+fn conditions_hold(path: &str, conditions: &Map<String, Value>, actual: Option<&Value>) -> bool {
+    conditions.iter().all(|(name, operand)| match Operator::named(name) {
+        Some(operator) => operator.holds(path, operand, actual),
+        None => matches_at(&child_path(path, name), operand, actual.and_then(|actual| actual.get(name))),
+    })
+}
+
+/// Whether the fields of a pattern are compared one by one, although the object lacks their whole mapping.
+fn applies_to_absent_mapping(path: &str, pattern: &Value) -> bool {
+    let has_fields = pattern.as_object().is_some_and(|fields| !fields.is_empty());
+    has_fields && (only_groups_fields(path) || leads_to_operator(pattern))
 }
 
 /// Whether an operator is reached through mappings alone. It also applies if they are absent.

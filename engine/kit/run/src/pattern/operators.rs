@@ -1,5 +1,7 @@
 //! Conditions in place of a value, such as `{$atLeast: 500m}`.
 
+use std::cmp::Ordering;
+
 use labkit_api::Quantity;
 use labkit_api::json::Json;
 use labkit_notation::template::plain_text;
@@ -35,14 +37,14 @@ impl Operator {
         OPERATORS.iter().find(|(known, _)| *known == name).map(|(_, operator)| *operator)
     }
 
+    /// Whether the condition holds for the value at a path, which may be absent.
     pub(super) fn holds(self, path: &str, operand: &Value, actual: Option<&Value>) -> bool {
         let found = actual.unwrap_or(&Value::Null);
         let fits = |pattern: &Value| matches_at(path, pattern, actual);
-        let zero = Value::from(0);
-        let number = if actual.is_none() && means_absent(path, &zero) { &zero } else { found };
-        let order = || Some(Quantity::from_value(number).ok()?.cmp(&Quantity::from_value(operand).ok()?));
         match self {
-            Operator::Exactly => size(operand) == size(found) && (fits(operand) || is_empty(operand, found)),
+            Operator::Exactly => {
+                size(operand) == size(found) && (fits(operand) || is_absent_mapping(operand, found))
+            }
             Operator::Contains => {
                 let parts = operand.as_array().map_or(std::slice::from_ref(operand), Vec::as_slice);
                 parts.iter().all(|part| contains(path, found, &plain_text(part)))
@@ -51,13 +53,14 @@ impl Operator {
                 (found.is_array() || found.is_null())
                     && found.items().iter().all(|item| matches_at(&format!("{path}[0]"), operand, Some(item)))
             }
-            Operator::AtLeast => order().is_some_and(|order| order.is_ge()),
-            Operator::AtMost => order().is_some_and(|order| order.is_le()),
+            Operator::AtLeast => compare_quantity(path, actual, operand).is_some_and(Ordering::is_ge),
+            Operator::AtMost => compare_quantity(path, actual, operand).is_some_and(Ordering::is_le),
             Operator::OneOf => operand.items().iter().any(fits),
             Operator::Not => !fits(operand),
         }
     }
 
+    /// Returns the message for an operand that this operator cannot take.
     pub(crate) fn mistake(self, operand: &Value) -> Option<Text> {
         match self {
             Operator::AtLeast | Operator::AtMost if Quantity::from_value(operand).is_err() => {
@@ -74,6 +77,19 @@ impl Operator {
     }
 }
 
+/// Compares a value with a bound, if both are quantities. A counter that the API omits is 0.
+fn compare_quantity(path: &str, actual: Option<&Value>, bound: &Value) -> Option<Ordering> {
+    let zero = Value::from(0);
+    let number = match actual {
+        Some(number) => number,
+        None if means_absent(path, &zero) => &zero,
+        None => &Value::Null,
+    };
+    Some(Quantity::from_value(number).ok()?.cmp(&Quantity::from_value(bound).ok()?))
+}
+
+/// Whether a string, or one in a list, contains `part`.
+///
 /// A command is one text, whichever way it is quoted and divided into words.
 fn contains(path: &str, found: &Value, part: &str) -> bool {
     let texts: Vec<_> = [found].into_iter().chain(found.items()).filter_map(Value::as_str).collect();
@@ -110,6 +126,6 @@ fn size(value: &Value) -> usize {
     value.as_object().map_or(value.items().len(), |fields| fields.len())
 }
 
-fn is_empty(operand: &Value, found: &Value) -> bool {
+fn is_absent_mapping(operand: &Value, found: &Value) -> bool {
     operand.is_object() && found.is_null()
 }

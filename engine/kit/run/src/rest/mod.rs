@@ -15,7 +15,7 @@ use serde_json::Value;
 use crate::cluster::Times;
 use crate::state::Run;
 use crate::state::store::REGISTRY;
-use observer::{Rest, Sample};
+use observer::{RestObserver, Sample};
 
 /// The longest wait for any cluster to come to rest.
 pub const REST_WAIT_MAX: Duration = Times::SIMULATED.rest_wait_max;
@@ -27,7 +27,7 @@ pub async fn await_rest(run: &Run) -> Vec<Value> {
     let began = run.now();
     let times = run.cluster.times();
     let mut deadline = began + times.rest_wait_max;
-    let mut rest = Rest::begin(sample(run));
+    let mut rest = RestObserver::begin(sample(run));
     while run.now() < deadline {
         tokio::time::sleep(times.sample_interval).await;
         if run.cluster.is_pulling() {

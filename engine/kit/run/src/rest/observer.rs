@@ -5,6 +5,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
+/// An object that changes more often than this keeps the cluster from coming to rest.
+const ORDINARY_CHANGES_MAX: u32 = 2;
+
 /// The objects of a cluster at one moment.
 #[derive(Debug, Default)]
 pub(super) struct Sample {
@@ -16,16 +19,16 @@ pub(super) struct Sample {
 
 /// An observation of a cluster that is left alone. Its times count from its start.
 #[derive(Debug)]
-pub(super) struct Rest {
+pub(super) struct RestObserver {
     last: Sample,
     changed_at: Duration,
     /// For each object that exists, the number of samples in which it had changed.
     changes: BTreeMap<Bytes, u32>,
 }
 
-impl Rest {
-    pub fn begin(first: Sample) -> Rest {
-        Rest { last: first, changed_at: Duration::ZERO, changes: BTreeMap::new() }
+impl RestObserver {
+    pub fn begin(first: Sample) -> RestObserver {
+        RestObserver { last: first, changed_at: Duration::ZERO, changes: BTreeMap::new() }
     }
 
     pub fn observe(&mut self, at: Duration, sample: Sample) {
@@ -48,7 +51,8 @@ impl Rest {
 
     /// The keys of the objects that have changed more than twice, the most frequent first.
     pub fn restless_keys(&self) -> Vec<&Bytes> {
-        let mut keys: Vec<&Bytes> = self.changes.keys().filter(|key| self.changes[*key] > 2).collect();
+        let mut keys: Vec<&Bytes> =
+            self.changes.keys().filter(|key| self.changes[*key] > ORDINARY_CHANGES_MAX).collect();
         keys.sort_by_key(|key| std::cmp::Reverse(self.changes[*key]));
         keys
     }
@@ -73,7 +77,7 @@ mod tests {
         for (later, minutes) in
             [(sample(&[1, 2]), 2), (sample(&[1, 3]), 3), (sample(&[1]), 3), (unsettled, 3)]
         {
-            let mut rest = Rest::begin(sample(&[1, 2]));
+            let mut rest = RestObserver::begin(sample(&[1, 2]));
             rest.observe(minute, later);
             assert_eq!((1..).find(|count| rest.quiet_time(minute * *count) >= minute * 2), Some(minutes));
         }
@@ -81,7 +85,7 @@ mod tests {
 
     #[test]
     fn the_object_that_changes_most_is_named_first() {
-        let mut rest = Rest::begin(sample(&[0, 0, 0]));
+        let mut rest = RestObserver::begin(sample(&[0, 0, 0]));
         for round in 1..10 {
             rest.observe(Duration::ZERO, sample(&[round / 2, 1, round]));
         }

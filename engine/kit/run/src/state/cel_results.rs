@@ -10,7 +10,13 @@ use crate::check_result::CheckResult;
 
 /// Results with the variables that led to them, by the source of their expression.
 #[derive(Debug, Default)]
-pub struct CelResults(Mutex<BTreeMap<String, (SharedVariables, CheckResult)>>);
+pub struct CelResults(Mutex<BTreeMap<String, Evaluation>>);
+
+#[derive(Debug)]
+struct Evaluation {
+    variables: SharedVariables,
+    result: CheckResult,
+}
 
 impl CelResults {
     /// Returns the last result of an expression if its variables are unchanged. Otherwise calls `judge`.
@@ -20,11 +26,13 @@ impl CelResults {
         variables: SharedVariables,
         judge: impl FnOnce(Variables) -> CheckResult,
     ) -> CheckResult {
-        if let Some((_, result)) = self.0.lock().get(source).filter(|(before, _)| *before == variables) {
-            return result.clone();
+        if let Some(last) = self.0.lock().get(source)
+            && last.variables == variables
+        {
+            return last.result.clone();
         }
         let result = judge(variables.copied());
-        self.0.lock().insert(source.to_owned(), (variables, result.clone()));
+        self.0.lock().insert(source.to_owned(), Evaluation { variables, result: result.clone() });
         result
     }
 }

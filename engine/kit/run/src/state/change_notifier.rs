@@ -7,7 +7,7 @@ use std::time::Duration;
 use labkit_cluster::client::{HttpRequest, HttpResponse};
 use labkit_reports::clients::{GRADER, is_from_student};
 use labkit_sim::watch;
-use labkit_sim::{Component, Record, RecordId, World};
+use labkit_sim::{Component, Record, RecordId, Trace, World};
 
 use crate::cluster::LabCluster;
 
@@ -39,21 +39,20 @@ impl ChangeNotifier {
         notifier
     }
 
-    /// Counts the changes that the records after `seen` show.
-    async fn follow_trace(self, world: World, mut seen: RecordId) {
+    /// Counts the changes that the records after `last_read` show.
+    async fn follow_trace(self, world: World, last_read: RecordId) {
         let trace = world.trace();
         let clock = world.clock();
-        let mut grader_records = BTreeSet::new();
-        let mut active_at = clock.elapsed();
-        let mut counted_at = Duration::ZERO;
+        let mut reader = TraceReader { last_read, grader_records: BTreeSet::new() };
+        let mut throttle = Throttle { active_at: clock.elapsed(), counted_at: Duration::ZERO };
         loop {
             // A skipped renewal counts like one that is sent, so that sleep does not delay a check.
             let is_renewal = tokio::select! {
                 biased;
                 () = world.sleep().renewals().next_skipped() => true,
-                _ = trace.after(seen) => false,
+                _ = trace.after(reader.last_read) => false,
             };
-            if is_renewal && !counts(clock.elapsed() + SETTLE_TIME, active_at, counted_at) {
+            if is_renewal && !throttle.allows(clock.elapsed() + SETTLE_TIME) {
                 continue;
             }
             tokio::select! {
@@ -62,30 +61,17 @@ impl ChangeNotifier {
                 () = tokio::time::sleep(SETTLE_TIME) => {}
             }
 
-            let mut is_changed = is_renewal;
             let now = clock.elapsed();
-            for record in trace.since(seen) {
-                seen = record.id;
-                if is_caused_by_grader(&record, &grader_records) {
-                    grader_records.insert(record.id);
-                } else if !is_replication(&record) {
-                    is_changed = true;
-                    if !is_routine(&record) {
-                        active_at = now;
-                    }
-                }
+            let traffic = reader.read_new(trace);
+            if traffic == Traffic::Activity {
+                throttle.active_at = now;
             }
-            if grader_records.len() > GRADER_RECORDS_MAX {
-                let oldest_kept = seen.saturating_sub(GRADER_RECORDS_MAX as u64 / 2);
-                grader_records = grader_records.split_off(&oldest_kept);
-            }
-
-            if is_changed && counts(now, active_at, counted_at) {
-                counted_at = now;
-                if now < active_at + IDLE_TIME {
-                    self.notify();
-                } else {
+            if (is_renewal || traffic != Traffic::None) && throttle.allows(now) {
+                throttle.counted_at = now;
+                if throttle.is_idle(now) {
                     self.changes.send_modify(|count| *count += 1);
+                } else {
+                    self.notify();
                 }
             }
         }
@@ -113,15 +99,65 @@ impl ChangeNotifier {
         changes.wait_for(|changes| *changes > count).await.map(drop).expect("the notifier holds the sender");
     }
 
+    /// Like [`ChangeNotifier::wait_for_change`], but ignores the routine of an idle cluster.
     pub async fn wait_for_activity(&self, count: u64) {
         let mut activity = self.last_activity.subscribe();
         activity.wait_for(|last| *last > count).await.map(drop).expect("the notifier holds the sender");
     }
 }
 
-/// Whether a message counts as a change, given the times of the last activity and of the last change.
-fn counts(now: Duration, active_at: Duration, counted_at: Duration) -> bool {
-    now < active_at + IDLE_TIME || now >= counted_at + IDLE_TIME
+/// Limits the changes of an idle cluster to one per [`IDLE_TIME`].
+struct Throttle {
+    /// The time of the last message that was not routine.
+    active_at: Duration,
+    /// The time of the last counted change.
+    counted_at: Duration,
+}
+
+impl Throttle {
+    fn is_idle(&self, now: Duration) -> bool {
+        now >= self.active_at + IDLE_TIME
+    }
+
+    fn allows(&self, now: Duration) -> bool {
+        !self.is_idle(now) || now >= self.counted_at + IDLE_TIME
+    }
+}
+
+/// The most significant kind of message among some records.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Traffic {
+    /// Only replication, and messages that the grader has caused.
+    None,
+    Routine,
+    Activity,
+}
+
+/// Reads each record of the trace once.
+struct TraceReader {
+    last_read: RecordId,
+    /// The recent records that the grader has caused, directly or not.
+    grader_records: BTreeSet<RecordId>,
+}
+
+impl TraceReader {
+    /// Classifies the records since the last call.
+    fn read_new(&mut self, trace: &Trace) -> Traffic {
+        let mut traffic = Traffic::None;
+        for record in trace.since(self.last_read) {
+            self.last_read = record.id;
+            if is_caused_by_grader(&record, &self.grader_records) {
+                self.grader_records.insert(record.id);
+            } else if !is_replication(&record) {
+                traffic = traffic.max(if is_routine(&record) { Traffic::Routine } else { Traffic::Activity });
+            }
+        }
+        if self.grader_records.len() > GRADER_RECORDS_MAX {
+            let oldest_kept = self.last_read.saturating_sub(GRADER_RECORDS_MAX as u64 / 2);
+            self.grader_records = self.grader_records.split_off(&oldest_kept);
+        }
+        traffic
+    }
 }
 
 fn is_caused_by_grader(record: &Record, grader_records: &BTreeSet<RecordId>) -> bool {

@@ -7,6 +7,8 @@ use labkit_notation::duration::millis;
 use labkit_reports::report::{FaultReport, is_translated};
 use labkit_text::Text;
 
+use super::Moment;
+
 /// A fault that was injected, or that could not be injected.
 #[derive(Debug)]
 pub(super) struct FaultState {
@@ -15,8 +17,8 @@ pub(super) struct FaultState {
     pub at: Duration,
     /// Id of the last message before the fault.
     pub after: u64,
-    /// When the fault was healed, and the id of the last message before that.
-    pub healed: Option<(Duration, u64)>,
+    pub healed: Option<Moment>,
+    /// The handle with which the fault is healed. Healing takes it.
     pub injected: Option<InjectedFault>,
     pub error: Option<Text>,
 }
@@ -29,8 +31,8 @@ impl FaultState {
             target: self.target.clone(),
             at_ms: millis(self.at),
             after: self.after,
-            healed_ms: self.healed.map(|(at, _)| millis(at)),
-            healed_after: self.healed.map_or(0, |(_, after)| after),
+            healed_ms: self.healed.map(|healed| millis(healed.at)),
+            healed_after: self.healed.map_or(0, |healed| healed.after),
             error: self.error.clone().map(String::from),
             localized_error: self.error.clone().filter(is_translated),
         }

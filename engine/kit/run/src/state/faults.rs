@@ -8,6 +8,9 @@ use labkit_text::{Text, text};
 use super::Run;
 use super::fault_state::FaultState;
 
+/// The end of a hold of Raft messages that still lasts.
+const OPEN_END: RecordId = RecordId::MAX;
+
 impl Run {
     /// Whether a fault was injected or has failed.
     pub fn was_attempted(&self, id: &str) -> bool {
@@ -75,15 +78,14 @@ impl Run {
     pub async fn record_restart(&self, id: &str) {
         loop {
             let seen = self.changes.count();
-            let now = self.now();
-            let after = self.last_message();
+            let now = self.moment();
             {
                 let mut state = self.state.lock();
                 let Some(fault_state) = state.faults.get_mut(id) else { return };
                 let injected = fault_state.injected.as_ref().filter(|injected| injected.ended_component());
                 let Some(injected) = injected else { return };
                 if injected.is_over() {
-                    fault_state.healed = Some((now, after));
+                    fault_state.healed = Some(now);
                     return;
                 }
             }
@@ -96,7 +98,7 @@ impl Run {
         let injected = self.take_injected(id)?;
         let target = injected.target.clone();
         injected.heal().await.map_err(|error| error.text())?;
-        let healed = (self.now(), self.last_message());
+        let healed = self.moment();
         if let Some(fault_state) = self.state.lock().faults.get_mut(id) {
             fault_state.healed.get_or_insert(healed);
         }
@@ -121,10 +123,9 @@ impl Run {
     pub fn note_holding(&self) {
         let next = self.last_message() + 1;
         let holds = &mut self.state.lock().holds;
-        // A hold that has not ended is open-ended.
-        let current = holds.last_mut().filter(|hold| hold.end == RecordId::MAX);
+        let current = holds.last_mut().filter(|hold| hold.end == OPEN_END);
         match (current, self.holds_messages()) {
-            (None, true) => holds.push(next..RecordId::MAX),
+            (None, true) => holds.push(next..OPEN_END),
             (Some(hold), false) => hold.end = next,
             _ => {}
         }
@@ -132,11 +133,8 @@ impl Run {
 
     /// Whether Raft messages were held when a message was recorded.
     pub fn was_holding(&self, record: RecordId) -> bool {
-        self.state
-            .lock()
-            .holds
-            .iter()
-            .any(|hold| hold.start <= record && (record < hold.end || hold.end == RecordId::MAX))
+        let holds = &self.state.lock().holds;
+        holds.iter().any(|hold| hold.start <= record && (record < hold.end || hold.end == OPEN_END))
     }
 
     /// Stops a component. Returns its full name.
@@ -167,8 +165,7 @@ impl Run {
 
     /// Releases held messages and heals all active faults, sorted by id. Returns the errors.
     pub async fn heal_all(&self) -> Vec<String> {
-        let active = |(id, fault): (&String, &FaultState)| fault.injected.as_ref().map(|_| id.clone());
-        let ids: Vec<String> = self.state.lock().faults.iter().filter_map(active).collect();
+        let ids = self.injected_fault_ids();
         let mut errors = Vec::new();
         if self.holds_messages()
             && let Err(error) = self.simulation().release_messages().await
@@ -184,6 +181,13 @@ impl Run {
         errors
     }
 
+    fn injected_fault_ids(&self) -> Vec<String> {
+        let state = self.state.lock();
+        let injected = state.faults.iter().filter(|(_, fault)| fault.injected.is_some());
+        injected.map(|(id, _)| id.clone()).collect()
+    }
+
+    /// Returns all faults, in the order of their injection.
     pub fn fault_reports(&self) -> Vec<FaultReport> {
         let state = self.state.lock();
         let mut reports: Vec<FaultReport> = state.faults.iter().map(|(id, fault)| fault.report(id)).collect();

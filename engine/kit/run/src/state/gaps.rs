@@ -1,4 +1,4 @@
-//! The gaps that a run has met: those of its steps and checks, and those of the cluster's objects.
+//! check or an object has tried to use.
 
 use std::sync::Arc;
 
@@ -10,19 +10,20 @@ use parking_lot::Mutex;
 /// The most gaps of objects that a run keeps.
 const OBJECT_GAPS_MAX: usize = 20;
 
+/// The gaps that a run has encountered so far.
 #[derive(Debug, Default)]
-pub struct MetGaps {
-    /// Collects for the steps of a replay, and for checks.
+pub struct GapLog {
+    /// Collects the gaps that checks and replayed steps encounter.
     pub of_work: Arc<Gaps>,
-    /// Each gap once, with the first object that had it.
-    of_objects: Mutex<Vec<ObjectGap>>,
+    /// The gaps in the cluster's objects: each one once, with the first object that had it.
+    object_gaps: Mutex<Vec<ObjectGap>>,
 }
 
-impl MetGaps {
-    /// Notes the gaps that the objects have now. Returns the new ones.
+impl GapLog {
+    /// Records the gaps that the cluster's objects have now. Returns those that were not recorded before.
     pub fn read_objects(&self, cluster: &Cluster) -> Vec<ObjectGap> {
         let current = cluster.gaps();
-        let mut known = self.of_objects.lock();
+        let mut known = self.object_gaps.lock();
         let first_new = known.len();
         for found in current {
             if known.len() < OBJECT_GAPS_MAX && known.iter().all(|earlier| earlier.gap != found.gap) {
@@ -32,14 +33,15 @@ impl MetGaps {
         known[first_new..].to_vec()
     }
 
+    /// Returns each recorded gap once, those of objects first.
     pub fn reports(&self) -> Vec<GapReport> {
-        let of_objects = self.of_objects.lock();
+        let object_gaps = self.object_gaps.lock();
         let mut reports = Vec::new();
-        for found in of_objects.iter() {
+        for found in object_gaps.iter() {
             reports.push(report_of(&found.gap, found.text()));
         }
         for gap in self.of_work.met() {
-            if of_objects.iter().all(|found| found.gap != gap) {
+            if object_gaps.iter().all(|found| found.gap != gap) {
                 reports.push(report_of(&gap, gap.text()));
             }
         }

@@ -1,7 +1,7 @@
 //! A load generator that writes in the background and records the result of every write: acknowledged, failed
 //! (definitely not applied) or unknown (it may have been applied, or may still be).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,7 +11,8 @@ use labkit_notation::duration::millis;
 use labkit_sim::{Clock, Component};
 use labkit_text::{Text, text};
 use parking_lot::Mutex;
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 use tokio::time::{Instant, MissedTickBehavior};
 
 use super::Run;
@@ -35,7 +36,7 @@ struct WriteLog {
     began: Duration,
     /// Time when the writer stopped.
     ended: Option<Duration>,
-    stopping: bool,
+    is_stopping: bool,
 }
 
 #[derive(Debug)]
@@ -43,7 +44,7 @@ struct Write {
     key: String,
     value: String,
     outcome: Outcome,
-    done: Duration,
+    finished_at: Duration,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -53,14 +54,17 @@ enum Outcome {
     Unknown,
 }
 
-/// Number of writes by result.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+/// The results of a load, as reports and CEL expressions see them.
+#[derive(Debug, Clone, Copy, Default, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Counts {
     pub acknowledged: u64,
     pub failed: u64,
     pub unknown: u64,
     /// Longest period without an acknowledged write.
     pub outage_ms: u64,
+    #[serde(rename = "outage")]
+    outage_seconds: f64,
 }
 
 impl Load {
@@ -93,7 +97,7 @@ impl Load {
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         for (key, value) in writes {
             ticks.tick().await;
-            if self.log.lock().stopping {
+            if self.log.lock().is_stopping {
                 break;
             }
             let put = client.put(PutRequest::new(key.clone(), value.clone())).await;
@@ -102,14 +106,14 @@ impl Load {
                 Err(error) if error.is_ambiguous() => Outcome::Unknown,
                 Err(_) => Outcome::Failed,
             };
-            self.log.lock().writes.push(Write { key, value, outcome, done: clock.elapsed() });
+            self.log.lock().writes.push(Write { key, value, outcome, finished_at: clock.elapsed() });
         }
         self.log.lock().ended = Some(clock.elapsed());
     }
 
     /// Stops the load after the current write.
     pub fn stop(&self) {
-        self.log.lock().stopping = true;
+        self.log.lock().is_stopping = true;
     }
 
     pub fn counts(&self, now: Duration) -> Counts {
@@ -121,8 +125,8 @@ impl Load {
             match write.outcome {
                 Outcome::Acknowledged { .. } => {
                     counts.acknowledged += 1;
-                    outage = outage.max(write.done.saturating_sub(last));
-                    last = write.done;
+                    outage = outage.max(write.finished_at.saturating_sub(last));
+                    last = write.finished_at;
                 }
                 Outcome::Failed => counts.failed += 1,
                 Outcome::Unknown => counts.unknown += 1,
@@ -130,12 +134,13 @@ impl Load {
         }
         outage = outage.max(log.ended.unwrap_or(now).saturating_sub(last));
         counts.outage_ms = millis(outage);
+        counts.outage_seconds = counts.outage_ms as f64 / 1000.0;
         counts
     }
 
     /// Returns the acknowledged writes that are missing in etcd, as `key=value`.
     pub async fn lost(&self, client: &etcd::Client) -> Result<Vec<String>, Text> {
-        let acknowledged: Vec<_> = self.log.lock().writes.iter().filter_map(Acknowledged::of).collect();
+        let acknowledged: Vec<_> = self.log.lock().writes.iter().filter_map(AcknowledgedWrite::of).collect();
         let mut lost = Vec::new();
         for batch in acknowledged.chunks(READS_PER_TXN) {
             let missing = missing_writes(client, batch).await;
@@ -145,16 +150,16 @@ impl Load {
     }
 }
 
-struct Acknowledged {
+struct AcknowledgedWrite {
     key: String,
     value: String,
     revision: i64,
 }
 
-impl Acknowledged {
-    fn of(write: &Write) -> Option<Acknowledged> {
+impl AcknowledgedWrite {
+    fn of(write: &Write) -> Option<AcknowledgedWrite> {
         let Outcome::Acknowledged { revision } = write.outcome else { return None };
-        Some(Acknowledged { key: write.key.clone(), value: write.value.clone(), revision })
+        Some(AcknowledgedWrite { key: write.key.clone(), value: write.value.clone(), revision })
     }
 
     /// Whether a response has this write, or a later one that has replaced it.
@@ -171,10 +176,10 @@ impl Acknowledged {
 /// values are left.
 async fn missing_writes<'a>(
     client: &etcd::Client,
-    batch: &'a [Acknowledged],
-) -> Result<Vec<&'a Acknowledged>, EtcdError> {
-    let read_all = |revision_of: fn(&Acknowledged) -> i64| {
-        let read = |write: &Acknowledged| {
+    batch: &'a [AcknowledgedWrite],
+) -> Result<Vec<&'a AcknowledgedWrite>, EtcdError> {
+    let read_all = |revision_of: fn(&AcknowledgedWrite) -> i64| {
+        let read = |write: &AcknowledgedWrite| {
             RequestOp::Range(RangeRequest {
                 revision: revision_of(write),
                 ..RangeRequest::key(write.key.clone())
@@ -232,18 +237,8 @@ impl Run {
     /// Results of all loads, by id.
     pub fn load_table(&self) -> Value {
         let now = self.now();
-        let mut table = serde_json::Map::new();
-        for (id, load) in &self.state.lock().loads {
-            let counts = load.counts(now);
-            let results = json!({
-                "acknowledged": counts.acknowledged,
-                "failed": counts.failed,
-                "unknown": counts.unknown,
-                "outageMs": counts.outage_ms,
-                "outage": counts.outage_ms as f64 / 1000.0,
-            });
-            table.insert(id.clone(), results);
-        }
-        Value::Object(table)
+        let state = self.state.lock();
+        let table: BTreeMap<_, _> = state.loads.iter().map(|(id, load)| (id, load.counts(now))).collect();
+        serde_json::to_value(table).expect("counts are plain data")
     }
 }

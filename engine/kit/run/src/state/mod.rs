@@ -44,7 +44,7 @@ use crate::cluster::{Actor, LabCluster};
 use cel_results::CelResults;
 use change_notifier::ChangeNotifier;
 use fault_state::FaultState;
-use gaps::MetGaps;
+use gaps::GapLog;
 use measurements::Measurements;
 use object_names::ObjectNames;
 use reads::Reads;
@@ -75,7 +75,7 @@ pub struct Run {
     /// Deadline for the steps of a submission.
     pub until: Duration,
     pub cel_results: CelResults,
-    pub gaps: MetGaps,
+    pub gaps: GapLog,
     pub measurements: Measurements,
     pub object_names: ObjectNames,
     pub store: Store,
@@ -92,8 +92,9 @@ pub struct Run {
 
 #[derive(Debug, Default)]
 struct State {
+    /// Whether this run is a trial: an experiment of a check, whose steps the lab's author has written.
     is_trial: bool,
-    began: TaskStart,
+    task_start: TaskStart,
     /// The last record of the boot.
     booted: RecordId,
     boot_time: Duration,
@@ -108,11 +109,12 @@ struct State {
     answers: BTreeMap<String, Value>,
     /// By question.
     try_logs: BTreeMap<String, TryLog>,
+    /// In the replay of a live lab: the values that it measured for its questions.
     observed: BTreeMap<String, Value>,
     /// In the replay of a live lab: the version of that lab.
     played_version: Option<String>,
-    /// The checks of finished tasks that have not passed, by `task/check`, with the task's number and their title.
-    failed: BTreeMap<String, (usize, Text)>,
+    /// The checks of finished tasks that have not passed, by `task/check`.
+    failed_checks: BTreeMap<String, FailedCheck>,
     /// The records during which Raft messages were held.
     holds: Vec<Range<RecordId>>,
     steps: Vec<StepReport>,
@@ -123,6 +125,13 @@ struct State {
     pod_sessions: BTreeMap<u32, PodSession>,
     /// `None` until a task has begun.
     trace_folds: Option<Arc<TraceFolds>>,
+}
+
+#[derive(Debug)]
+struct FailedCheck {
+    /// Starts at 1.
+    task_number: usize,
+    title: Text,
 }
 
 /// A point in a run. Moments are ordered by their time and, while the clock is stopped, by the trace.
@@ -211,7 +220,7 @@ impl Run {
             reveal_answers: false,
             until: Duration::MAX,
             cel_results: CelResults::default(),
-            gaps: MetGaps::default(),
+            gaps: GapLog::default(),
             measurements: Measurements::default(),
             object_names: ObjectNames::default(),
             store: Store::default(),
@@ -243,11 +252,12 @@ impl Run {
         &self.grader
     }
 
+    /// The time since the cluster was created.
     pub fn now(&self) -> Duration {
         self.cluster.world().clock().elapsed()
     }
 
-    /// Returns at once if the time has come, so that steps of one moment stay together.
+    /// Sleeps until a time. If it has come, this does not yield, so that steps of one moment stay together.
     pub async fn sleep_until(&self, at: Duration) {
         let left = at.saturating_sub(self.now());
         if !left.is_zero() {
@@ -256,7 +266,7 @@ impl Run {
     }
 
     pub fn moment(&self) -> Moment {
-        Moment { at: self.now(), after: self.cluster.world().trace().last_id() }
+        Moment { at: self.now(), after: self.last_message() }
     }
 
     /// Runs the setup of a task, and notes which records belong to it.
@@ -308,7 +318,7 @@ impl Run {
         }
         self.store.reset(&*self.cluster);
         let mut state = self.state.lock();
-        state.began = began;
+        state.task_start = began;
         state.trace_folds = Some(Arc::new(TraceFolds::start(self.cluster.world().trace())));
     }
 
@@ -352,7 +362,7 @@ impl Run {
     }
 
     pub fn task_start(&self) -> TaskStart {
-        self.state.lock().began.clone()
+        self.state.lock().task_start.clone()
     }
 
     /// The date on the cluster's clock at which the task began.
@@ -389,11 +399,13 @@ impl Run {
         self.cluster.grader().ok_or_else(no_api_server)
     }
 
+    /// Records the student's answer to a question.
     pub fn answer(&self, id: &str, value: Value) {
         self.state.lock().answers.insert(id.to_owned(), value);
         self.changes.notify();
     }
 
+    /// Returns the student's answer to a question.
     pub fn answered(&self, id: &str) -> Option<Value> {
         self.state.lock().answers.get(id).cloned()
     }
@@ -410,23 +422,28 @@ impl Run {
         self.state.lock().played_version.is_some()
     }
 
+    /// The version of the lab on which the replayed work was done.
     pub fn played_version(&self) -> Option<String> {
         self.state.lock().played_version.clone()
     }
 
     /// Notes the verdicts of a finished task, on which later checks may depend.
     pub fn note_verdicts(&self, index: usize, task: &str, checks: &[CheckReport]) {
-        let failed = &mut self.state.lock().failed;
+        let failed_checks = &mut self.state.lock().failed_checks;
         for check in checks.iter().filter(|check| !check.verdict.is_good()) {
-            failed.insert(format!("{task}/{}", check.id), (index + 1, check.title.clone()));
+            let failure = FailedCheck { task_number: index + 1, title: check.title.clone() };
+            failed_checks.insert(format!("{task}/{}", check.id), failure);
         }
     }
 
     /// Returns the task's number and the title, if `task/check` has not passed.
     pub fn failed_earlier(&self, name: &str) -> Option<(usize, Text)> {
-        self.state.lock().failed.get(name).cloned()
+        let state = self.state.lock();
+        let failure = state.failed_checks.get(name)?;
+        Some((failure.task_number, failure.title.clone()))
     }
 
+    /// Returns the value that the live lab measured for a question, if this run replays one.
     pub fn observed(&self, id: &str) -> Option<Value> {
         self.state.lock().observed.get(id).cloned()
     }

@@ -29,11 +29,18 @@ const RETRY_DELAY: Duration = Duration::from_millis(100);
 /// A session with a container. It accepts input at once, and sends it when it is connected. Clones share the session.
 #[derive(Debug, Clone)]
 pub struct PodSession {
-    /// The messages to send. `None` ends the connection.
-    messages: mpsc::UnboundedSender<Option<Vec<u8>>>,
+    requests: mpsc::UnboundedSender<Request>,
     progress: watch::Sender<Progress>,
 }
 
+/// An instruction for the task that owns the connection.
+#[derive(Debug)]
+enum Request {
+    Send(Vec<u8>),
+    Disconnect,
+}
+
+/// The state of a session, which its task publishes.
 #[derive(Debug, Default)]
 struct Progress {
     is_connected: bool,
@@ -45,8 +52,8 @@ struct Progress {
 impl PodSession {
     /// Connects to `target`, the path and query of a pod's subresource. Tries again until `timeout` has passed.
     pub fn open(component: &Component, client: Client, target: String, timeout: Duration) -> PodSession {
-        let (messages, queued) = mpsc::unbounded_channel();
-        let session = PodSession { messages, progress: watch::Sender::default() };
+        let (requests, queued) = mpsc::unbounded_channel();
+        let session = PodSession { requests, progress: watch::Sender::default() };
         let progress = session.progress.clone();
         component.spawn(async move {
             let deadline = Instant::now() + timeout;
@@ -63,20 +70,20 @@ impl PodSession {
     }
 
     pub fn write(&self, bytes: &[u8]) {
-        self.send(Some([&[STDIN], bytes].concat()));
+        self.send(Request::Send([&[STDIN], bytes].concat()));
     }
 
     pub fn close_stdin(&self) {
-        self.send(Some(vec![CLOSE, STDIN]));
+        self.send(Request::Send(vec![CLOSE, STDIN]));
     }
 
     pub fn disconnect(&self) {
-        self.send(None);
+        self.send(Request::Disconnect);
     }
 
-    fn send(&self, message: Option<Vec<u8>>) {
+    fn send(&self, request: Request) {
         // The session may have ended already.
-        let _ = self.messages.send(message);
+        let _ = self.requests.send(request);
     }
 
     pub fn has_connected(&self) -> bool {
@@ -125,13 +132,13 @@ async fn connect(client: &Client, target: &str) -> Result<Pipe, Text> {
 /// Transfers messages until the process ends or the client disconnects.
 async fn transfer(
     pipe: Pipe,
-    mut queued: mpsc::UnboundedReceiver<Option<Vec<u8>>>,
+    mut queued: mpsc::UnboundedReceiver<Request>,
     progress: &watch::Sender<Progress>,
 ) -> Result<(), Text> {
     let Pipe { sender, mut receiver } = pipe;
     progress.send_modify(|progress| progress.is_connected = true);
     let sending = async {
-        while let Some(Some(message)) = queued.recv().await {
+        while let Some(Request::Send(message)) = queued.recv().await {
             // If the process has ended, its status follows.
             let _ = sender.send(message.into()).await;
         }
@@ -162,6 +169,7 @@ fn connection_lost() -> Text {
 
 /// Converts the Status that ends a session. The error has kubectl's wording.
 fn result_of(status: &[u8]) -> Result<(), Text> {
+    // A status that cannot be parsed counts as a lost connection.
     let status: Value = serde_json::from_slice(status).unwrap_or_default();
     if status["status"] == "Success" {
         return Ok(());
@@ -184,7 +192,7 @@ impl Run {
         self.state.lock().pod_sessions.get(&number).cloned()
     }
 
-    /// Returns the numbers of the sessions that were still open.
+    /// Disconnects all sessions. Returns the numbers of those that were still open.
     pub fn disconnect_pod_sessions(&self) -> Vec<u32> {
         let sessions = &self.state.lock().pod_sessions;
         sessions.values().for_each(PodSession::disconnect);

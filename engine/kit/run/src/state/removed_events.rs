@@ -32,18 +32,18 @@ const EVENTS_MAX: usize = 40_000;
 
 /// The removed Events that a check may select. Clones share them.
 #[derive(Debug, Clone, Default)]
-pub(super) struct RemovedEvents(Arc<Mutex<Collected>>);
+pub(super) struct RemovedEvents(Arc<Mutex<EventArchive>>);
 
 #[derive(Debug, Default)]
-struct Collected {
+struct EventArchive {
     /// The JSON of each Event, by the revision of its creation.
     events: BTreeMap<i64, Box<str>>,
-    /// Includes the Events that were replaced.
+    /// The number of Events that were ever added, including those that newer ones have replaced.
     count: u64,
 }
 
-impl Collected {
-    fn add(&mut self, (revision, json): (i64, Box<str>)) {
+impl EventArchive {
+    fn add(&mut self, revision: i64, json: Box<str>) {
         self.events.insert(revision, json);
         self.count += 1;
         if self.events.len() > EVENTS_MAX {
@@ -56,24 +56,30 @@ impl RemovedEvents {
     /// Collects the Events that are removed from etcd, until the future is dropped.
     pub async fn collect(self, etcd: Client, wanted: Vec<ObjectRef>) {
         let wanted: Vec<Vec<String>> = wanted.iter().map(required_texts).collect();
-        let may_be_wanted = |stored: &&KeyValue| {
-            let json = String::from_utf8_lossy(&stored.value);
-            wanted.iter().any(|texts| contains_all(&json, texts))
-        };
         let filters = vec![WatchFilter::NoPut];
         let mut request = WatchRequest { prev_kv: true, filters, ..WatchRequest::prefix(PREFIX) };
+        // Labs take etcd down on purpose, so each error only leads to another attempt.
         loop {
             if let Ok(mut watch) = etcd.watch(request.clone()).await {
                 while let Some(Ok(response)) = watch.next().await {
-                    let removed = response.events.iter().filter_map(|event| event.prev_kv.as_ref());
-                    for event in removed.filter(may_be_wanted).filter_map(without_managed_fields) {
-                        self.0.lock().add(event);
+                    for removed in response.events.iter().filter_map(|event| event.prev_kv.as_ref()) {
+                        self.keep_if_wanted(removed, &wanted);
                     }
                     // A watch ends only if its next revision was compacted.
                     request.start_revision = response.compact_revision;
                 }
             }
             tokio::time::sleep(RETRY_DELAY).await;
+        }
+    }
+
+    /// Keeps an Event that has all [`required_texts`] of one of the references.
+    fn keep_if_wanted(&self, removed: &KeyValue, wanted: &[Vec<String>]) {
+        let json = String::from_utf8_lossy(&removed.value);
+        if wanted.iter().any(|texts| contains_all(&json, texts))
+            && let Some(event) = without_managed_fields(removed)
+        {
+            self.0.lock().add(removed.create_revision, event);
         }
     }
 
@@ -105,6 +111,7 @@ impl RemovedEvents {
     fn matching(&self, wanted: &ObjectRef) -> Vec<Value> {
         let fields = FieldSelector::parse(wanted.field_selector.as_deref().unwrap_or_default());
         let labels = LabelSelector::parse(wanted.label_selector.as_deref().unwrap_or_default());
+        // The API server has already refused the request if a selector is invalid.
         let (Ok(fields), Ok(labels)) = (fields, labels) else { return Vec::new() };
         let namespace = wanted.namespace.as_deref().unwrap_or("default");
         let is_wanted = |event: &Value| {
@@ -138,10 +145,11 @@ fn contains_all(json: &str, texts: &[String]) -> bool {
     texts.iter().all(|text| json.contains(text))
 }
 
-fn without_managed_fields(stored: &KeyValue) -> Option<(i64, Box<str>)> {
+/// Returns the shortened JSON of an Event, or `None` if it is unreadable, as an encrypted one is.
+fn without_managed_fields(stored: &KeyValue) -> Option<Box<str>> {
     let mut event: Value = serde_json::from_slice(&stored.value).ok()?;
     event.get_mut("metadata")?.as_object_mut()?.shift_remove("managedFields");
-    Some((stored.create_revision, event.to_string().as_str().into()))
+    Some(event.to_string().as_str().into())
 }
 
 /// The value of a field in a field selector. `path` may have the names of either API version.
@@ -157,6 +165,7 @@ fn stored_name(name: &str) -> &str {
     RENAMED_FIELDS.iter().find(|(_, new)| *new == name).map_or(name, |(old, _)| old)
 }
 
+/// Converts a stored Event to an API version.
 fn in_version(mut event: Value, api_version: &str) -> Value {
     event["apiVersion"] = json!(api_version);
     event["kind"] = json!("Event");

@@ -20,6 +20,7 @@ pub const REGISTRY: &str = "/registry/";
 
 const OBSERVER: &str = "checks";
 const OBSERVER_OF_TRIAL: &str = "trial";
+/// Maximum number of decoded values in the cache.
 const DECODED_MAX: usize = 2000;
 
 /// A write to one key.
@@ -57,25 +58,33 @@ pub struct Writes {
     is_paused: bool,
 }
 
-/// Stored values and what they contain, by key and revision.
-type Decoded = BTreeMap<(Bytes, i64), (Bytes, Arc<Value>)>;
+/// A stored value, and the object that it contains.
+struct DecodedValue {
+    bytes: Bytes,
+    object: Arc<Value>,
+}
 
 /// The store as checks see it.
 #[derive(Default)]
 pub struct Store {
     writes: Arc<Mutex<Writes>>,
-    /// Makes the checks of the task read its new writes.
-    read: Mutex<Vec<Box<dyn Fn() + Send>>>,
-    decoded: Mutex<Decoded>,
+    /// One callback for each check of the task, which makes it read the new writes.
+    readers: Mutex<Vec<Box<dyn Fn() + Send>>>,
+    /// A cache for [`Store::decode`], by key and revision.
+    decoded: Mutex<BTreeMap<(Bytes, i64), DecodedValue>>,
     /// The revisions of the boot and of the setups.
-    given: Mutex<Vec<RangeInclusive<i64>>>,
+    setup_revisions: Mutex<Vec<RangeInclusive<i64>>>,
     /// Whether it belongs to a trial that shares its cluster with the lab's own run.
     is_of_trial: bool,
 }
 
 impl Store {
     pub(super) fn for_trial(&self) -> Store {
-        Store { given: Mutex::new(self.given.lock().clone()), is_of_trial: true, ..Store::default() }
+        Store {
+            setup_revisions: Mutex::new(self.setup_revisions.lock().clone()),
+            is_of_trial: true,
+            ..Store::default()
+        }
     }
 
     /// Counts no write as the student's until [`Store::resume`].
@@ -95,12 +104,12 @@ impl Store {
     pub fn reset(&self, cluster: &dyn LabCluster) {
         cluster.stop_observing_writes(self.observer());
         *self.writes() = Writes::default();
-        self.read.lock().clear();
+        self.readers.lock().clear();
     }
 
     /// Collects the writes from now on. Of routine keys, it collects only the student's writes.
     pub fn follow(&self, cluster: &dyn LabCluster, read: impl Fn() + Send + 'static) {
-        self.read.lock().push(Box::new(read));
+        self.readers.lock().push(Box::new(read));
         let world = cluster.world();
         let writes = self.writes.clone();
         let trace = world.trace().clone();
@@ -115,23 +124,24 @@ impl Store {
         cluster.observe_writes(self.observer(), Box::new(collect));
     }
 
+    /// Marks the keys that were created at these revisions as the lab's own.
     pub fn note_setup(&self, revisions: RangeInclusive<i64>) {
-        self.given.lock().push(revisions);
+        self.setup_revisions.lock().push(revisions);
     }
 
     /// Whether the lab has created a key, as opposed to the student.
     pub fn is_given(&self, stored: &KeyValue) -> bool {
-        self.given.lock().iter().any(|revisions| revisions.contains(&stored.create_revision))
+        self.setup_revisions.lock().iter().any(|revisions| revisions.contains(&stored.create_revision))
     }
 
-    /// No write can be committed while the result is held.
+    /// Locks the writes of the task. No write can be committed while the guard is held.
     pub fn writes(&self) -> MutexGuard<'_, Writes> {
         self.writes.lock()
     }
 
     /// Lets the checks of the task read its new writes, and frees them.
     pub fn release_writes(&self) {
-        self.read.lock().iter().for_each(|read| read());
+        self.readers.lock().iter().for_each(|read| read());
         self.writes().forget();
         self.decoded.lock().clear();
     }
@@ -141,19 +151,27 @@ impl Store {
         let version = (kv.key.clone(), kv.mod_revision);
         let mut decoded = self.decoded.lock();
         // A restored store repeats revisions.
-        if let Some((_, value)) = decoded.get(&version).filter(|(bytes, _)| *bytes == kv.value) {
-            return value.clone();
+        if let Some(cached) = decoded.get(&version)
+            && cached.bytes == kv.value
+        {
+            return cached.object.clone();
         }
-        let is_of_kubernetes = kv.key.starts_with(REGISTRY.as_bytes());
-        let object = if is_of_kubernetes { serde_json::from_slice(&kv.value).ok() } else { None };
-        let plain = || json!({"value": String::from_utf8_lossy(&kv.value)});
-        let value = Arc::new(object.filter(Value::is_object).unwrap_or_else(plain));
+        let object = Arc::new(decode_value(kv));
         if decoded.len() == DECODED_MAX {
             decoded.clear();
         }
-        decoded.insert(version, (kv.value.clone(), value.clone()));
-        value
+        decoded.insert(version, DecodedValue { bytes: kv.value.clone(), object: object.clone() });
+        object
     }
+}
+
+fn decode_value(kv: &KeyValue) -> Value {
+    if kv.key.starts_with(REGISTRY.as_bytes())
+        && let Ok(object @ Value::Object(_)) = serde_json::from_slice(&kv.value)
+    {
+        return object;
+    }
+    json!({"value": String::from_utf8_lossy(&kv.value)})
 }
 
 impl std::fmt::Debug for Store {
@@ -163,7 +181,7 @@ impl std::fmt::Debug for Store {
 }
 
 impl Writes {
-    /// Includes those that are forgotten.
+    /// The number of writes in the task, including those that have been freed.
     pub fn count(&self) -> usize {
         self.forgotten + self.kept.len()
     }
@@ -174,7 +192,7 @@ impl Writes {
         &self.kept[start..]
     }
 
-    /// Sorted by key.
+    /// Returns the overall change of each key, sorted by key.
     pub fn net_changes(&self) -> impl Iterator<Item = &NetChange> {
         self.net.values()
     }

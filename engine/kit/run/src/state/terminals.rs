@@ -26,6 +26,13 @@ const READING_TIME: Duration = Duration::from_secs(2);
 /// The time that a command gets to end after Ctrl-C.
 const INTERRUPT_TIME: Duration = Duration::from_secs(10);
 
+/// The endings of the shell's prompts.
+const ROOT_PROMPT: &[u8] = b"# ";
+const USER_PROMPT: &[u8] = b"$ ";
+const CONTINUATION_PROMPT: &[u8] = b"> ";
+
+const CTRL_C: &str = "\x03";
+
 /// The terminals of a run by their number.
 #[derive(Debug, Default)]
 pub(super) struct Terminals {
@@ -34,6 +41,7 @@ pub(super) struct Terminals {
     open: BTreeMap<u32, Terminal>,
 }
 
+/// An interactive shell on a node. Clones share it.
 #[derive(Debug, Clone)]
 struct Terminal {
     keys: mpsc::Sender<Input>,
@@ -42,6 +50,7 @@ struct Terminal {
     reader: AbortHandle,
 }
 
+/// The state of a terminal, which its shell, its editor and the steps share.
 #[derive(Debug, Default)]
 struct Screen {
     /// The output since the last input.
@@ -97,19 +106,28 @@ impl Editor for ScriptedEditor {
 }
 
 impl Screen {
+    /// Adds output, and drops the oldest beyond [`TEXT_MAX`].
+    fn append(&mut self, bytes: &[u8]) {
+        self.text.extend_from_slice(bytes);
+        let surplus = self.text.len().saturating_sub(TEXT_MAX);
+        self.text.drain(..surplus);
+    }
+
     /// Whether the shell or an editor waits for the user, or the shell has ended.
     fn is_idle(&self) -> bool {
-        self.has_ended || self.is_editing || self.text.ends_with(b"# ")
+        self.has_ended || self.is_editing || self.text.ends_with(ROOT_PROMPT)
     }
 
     /// Whether the shell asks for the rest of a command.
-    fn is_continued(&self) -> bool {
-        self.text.ends_with(b"> ")
+    fn awaits_continuation(&self) -> bool {
+        self.text.ends_with(CONTINUATION_PROMPT)
     }
 
     /// Whether a shell has taken the typed line, and waits for the next one. It may be that of a user in a container.
     fn has_prompt(&self) -> bool {
-        let is_prompt = self.is_continued() || self.text.ends_with(b"# ") || self.text.ends_with(b"$ ");
+        let is_prompt = self.awaits_continuation()
+            || self.text.ends_with(ROOT_PROMPT)
+            || self.text.ends_with(USER_PROMPT);
         self.has_ended || (is_prompt && self.text.contains(&b'\n'))
     }
 
@@ -122,16 +140,16 @@ impl Screen {
 }
 
 impl Terminal {
-    /// Returns whether a prompt has followed the keys in time. An editor that opens meanwhile fails.
+    /// Types keys, and returns whether a prompt has followed in time. An editor that opens meanwhile fails.
     async fn press(&self, keys: String, timeout: Duration) -> bool {
         self.screen.send_modify(|screen| screen.text.clear());
         // The shell may have exited, which the screen shows.
         let _ = self.keys.send(Input::Stdin(keys.into())).await;
-        let mut shown = self.screen.subscribe();
+        let mut updates = self.screen.subscribe();
         let prompt = async {
             loop {
                 // This cannot fail: `self` holds the sender.
-                let _ = shown.wait_for(|screen| screen.has_prompt() || screen.is_editing).await.map(drop);
+                let _ = updates.wait_for(|screen| screen.has_prompt() || screen.is_editing).await.map(drop);
                 if !self.screen.borrow().is_editing {
                     return;
                 }
@@ -141,8 +159,9 @@ impl Terminal {
         tokio::time::timeout(timeout, prompt).await.is_ok()
     }
 
+    /// Presses Ctrl-C, and returns whether a prompt has followed in time.
     async fn interrupt(&self) -> bool {
-        self.press("\x03".to_owned(), INTERRUPT_TIME).await
+        self.press(CTRL_C.to_owned(), INTERRUPT_TIME).await
     }
 }
 
@@ -233,18 +252,19 @@ impl Run {
             if !has_prompt && !terminal.interrupt().await {
                 self.close_terminal(number);
             }
-            if !terminal.screen.borrow().is_continued() {
+            if !terminal.screen.borrow().awaits_continuation() {
                 tokio::time::sleep(READING_TIME).await;
             }
         }
         let terminal = self.responding_terminal(node, number).await?;
-        if terminal.screen.borrow().is_continued() {
+        if terminal.screen.borrow().awaits_continuation() {
             terminal.interrupt().await;
         }
         outputs.retain(|output| !output.is_empty());
         Ok(outputs.join("\n"))
     }
 
+    /// Returns the terminal with this number. It is opened if it is new, or if its shell has exited.
     async fn responding_terminal(&self, node: &str, number: u32) -> Result<Terminal, Text> {
         let known = self.state.lock().terminals.open.get(&number).cloned();
         match known {
@@ -261,21 +281,17 @@ impl Run {
 
     /// Opens a terminal and waits for its first prompt.
     async fn open_terminal(&self, node: &str, number: u32) -> Result<Terminal, Text> {
-        let (screen, mut shown) = watch::channel(Screen::default());
+        let (screen, mut updates) = watch::channel(Screen::default());
+        let writer = screen.clone();
         let editor = ScriptedEditor { screen: screen.clone(), has_terminal: true };
         let Session { input: keys, mut output } = self.open_on_node(node, Vec::new(), editor)?;
-        let printed = screen.clone();
         let reader = self.component().spawn(async move {
             while let Some(message) = output.recv().await {
                 if let Output::Stdout(bytes) | Output::Stderr(bytes) = message {
-                    printed.send_modify(|screen| {
-                        screen.text.extend_from_slice(&bytes);
-                        let surplus = screen.text.len().saturating_sub(TEXT_MAX);
-                        screen.text.drain(..surplus);
-                    });
+                    writer.send_modify(|screen| screen.append(&bytes));
                 }
             }
-            printed.send_modify(|screen| screen.has_ended = true);
+            writer.send_modify(|screen| screen.has_ended = true);
         });
         let terminal = Terminal { keys, screen, reader: reader.abort_handle() };
         {
@@ -284,7 +300,7 @@ impl Run {
             terminals.open.insert(number, terminal.clone());
         }
         // This cannot fail: `terminal` holds the sender.
-        let _ = shown.wait_for(Screen::is_idle).await;
+        let _ = updates.wait_for(Screen::is_idle).await;
         Ok(terminal)
     }
 }

@@ -12,25 +12,27 @@ use parking_lot::Mutex;
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FoldKey(String);
 
-/// The part of the past that a check does not see.
+/// The point after which a check begins to read.
 #[derive(Debug, Clone, Copy)]
 pub struct FoldStart {
-    /// The last such record.
+    /// The last record that the check ignores.
     pub record: RecordId,
-    /// The number of such writes in the task.
+    /// The number of the task's writes that the check ignores.
     pub writes: usize,
 }
 
-/// The folds of a task.
+/// The value that each check of a task has accumulated from the trace so far.
 #[derive(Debug)]
 pub struct TraceFolds {
     trace: Trace,
     start: FoldStart,
+    /// The starts of the checks that begin later than their task.
     late_starts: Mutex<BTreeMap<FoldKey, FoldStart>>,
     folds: Mutex<BTreeMap<FoldKey, Box<dyn Any + Send>>>,
 }
 
 impl FoldKey {
+    /// Derives the key from the check's `Debug` output, which must therefore show all fields that affect the value.
     pub fn of(check: &impl Debug) -> FoldKey {
         FoldKey(format!("{check:?}"))
     }

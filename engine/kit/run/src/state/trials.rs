@@ -1,4 +1,6 @@
-//! The last run of each trial. A trial is expensive, and runs again only if the cluster has changed.
+//!
+//! A trial is a check that tries steps on a copy of the cluster, or on a new cluster with the student's program. It is
+//! expensive, so it runs again only if the cluster has changed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -47,14 +49,17 @@ impl TrialStart {
     }
 }
 
+/// A finished run of a trial.
 #[derive(Debug, Clone)]
 pub struct TrialRun {
     pub start: Arc<TrialStart>,
+    /// Identifies the state of the cluster from which the trial started.
     pub fingerprint: u64,
     pub result: CheckResult,
     pub at: Duration,
 }
 
+/// The state of all trials of a lab.
 #[derive(Debug, Default)]
 pub struct Trials(Mutex<State>);
 
@@ -62,7 +67,7 @@ pub struct Trials(Mutex<State>);
 struct State {
     /// By the trial's definition.
     runs: BTreeMap<String, TrialRun>,
-    /// Only a live lab counts them.
+    /// `None` outside of a live lab.
     actions: Option<Actions>,
     is_grading: bool,
     /// Why the last source of each program did not load.
@@ -94,6 +99,7 @@ impl Trials {
         self.0.lock().runs.remove(trial);
     }
 
+    /// Makes the trials of programs use the larger number of seeds that grading tries.
     pub fn add_grading_seeds(&self) {
         self.0.lock().is_grading = true;
     }
@@ -111,6 +117,7 @@ impl Trials {
         self.0.lock().last_versions.get(name).cloned()
     }
 
+    /// Lets a replay only record the programs that it loads from now on, without starting them.
     pub fn stop_starting_programs(&self) {
         self.0.lock().unstarted.get_or_insert_default();
     }
@@ -127,6 +134,7 @@ impl Trials {
         self.0.lock().unstarted.as_ref()?.get(name).cloned()
     }
 
+    /// Records why the source of a program did not load.
     pub fn note_rejection(&self, program: &str, error: &Text) {
         self.0.lock().rejections.insert(program.to_owned(), error.clone());
     }
@@ -143,8 +151,10 @@ impl Trials {
         }
     }
 
-    /// Whether a failed trial waits, whatever has changed. Some clusters change all the time, such as one with a crashing
-    /// pod. So the pauses double until the student acts again.
+    /// Whether a failed trial is too recent to run again, whatever has changed.
+    ///
+    /// Some clusters change all the time, such as one with a crashing pod. So the pauses double until
+    /// the student acts again.
     pub fn is_put_off(&self, run: &TrialRun, now: Duration) -> bool {
         let Some(actions) = self.0.lock().actions else { return false };
         if run.result.holds() || run.at <= actions.last_at {

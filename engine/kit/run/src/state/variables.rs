@@ -12,6 +12,7 @@ use labkit_notation::cel::{Cel, Condition, VARIABLES, not_a_boolean};
 use labkit_reports::key_history::key_history;
 use labkit_sim::ComponentState;
 use labkit_text::{Text, text};
+use serde::Serialize;
 use serde_json::{Map, Value, json};
 use tokio::time::Instant;
 
@@ -26,7 +27,7 @@ const PROGRESS_FIELDS: [&str; 4] = ["lastIndex", "commitIndex", "appliedIndex", 
 /// The values of an expression's variables, by name.
 pub type Variables = BTreeMap<String, Value>;
 
-/// The same, with objects that are shared with earlier reads. They are copied only if the expression must be evaluated.
+/// [`Variables`] whose objects are shared with earlier reads. They are copied only if the expression must be evaluated.
 #[derive(Debug)]
 pub struct SharedVariables(BTreeMap<String, Arc<Value>>);
 
@@ -52,6 +53,7 @@ pub fn is_portable(condition: &Condition) -> bool {
     condition.history.is_empty() && !condition.cel.expression().variables().iter().any(is_simulated)
 }
 
+/// Whether an expression may read a field of `etcd` that every write changes.
 fn reads_progress(condition: &Condition) -> bool {
     PROGRESS_FIELDS.iter().any(|field| condition.cel.source().contains(field))
 }
@@ -62,7 +64,7 @@ impl Run {
         self.variables_shared_with(condition, &condition.cel).await
     }
 
-    /// The same, with the fields that another expression reads of these variables.
+    /// Like [`Run::variables`], and includes the fields that another expression reads of these variables.
     pub async fn variables_shared_with(
         &self,
         condition: &Condition,
@@ -132,20 +134,20 @@ impl Run {
             let seen = self.changes.count();
             // Evaluate the expression again only if its variables have changed.
             let variables = self.variables(condition).await;
-            let held = match last.take() {
-                Some((before, held)) if before == variables => held,
+            let verdict = match last.take() {
+                Some((before, verdict)) if before == variables => verdict,
                 _ => match &variables {
-                    Ok(variables) => judge(condition, variables),
+                    Ok(variables) => evaluate_to_bool(condition, variables),
                     Err(error) => Err(error.clone()),
                 },
             };
-            if held == Ok(true) {
+            if verdict == Ok(true) {
                 return Ok(());
             }
             if Instant::now() >= deadline {
-                return Err(held.err().unwrap_or_else(|| text!("the condition is false")));
+                return Err(verdict.err().unwrap_or_else(|| text!("the condition is false")));
             }
-            last = Some((variables, held));
+            last = Some((variables, verdict));
             if depends_on_time {
                 self.wait_for_change_or_tick(seen, deadline).await;
             } else {
@@ -175,32 +177,20 @@ impl Run {
 
     /// The `etcd` variable, with only the fields that the expressions read.
     fn etcd_value(&self, expressions: &[&Expression]) -> Value {
-        let members = self.simulation().etcd().members();
-        let leader = self.simulation().etcd().leader();
+        let etcd = self.simulation().etcd();
+        let members = etcd.members();
+        let leader = etcd.leader();
+        let task_start = self.task_start();
         let running = || members.iter().filter(|member| member.state == ComponentState::Running);
         let is_read = |field: &str| expressions.iter().any(|expression| expression.reads("etcd", field));
-        let mut fields = json!({});
-        if is_read("leader") {
-            let member = members.iter().find(|member| Some(&member.name) == leader.as_ref());
-            let id = member.map(|member| hexadecimal(member.id)).unwrap_or_default();
-            fields["leader"] = json!({"name": leader.unwrap_or_default(), "id": id});
-        }
-        if is_read("members") {
-            fields["members"] = members.iter().map(member_value).collect();
-        }
-        if is_read("term") {
-            fields["term"] = json!(running().map(|member| member.term).max().unwrap_or(0));
-        }
-        if is_read("revision") {
-            fields["revision"] = json!(running().map(|member| member.revision).max().unwrap_or(0));
-        }
-        if is_read("termAtTaskStart") {
-            fields["termAtTaskStart"] = json!(self.task_start().term);
-        }
-        if is_read("leaderAtTaskStart") {
-            fields["leaderAtTaskStart"] = json!(self.task_start().leader.unwrap_or_default());
-        }
-        fields
+        json!(EtcdVariable {
+            leader: is_read("leader").then(|| LeaderVariable::of(leader, &members)),
+            members: is_read("members").then(|| members.iter().map(MemberVariable::of).collect()),
+            term: is_read("term").then(|| running().map(|member| member.term).max().unwrap_or(0)),
+            revision: is_read("revision").then(|| running().map(|member| member.revision).max().unwrap_or(0)),
+            term_at_task_start: is_read("termAtTaskStart").then_some(task_start.term),
+            leader_at_task_start: is_read("leaderAtTaskStart").then(|| task_start.leader.unwrap_or_default()),
+        })
     }
 
     /// The `faults` variable, which has the injected faults by id.
@@ -208,34 +198,96 @@ impl Run {
         let seconds_into_task = |millis: u64| self.since_task_began(Duration::from_millis(millis));
         let mut faults = Map::new();
         for fault in self.fault_reports().into_iter().filter(|fault| fault.error.is_none()) {
-            // The name without its kind, as used by etcdctl and kubectl.
-            let name = fault.target.rsplit('/').next().unwrap_or_default();
-            let at = seconds_into_task(fault.at_ms);
-            let healed_at = fault.healed_ms.map(seconds_into_task);
-            let value = json!({"target": fault.target, "name": name, "at": at, "healedAt": healed_at});
-            faults.insert(fault.id, value);
+            let variable = FaultVariable {
+                target: &fault.target,
+                name: fault.target.rsplit('/').next().unwrap_or_default(),
+                at: seconds_into_task(fault.at_ms),
+                healed_at: fault.healed_ms.map(seconds_into_task),
+            };
+            faults.insert(fault.id, json!(variable));
         }
         Value::Object(faults)
     }
 }
 
-/// An item of `etcd.members`.
-fn member_value(member: &MemberStatus) -> Value {
-    json!({
-        "name": member.name,
-        "id": hexadecimal(member.id),
-        "running": member.state == ComponentState::Running,
-        "isLeader": member.is_leader,
-        "role": member.role,
-        "term": member.term,
-        "lastIndex": member.raft_index,
-        "commitIndex": member.commit_index,
-        "appliedIndex": member.applied_index,
-        "revision": member.revision,
-    })
+/// The variable `etcd`. Unread fields are left out, so that their changes cause no new evaluation.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct EtcdVariable<'a> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    leader: Option<LeaderVariable>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    members: Option<Vec<MemberVariable<'a>>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    term: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    term_at_task_start: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    leader_at_task_start: Option<String>,
 }
 
-/// The fields of a member that a write does not change.
+/// `etcd.leader`. Both fields are empty if there is no leader.
+#[derive(Serialize)]
+struct LeaderVariable {
+    name: String,
+    id: String,
+}
+
+impl LeaderVariable {
+    fn of(name: Option<String>, members: &[MemberStatus]) -> LeaderVariable {
+        let member = members.iter().find(|member| Some(&member.name) == name.as_ref());
+        let id = member.map(|member| hexadecimal(member.id));
+        LeaderVariable { name: name.unwrap_or_default(), id: id.unwrap_or_default() }
+    }
+}
+
+/// An item of `etcd.members`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct MemberVariable<'a> {
+    name: &'a str,
+    id: String,
+    running: bool,
+    is_leader: bool,
+    role: &'static str,
+    term: u64,
+    last_index: u64,
+    commit_index: u64,
+    applied_index: u64,
+    revision: i64,
+}
+
+impl MemberVariable<'_> {
+    fn of(member: &MemberStatus) -> MemberVariable<'_> {
+        MemberVariable {
+            name: &member.name,
+            id: hexadecimal(member.id),
+            running: member.state == ComponentState::Running,
+            is_leader: member.is_leader,
+            role: member.role,
+            term: member.term,
+            last_index: member.raft_index,
+            commit_index: member.commit_index,
+            applied_index: member.applied_index,
+            revision: member.revision,
+        }
+    }
+}
+
+/// An entry of `faults`. Its times are in seconds since the start of the task.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct FaultVariable<'a> {
+    target: &'a str,
+    /// The target without its kind, as used by etcdctl and kubectl.
+    name: &'a str,
+    at: f64,
+    healed_at: Option<f64>,
+}
+
+/// The fields of a member that a write does not change. They are only compared, so they need no names.
 fn role_of(member: &MemberStatus) -> Value {
     let is_running = member.state == ComponentState::Running;
     json!([member.name, member.id, is_running, member.is_leader, member.role, member.term])
@@ -246,7 +298,7 @@ fn evaluate(condition: &Condition, variables: &SharedVariables) -> Result<Value,
 }
 
 /// Evaluates a condition. Fails if the result is not a boolean.
-fn judge(condition: &Condition, variables: &SharedVariables) -> Result<bool, Text> {
+fn evaluate_to_bool(condition: &Condition, variables: &SharedVariables) -> Result<bool, Text> {
     match evaluate(condition, variables)? {
         Value::Bool(holds) => Ok(holds),
         other => Err(not_a_boolean(&other)),

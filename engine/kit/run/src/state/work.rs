@@ -1,5 +1,4 @@
-//! What the student has done: the objects that the student's requests have written, as etcd has committed them, and the
-//! steps of a submission. Findings show it. No verdict depends on it.
+//! explanation of a failed check shows it, but no verdict depends on it.
 //!
 //! Invariant: nothing in it comes from the setup of the lab or of a task, so it cannot give a puzzle away.
 
@@ -46,6 +45,7 @@ pub struct StudentStep {
     pub is_of_current_task: bool,
 }
 
+/// The record of the student's writes. It is shared with the observer of etcd.
 #[derive(Debug, Default)]
 pub(super) struct Work(Arc<Mutex<Log>>);
 
@@ -59,6 +59,7 @@ struct Log {
     first_steps: Vec<usize>,
 }
 
+/// The student's writes to one key, in the stored form. It becomes a [`Change`].
 #[derive(Debug, Clone)]
 struct Entry {
     before: Option<KeyValue>,
@@ -86,12 +87,10 @@ impl Work {
         !log.first_steps.is_empty() && !log.is_paused
     }
 
-    /// `step_count` is the number of steps in the report so far.
+    /// Begins to record the student's writes in a new task. `step_count` is the number of steps in the report so far.
     pub(super) fn end_setup(&self, cluster: &dyn LabCluster, step_count: usize) {
-        let mut log = self.0.lock();
-        log.is_paused = false;
-        log.first_steps.push(step_count);
-        drop(log);
+        self.resume();
+        self.0.lock().first_steps.push(step_count);
         let log = self.0.clone();
         let note = move |write: &KeyWrite, author: &dyn Fn() -> Author| {
             let Some(last) = write.after.as_ref().or(write.before.as_ref()) else { return };
@@ -157,30 +156,32 @@ impl Run {
         let log = self.work.0.lock();
         let mut changes = Vec::new();
         for entry in log.entries.iter().rev() {
-            let object = self.store.decode(&entry.last);
-            if !object["kind"].is_string() {
-                continue;
-            }
-            let before = entry.before.as_ref().map(|before| self.store.decode(before));
-            let begins_deletion = is_terminating(&object) && !before.as_deref().is_some_and(is_terminating);
-            let action = match before {
-                _ if entry.is_deleted || begins_deletion => Action::Deleted,
-                Some(before) => Action::Changed { before },
-                None => Action::Created,
-            };
-            let is_indirect = entry.target.as_ref().is_some_and(|target| is_side_effect(&object, target));
-            if !matches!(action, Action::Changed { .. }) && is_indirect {
-                continue;
-            }
-            let removed = entry.removed.as_ref().map(|removed| self.store.decode(removed));
-            changes.push(Change {
-                object,
-                action,
-                is_of_current_task: entry.task == log.first_steps.len(),
-                removed,
-            });
+            changes.extend(self.change_of(entry, log.first_steps.len()));
         }
         changes
+    }
+
+    /// Decodes an entry. Returns `None` for an encrypted object, and for one that the student has not addressed.
+    fn change_of(&self, entry: &Entry, current_task: usize) -> Option<Change> {
+        let object = self.store.decode(&entry.last);
+        if !object["kind"].is_string() {
+            return None;
+        }
+        let before = entry.before.as_ref().map(|before| self.store.decode(before));
+        let begins_deletion = is_terminating(&object) && !before.as_deref().is_some_and(is_terminating);
+        let action = if entry.is_deleted || begins_deletion {
+            Action::Deleted
+        } else if let Some(before) = before {
+            Action::Changed { before }
+        } else {
+            Action::Created
+        };
+        let is_indirect = entry.target.as_ref().is_some_and(|target| is_side_effect(&object, target));
+        if is_indirect && !matches!(action, Action::Changed { .. }) {
+            return None;
+        }
+        let removed = entry.removed.as_ref().map(|removed| self.store.decode(removed));
+        Some(Change { object, action, is_of_current_task: entry.task == current_task, removed })
     }
 
     /// Returns the steps of the submission so far, oldest first. A live lab has none.

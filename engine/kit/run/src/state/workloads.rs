@@ -82,16 +82,13 @@ impl Run {
     /// Returns the objects of a kind in all namespaces that the lab has not created. Only their keys are read.
     pub(crate) fn created_by_student(&self, kind: &str) -> Vec<ObjectRef> {
         let Some(folder) = self.folder_of(kind) else { return Vec::new() };
-        let object = |stored: KeyValue| {
-            let key = String::from_utf8_lossy(&stored.key[folder.len()..]).into_owned();
-            let (namespace, name) = match key.split_once('/') {
-                Some((namespace, name)) => (Some(namespace.to_owned()), name.to_owned()),
-                None => (None, key),
-            };
-            ObjectRef { kind: kind.to_owned(), name: Some(name), namespace, ..ObjectRef::default() }
-        };
-        let stored = self.cluster.stored(&folder).into_iter().flatten();
-        stored.filter(|stored| !self.store.is_given(stored)).map(object).collect()
+        let mut objects = Vec::new();
+        for stored in self.cluster.stored(&folder).into_iter().flatten() {
+            if !self.store.is_given(&stored) {
+                objects.push(reference_of_key(kind, &String::from_utf8_lossy(&stored.key[folder.len()..])));
+            }
+        }
+        objects
     }
 
     /// Returns the selected objects that the student has created, as opposed to the lab or a controller.
@@ -102,9 +99,9 @@ impl Run {
         for stored in self.stored_keys(&folder)?.iter().filter(|stored| !self.store.is_given(stored)) {
             let object = self.store.decode(stored);
             let reference = ObjectRef::of(&object);
-            let is_in_place =
+            let is_in_namespace =
                 of.all_namespaces || reference.namespace.as_deref().is_none_or(|name| name == namespace);
-            if is_in_place && selects(of, &object) && written(&object).is_some() {
+            if is_in_namespace && selects(of, &object) && written(&object).is_some() {
                 found.push(reference);
             }
         }
@@ -133,6 +130,15 @@ impl Run {
     }
 }
 
+/// Converts the end of an etcd key, which is `NAMESPACE/NAME` or `NAME`.
+fn reference_of_key(kind: &str, key: &str) -> ObjectRef {
+    let (namespace, name) = match key.split_once('/') {
+        Some((namespace, name)) => (Some(namespace.to_owned()), name),
+        None => (None, key),
+    };
+    ObjectRef { kind: kind.to_owned(), name: Some(name.to_owned()), namespace, ..ObjectRef::default() }
+}
+
 pub fn key_of(object: &Value) -> ObjectKey {
     ObjectKey::new(object["metadata"]["namespace"].text(), object["metadata"]["name"].text())
 }
@@ -156,6 +162,7 @@ pub fn selects(of: &ObjectRef, object: &Value) -> bool {
         && of.field_selector.as_deref().is_none_or(has_fields)
 }
 
+/// Returns the beginning of the etcd keys of a built-in kind, in the namespaces that a reference covers.
 fn prefix(kind: &str, of: &ObjectRef) -> Option<String> {
     let kind = built_in_kind(kind)?;
     let is_whole_node = of.kind == "Node" && of.namespace.is_none();
@@ -174,6 +181,7 @@ fn intermediate_kind(kind: &str) -> Option<&'static str> {
     }
 }
 
+/// Whether a pod belongs to a workload, a Service or a node.
 fn has_pod(object: &Value, pod: &Value, intermediates: &[Arc<Value>]) -> bool {
     match object["kind"].text() {
         "Node" => pod["spec"]["nodeName"] == object["metadata"]["name"],

@@ -63,6 +63,7 @@ impl<'a> Validator<'a> {
         }
     }
 
+    /// Reports a problem with the value at a JSON pointer.
     pub fn report(&mut self, pointer: &str, message: impl Into<Text>) {
         if self.problems.len() >= PROBLEMS_MAX {
             return;
@@ -82,14 +83,14 @@ impl<'a> Validator<'a> {
 
     /// Validates an expression: it must compile, and the names that it uses must exist.
     pub fn condition(&mut self, at: &str, condition: &Condition) {
-        let at = if condition.bound_names().is_empty() { at.to_owned() } else { format!("{at}/cel") };
-        if let Some(problem) =
-            self.names.check_expression(condition.cel.source(), &condition.bound_names(), &[])
-        {
-            self.report(&at, problem);
+        let bound_names = condition.bound_names();
+        if let Some(problem) = self.names.check_expression(condition.cel.source(), &bound_names, &[]) {
+            // Without bound names, the condition is written as a plain string.
+            let pointer = if bound_names.is_empty() { at.to_owned() } else { format!("{at}/cel") };
+            self.report(&pointer, problem);
         }
+        let parent = at.trim_end_matches("/cel");
         for (name, object) in &condition.objects {
-            let parent = at.trim_end_matches("/cel");
             self.object(&format!("{parent}/objects/{}", escaped(name)), object);
         }
     }
@@ -104,6 +105,7 @@ impl<'a> Validator<'a> {
         let mut templates = Vec::new();
         let value = serde_json::to_value(object).expect("a reference is plain data");
         labkit_notation::template::expressions(&value, "", &mut templates);
+        // A selector with a template can only be parsed once that is filled in.
         if !templates.is_empty() {
             return;
         }
@@ -135,9 +137,14 @@ impl<'a> Validator<'a> {
             None => self.custom.kinds.contains(kind),
         };
         if !is_custom && let Err(error) = labkit_notation::objects::resource(kind, api_version) {
-            let near = did_you_mean(kind, self.custom.kinds.iter().map(String::as_str));
-            let help = near.map(|near| text!("did you mean `{near}`?"));
-            self.report(at, help.map_or(error, |help| text!("unknown kind `{kind}`; {help}")));
+            let message = match did_you_mean(kind, self.custom.kinds.iter().map(String::as_str)) {
+                Some(near) => {
+                    let help = text!("did you mean `{near}`?");
+                    text!("unknown kind `{kind}`; {help}")
+                }
+                None => error,
+            };
+            self.report(at, message);
         }
     }
 
