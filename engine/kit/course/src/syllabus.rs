@@ -64,8 +64,9 @@ pub struct Question {
 }
 
 impl Syllabus {
-    /// `find_lab` returns the lab in a folder. The handouts of exams are left out, and so is whatever cannot be read: the
-    /// commands that use it report why.
+    /// Builds the syllabus of a course. `find_lab` returns the lab in a folder.
+    ///
+    /// Exam handouts are left out, and so are files that cannot be read: the commands that use them report why.
     pub fn of<'a>(
         files: &dyn Files,
         course: &Course,
@@ -108,20 +109,36 @@ impl Syllabus {
     /// Finds a quiz although its author has moved it or edited its question. After both, it counts as removed.
     pub fn find_quiz(&self, wanted: &QuizId) -> Option<(&Lesson, &LessonQuiz)> {
         let mut best = None;
-        let mut best_likeness = (false, false, false);
+        let mut best_likeness = Likeness::default();
         for lesson in self.lessons() {
             for quiz in &lesson.quizzes {
-                let has_question = quiz.id.digest == wanted.digest;
-                let is_on_page = quiz.id.page == wanted.page;
-                let is_in_place = is_on_page && quiz.id.position == wanted.position;
-                let likeness = (has_question, is_in_place, is_on_page);
-                if (has_question || is_in_place) && likeness > best_likeness {
+                let likeness = Likeness::between(&quiz.id, wanted);
+                if (likeness.same_question || likeness.same_place) && likeness > best_likeness {
                     best = Some((lesson, quiz));
                     best_likeness = likeness;
                 }
             }
         }
         best
+    }
+}
+
+/// How much two quizzes have in common. An earlier field outweighs the later ones.
+#[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Likeness {
+    same_question: bool,
+    same_place: bool,
+    same_page: bool,
+}
+
+impl Likeness {
+    fn between(one: &QuizId, other: &QuizId) -> Likeness {
+        let same_page = one.page == other.page;
+        Likeness {
+            same_question: one.digest == other.digest,
+            same_place: same_page && one.position == other.position,
+            same_page,
+        }
     }
 }
 
@@ -183,7 +200,7 @@ pub fn quizzes_of(name: &str, pages: &BTreeMap<Language, String>) -> Vec<LessonQ
     quizzes
 }
 
-/// As in the book, the variant `port` appears as `PORT`.
+/// Returns the last paragraph as plain text. As in the book, the variant `port` appears as `PORT`.
 fn last_paragraph(markdown: &str) -> String {
     static VARIANT: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r"\$\{(\w+)\}").expect("the pattern is valid"));

@@ -53,6 +53,13 @@ pub struct Cause {
     pub find: Vec<String>,
 }
 
+impl Cause {
+    /// Whether both causes change the same part of the application.
+    pub(super) fn conflicts_with(&self, other: &Cause) -> bool {
+        self.uses.iter().any(|part| other.uses.contains(part))
+    }
+}
+
 /// `Cause`, the kind of this file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize, JsonSchema)]
 pub enum CauseKind {

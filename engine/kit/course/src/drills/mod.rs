@@ -162,8 +162,7 @@ impl Catalogue {
         }
         let mut causes: Vec<(&String, &Cause)> = Vec::new();
         for (name, cause) in ranked {
-            let mut used = causes.iter().flat_map(|(_, chosen)| &chosen.uses);
-            if causes.len() < level && !used.any(|part| cause.uses.contains(part)) {
+            if causes.len() < level && !causes.iter().any(|(_, chosen)| chosen.conflicts_with(cause)) {
                 causes.push((name, cause));
             }
         }

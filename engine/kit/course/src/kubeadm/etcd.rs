@@ -6,11 +6,11 @@ use labkit_cluster::spec::{EtcdSpec, ExternalEtcd};
 use labkit_text::{Text, text};
 use serde_yaml::Value;
 
-use super::{ReadFile, Reader};
+use super::{Argument, ReadFile, Reader};
 
 impl Reader {
     pub(super) fn etcd(&mut self, etcd: &mut EtcdSpec, read: ReadFile<'_>) {
-        for (name, value) in self.arguments("etcd.local.extraArgs") {
+        for Argument { name, value } in self.arguments("etcd.local.extraArgs") {
             let field = match name.as_str() {
                 "heartbeat-interval" => &mut etcd.heartbeat_interval,
                 "election-timeout" => &mut etcd.election_timeout,
@@ -43,20 +43,33 @@ impl Reader {
                 return;
             }
         };
-        let Some(read) = read.filter(|read| !self.lacks_all_etcd_certificates(read)) else {
-            let why = match read {
-                Some(_) => text!("its certificates are not on this computer"),
-                None => text!("a lab cannot reach other hosts"),
-            };
-            let members = endpoints.len();
-            let endpoints = endpoints.join(", ");
-            self.warnings.push(text!("etcd.external: {why}, so labkit runs {members} etcd members of its own in place of {endpoints}"));
-            etcd.members = u8::try_from(members).unwrap_or(u8::MAX);
-            return;
-        };
-        let ca = self.certificate_file("caFile", read);
-        let cert = self.certificate_file("certFile", read);
-        let key = self.certificate_file("keyFile", read);
+        match read {
+            None => self.use_local_members(etcd, &endpoints, text!("a lab cannot reach other hosts")),
+            Some(read) if self.lacks_all_etcd_certificates(read) => {
+                self.use_local_members(etcd, &endpoints, text!("its certificates are not on this computer"));
+            }
+            Some(read) => {
+                let ca = self.certificate_file("caFile", read);
+                let cert = self.certificate_file("certFile", read);
+                let key = self.certificate_file("keyFile", read);
+                self.validate_tls_fields(&endpoints);
+                etcd.external = Some(ExternalEtcd { endpoints, ca, cert, key });
+            }
+        }
+    }
+
+    /// Replaces an external etcd that cannot be used by as many local members, with a warning.
+    fn use_local_members(&mut self, etcd: &mut EtcdSpec, endpoints: &[String], why: Text) {
+        let members = endpoints.len();
+        let endpoints = endpoints.join(", ");
+        self.warnings.push(text!(
+            "etcd.external: {why}, so labkit runs {members} etcd members of its own in place of {endpoints}"
+        ));
+        etcd.members = u8::try_from(members).unwrap_or(u8::MAX);
+    }
+
+    /// Reports certificate fields that do not fit each other or the endpoints.
+    fn validate_tls_fields(&mut self, endpoints: &[String]) {
         // An empty name counts as missing.
         let is_set = |name: &str| {
             self.at(&format!("etcd.external.{name}")).is_some_and(|named| named.as_str() != Some(""))
@@ -71,7 +84,6 @@ impl Reader {
             self.problems
                 .push(text!("etcd.external.endpoints: {plain:?} must use https if certificates are set"));
         }
-        etcd.external = Some(ExternalEtcd { endpoints, ca, cert, key });
     }
 
     /// Returns the content of the file that a field of `etcd.external` names.

@@ -38,6 +38,18 @@ enum Version {
     V1Beta4,
 }
 
+impl Version {
+    fn parse(api_version: &str) -> Result<Version, Text> {
+        match api_version {
+            "kubeadm.k8s.io/v1beta3" => Ok(V1Beta3),
+            "kubeadm.k8s.io/v1beta4" => Ok(V1Beta4),
+            version => Err(text!(
+                "apiVersion {version:?} is not supported; use kubeadm.k8s.io/v1beta3 or kubeadm.k8s.io/v1beta4"
+            )),
+        }
+    }
+}
+
 /// Whether labkit supports a field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Field {
@@ -110,41 +122,39 @@ const DNS_DOMAIN: &str = "cluster.local";
 
 /// Parses a file. `Err` contains all problems. `read` returns the files that it refers to.
 pub fn parse(text: &str, read: ReadFile<'_>) -> Result<Kubeadm, Vec<Text>> {
-    let mut warnings = Vec::new();
-    let mut found = None;
-    for document in serde_yaml::Deserializer::from_str(text) {
-        let document = Value::deserialize(document).map_err(|error| vec![Text::plain(error.to_string())])?;
-        if document.is_null() {
-            continue;
-        }
-        let field = |name: &str| document.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-        let kind = field("kind");
-        let version = field("apiVersion");
-        match (kind.as_str(), version.as_str()) {
-            ("ClusterConfiguration", _) if found.is_some() => {
-                return Err(vec![text!("the file contains more than one ClusterConfiguration")]);
-            }
-            ("ClusterConfiguration", "kubeadm.k8s.io/v1beta3") => found = Some((document, V1Beta3)),
-            ("ClusterConfiguration", "kubeadm.k8s.io/v1beta4") => found = Some((document, V1Beta4)),
-            ("ClusterConfiguration", version) => {
-                return Err(vec![text!(
-                    "apiVersion {version:?} is not supported; use kubeadm.k8s.io/v1beta3 or kubeadm.k8s.io/v1beta4"
-                )]);
-            }
-            (other, _) if OTHER_KINDS.contains(&other) => {
-                warnings.push(text!("{other} is not supported"));
-            }
-            (other, _) => warnings.push(text!("{other:?} is not a kubeadm kind, so the document is ignored")),
-        }
-    }
-    let Some((document, version)) = found else {
-        return Err(vec![text!("the file contains no ClusterConfiguration")]);
-    };
-    let mut reader = Reader { document, version, warnings, problems: Vec::new() };
-    let kubeadm = reader.read(read);
+    let mut reader = Reader::of_cluster_configuration(text).map_err(|problem| vec![problem])?;
+    let kubeadm = reader.settings(read);
     if reader.problems.is_empty() { Ok(kubeadm) } else { Err(reader.problems) }
 }
 
+/// A component of the control plane that takes `extraArgs`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Component {
+    ApiServer,
+    ControllerManager,
+    Scheduler,
+}
+
+impl Component {
+    /// The name of its section in the file.
+    fn section(self) -> &'static str {
+        match self {
+            Component::ApiServer => "apiServer",
+            Component::ControllerManager => "controllerManager",
+            Component::Scheduler => "scheduler",
+        }
+    }
+
+    fn program(self) -> &'static str {
+        match self {
+            Component::ApiServer => "kube-apiserver",
+            Component::ControllerManager => "kube-controller-manager",
+            Component::Scheduler => "kube-scheduler",
+        }
+    }
+}
+
+/// Reads the fields of a ClusterConfiguration, and collects their warnings and problems.
 struct Reader {
     document: Value,
     version: Version,
@@ -153,48 +163,84 @@ struct Reader {
 }
 
 impl Reader {
-    fn read(&mut self, read: ReadFile<'_>) -> Kubeadm {
+    /// Finds the one ClusterConfiguration among the documents of a file. Each other document gets a warning.
+    fn of_cluster_configuration(text: &str) -> Result<Reader, Text> {
+        let mut warnings = Vec::new();
+        let mut found = None;
+        for document in serde_yaml::Deserializer::from_str(text) {
+            let document = Value::deserialize(document).map_err(|error| Text::plain(error.to_string()))?;
+            if document.is_null() {
+                continue;
+            }
+            let field = |name: &str| document.get(name).and_then(Value::as_str).unwrap_or_default();
+            match field("kind") {
+                "ClusterConfiguration" if found.is_some() => {
+                    return Err(text!("the file contains more than one ClusterConfiguration"));
+                }
+                "ClusterConfiguration" => {
+                    let version = Version::parse(field("apiVersion"))?;
+                    found = Some((document, version));
+                }
+                other if OTHER_KINDS.contains(&other) => warnings.push(text!("{other} is not supported")),
+                other => warnings.push(text!("{other:?} is not a kubeadm kind, so the document is ignored")),
+            }
+        }
+        let (document, version) = found.ok_or_else(|| text!("the file contains no ClusterConfiguration"))?;
+        Ok(Reader { document, version, warnings, problems: Vec::new() })
+    }
+
+    fn settings(&mut self, read: ReadFile<'_>) -> Kubeadm {
         if self.version == V1Beta3 {
             self.warnings.push(text!("your configuration file uses a deprecated API spec: \"kubeadm.k8s.io/v1beta3\"; migrate to v1beta4"));
         }
-        let document = self.document.clone();
-        self.warn_about_fields(document.as_mapping().unwrap_or(&Mapping::new()), "");
+        let fields = self.document.as_mapping().cloned().unwrap_or_default();
+        self.warn_about_fields(&fields, "");
         let mut kubeadm = Kubeadm { cluster_name: self.text("clusterName"), ..Kubeadm::default() };
         self.etcd(&mut kubeadm.etcd, read);
-        for (component, flags) in [
-            ("apiServer", &mut kubeadm.api_server),
-            ("controllerManager", &mut kubeadm.controller_manager),
-            ("scheduler", &mut kubeadm.scheduler),
-        ] {
-            for (name, value) in self.arguments(&format!("{component}.extraArgs")) {
-                if component != "apiServer" || !names_a_file(&name) {
-                    self.flag(component, name, value, flags);
-                } else if let Some(content) = self.flag_file(&name, &value, read) {
-                    self.flag(component, name, content, flags);
-                }
+        kubeadm.api_server = self.flags(Component::ApiServer, read);
+        kubeadm.controller_manager = self.flags(Component::ControllerManager, read);
+        kubeadm.scheduler = self.flags(Component::Scheduler, read);
+        self.complete_api_server_flags(&mut kubeadm.api_server);
+        kubeadm.certificate_names = self.certificate_names();
+        self.warn_about_fixed_settings();
+        kubeadm.warnings = std::mem::take(&mut self.warnings);
+        kubeadm
+    }
+
+    /// Returns the supported `extraArgs` of a component. A flag of the API server that names a file gets its content.
+    fn flags(&mut self, component: Component, read: ReadFile<'_>) -> BTreeMap<String, String> {
+        let mut flags = BTreeMap::new();
+        for Argument { name, value } in self.arguments(&format!("{}.extraArgs", component.section())) {
+            if component != Component::ApiServer || !names_a_file(&name) {
+                self.add_flag(component, name, value, &mut flags);
+            } else if let Some(content) = self.flag_file(&name, &value, read) {
+                self.add_flag(component, name, content, &mut flags);
             }
         }
-        if let Some(subnet) = self.text("networking.serviceSubnet") {
-            // The argument takes precedence over the subnet.
-            let name = "service-cluster-ip-range";
-            if !kubeadm.api_server.contains_key(name) {
-                self.flag("apiServer", name.to_owned(), subnet, &mut kubeadm.api_server);
-            }
-        }
-        if kubeadm.api_server.contains_key("audit-log-path")
-            && !kubeadm.api_server.contains_key("audit-policy-file")
+        flags
+    }
+
+    /// Adds the Service subnet unless a flag sets it, and warns about an audit log without a policy.
+    fn complete_api_server_flags(&mut self, flags: &mut BTreeMap<String, String>) {
+        const SUBNET_FLAG: &str = "service-cluster-ip-range";
+        if let Some(subnet) = self.text("networking.serviceSubnet")
+            && !flags.contains_key(SUBNET_FLAG)
         {
+            self.add_flag(Component::ApiServer, SUBNET_FLAG.to_owned(), subnet, flags);
+        }
+        if flags.contains_key("audit-log-path") && !flags.contains_key("audit-policy-file") {
             self.warnings.push(text!("apiServer.extraArgs: audit-log-path: the log stays empty unless audit-policy-file is also set"));
         }
-        kubeadm.certificate_names = self.certificate_names();
+    }
+
+    /// Warns about other values for the settings that labkit cannot change.
+    fn warn_about_fixed_settings(&mut self) {
         let is_supported = |version: &str| {
             format!("{}.", version.trim_start_matches('v')).starts_with(&format!("{KUBERNETES_RELEASE}."))
         };
         self.warn_if_different("kubernetesVersion", KUBERNETES_RELEASE, is_supported);
         self.warn_if_different("networking.podSubnet", POD_SUBNET, |subnet| subnet == POD_SUBNET);
         self.warn_if_different("networking.dnsDomain", DNS_DOMAIN, |domain| domain == DNS_DOMAIN);
-        kubeadm.warnings = std::mem::take(&mut self.warnings);
-        kubeadm
     }
 
     /// Returns the text of the file that a flag of the API server names.
@@ -276,11 +322,13 @@ impl Reader {
         self.warnings.push(text!("{path}: {asked} is not supported; using {served}"));
     }
 
+    /// Returns the value at a path such as `etcd.local`, unless it is null.
     fn at(&self, path: &str) -> Option<Value> {
         let found = path.split('.').try_fold(&self.document, |value, name| value.get(name))?;
         Some(found.clone()).filter(|value| !value.is_null())
     }
 
+    /// Returns the string at a path, unless it is empty. A value of another type is reported.
     fn text(&mut self, path: &str) -> Option<String> {
         match self.at(path)? {
             Value::String(text) => Some(text).filter(|text| !text.is_empty()),
@@ -291,41 +339,39 @@ impl Reader {
         }
     }
 
-    /// `extraArgs`: a map in v1beta3, a list of names and values in v1beta4.
-    fn arguments(&mut self, path: &str) -> Vec<(String, String)> {
-        let read: Option<Vec<(String, String)>> = match (self.version, self.at(path)) {
-            (_, None) => Some(Vec::new()),
-            (V1Beta3, Some(value)) => serde_yaml::from_value::<BTreeMap<String, String>>(value)
-                .ok()
-                .map(|map| map.into_iter().collect()),
-            (V1Beta4, Some(value)) => serde_yaml::from_value::<Vec<Argument>>(value)
-                .ok()
-                .map(|list| list.into_iter().map(|argument| (argument.name, argument.value)).collect()),
+    /// Reads `extraArgs`: a map in v1beta3, a list of names and values in v1beta4.
+    fn arguments(&mut self, path: &str) -> Vec<Argument> {
+        let Some(value) = self.at(path) else { return Vec::new() };
+        let wanted = match self.version {
+            V1Beta3 => match serde_yaml::from_value::<BTreeMap<String, String>>(value) {
+                Ok(map) => return map.into_iter().map(|(name, value)| Argument { name, value }).collect(),
+                Err(_) => text!("a map of strings in v1beta3"),
+            },
+            V1Beta4 => match serde_yaml::from_value(value) {
+                Ok(list) => return list,
+                Err(_) => text!("a list of {{name, value}} in v1beta4"),
+            },
         };
-        read.unwrap_or_else(|| {
-            let wanted = match self.version {
-                V1Beta3 => text!("a map of strings in v1beta3"),
-                V1Beta4 => text!("a list of {{name, value}} in v1beta4"),
-            };
-            self.invalid(path, wanted);
-            Vec::new()
-        })
+        self.invalid(path, wanted);
+        Vec::new()
     }
 
     /// Adds a flag of a component, if labkit supports it.
-    fn flag(&mut self, component: &str, name: String, value: String, flags: &mut BTreeMap<String, String>) {
+    fn add_flag(
+        &mut self,
+        component: Component,
+        name: String,
+        value: String,
+        flags: &mut BTreeMap<String, String>,
+    ) {
         let alone = BTreeMap::from([(name.clone(), value.clone())]);
-        let program = match component {
-            "apiServer" => "kube-apiserver",
-            "scheduler" => "kube-scheduler",
-            _ => "kube-controller-manager",
-        };
-        match upstream_flags::parse(program, &alone) {
+        let section = component.section();
+        match upstream_flags::parse(component.program(), &alone) {
             Err(FlagError::Unknown(_) | FlagError::Removed { .. }) => {
-                self.unsupported(&format!("{component}.extraArgs: {name}"));
+                self.unsupported(&format!("{section}.extraArgs: {name}"));
             }
             Err(FlagError::Invalid(message)) => {
-                self.problems.push(Text::plain(format!("{component}: {message}")))
+                self.problems.push(Text::plain(format!("{section}: {message}")))
             }
             // A flag may need another one. The spec of the whole cluster checks that.
             Err(FlagError::Inconsistent(_)) | Ok(()) => {

@@ -1,4 +1,4 @@
-//! The aliases that checks define with `some`: writes out their short form, and validates their use.
+//! the selected objects, so that students can choose its name.
 
 use std::collections::BTreeMap;
 
@@ -67,49 +67,63 @@ pub(super) fn is_template_of_alias(lab: &Lab, pointer: &str, expression: &str) -
     !TEXT_FIELDS.contains(&field) && so_far.any(|check| check.some.contains_key(alias_in(expression)))
 }
 
-/// `written` is the task as its file has it.
+/// Validates the definitions and the uses of aliases in a task. `written` is the task as its file has it.
 pub(super) fn validate(validator: &mut Validator<'_>, at: &str, task: &Task, written: &Value, lab: &Lab) {
-    let mut taken: Vec<&String> = lab.variants.keys().chain(lab.inputs.keys()).collect();
     for (index, check) in task.checks.iter().enumerate() {
-        for (alias, objects) in &check.some {
-            let at = format!("{at}/checks/{index}/some/{}", escaped(alias));
-            // Checks that an author turns on and off can each have the same definition.
-            let is_repeated =
-                task.checks[..index].iter().any(|earlier| earlier.some.get(alias) == Some(objects));
-            if taken.contains(&alias) && !is_repeated {
-                validator.report(&at, text!("duplicate `{name}`", name = alias));
-            }
-            if alias.is_empty()
-                || !alias.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '-')
-            {
-                validator.report(&at, text!("an alias consists of letters, digits and hyphens"));
-            }
-            validator.object(&at, objects);
-            taken.push(alias);
-        }
+        let at = format!("{at}/checks/{index}");
+        validate_definitions(validator, &at, check, &task.checks[..index], lab);
         if defines_alias_inside(check) {
-            let message = text!("`some` belongs to a check of the task, not to a part or a trial");
-            validator.report(&format!("{at}/checks/{index}"), message);
+            validator.report(&at, text!("`some` belongs to a check of the task, not to a part or a trial"));
         }
         let mut templates = Vec::new();
-        template::expressions(&written["checks"][index], &format!("{at}/checks/{index}"), &mut templates);
+        template::expressions(&written["checks"][index], &at, &mut templates);
         let has_alias = !check.some.is_empty()
             || templates.iter().any(|(pointer, expression)| is_template_of_alias(lab, pointer, expression));
         if has_alias && !is_about_the_present(check) {
             let message =
                 text!("a check with an alias from `some` must be about the present state of the cluster");
-            validator.report(&format!("{at}/checks/{index}"), message);
+            validator.report(&at, message);
         }
     }
+}
+
+/// Validates the `some` of a check, which follows the `earlier` checks of its task.
+fn validate_definitions(
+    validator: &mut Validator<'_>,
+    at: &str,
+    check: &Check,
+    earlier: &[Check],
+    lab: &Lab,
+) {
+    for (alias, objects) in &check.some {
+        let at = format!("{at}/some/{}", escaped(alias));
+        let is_taken = lab.variants.contains_key(alias)
+            || lab.inputs.contains_key(alias)
+            || earlier.iter().any(|check| check.some.contains_key(alias));
+        // Checks that an author turns on and off can each have the same definition.
+        let is_repeated = earlier.iter().any(|check| check.some.get(alias) == Some(objects));
+        if is_taken && !is_repeated {
+            validator.report(&at, text!("duplicate `{name}`", name = alias));
+        }
+        if alias.is_empty() || !alias.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '-') {
+            validator.report(&at, text!("an alias consists of letters, digits and hyphens"));
+        }
+        validator.object(&at, objects);
+    }
+}
+
+/// Whether a check's verb looks at the cluster as it is, and not at its history.
+pub(super) fn reads_present_state(check: &Check) -> bool {
+    matches!(check.as_verb().input(), Input::State | Input::Clock | Input::Containers)
 }
 
 fn defines_alias_inside(check: &Check) -> bool {
     check.inner().iter().any(|inner| !inner.some.is_empty() || defines_alias_inside(inner))
 }
 
-/// An alias can stand for another object at each moment, so it has no history.
+/// Whether a check needs no history. An alias has none, because it can stand for another object at each moment.
 fn is_about_the_present(check: &Check) -> bool {
-    let reads_state = matches!(check.as_verb().input(), Input::State | Input::Clock | Input::Containers);
+    let reads_state = reads_present_state(check);
     let is_watched = matches!(check.timing(), Timing::Never(_) | Timing::Sometime | Timing::Throughout);
     check.answer.is_none() && (!check.when.is_empty() || (reads_state && !is_watched))
 }

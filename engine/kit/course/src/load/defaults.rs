@@ -1,4 +1,4 @@
-//! Turns a lab as it is written into the lab that runs: the defaults of its version, and what its checks leave out.
+//! checks with titles, secrets and inputs.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use crate::lab::{ApiVersion, Lab};
 use crate::variants::{template_values, uses_variant};
 
 impl Lab {
-    /// Leaves the lab in the shape of its file, so that the loader can point at its mistakes.
+    /// Applies the defaults of the lab's API version. No task or check is added, so JSON pointers into the file stay valid.
     pub(super) fn with_defaults(mut self) -> Lab {
         if self.api_version == ApiVersion::V1 {
             let allowed = Step::VERBS.iter().filter(|verb| !DISRUPTIONS.contains(verb) && **verb != "script");
@@ -50,6 +50,8 @@ impl Lab {
         task.puzzle.unwrap_or(is_drill || self.hides_faults || task.id == YOUR_TURN)
     }
 
+    /// Applies the defaults, and completes each task.
+    ///
     /// `document` is the lab before its `variants` were filled in. Those in `secret` are masked unless a text shows them.
     pub(super) fn completed(
         self,
@@ -58,63 +60,31 @@ impl Lab {
         secret: &BTreeMap<String, Value>,
         readme: &BTreeMap<Language, String>,
     ) -> Lab {
-        let printed = match readme.get(&Language::En).or(readme.values().next()) {
+        let page_texts = match readme.get(&Language::En).or(readme.values().next()) {
             Some(page) if !variants.is_empty() => printed_texts(page),
             _ => BTreeMap::new(),
         };
         let mut lab = self.with_defaults();
-        let settling =
-            if lab.api_version == ApiVersion::V1 { Settling::OutcomesAndPods } else { Settling::Outcomes };
-        let puzzles: Vec<bool> = lab.tasks.iter().map(|task| lab.is_puzzle(task)).collect();
+        let mut tasks = std::mem::take(&mut lab.tasks);
         let has_programs = !lab.cluster.programs.is_empty();
         // The trials of a program inherit the custom resource definitions of all setups so far.
         let mut definitions = if has_programs { inputs::definitions(&lab.setup) } else { Vec::new() };
-        for (index, task) in lab.tasks.iter_mut().enumerate() {
+        for (index, task) in tasks.iter_mut().enumerate() {
             if has_programs {
                 definitions.extend(inputs::definitions(&task.setup));
             }
-            let written = &document["tasks"][index];
-            let on_page = printed.get(&task.id);
-            // The templates that the titles and the page keep secret, for a check or for the task's rule.
-            let hidden_in = |part: &Value| {
-                let mut texts =
-                    vec![&document["title"], &written["title"], &part["title"], &part["trial"]["does"]];
-                texts.extend(on_page);
-                undisclosed(secret, &texts)
+            let context = TaskContext {
+                lab: &lab,
+                lab_title: &document["title"],
+                written_task: &document["tasks"][index],
+                page_text: page_texts.get(&task.id),
+                variants,
+                secret,
+                definitions: &definitions,
             };
-            let is_puzzle = puzzles[index];
-            for (check_index, check) in task.checks.iter_mut().enumerate() {
-                let written_check = &written["checks"][check_index];
-                let hidden = hidden_in(written_check);
-                check.secrets = Secrets::of(written_check, &hidden);
-                check.hides_cause = is_puzzle;
-                check.add_titles(&as_shown(written_check, variants, &hidden));
-                check.complete(settling);
-                if let Some(trial) = check.trial.as_mut().filter(|trial| trial.program.is_some()) {
-                    inputs::inherit(trial, &definitions);
-                    let written = WrittenTrial {
-                        check: written_check.clone(),
-                        inputs: lab.inputs.clone(),
-                        combine: trial.combine.clone(),
-                        variants: variants.clone(),
-                        definitions: definitions.clone(),
-                    };
-                    if let Some(with_inputs) = written.into_trial() {
-                        *trial = with_inputs;
-                    }
-                }
-            }
-            task.link_aliases();
-            let secrets = Secrets::of(&written["mayChange"], &hidden_in(&Value::Null));
-            if let Some(rule) = task.rule_of_changes(secrets) {
-                task.rule = Some(rule.title.clone());
-                // A handout states the rule, but has no checks.
-                if lab.exam.is_none() {
-                    task.add_rule(rule);
-                }
-            }
+            context.complete_task(task);
         }
-        lab
+        Lab { tasks, ..lab }
     }
 
     /// Removes the steps whose `only` names other values.
@@ -127,12 +97,72 @@ impl Lab {
     }
 }
 
-/// Returns the templates of the variants that none of the texts shows. A text that shows a variant in one form discloses the
-/// others.
-fn undisclosed(secret: &BTreeMap<String, Value>, texts: &[&Value]) -> BTreeMap<String, Value> {
-    let mut hidden = secret.clone();
-    hidden.retain(|name, _| !texts.iter().any(|text| uses_variant(text, name)));
-    template_values(&hidden)
+/// The surroundings of a task, from which its checks are completed.
+struct TaskContext<'a> {
+    /// The lab without its tasks.
+    lab: &'a Lab,
+    lab_title: &'a Value,
+    /// The task in `lab.yaml`, with its templates.
+    written_task: &'a Value,
+    /// The text of the lab's page up to the end of the task.
+    page_text: Option<&'a Value>,
+    variants: &'a BTreeMap<String, Value>,
+    /// The variants that are masked unless a text shows them.
+    secret: &'a BTreeMap<String, Value>,
+    /// The CustomResourceDefinitions of the setups so far.
+    definitions: &'a [Value],
+}
+
+impl TaskContext<'_> {
+    fn complete_task(&self, task: &mut Task) {
+        let is_puzzle = self.lab.is_puzzle(task);
+        for (index, check) in task.checks.iter_mut().enumerate() {
+            check.hides_cause = is_puzzle;
+            self.complete_check(check, &self.written_task["checks"][index]);
+        }
+        task.link_aliases();
+        let secrets = Secrets::of(&self.written_task["mayChange"], &self.undisclosed(&[]));
+        if let Some(rule) = task.rule_of_changes(secrets) {
+            task.rule = Some(rule.title.clone());
+            // A handout states the rule, but has no checks.
+            if self.lab.exam.is_none() {
+                task.add_rule(rule);
+            }
+        }
+    }
+
+    fn complete_check(&self, check: &mut Check, written: &Value) {
+        let hidden = self.undisclosed(&[&written["title"], &written["trial"]["does"]]);
+        check.secrets = Secrets::of(written, &hidden);
+        check.add_titles(&as_shown(written, self.variants, &hidden));
+        check.complete(match self.lab.api_version {
+            ApiVersion::V1 => Settling::OutcomesAndPods,
+            ApiVersion::V1Alpha1 => Settling::Outcomes,
+        });
+        let Some(trial) = check.trial.as_mut().filter(|trial| trial.program.is_some()) else { return };
+        inputs::inherit(trial, self.definitions);
+        let written_trial = WrittenTrial {
+            check: written.clone(),
+            inputs: self.lab.inputs.clone(),
+            combine: trial.combine.clone(),
+            variants: self.variants.clone(),
+            definitions: self.definitions.to_vec(),
+        };
+        if let Some(with_inputs) = written_trial.into_trial() {
+            *trial = with_inputs;
+        }
+    }
+
+    /// Returns the templates of the secret variants that neither the titles, the page nor `check_texts` show. A text that
+    /// shows a variant in one form discloses its other forms.
+    fn undisclosed(&self, check_texts: &[&Value]) -> BTreeMap<String, Value> {
+        let mut texts = vec![self.lab_title, &self.written_task["title"]];
+        texts.extend(self.page_text);
+        texts.extend(check_texts);
+        let mut hidden = self.secret.clone();
+        hidden.retain(|name, _| !texts.iter().any(|text| uses_variant(text, name)));
+        template_values(&hidden)
+    }
 }
 
 /// Fills the variants into a check, and a mask in place of those that are `hidden`.

@@ -34,7 +34,7 @@ pub fn load_drills(files: &dyn Files) -> Result<Option<Drills>, Vec<Diagnostic>>
     for application in applications.iter().filter(|name| has_causes(files, &folder_of(name))) {
         match load_catalogue(files, application) {
             Ok(catalogue) => drills.catalogues.push(catalogue),
-            Err(of_catalogue) => problems.extend(of_catalogue),
+            Err(catalogue_problems) => problems.extend(catalogue_problems),
         }
     }
     if !problems.is_empty() {
@@ -48,27 +48,28 @@ pub fn load_drills(files: &dyn Files) -> Result<Option<Drills>, Vec<Diagnostic>>
     Ok(Some(drills))
 }
 
+/// Loads the lab, the README and the causes of one application.
 fn load_catalogue(files: &dyn Files, application: &str) -> Result<Catalogue, Vec<Diagnostic>> {
     let folder = folder_of(application);
     let path = join(&folder, "lab.yaml");
-    let (loaded, of_parts) = read_lab(files, &folder)?;
+    let (loaded, part_problems) = read_lab(files, &folder)?;
     let (lab, mut problems) = with_manifests(files, &folder, &loaded);
-    problems.extend(of_parts);
+    problems.extend(part_problems);
     // Each drill replaces the name of the lab, so it need not be that of the folder.
     problems.extend(references::check_lab(&loaded, &lab, &loaded.typed.metadata.name));
     if loaded.typed.tasks.len() > 1 {
         let message = text!("the lab of the drills must have one task");
         problems.push(Diagnostic::of_file(&path, message));
     }
-    let (readme, of_readme) = readme::load(files, &folder, &loaded.typed);
-    problems.extend(of_readme);
+    let (readme, readme_problems) = readme::load(files, &folder, &loaded.typed);
+    problems.extend(readme_problems);
     let mut causes = BTreeMap::new();
     for (name, file) in cause_files(files, &folder) {
         match load_cause(files, &folder, &file, &loaded.typed) {
             Ok(cause) => {
                 causes.insert(name, cause);
             }
-            Err(of_cause) => problems.extend(of_cause),
+            Err(cause_problems) => problems.extend(cause_problems),
         }
     }
     let application = application.to_owned();
@@ -80,6 +81,7 @@ fn load_catalogue(files: &dyn Files, application: &str) -> Result<Catalogue, Vec
     }
 }
 
+/// Loads `drills/exam.yaml`, if it exists. `topics` are those that the causes have.
 fn load_exam(files: &dyn Files, topics: &[&str]) -> Result<Option<DrillExam>, Vec<Diagnostic>> {
     let path = join(FOLDER, "exam.yaml");
     if is_absent(files, &path) {
@@ -132,6 +134,7 @@ pub(super) fn reviewed_folder(files: &dyn Files, name: &str) -> Option<String> {
     (has_lab(&folder) && !has_lab(name)).then_some(folder)
 }
 
+/// Whether a name such as `drill-42` is that of a drill, and not of a lab's folder.
 pub(super) fn is_drill(files: &dyn Files, folder: &str) -> bool {
     parse_name(folder).is_some_and(|(application, _)| has_causes(files, &folder_of(application)))
         && is_absent(files, &join(folder, "lab.yaml"))

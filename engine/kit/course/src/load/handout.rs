@@ -1,6 +1,7 @@
 //! Derives the `lab.yaml` of an exam handout from a lab.
 
-use serde_json::json;
+use labkit_api::json::list;
+use serde_json::{Value, json};
 
 use super::LabFolder;
 use super::edits::{items, remove};
@@ -12,39 +13,25 @@ impl LabFolder {
     /// in the JSON subset of YAML, in which no value depends on the YAML version.
     pub fn exam_handout(&self, minutes: u32) -> String {
         let mut lab = self.document.clone();
-        let mut exam = Exam {
-            lab_version: self.version(),
-            points: self.lab.points_max(),
-            questions: Vec::new(),
-            records_all_requests: self.lab.checks().any(|check| check.expects_messages()),
-            practice: None,
-        };
-        let mut forms = Vec::new();
-        for (task, written) in self.lab.tasks.iter().zip(items(&mut lab, "tasks")) {
-            // The titles and forms are read from the file, because they may contain variants.
-            let questions = items(written, "checks").filter(|check| check["answer"].is_object());
-            for (answer, written) in task.answer_checks().zip(questions) {
-                let title = serde_json::from_value(written["title"].take()).expect("the lab is valid");
-                if !exam.questions.iter().any(|asked| asked.task == task.id && asked.id == answer.id) {
-                    exam.questions.push(ExamQuestion {
-                        task: task.id.clone(),
-                        id: answer.id.clone(),
-                        title,
-                        form: None,
-                        any_order: answer.form.is_some() && answer.ignores_order(),
-                    });
-                    forms.push(written["answer"]["form"].take());
-                }
-            }
-            remove(Some(written), &["checks", "needs", "endsWith", "hints", "explanation"]);
+        let questions = self.exam_questions();
+        for task in items(&mut lab, "tasks") {
+            remove(Some(task), &["checks", "needs", "endsWith", "hints", "explanation"]);
         }
         // The student performs these steps now, so they are a part of the solution.
         remove(lab.get_mut("submission"), &["earlier", "continues"]);
         // The handout includes the files themselves.
         remove_from_embedded(&mut lab, "manifest");
         lab["minutes"] = json!(minutes);
-        lab["exam"] = json!(exam);
-        for (question, mut form) in items(&mut lab["exam"], "questions").zip(forms) {
+        lab["exam"] = json!(Exam {
+            lab_version: self.version(),
+            points: self.lab.points_max(),
+            questions: questions.iter().map(|written| written.question.clone()).collect(),
+            records_all_requests: self.lab.checks().any(|check| check.expects_messages()),
+            practice: None,
+        });
+        for (question, WrittenQuestion { mut form, .. }) in
+            items(&mut lab["exam"], "questions").zip(questions)
+        {
             // Authors tend to give other names only to the correct option.
             remove(Some(&mut form), &["aliases"]);
             if !form.is_null() {
@@ -53,4 +40,37 @@ impl LabFolder {
         }
         format!("{lab:#}\n")
     }
+
+    /// Returns each question of each task once. Titles and forms come from the file, because they may contain variants.
+    fn exam_questions(&self) -> Vec<WrittenQuestion> {
+        let mut questions: Vec<WrittenQuestion> = Vec::new();
+        for (task, written_task) in self.lab.tasks.iter().zip(list(&self.document, "tasks")) {
+            let written_checks =
+                list(written_task, "checks").iter().filter(|check| check["answer"].is_object());
+            for (answer, written_check) in task.answer_checks().zip(written_checks) {
+                if questions
+                    .iter()
+                    .any(|asked| asked.question.task == task.id && asked.question.id == answer.id)
+                {
+                    continue;
+                }
+                let question = ExamQuestion {
+                    task: task.id.clone(),
+                    id: answer.id.clone(),
+                    title: serde_json::from_value(written_check["title"].clone()).expect("the lab is valid"),
+                    form: None,
+                    any_order: answer.form.is_some() && answer.ignores_order(),
+                };
+                questions.push(WrittenQuestion { question, form: written_check["answer"]["form"].clone() });
+            }
+        }
+        questions
+    }
+}
+
+/// A question with its form as `lab.yaml` has it. With templates in it, the form may not fit its Rust type.
+struct WrittenQuestion {
+    question: ExamQuestion,
+    /// Null if the question has none.
+    form: Value,
 }

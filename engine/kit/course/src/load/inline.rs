@@ -1,5 +1,7 @@
 //! Replaces the file names in steps by the content of the files. After loading, the folder is no longer needed.
 
+use std::ops::ControlFlow;
+
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_notation::document::{Document, PROBLEMS_MAX, Part, decode, parse_manifest};
 use labkit_notation::manifests::{Manifests, OBJECTS_MAX};
@@ -25,41 +27,112 @@ pub(super) fn embed_files<T>(
 ) -> (Value, Vec<Diagnostic>) {
     let document = &loaded.document;
     let mut value = loaded.value.clone();
-    let mut problems = scripts::embed(files, folder, document, &mut value);
-    let mut objects = 0;
-    for pointer in check_pointers(&value).iter().map(|check| format!("{check}/matches")) {
-        if let Some(manifest) = value.pointer_mut(&pointer) {
-            objects += embed_file(files, folder, document, &pointer, manifest, &mut problems);
-        }
-    }
-    for list in step_lists(&value) {
-        let steps = value.pointer_mut(&list).and_then(Value::as_array_mut);
-        for (index, step) in steps.into_iter().flatten().enumerate() {
-            if let Some(program) = step.get_mut("program") {
-                let pointer = format!("{list}/{index}/program");
-                if let Err(of_edits) = program_edits::embed(originals, document, &pointer, program) {
-                    problems.extend(of_edits);
-                }
-                if let Err(message) = embed_source(files, folder, program) {
-                    problems.push(document.problem(&format!("{pointer}/file"), Part::Value, message));
-                }
-            }
-            for verb in Step::VERBS.iter().filter(|verb| **verb != "script") {
-                let pointer = format!("{list}/{index}/{verb}");
-                if let Some(value) = step.get_mut(verb).filter(|value| is_manifest(value)) {
-                    objects += embed_file(files, folder, document, &pointer, value, &mut problems);
-                }
-                if objects > OBJECTS_MAX {
-                    let message = text!("the manifests contain more than {OBJECTS_MAX} objects in total");
-                    problems.push(document.problem(&pointer, Part::Key, message));
-                }
-                if objects > OBJECTS_MAX || problems.len() >= PROBLEMS_MAX {
-                    return (value, problems);
-                }
+    let problems = scripts::embed(files, folder, document, &mut value);
+    let mut embedder = Embedder { files, folder, originals, document, object_count: 0, problems };
+    embedder.embed_in_checks(&mut value);
+    embedder.embed_in_steps(&mut value);
+    (value, embedder.problems)
+}
+
+/// Reads the files that one document refers to.
+struct Embedder<'a> {
+    files: &'a dyn Files,
+    folder: &'a str,
+    originals: Option<Originals<'a>>,
+    document: &'a Document,
+    /// The number of objects in all manifests so far.
+    object_count: usize,
+    problems: Vec<Diagnostic>,
+}
+
+impl Embedder<'_> {
+    fn embed_in_checks(&mut self, content: &mut Value) {
+        for check in check_pointers(content) {
+            let pointer = format!("{check}/matches");
+            if let Some(verb) = content.pointer_mut(&pointer) {
+                self.embed_manifest(&pointer, verb);
             }
         }
     }
-    (value, problems)
+
+    /// Stops early once there are too many objects or problems.
+    fn embed_in_steps(&mut self, content: &mut Value) {
+        for list in step_lists(content) {
+            let steps = content.pointer_mut(&list).and_then(Value::as_array_mut);
+            for (index, step) in steps.into_iter().flatten().enumerate() {
+                if self.embed_in_step(&format!("{list}/{index}"), step).is_break() {
+                    return;
+                }
+            }
+        }
+    }
+
+    fn embed_in_step(&mut self, at: &str, step: &mut Value) -> ControlFlow<()> {
+        if let Some(program) = step.get_mut("program") {
+            self.embed_program(&format!("{at}/program"), program);
+        }
+        for name in Step::VERBS.iter().filter(|name| **name != "script") {
+            let pointer = format!("{at}/{name}");
+            if let Some(verb) = step.get_mut(name).filter(|verb| is_manifest(verb)) {
+                self.embed_manifest(&pointer, verb);
+            }
+            if self.object_count > OBJECTS_MAX {
+                let message = text!("the manifests contain more than {OBJECTS_MAX} objects in total");
+                self.problems.push(self.document.problem(&pointer, Part::Key, message));
+                return ControlFlow::Break(());
+            }
+            if self.problems.len() >= PROBLEMS_MAX {
+                return ControlFlow::Break(());
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    fn embed_program(&mut self, at: &str, program: &mut Value) {
+        if let Err(problems) = program_edits::embed(self.originals, self.document, at, program) {
+            self.problems.extend(problems);
+        }
+        if let Err(message) = embed_source(self.files, self.folder, program) {
+            self.problems.push(self.document.problem(&format!("{at}/file"), Part::Value, message));
+        }
+    }
+
+    /// Adds the objects of a verb's `file` as its `manifest`, and validates and counts them.
+    fn embed_manifest(&mut self, at: &str, verb: &mut Value) {
+        let file = verb["file"].as_str().map(str::to_owned);
+        let pointer = if file.is_some() { format!("{at}/file") } else { format!("{at}/manifest") };
+        if let Some(file) = file {
+            let objects = if self.is_folder(&file) {
+                verb["force"] = Value::Bool(true);
+                objects_in_folder(self.files, self.folder, &file)
+            } else {
+                self.objects_in_file(&pointer, &file)
+            };
+            match objects {
+                Ok(objects) if objects.len() > OBJECTS_MAX => {
+                    self.object_count += objects.len();
+                    return;
+                }
+                Ok(objects) => verb["manifest"] = Value::Array(objects),
+                Err(problem) => return self.problems.push(problem),
+            }
+        }
+        match count_objects(verb) {
+            Ok(count) => self.object_count += count,
+            Err(message) => self.problems.push(self.document.problem(&pointer, Part::Value, message)),
+        }
+    }
+
+    fn is_folder(&self, path: &str) -> bool {
+        let is_plain_path = !path.split('/').any(|part| matches!(part, "" | "." | ".."));
+        is_plain_path && !self.files.list(&join(self.folder, path)).is_empty()
+    }
+
+    fn objects_in_file(&self, pointer: &str, file: &str) -> Result<Vec<Value>, Diagnostic> {
+        let bytes = read_within(self.files, self.folder, file)
+            .map_err(|message| self.document.problem(pointer, Part::Value, message))?;
+        parse_objects(&join(self.folder, file), &bytes)
+    }
 }
 
 /// Replaces the `file` of a `program` step by its `source`.
@@ -98,51 +171,19 @@ fn is_manifest(value: &Value) -> bool {
     ["file", "manifest"].iter().any(|field| value.get(field).is_some())
 }
 
-/// Replaces the file name of a step by the file's objects. Returns the number of objects.
-fn embed_file(
-    files: &dyn Files,
-    folder: &str,
-    document: &Document,
-    pointer: &str,
-    step: &mut Value,
-    problems: &mut Vec<Diagnostic>,
-) -> usize {
-    let mut at = format!("{pointer}/manifest");
-    if let Some(file) = step["file"].as_str().map(str::to_owned) {
-        at = format!("{pointer}/file");
-        let is_folder = !file.split('/').any(|part| matches!(part, "" | "." | ".."))
-            && !files.list(&join(folder, &file)).is_empty();
-        let objects = if is_folder {
-            step["force"] = Value::Bool(true);
-            objects_in_folder(files, folder, &file)
-        } else {
-            let read = read_within(files, folder, &file)
-                .map_err(|message| document.problem(&at, Part::Value, message));
-            read.and_then(|bytes| parse_objects(&join(folder, &file), &bytes))
-        };
-        match objects {
-            Ok(objects) if objects.len() > OBJECTS_MAX => return objects.len(),
-            Ok(objects) => step["manifest"] = Value::Array(objects),
-            Err(problem) => {
-                problems.push(problem);
-                return 0;
-            }
-        }
-    }
-    let mut refuse = |at: &str, message: Text| {
-        problems.push(document.problem(at, Part::Value, message));
-        0
-    };
-    if step.to_string().contains("${") {
+/// Validates the manifest of a verb, and returns the number of its objects.
+fn count_objects(verb: &Value) -> Result<usize, Text> {
+    if verb.to_string().contains("${") {
         // A manifest with templates is validated later, when they are filled in.
-        return 1;
+        return Ok(1);
     }
-    let manifest: Result<Manifest, _> = serde_json::from_value(step.clone());
-    match manifest.map_err(|error| Text::plain(error.to_string())).and_then(|manifest| manifest.items()) {
-        Ok(items) if items.is_empty() => refuse(&at, text!("the manifest contains no objects")),
-        Ok(items) => items.len(),
-        Err(error) => refuse(&at, error),
+    let manifest: Manifest =
+        serde_json::from_value(verb.clone()).map_err(|error| Text::plain(error.to_string()))?;
+    let objects = manifest.items()?;
+    if objects.is_empty() {
+        return Err(text!("the manifest contains no objects"));
     }
+    Ok(objects.len())
 }
 
 /// Reads a folder as homework is read. It has no templates.

@@ -1,4 +1,4 @@
-//! Completes the trial of a program: it gets the lab's definitions, and a way to fill in the inputs of each seed.
+//! CustomResourceDefinitions, and gets a function that fills in other `inputs` for each of its runs.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -89,6 +89,7 @@ impl WrittenTrial {
         inputs
     }
 
+    /// Builds the trial with the inputs of one run.
     fn draw(&self, case: &Case) -> TrialCheck {
         let mut written = self.check.clone();
         let inputs = self.inputs_of(case);
@@ -113,6 +114,7 @@ impl WrittenTrial {
     }
 }
 
+/// Returns the sentence that states the inputs of a run.
 fn describe(inputs: &BTreeMap<String, Value>, seed: u64) -> Text {
     let of_input = |(name, value): (&String, &Value)| {
         let value = value.to_string();

@@ -1,4 +1,4 @@
-//! Adapts a lab to the instructions of its tasks: advice must not show the commands that they fold away.
+//! the page shows for each task.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::lab::Lab;
 use crate::page::{Block, Directive, Kind, Page, Reader, by_task, up_to_next_section};
 
 /// Commands that only look or wait. They are no secret if a folded block has others, too.
-const ACCOMPANYING: [&str; 3] = ["kubectl get ", "labkit check", "labkit clock "];
+const READ_ONLY_COMMANDS: [&str; 3] = ["kubectl get ", "labkit check", "labkit clock "];
 
 /// Replaces advice that shows a folded command by a reference to `labkit hint`, which then gives it.
 pub(super) fn with_folded_advice(mut lab: Lab, readme: &str) -> Lab {
@@ -31,7 +31,7 @@ pub(super) fn with_folded_advice(mut lab: Lab, readme: &str) -> Lab {
     lab
 }
 
-/// Returns for each task what the page has shown a student by then, with its templates.
+/// Returns, by task id, the text of the page up to the end of that task. Templates are not filled in.
 pub(super) fn printed_texts(readme: &str) -> BTreeMap<String, Value> {
     let page = Page::parse(readme);
     let blocks = page.blocks_for(Reader::Terminal { commands: false });
@@ -79,10 +79,10 @@ fn commands(code: &str) -> Vec<String> {
     let all = code.split(['\n', '|', '&', ';']).map(|command| command.trim().trim_start_matches("$ "));
     // A command that reads a manifest from its input gives nothing away.
     let all = all.filter(|command| !command.ends_with(" -") && words(command).len() > 1);
-    let (accompanying, others): (Vec<String>, Vec<String>) = all
+    let (read_only, others): (Vec<String>, Vec<String>) = all
         .map(str::to_owned)
-        .partition(|command| ACCOMPANYING.iter().any(|start| command.starts_with(*start)));
-    if others.is_empty() { accompanying } else { others }
+        .partition(|command| READ_ONLY_COMMANDS.iter().any(|start| command.starts_with(*start)));
+    if others.is_empty() { read_only } else { others }
 }
 
 /// Whether a text contains a command in any language, with whatever flags and quotes.

@@ -167,9 +167,9 @@ impl LabFolder {
     pub fn edited_lab(&self, edit: impl FnOnce(&mut Value)) -> Option<Lab> {
         let mut document = self.document.clone();
         edit(&mut document);
-        let low = variants::samples(&self.lab.variants).remove(0);
-        let lab: Lab = serde_json::from_value(with_variants(&document, &low)).ok()?;
-        Some(lab.completed(&document, &low, &low, &self.readme))
+        let first_sample = variants::samples(&self.lab.variants).remove(0);
+        let lab: Lab = serde_json::from_value(with_variants(&document, &first_sample)).ok()?;
+        Some(lab.completed(&document, &first_sample, &first_sample, &self.readme))
     }
 
     /// The lab for the book, which turns the mentions of other labs into links.
@@ -241,7 +241,7 @@ impl LabFolder {
         version_of(self.document.clone())
     }
 
-    /// The lab without setup and faults: an empty cluster.
+    /// Returns the lab without its setups and faults, so that it starts with an empty cluster.
     pub fn without_setup(&self) -> LabFolder {
         let mut bare = self.clone();
         bare.lab.setup.clear();

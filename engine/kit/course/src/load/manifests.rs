@@ -45,50 +45,40 @@ impl Homework {
         lab.cluster.api_server.is_some() && may_write
     }
 
-    /// Returns `None` if the lab takes no manifests, or if the files contain nothing like one. If several files define an
-    /// object, the last one counts.
+    /// Converts manifests to a submission. If several files define an object, the last one counts.
+    ///
+    /// Returns `None` if the lab takes no manifests, or if the files contain nothing like one.
     pub fn of(lab: &Lab, files: &[ManifestFile]) -> Option<Homework> {
         if !Homework::is_taken_by(lab) {
             return None;
         }
-        let mut by_folder: BTreeMap<Option<usize>, Vec<ManifestFile>> = BTreeMap::new();
+        let mut files_by_task: BTreeMap<Option<usize>, Vec<ManifestFile>> = BTreeMap::new();
         for file in files {
-            by_folder.entry(task_of_folder(lab, &file.path)).or_default().push(file.clone());
+            files_by_task.entry(task_of_folder(lab, &file.path)).or_default().push(file.clone());
         }
         let mut homework = Homework::empty(lab);
-        let mut steps = vec![Vec::new(); lab.tasks.len()];
-        for (task, part) in by_folder {
+        let mut steps_by_task = vec![Vec::new(); lab.tasks.len()];
+        for (task, part) in files_by_task {
             // The overlay of a task counts there, even if that of a later task builds on it.
             let users = if task.is_some() { &part } else { files };
             let Manifests { objects, problems, notes, .. } = Manifests::read_part(&part, users, files);
             homework.problems.extend(problems);
             homework.notes.extend(notes);
             for object in objects {
-                let tasks = match task {
-                    Some(task) => vec![task],
-                    None => tasks_of_object(lab, &object.value),
-                };
-                match step(object) {
-                    Ok(step) => {
-                        for task in tasks {
-                            steps[task].push(step.clone());
-                        }
-                    }
-                    Err(note) => homework.notes.push(note),
+                if let Err(note) = add_steps(lab, task, object, &mut steps_by_task) {
+                    homework.notes.push(note);
                 }
             }
         }
-        for (task, steps) in lab.tasks.iter().zip(steps) {
-            let steps = steps.into_iter().map(|step| Step { task: Some(task.id.clone()), ..step });
-            homework.submission.steps.extend(steps);
-        }
-        create_undefined_namespaces(&mut homework.submission.steps);
+        let mut steps = steps_by_task.concat();
+        create_undefined_namespaces(&mut steps);
         if lab.cluster.preset == Some(Preset::Local) {
-            pause_after_volumes(&mut homework.submission.steps);
+            pause_after_volumes(&mut steps);
         }
-        let has_any = !homework.submission.steps.is_empty() || !homework.problems.is_empty();
-        let looks_like_one = files.iter().any(mentions_api_version) && !homework.notes.is_empty();
-        (has_any || looks_like_one).then_some(homework)
+        let has_manifests = !steps.is_empty() || !homework.problems.is_empty();
+        let has_unusable_manifests = !homework.notes.is_empty() && files.iter().any(mentions_api_version);
+        homework.submission.steps = steps;
+        (has_manifests || has_unusable_manifests).then_some(homework)
     }
 
     /// Like [`Homework::of`], for one of the lab's own solutions. Of its templates, only variants are filled in.
@@ -108,7 +98,26 @@ fn mentions_api_version(file: &ManifestFile) -> bool {
     text.lines().any(|line| line.starts_with("apiVersion") && !line.contains("labkit.dev"))
 }
 
-fn step(FoundObject { value, origin }: FoundObject) -> Result<Step, Text> {
+/// Adds a step that applies an object to each task that needs it. `folder_task` is the task whose folder has the file.
+fn add_steps(
+    lab: &Lab,
+    folder_task: Option<usize>,
+    object: FoundObject,
+    steps_by_task: &mut [Vec<Step>],
+) -> Result<(), Text> {
+    let tasks = match folder_task {
+        Some(task) => vec![task],
+        None => tasks_of_object(lab, &object.value),
+    };
+    let step = apply_step(object)?;
+    for task in tasks {
+        steps_by_task[task].push(Step { task: Some(lab.tasks[task].id.clone()), ..step.clone() });
+    }
+    Ok(())
+}
+
+/// Returns the step that applies an object, or a note on why it is no valid object.
+fn apply_step(FoundObject { value, origin }: FoundObject) -> Result<Step, Text> {
     let manifest = Manifest {
         file: Some(origin.file.clone()),
         manifest: Some(Value::Array(vec![value.clone()])),
@@ -123,8 +132,8 @@ fn step(FoundObject { value, origin }: FoundObject) -> Result<Step, Text> {
     Ok(Step { apply: Some(Apply(Manifest { manifest: Some(value), ..manifest })), ..Step::default() })
 }
 
-/// A namespace that no manifest defines is usually created by a script or by hand, or its manifest is broken. Without it,
-/// every object in it would be refused.
+/// Lets each step create its object's namespace if no manifest defines it. Students often create one by hand or with a
+/// script, and without it every object in it would be refused.
 fn create_undefined_namespaces(steps: &mut [Step]) {
     let mut defined = BTreeSet::from([String::new(), "default".to_owned()]);
     for Apply(manifest) in steps.iter_mut().filter_map(|step| step.apply.as_mut()) {
@@ -136,8 +145,8 @@ fn create_undefined_namespaces(steps: &mut [Step]) {
     }
 }
 
-/// A claim that arrives before its volume is Available gets a new one from the default class. Between two commands, there
-/// is enough time for that.
+/// Inserts a pause after the last PersistentVolume, as there would be between two commands. A claim that arrives before
+/// its volume is Available would get a new one from the default class.
 fn pause_after_volumes(steps: &mut Vec<Step>) {
     let is_volume = |step: &Step| {
         step.found_object().is_some_and(|(object, _)| ObjectRef::of(object).kind == "PersistentVolume")
@@ -148,14 +157,16 @@ fn pause_after_volumes(steps: &mut Vec<Step>) {
     }
 }
 
-/// A folder that has the id of a task holds the work for that task.
+/// Returns the index of the task whose id is the name of a folder in the path.
 fn task_of_folder(lab: &Lab, path: &str) -> Option<usize> {
     let mut folders = path.rsplit('/').skip(1);
     folders.find_map(|folder| lab.tasks.iter().position(|task| task.id == folder))
 }
 
-/// An object is applied in the tasks whose `mayChange` names it. Any other one is applied in the first task, and again
-/// after each setup, which may have brought its namespace or changed it.
+/// Returns the indexes of the tasks in which an object is applied: those whose `mayChange` names it.
+///
+/// Any other object is applied in the first task, and again after each setup, which may have brought its namespace or
+/// changed it.
 fn tasks_of_object(lab: &Lab, object: &Value) -> Vec<usize> {
     let names_object = |task: &Task| {
         let mut changeable = task.may_change.iter().flatten();

@@ -180,7 +180,7 @@ fn load_labs_with<L>(
             }
             match load(&entry.lab) {
                 Ok(lab) => labs.push(lab),
-                Err(of_lab) => problems.extend(of_lab),
+                Err(lab_problems) => problems.extend(lab_problems),
             }
         }
     }
@@ -244,13 +244,13 @@ pub fn load_lab(files: &dyn Files, folder: &str) -> Result<LabFolder, Vec<Diagno
     if let Some(question) = drills::review_files(files, folder) {
         return load_lab(&question, folder);
     }
-    let (loaded, of_parts) = read_lab(files, folder)?;
-    let (mut document, of_files) = inline::embed_files(files, folder, None, &loaded);
+    let (loaded, part_problems) = read_lab(files, folder)?;
+    let (mut document, file_problems) = inline::embed_files(files, folder, None, &loaded);
     let mut problems = references::check_lab(&loaded, &document, folder);
-    problems.extend(of_files);
-    let (readme, of_readme) = readme::load(files, folder, &loaded.typed);
-    problems.extend(of_readme);
-    problems.extend(of_parts);
+    problems.extend(file_problems);
+    let (readme, readme_problems) = readme::load(files, folder, &loaded.typed);
+    problems.extend(readme_problems);
+    problems.extend(part_problems);
     let skeletons = programs::skeletons(files, folder, &loaded, &mut problems);
     let command_files = programs::command_files(files, folder, &loaded, &mut problems);
     let first_sample = variants::samples(&loaded.typed.variants).remove(0);
@@ -300,18 +300,18 @@ fn read_first_sample(
 /// Reads lab.yaml with every sample of its variants, so that a later draw cannot fail. Also returns the problems of
 /// the parts that could not be merged.
 fn read_lab(files: &dyn Files, folder: &str) -> Result<(LoadedFile<Lab>, Vec<Diagnostic>), Vec<Diagnostic>> {
-    let mut of_parts = Vec::new();
+    let mut part_problems = Vec::new();
     let first = read_first_sample(files, folder, |lab| {
-        of_parts = parts::merge_texts_and_lock(files, folder, lab);
+        part_problems = parts::merge_texts_and_lock(files, folder, lab);
         resolve_mentions(lab);
     })?;
     if reader::is_validated(files, &join(folder, "lab.yaml"), FileKind::Lab) {
-        return Ok((first, of_parts));
+        return Ok((first, part_problems));
     }
     for sample in variants::samples(&variants::parse_valid(&first.value)).into_iter().skip(1) {
         reader::deserialize::<Lab>(&first.document, &first.value, Some(FileKind::Lab), &sample)?;
     }
-    Ok((first, of_parts))
+    Ok((first, part_problems))
 }
 
 /// Replaces each `{{lab 2.4}}` in the texts of a lab by its number.

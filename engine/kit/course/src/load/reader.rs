@@ -42,6 +42,21 @@ static LAB: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(sc
 static POLICY: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::policy));
 static SUBMISSION: LazyLock<SchemaValidator> = LazyLock::new(|| SchemaValidator::new(schema::submission));
 
+impl FileKind {
+    /// Validates a document. The schemas of files that a process reads only once are not kept.
+    fn violations(self, document: &Document, content: &Value) -> Vec<Diagnostic> {
+        match self {
+            FileKind::Cause => CAUSE.check(document, content),
+            FileKind::Course => COURSE.check(document, content),
+            FileKind::DrillExam => SchemaValidator::new(schema::drill_exam).check(document, content),
+            FileKind::Images => SchemaValidator::new(schema::images).check(document, content),
+            FileKind::Lab => LAB.check(document, content),
+            FileKind::Policy => POLICY.check(document, content),
+            FileKind::Submission => SUBMISSION.check(document, content),
+        }
+    }
+}
+
 /// Reads a file and fills in the given variant values.
 pub(super) fn read<T: DeserializeOwned>(
     files: &dyn Files,
@@ -62,14 +77,17 @@ pub(super) fn read_with<T: DeserializeOwned>(
     let bytes = files.read(path).map_err(|error| vec![Diagnostic::unreadable(path, &error)])?;
     let text = Document::text(path, &bytes).map_err(|problem| vec![problem])?;
     let schema = (!is_validated(files, path, kind)).then_some(kind);
-    let mut read = |text: &str| read_text(path, text, schema, &mut prepare);
-    let read = read(&text).or_else(|problems| match with_plain_spaces(&text) {
-        Some(plain) => read(&plain),
-        None => Err(problems),
-    });
-    read.map_err(|problems| problems.into_iter().map(add_quote_help).collect())
+    let mut loaded = read_text(path, &text, schema, &mut prepare);
+    if loaded.is_err()
+        && let Some(plain) = with_plain_spaces(&text)
+    {
+        loaded = read_text(path, &plain, schema, &mut prepare);
+    }
+    loaded.map_err(|problems| problems.into_iter().map(add_quote_help).collect())
 }
 
+/// Whether a file is known to be valid, so that its schema can be skipped.
+///
 /// A browser gets only labs that the book's build has validated, and compiling a schema would delay their start.
 pub(super) fn is_validated(files: &dyn Files, path: &str, kind: FileKind) -> bool {
     files.are_validated()
@@ -85,6 +103,7 @@ fn read_text<T: DeserializeOwned>(
     prepare: &mut impl FnMut(&Document, &mut Value) -> Result<BTreeMap<String, Value>, Vec<Diagnostic>>,
 ) -> Result<LoadedFile<T>, Vec<Diagnostic>> {
     let mut document = Document::parse(path, text)?;
+    // A check may write the fields of its `cel` next to it.
     let checks = scalars::check_pointers(&document.value());
     let paths: BTreeSet<Vec<&str>> = checks.iter().map(|pointer| without_indexes(pointer)).collect();
     for path in paths {
@@ -107,20 +126,13 @@ pub(super) fn deserialize<T: DeserializeOwned>(
     schema: Option<FileKind>,
     variants: &BTreeMap<String, Value>,
 ) -> Result<T, Vec<Diagnostic>> {
-    let mut drawn = value.clone();
-    aliases::fill_in_samples(&mut drawn);
-    template::substitute(&mut drawn, &template_values(variants), Pass::First);
-    let problems = schema.map_or_else(Vec::new, |kind| match kind {
-        FileKind::Cause => CAUSE.check(document, &drawn),
-        FileKind::Course => COURSE.check(document, &drawn),
-        FileKind::DrillExam => SchemaValidator::new(schema::drill_exam).check(document, &drawn),
-        FileKind::Images => SchemaValidator::new(schema::images).check(document, &drawn),
-        FileKind::Lab => LAB.check(document, &drawn),
-        FileKind::Policy => POLICY.check(document, &drawn),
-        FileKind::Submission => SUBMISSION.check(document, &drawn),
-    });
+    let mut content = value.clone();
+    aliases::fill_in_samples(&mut content);
+    template::substitute(&mut content, &template_values(variants), Pass::First);
+    let problems = schema.map_or_else(Vec::new, |kind| kind.violations(document, &content));
     if !problems.is_empty() {
         return Err(problems);
     }
-    serde_json::from_value(drawn).map_err(|error| vec![document.problem("", Part::Value, error.to_string())])
+    serde_json::from_value(content)
+        .map_err(|error| vec![document.problem("", Part::Value, error.to_string())])
 }

@@ -70,19 +70,19 @@ pub(super) fn load_translations(
     texts
 }
 
+/// Reports the invalid directives of a README, and the tasks that it lacks.
 fn check(path: &str, page: &Page<'_>, lab: &Lab) -> Vec<Diagnostic> {
     let source: Arc<str> = page.text.into();
     let mut mistakes = page.misplaced.clone();
-    let mut section = 0;
+    let mut heading_level = 0;
     let mut current_task = None;
     for block in &page.blocks {
         if let Kind::Heading { level, .. } = block.kind {
-            section = level;
+            heading_level = level;
         }
         current_task = block.task().or(current_task);
-        if let Err(message) = check_block(block, section, current_task, lab) {
-            let end = block.start + block.source.trim_end().len();
-            mistakes.push((end - block.source.trim().len()..end, message));
+        if let Err(message) = check_block(block, heading_level, current_task, lab) {
+            mistakes.push((block.trimmed_span(), message));
         }
     }
     mistakes.sort_by_key(|(span, _)| span.start);
@@ -100,8 +100,13 @@ fn check(path: &str, page: &Page<'_>, lab: &Lab) -> Vec<Diagnostic> {
     problems
 }
 
-/// `section` is the level of the last heading, and `current_task` the id of the last task that has begun.
-fn check_block(block: &Block<'_>, section: usize, current_task: Option<&str>, lab: &Lab) -> Result<(), Text> {
+/// `heading_level` is the level of the last heading, and `current_task` the id of the last task that has begun.
+fn check_block(
+    block: &Block<'_>,
+    heading_level: usize,
+    current_task: Option<&str>,
+    lab: &Lab,
+) -> Result<(), Text> {
     let directive = match &block.kind {
         Kind::Directive(directive) => *directive,
         Kind::Invalid(message) => return Err(message.clone()),
@@ -121,7 +126,7 @@ fn check_block(block: &Block<'_>, section: usize, current_task: Option<&str>, la
         Directive::Figure { name, lab: None, options }
         | Directive::Figure { name, lab: Some(options), options: "" } => check_selection(name, options, lab),
         Directive::Question(id) => check_question(id, current_task, lab),
-        Directive::Solution if section < 2 => {
+        Directive::Solution if heading_level < 2 => {
             Err(text!("the solution must be in its own section; add a `## ...` heading before it"))
         }
         Directive::Begin
@@ -149,6 +154,7 @@ fn check_question(id: &str, current_task: Option<&str>, lab: &Lab) -> Result<(),
     Err(text!("the question `{id}` belongs to the task `{task}`; move it there"))
 }
 
+/// Validates the options of a figure that shows messages of this lab.
 fn check_selection(directive: &str, options: &str, lab: &Lab) -> Result<(), Text> {
     let tasks: Vec<&str> = lab.tasks.iter().map(|task| task.id.as_str()).collect();
     let checks = lab.checks().filter(|check| !check.as_verb().patterns().is_empty());
@@ -163,19 +169,25 @@ fn check_selection(directive: &str, options: &str, lab: &Lab) -> Result<(), Text
 /// no network.
 fn broken_links(files: &dyn Files, folder: &str, path: &str, page: &Page<'_>) -> Vec<Diagnostic> {
     let source: Arc<str> = page.text.into();
-    let why = |link: &Link| {
-        if link.target.is_empty() {
-            return Some(text!("the link has no target"));
+    let mut problems = Vec::new();
+    for link in &page.links {
+        if let Some(message) = link_mistake(files, folder, link) {
+            problems.push(Diagnostic::new(path, &source, link.span.clone(), message));
         }
-        let file = within(folder, &link.file()?)?;
-        match files.read(&file) {
-            Ok(_) => None,
-            Err(error) if error.kind() == ErrorKind::NotFound => {
-                Some(text!("the link target {file} does not exist"))
-            }
-            Err(error) => Some(text!("the link target {file} cannot be read: {error}")),
+    }
+    problems
+}
+
+fn link_mistake(files: &dyn Files, folder: &str, link: &Link) -> Option<Text> {
+    if link.target.is_empty() {
+        return Some(text!("the link has no target"));
+    }
+    let file = within(folder, &link.file()?)?;
+    match files.read(&file) {
+        Ok(_) => None,
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            Some(text!("the link target {file} does not exist"))
         }
-    };
-    let dead = page.links.iter().filter_map(|link| Some((why(link)?, link.span.clone())));
-    dead.map(|(message, place)| Diagnostic::new(path, &source, place, message)).collect()
+        Err(error) => Some(text!("the link target {file} cannot be read: {error}")),
+    }
 }

@@ -24,7 +24,13 @@ use crate::drills::Cause;
 use crate::kubeadm;
 use crate::lab::{ApiVersion, Lab, SubmissionRules};
 use crate::submission::Submission;
-use crate::variants::is_template_of;
+use crate::variants::{Variant, is_template_of};
+
+/// The verb that is allowed in every submission.
+const ANSWER: &str = "answer";
+
+/// The name in `${n}`, which a step replaces by a running number.
+pub(super) const COUNTER: &str = "n";
 
 /// The purpose of some steps, which decides what they may contain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,6 +40,7 @@ pub(super) enum Role {
     Submission,
 }
 
+/// Reports duplicate sessions and labs, and invalid fields of entries.
 pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
     let mut problems = Vec::new();
     let mut seen = BTreeSet::new();
@@ -71,7 +78,7 @@ pub(super) fn check_course(loaded: &LoadedFile<Course>) -> Vec<Diagnostic> {
 /// Validates a lab. `with_files` is the document including the files that its steps refer to.
 pub(super) fn check_lab(loaded: &LoadedFile<Lab>, with_files: &Value, folder: &str) -> Vec<Diagnostic> {
     let lab = &loaded.typed;
-    let mut validator = validator(&loaded.document, with_files, lab, DocumentKind::Lab);
+    let mut validator = new_validator(&loaded.document, with_files, lab, DocumentKind::Lab);
     validate_lab(&mut validator, lab, with_files, folder);
     validator.problems
 }
@@ -83,7 +90,7 @@ pub(super) fn check_submission(
     lab: &Lab,
 ) -> Vec<Diagnostic> {
     let submission = &loaded.typed;
-    let mut validator = validator(&loaded.document, with_files, lab, DocumentKind::Submission);
+    let mut validator = new_validator(&loaded.document, with_files, lab, DocumentKind::Submission);
     if submission.lab != lab.metadata.name {
         let theirs = &submission.lab;
         let ours = &lab.metadata.name;
@@ -91,29 +98,18 @@ pub(super) fn check_submission(
     }
     validate_steps(&mut validator, "/steps", &submission.steps, lab, Role::Submission);
     for (index, run) in submission.earlier_runs().iter().enumerate() {
-        validate_steps(
-            &mut validator,
-            &format!("/played/earlierRuns/{index}/steps"),
-            &run.steps,
-            lab,
-            Role::Submission,
-        );
+        let pointer = format!("/played/earlierRuns/{index}/steps");
+        validate_steps(&mut validator, &pointer, &run.steps, lab, Role::Submission);
     }
     let answers = lab.answer_ids();
     for id in submission.answers.keys().filter(|id| !answers.contains(&id.as_str())) {
-        validator.report_unknown(
-            &format!("/answers/{}", escaped(id)),
-            Part::Key,
-            &text!("answer"),
-            id,
-            &answers,
-        );
+        let pointer = format!("/answers/{}", escaped(id));
+        validator.report_unknown(&pointer, Part::Key, &text!("answer"), id, &answers);
     }
-    let checks: Vec<String> = lab
-        .tasks
-        .iter()
-        .flat_map(|task| task.checks.iter().map(|check| format!("{}/{}", task.id, check.id)))
-        .collect();
+    let mut checks = Vec::new();
+    for task in &lab.tasks {
+        checks.extend(task.checks.iter().map(|check| format!("{}/{}", task.id, check.id)));
+    }
 
     for (index, id) in submission.expect.iter().flat_map(|expect| &expect.fails).enumerate() {
         validator.one_of(&format!("/expect/fails/{index}"), &text!("check"), id, &checks);
@@ -125,7 +121,7 @@ pub(super) fn check_submission(
 pub(super) fn check_cause(loaded: &LoadedFile<Cause>, with_files: &Value, lab: &Lab) -> Vec<Diagnostic> {
     let Cause { breaking, repair, right, wrong, .. } = &loaded.typed;
     let broken = Lab { setup: [&lab.setup[..], breaking].concat(), ..lab.clone() };
-    let mut validator = validator(&loaded.document, with_files, &broken, DocumentKind::Lab);
+    let mut validator = new_validator(&loaded.document, with_files, &broken, DocumentKind::Lab);
     validate_steps(&mut validator, "/break", breaking, lab, Role::Setup);
     validate_steps(&mut validator, "/repair", repair, lab, Role::Submission);
     for (field, named) in [("right", right), ("wrong", wrong)] {
@@ -144,7 +140,12 @@ pub(super) fn check_cause(loaded: &LoadedFile<Cause>, with_files: &Value, lab: &
 
 /// Creates a validator for a document, which is the lab itself or a submission. `with_files` is its content including
 /// the files that its steps refer to.
-fn validator<'a>(document: &'a Document, with_files: &Value, lab: &Lab, kind: DocumentKind) -> Validator<'a> {
+fn new_validator<'a>(
+    document: &'a Document,
+    with_files: &Value,
+    lab: &Lab,
+    kind: DocumentKind,
+) -> Validator<'a> {
     Validator::new(document, known_names(lab), &lab.cluster, custom_kinds(lab, with_files), kind)
 }
 
@@ -256,29 +257,38 @@ fn validate_submission_rules(validator: &mut Validator<'_>, lab: &Lab, value: &V
 }
 
 fn validate_variants(validator: &mut Validator<'_>, lab: &Lab) {
-    let variants = lab.variants.iter().map(|variant| ("variants", variant));
-    for (field, (name, variant)) in variants.chain(lab.inputs.iter().map(|input| ("inputs", input))) {
-        let pointer = format!("/{field}/{}", escaped(name));
-        if field == "inputs" && lab.variants.contains_key(name) {
+    for (name, variant) in &lab.variants {
+        validate_variant(validator, &format!("/variants/{}", escaped(name)), name, variant);
+    }
+    for (name, input) in &lab.inputs {
+        let pointer = format!("/inputs/{}", escaped(name));
+        if lab.variants.contains_key(name) {
             validator.report(&pointer, text!("duplicate `{name}`"));
         }
+        // Each seed tries one choice, and so does the undisturbed run.
         let most = GRADING_SEEDS + 1;
-        if field == "inputs" && variant.choice.as_ref().is_some_and(|choices| choices.len() as u64 > most) {
-            validator
-                .report(&pointer, text!("`{name}`: grading tries only {most} choices; use several inputs"));
+        if input.choice.as_ref().is_some_and(|choices| choices.len() as u64 > most) {
+            let message = text!("`{name}`: grading tries only {most} choices; use several inputs");
+            validator.report(&pointer, message);
         }
-        if variant.duration.is_some_and(|[low, high]| low > high)
-            || variant.integer.is_some_and(|[low, high]| low > high)
-            || variant.word.is_some_and(|[low, high]| low > high)
-        {
-            validator.report(&pointer, text!("`{name}`: the minimum is greater than the maximum"));
-        }
-        if VARIABLES.contains(&name.as_str()) || name == "n" {
-            validator.report(&pointer, text!("`{name}` is a reserved name; choose another one"));
-        }
+        validate_variant(validator, &pointer, name, input);
     }
 }
 
+/// Validates the range and the name of a variant or an input.
+fn validate_variant(validator: &mut Validator<'_>, pointer: &str, name: &str, variant: &Variant) {
+    if variant.duration.is_some_and(|[low, high]| low > high)
+        || variant.integer.is_some_and(|[low, high]| low > high)
+        || variant.word.is_some_and(|[low, high]| low > high)
+    {
+        validator.report(pointer, text!("`{name}`: the minimum is greater than the maximum"));
+    }
+    if VARIABLES.contains(&name) || name == COUNTER {
+        validator.report(pointer, text!("`{name}` is a reserved name; choose another one"));
+    }
+}
+
+/// Validates the inputs that each trial names in `combine`.
 fn validate_combinations(validator: &mut Validator<'_>, lab: &Lab) {
     for (task_index, task) in lab.tasks.iter().enumerate() {
         for (index, check) in task.checks.iter().enumerate() {
@@ -311,40 +321,56 @@ fn validate_templates(validator: &mut Validator<'_>, value: &Value, lab: &Lab) {
             validate_use_of_input(validator, pointer, name, lab);
         }
     }
-    // A check validates the expressions in its sentences.
-    found.retain(|(pointer, _)| match segments(pointer)[..] {
-        [.., "checks" | "all" | "any", _, "says", _] | [.., "program", "source"] => false,
-        [.., "checks" | "all" | "any", _, "says", _, field] => field == "when",
-        _ => true,
-    });
     for (pointer, expression) in found {
-        let in_setup = matches!(
-            segments(&pointer)[..],
-            [_, "setup", ..]
-                | [_, "tasks", _, "setup", ..]
-                | [_, "tasks", _, "checks", _, "trial", "setup" | "steps", ..]
-                | [_, "tasks", _, "checks", _, "when", ..]
-                | [_, "tasks", _, "checks", _, "all" | "any", _, "when", ..]
-        );
-        let is_variant = validator.names.variants.iter().any(|name| is_template_of(&expression, name));
-        let is_alias = aliases::is_template_of_alias(lab, &pointer, &expression);
-        if is_variant || is_alias || (expression == "n" && in_setup) {
+        if is_exempt_from_templates(&pointer) {
             continue;
         }
-        let problem = if in_setup {
-            validator.names.check_expression(&expression, &[], &[])
-        } else {
-            let variants: Vec<&str> = validator.names.variants.iter().map(String::as_str).collect();
-            let help = suggestion(&expression, variants.iter().copied());
-            Some(text!("unknown variant `{expression}`; {help}"))
-        };
-        if let Some(problem) = problem
+        if let Some(message) = template_mistake(validator, lab, &pointer, &expression)
             && validator.problems.len() < PROBLEMS_MAX
         {
-            let problem = validator.document.problem(&pointer, Part::Value, problem);
+            let problem = validator.document.problem(&pointer, Part::Value, message);
             validator.problems.push(with_escape_help(problem, &expression));
         }
     }
+}
+
+/// Returns the message for a template that uses a name which is unknown at its place.
+fn template_mistake(validator: &Validator<'_>, lab: &Lab, pointer: &str, expression: &str) -> Option<Text> {
+    let variants = &validator.names.variants;
+    if variants.iter().any(|name| is_template_of(expression, name))
+        || aliases::is_template_of_alias(lab, pointer, expression)
+    {
+        return None;
+    }
+    if !is_in_step(pointer) {
+        let help = suggestion(expression, variants.iter().map(String::as_str));
+        return Some(text!("unknown variant `{expression}`; {help}"));
+    }
+    if expression == COUNTER {
+        return None;
+    }
+    validator.names.check_expression(expression, &[], &[])
+}
+
+/// Whether a pointer leads to the source of a program, or to a sentence of a check, which the check validates itself.
+fn is_exempt_from_templates(pointer: &str) -> bool {
+    match segments(pointer)[..] {
+        [.., "checks" | "all" | "any", _, "says", _] | [.., "program", "source"] => true,
+        [.., "checks" | "all" | "any", _, "says", _, field] => field != "when",
+        _ => false,
+    }
+}
+
+/// Whether a pointer leads into a step that the lab runs, where templates can have CEL expressions.
+fn is_in_step(pointer: &str) -> bool {
+    matches!(
+        segments(pointer)[..],
+        [_, "setup", ..]
+            | [_, "tasks", _, "setup", ..]
+            | [_, "tasks", _, "checks", _, "trial", "setup" | "steps", ..]
+            | [_, "tasks", _, "checks", _, "when", ..]
+            | [_, "tasks", _, "checks", _, "all" | "any", _, "when", ..]
+    )
 }
 
 fn segments(pointer: &str) -> Vec<&str> {
@@ -431,6 +457,3 @@ fn validate_submission_step(validator: &mut Validator<'_>, at: &str, step: &Step
         validator.report_unknown(&format!("{at}/task"), Part::Value, &text!("task"), task, &tasks);
     }
 }
-
-/// Verb that is allowed in every submission.
-const ANSWER: &str = "answer";

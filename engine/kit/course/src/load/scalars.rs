@@ -43,7 +43,7 @@ pub(super) fn content(document: &Document) -> Value {
     value
 }
 
-/// `outer` is the kind in the `of` of the enclosing check.
+/// Reads the patterns and manifests in a check as kubectl would. `outer` is the kind in the `of` of the enclosing check.
 fn read_patterns(check: &mut Value, spellings: &Value, outer: Option<&'static GroupVersionKind>) {
     let inherited = check.get("of").map_or(outer, built_in_kind);
     for (verb, field) in [("resource", "object"), ("has", "fields")] {
@@ -72,8 +72,9 @@ fn read_patterns(check: &mut Value, spellings: &Value, outer: Option<&'static Gr
     }
 }
 
+/// Reads the patterns for a pod and its container in the verbs `runs` and `pods`.
 fn read_pod_traits(traits: &mut Value, spellings: &Value) {
-    let kind = built_in_kind(&json!("pods"));
+    let kind = built_in_kind(&Value::from("pods"));
     if let Some(fields) = traits.get_mut("fields") {
         read_fields_as_kubectl(kind, fields, &spellings["fields"]);
     }
@@ -155,6 +156,7 @@ fn items<'a>(
         .zip(spellings.pointer(pointer).and_then(Value::as_array).into_iter().flatten())
 }
 
+/// Reads the manifests and patches of a step as kubectl would, and keeps its answers and conditions as they are written.
 fn read_step(step: &mut Value, spellings: &Value) {
     if let Some(only) = step.get_mut("only") {
         keep_as_written(only, &spellings["only"]);
@@ -177,10 +179,13 @@ fn read_step(step: &mut Value, spellings: &Value) {
 /// Keeps the choices of each variant as they are written, unless the lab uses the variant as a fraction.
 fn read_choices(lab: &mut Value, spellings: &Value, field: &str) {
     let Some(variants) = spellings[field].as_object() else { return };
-    let mut uses = Vec::new();
-    expressions(lab, "", &mut uses);
-    uses.retain(|(pointer, _)| FRACTIONS.iter().any(|field| pointer.ends_with(field)));
-    for (name, spellings) in variants.iter().filter(|(name, _)| uses.iter().all(|(_, used)| used != *name)) {
+    let mut fraction_uses = Vec::new();
+    expressions(lab, "", &mut fraction_uses);
+    fraction_uses.retain(|(pointer, _)| FRACTIONS.iter().any(|field| pointer.ends_with(field)));
+    for (name, spellings) in variants {
+        if fraction_uses.iter().any(|(_, expression)| expression == name) {
+            continue;
+        }
         let variant = lab.get_mut(field).and_then(|variants| variants.get_mut(name));
         if let Some(choices) = variant.and_then(|variant| variant.get_mut("choice")) {
             keep_as_written(choices, &spellings["choice"]);

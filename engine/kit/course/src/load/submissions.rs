@@ -57,40 +57,48 @@ pub(super) struct CourseSubmissions {
 
 /// Loads start/, solution/, right/* and wrong/*. start/ is optional, and the copy for students has no others.
 pub(super) fn load_own(files: &dyn Files, folder: &str, lab: &Lab) -> CourseSubmissions {
-    let mut invalid = BTreeMap::new();
-    let mut load_valid = |name: &str| match load_one(files, folder, name, lab) {
-        Ok(submission) => Some(submission),
-        Err(problems) => {
-            invalid.insert(name.to_owned(), problems);
-            None
-        }
-    };
     let lacks = |name: &str| is_absent(files, &join(folder, &format!("{name}/submission.yaml")));
-    let is_students_copy = lacks("solution") && manifest_files(files, folder, "solution").is_empty();
-    let start = if lacks("start") { None } else { load_valid("start") };
-    let solution = if is_students_copy { None } else { load_valid("solution") };
-    let mut load_all = |kind: &str| {
-        let mut submissions = BTreeMap::new();
-        if is_students_copy {
-            return submissions;
+    let mut own = CourseSubmissions {
+        start: Submission::new(&lab.metadata.name),
+        solution: Submission::new(&lab.metadata.name),
+        is_students_copy: lacks("solution") && manifest_files(files, folder, "solution").is_empty(),
+        right: BTreeMap::new(),
+        wrong: BTreeMap::new(),
+        invalid: BTreeMap::new(),
+    };
+    let mut names = Vec::new();
+    if !lacks("start") {
+        names.push("start".to_owned());
+    }
+    if !own.is_students_copy {
+        names.push("solution".to_owned());
+        for group in ["right", "wrong"] {
+            names.extend(files.list(&join(folder, group)).iter().map(|name| format!("{group}/{name}")));
         }
-        for name in files.list(&join(folder, kind)) {
-            if let Some(submission) = load_valid(&format!("{kind}/{name}")) {
-                submissions.insert(without_ending(&name).to_owned(), submission);
+    }
+    for name in names {
+        match load_one(files, folder, &name, lab) {
+            Ok(submission) => own.insert(&name, submission),
+            Err(problems) => {
+                own.invalid.insert(name, problems);
             }
         }
-        submissions
-    };
-    let right = load_all("right");
-    let wrong = load_all("wrong");
-    let empty = || Submission::new(&lab.metadata.name);
-    CourseSubmissions {
-        start: start.unwrap_or_else(empty),
-        solution: solution.unwrap_or_else(empty),
-        is_students_copy,
-        right,
-        wrong,
-        invalid,
+    }
+    own
+}
+
+impl CourseSubmissions {
+    /// Stores a submission under its name: `start`, `solution`, `right/NAME` or `wrong/NAME`.
+    fn insert(&mut self, name: &str, submission: Submission) {
+        if let Some(file) = name.strip_prefix("right/") {
+            self.right.insert(without_ending(file).to_owned(), submission);
+        } else if let Some(file) = name.strip_prefix("wrong/") {
+            self.wrong.insert(without_ending(file).to_owned(), submission);
+        } else if name == "start" {
+            self.start = submission;
+        } else {
+            self.solution = submission;
+        }
     }
 }
 
@@ -121,6 +129,7 @@ fn load_manifests(
     Some(Err(problems))
 }
 
+/// Loads one of the lab's own submissions, from its submission.yaml or from its manifests.
 fn load_one(files: &dyn Files, folder: &str, name: &str, lab: &Lab) -> Result<Submission, Vec<Diagnostic>> {
     let has_file = files.list(&join(folder, name)).iter().any(|file| file == "submission.yaml");
     if !has_file && let Some(loaded) = load_manifests(files, folder, name, lab) {
@@ -186,6 +195,7 @@ fn script_problem(loaded: &LoadedFile<Submission>, author: Author) -> Option<Dia
     Some(loaded.document.problem("/script", Part::Key, problem))
 }
 
+/// Reports the expressions in an author's submission that do not compile or use unknown names.
 fn template_problems(loaded: &LoadedFile<Submission>, with_files: &Value, lab: &Lab) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     template::expressions(with_files, "", &mut found);
@@ -198,7 +208,7 @@ fn template_problems(loaded: &LoadedFile<Submission>, with_files: &Value, lab: &
         loaded.typed.steps.iter().filter_map(|step| Some(step.fault.as_ref()?.id.clone())).collect();
     let mut problems = Vec::new();
     for (pointer, expression) in found {
-        if expression != "n"
+        if expression != references::COUNTER
             && let Some(message) = names.check_expression(&expression, &[], &fault_ids)
         {
             let problem = loaded.document.problem(&pointer, Part::Value, message);

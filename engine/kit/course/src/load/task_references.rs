@@ -1,10 +1,11 @@
 //! Validates a task beyond its JSON schema: its faults, its hints, and how its checks are put together.
 
-use labkit_checks::{Check, Ground, Input, MAY_CHANGE, Task, Timing, TrialCheck};
+use labkit_checks::{Check, Ground, MAY_CHANGE, Task, Timing, TrialCheck};
 use labkit_notation::document::{Part, list_of};
 use labkit_run::{Validator, exclusive_fields};
 use labkit_text::text;
 
+use super::aliases::reads_present_state;
 use super::references::{Role, validate_steps, validate_unique};
 use crate::lab::Lab;
 
@@ -102,12 +103,12 @@ fn validate_after(validator: &mut Validator<'_>, at: &str, task: &Task, index: u
 
 /// Validates an entry of `needs` or `endsWith`.
 fn validate_condition(validator: &mut Validator<'_>, at: &str, condition: &Check, lab: &Lab) {
-    let reads_state = matches!(condition.as_verb().input(), Input::State | Input::Clock | Input::Containers);
-    let is_tried = condition.trial.is_some()
-        || condition.script.is_some()
-        || !condition.when.is_empty()
-        || has_tried_part(condition);
-    if !reads_state || is_tried || condition.answer.is_some() || condition.timing() != Timing::AtTheEnd {
+    let has_actions = has_own_actions(condition) || has_part_with_actions(condition);
+    if !reads_present_state(condition)
+        || has_actions
+        || condition.answer.is_some()
+        || condition.timing() != Timing::AtTheEnd
+    {
         validator.report(at, text!("this condition must be about the present state of the cluster"));
     }
     if condition.points > 0 || !condition.after.is_empty() || !condition.some.is_empty() {
@@ -125,42 +126,16 @@ fn validate_trial(validator: &mut Validator<'_>, at: &str, check: &Check, trial:
     }
     let at = format!("{at}/trial");
     for (index, inner) in trial.checks.iter().enumerate() {
+        let at = format!("{at}/checks/{index}");
         if let name @ ("trial" | "answer") = inner.verb_name() {
-            validator
-                .report(&format!("{at}/checks/{index}/{name}"), text!("a trial cannot contain `{name}`"));
-        } else if !inner.when.is_empty() || has_tried_part(inner) {
-            validator.report(
-                &format!("{at}/checks/{index}"),
-                text!("a trial cannot contain `{name}`", name = "when"),
-            );
+            validator.report(&format!("{at}/{name}"), text!("a trial cannot contain `{name}`"));
+        } else if !inner.when.is_empty() || has_part_with_actions(inner) {
+            validator.report(&at, text!("a trial cannot contain `{name}`", name = "when"));
         }
     }
-    for (index, file) in trial.files.iter().enumerate() {
-        if trial.on != Some(Ground::Fresh) {
-            validator
-                .report(&format!("{at}/files"), text!("a copy has all files; `files` needs `on: fresh`"));
-        }
-        validator.one_of(
-            &format!("{at}/files/{index}/node"),
-            &text!("node"),
-            &file.node,
-            &validator.node_names(),
-        );
-    }
+    validate_trial_files(validator, &format!("{at}/files"), trial);
     if let Some(name) = &trial.program {
-        validator.one_of(&format!("{at}/program"), &text!("program"), name, &validator.programs.clone());
-        if trial.on == Some(Ground::Copy) || !trial.files.is_empty() {
-            validator.report(
-                &format!("{at}/program"),
-                text!("the trial of a program gets only its source; remove `on` and `files`"),
-            );
-        }
-        if !lab.submission.allow.iter().any(|verb| verb == "program") {
-            validator.report(
-                &format!("{at}/program"),
-                text!("students cannot submit a program; add `program` to `submission.allow`"),
-            );
-        }
+        validate_trial_program(validator, &format!("{at}/program"), name, trial, lab);
     } else if trial.quiet || !trial.faults.is_empty() {
         validator.report(&at, text!("`faults` and `quiet` need `program`"));
     }
@@ -169,7 +144,35 @@ fn validate_trial(validator: &mut Validator<'_>, at: &str, check: &Check, trial:
     validate_task(validator, &at, &Task { checks: trial.checks.clone(), ..Task::default() }, lab);
 }
 
-fn validate_check(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &Lab) {
+fn validate_trial_files(validator: &mut Validator<'_>, at: &str, trial: &TrialCheck) {
+    let nodes = validator.node_names();
+    for (index, file) in trial.files.iter().enumerate() {
+        if trial.on != Some(Ground::Fresh) {
+            validator.report(at, text!("a copy has all files; `files` needs `on: fresh`"));
+        }
+        validator.one_of(&format!("{at}/{index}/node"), &text!("node"), &file.node, &nodes);
+    }
+}
+
+fn validate_trial_program(
+    validator: &mut Validator<'_>,
+    at: &str,
+    name: &str,
+    trial: &TrialCheck,
+    lab: &Lab,
+) {
+    let programs = validator.programs.clone();
+    validator.one_of(at, &text!("program"), name, &programs);
+    if trial.on == Some(Ground::Copy) || !trial.files.is_empty() {
+        validator.report(at, text!("the trial of a program gets only its source; remove `on` and `files`"));
+    }
+    if !lab.submission.allow.iter().any(|verb| verb == "program") {
+        validator.report(at, text!("students cannot submit a program; add `program` to `submission.allow`"));
+    }
+}
+
+/// Validates the fields that say when a check is evaluated.
+fn validate_timing(validator: &mut Validator<'_>, at: &str, check: &Check) {
     let timings = [
         ("eventually", check.eventually.is_some()),
         ("always", check.always.is_some()),
@@ -203,6 +206,10 @@ fn validate_check(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &
             );
         }
     }
+}
+
+fn validate_check(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &Lab) {
+    validate_timing(validator, at, check);
     let (name, verb) = check.verb();
     verb.validate(&format!("{at}/{name}"), validator);
     check.validate_says(at, validator);
@@ -221,8 +228,8 @@ fn validate_check(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &
 
 /// Validates a check in `all` or `any`, which is only a condition.
 fn validate_part(validator: &mut Validator<'_>, at: &str, part: &Check, lab: &Lab) {
-    let (name, verb) = part.verb();
-    let reads_history = !matches!(verb.input(), Input::State | Input::Clock | Input::Containers);
+    let name = part.verb_name();
+    let reads_history = !reads_present_state(part);
     if part.answer.is_some() || (reads_history && part.when.is_empty()) {
         validator.report(
             &format!("{at}/{name}"),
@@ -237,17 +244,24 @@ fn validate_part(validator: &mut Validator<'_>, at: &str, part: &Check, lab: &La
 }
 
 fn validate_when(validator: &mut Validator<'_>, at: &str, check: &Check, lab: &Lab) {
-    if !check.when.is_empty() && (check.answer.is_some() || check.trial.is_some() || has_tried_part(check)) {
+    if !check.when.is_empty()
+        && (check.answer.is_some() || check.trial.is_some() || has_part_with_actions(check))
+    {
         validator.report(&format!("{at}/when"), text!("a trial cannot contain a question or another trial"));
     }
-    if has_tried_part(check) && !matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_)) {
+    if has_part_with_actions(check) && !matches!(check.timing(), Timing::AtTheEnd | Timing::Eventually(_)) {
         validator.report(at, text!("a trial is evaluated once; give the time window to its own checks"));
     }
     let steps: Vec<_> = check.when.iter().map(|step| step.0.clone()).collect();
     validate_steps(validator, &format!("{at}/when"), &steps, lab, Role::Setup);
 }
 
-fn has_tried_part(check: &Check) -> bool {
-    let is_tried = |part: &Check| part.trial.is_some() || part.script.is_some() || !part.when.is_empty();
-    check.parts().iter().any(|part| is_tried(part) || has_tried_part(part))
+/// Whether a check runs steps or a script, instead of only observing.
+fn has_own_actions(check: &Check) -> bool {
+    check.trial.is_some() || check.script.is_some() || !check.when.is_empty()
+}
+
+/// Whether any check in `all` or `any`, at any depth, runs steps or a script.
+fn has_part_with_actions(check: &Check) -> bool {
+    check.parts().iter().any(|part| has_own_actions(part) || has_part_with_actions(part))
 }

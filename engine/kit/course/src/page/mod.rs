@@ -98,30 +98,21 @@ impl<'a> Page<'a> {
 
     /// Returns the blocks that a reader sees.
     pub fn blocks_for(&self, reader: Reader) -> Vec<Block<'a>> {
-        let rule = |block: &Block<'_>| Some((block.directive()?.shown_to(reader), block.scope.clone()));
-        let rules: Vec<_> = self.blocks.iter().filter_map(rule).collect();
+        let directives: Vec<&Block<'a>> =
+            self.blocks.iter().filter(|block| block.directive().is_some()).collect();
         let mut kept: Vec<Block<'a>> = Vec::new();
         for block in &self.blocks {
-            let applying = rules.iter().filter(|(_, scope)| scope.contains(&block.start));
-            match (applying.map(|(shown, _)| *shown).min().unwrap_or(Shown::All), &block.kind) {
-                (Shown::All, _) | (Shown::Directive, Kind::Directive(_)) => kept.push(block.clone()),
-                (Shown::Question, kind) if !matches!(kind, Kind::Directive(_) | Kind::Quote) => {
-                    let unmarked = block.option().map(|(_, text)| format!("- {text}\n").into());
-                    kept.push(Block { source: unmarked.unwrap_or(block.source.clone()), ..block.clone() });
-                }
+            let enclosing = directives.iter().filter(|directive| directive.scope.contains(&block.start));
+            let shown = enclosing.filter_map(|outer| Some(outer.directive()?.shown_to(reader))).min();
+            if let Some(visible) = block.visible_part(shown.unwrap_or(Shown::All)) {
+                kept.push(visible);
+            } else if kept.last().is_some_and(|last| last.kind != Kind::Blank) {
                 // The blocks on both sides of the gap must not run together.
-                _ if kept.last().is_some_and(|last| last.kind != Kind::Blank) => {
-                    kept.push(Block { kind: Kind::Blank, source: "\n".into(), ..block.clone() });
-                }
-                _ => {}
+                kept.push(Block { kind: Kind::Blank, source: "\n".into(), ..block.clone() });
             }
         }
-        // The sections after the last task usually explain the answers.
-        if reader == Reader::Exam
-            && let Some(last) = kept.iter().rposition(|block| block.task().is_some())
-        {
-            kept.truncate(last + up_to_next_section(&kept[last..]).len());
-            while kept.pop_if(|block| block.kind == Kind::Blank).is_some() {}
+        if reader == Reader::Exam {
+            truncate_after_last_task(&mut kept);
         }
         kept
     }
@@ -132,7 +123,34 @@ impl<'a> Page<'a> {
     }
 }
 
+/// Removes the sections after the last task, which usually explain the answers.
+fn truncate_after_last_task(blocks: &mut Vec<Block<'_>>) {
+    let Some(last) = blocks.iter().rposition(|block| block.task().is_some()) else { return };
+    blocks.truncate(last + up_to_next_section(&blocks[last..]).len());
+    while blocks.last().is_some_and(|block| block.kind == Kind::Blank) {
+        blocks.pop();
+    }
+}
+
 impl<'a> Block<'a> {
+    /// Returns the block as a reader gets it, or `None` if it is hidden.
+    fn visible_part(&self, shown: Shown) -> Option<Block<'a>> {
+        match (shown, &self.kind) {
+            (Shown::All, _) | (Shown::Directive, Kind::Directive(_)) => Some(self.clone()),
+            (Shown::Nothing | Shown::Directive, _) | (Shown::Question, Kind::Directive(_) | Kind::Quote) => {
+                None
+            }
+            (Shown::Question, _) => {
+                let mut block = self.clone();
+                // The mark of an option would show the right answer.
+                if let Some((_, text)) = self.option() {
+                    block.source = format!("- {text}\n").into();
+                }
+                Some(block)
+            }
+        }
+    }
+
     pub fn directive(&self) -> Option<Directive<'a>> {
         if let Kind::Directive(directive) = self.kind { Some(directive) } else { None }
     }
@@ -140,6 +158,12 @@ impl<'a> Block<'a> {
     /// Returns the id of the task that begins here.
     pub fn task(&self) -> Option<&'a str> {
         if let Some(Directive::Task(id)) = self.directive() { Some(id) } else { None }
+    }
+
+    /// The bytes of the block in the page, without the white space around it.
+    pub(crate) fn trimmed_span(&self) -> Range<usize> {
+        let end = self.start + self.source.trim_end().len();
+        end - self.source.trim().len()..end
     }
 
     /// Whether the line begins with a `<details>` element.

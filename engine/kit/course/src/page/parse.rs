@@ -33,56 +33,86 @@ static DIRECTIVE: LazyLock<Regex> = LazyLock::new(|| {
 pub(super) type Spanned<T> = (T, Range<usize>);
 
 impl<'a> Page<'a> {
+    /// Splits a page into blocks. Mistakes do not fail; they become [`Kind::Invalid`] blocks or misplaced directives.
     pub fn parse(text: &'a str) -> Page<'a> {
-        let (alone, inline): (Vec<_>, Vec<_>) = directives(text).partition(|(_, span)| {
-            text[whole_lines(text, span)].trim_start_matches(BYTE_ORDER_MARK).trim() == &text[span.clone()]
-        });
-
-        // Blanks of the same length keep all offsets valid.
-        let mark = 0..text.len() - text.trim_start_matches(BYTE_ORDER_MARK).len();
-        let mut markdown = text.to_owned();
-        for span in alone.iter().map(|(_, span)| span).chain([&mark]) {
-            markdown.replace_range(span.clone(), &" ".repeat(span.len()));
-        }
+        let (standalone, inline): (Vec<_>, Vec<_>) =
+            directives(text).partition(|(_, span)| is_own_line(text, span));
+        let content_start = text.len() - text.trim_start_matches(BYTE_ORDER_MARK).len();
+        let markdown = blanked(text, content_start, &standalone);
         let mut parser = Parser::new_ext(&markdown, OPTIONS).into_offset_iter();
         let events: Vec<_> = parser.by_ref().collect();
-        let is_in_code = |span: &Range<usize>| {
-            is_inside(&events, span, |event| {
-                matches!(event, Event::Code(_) | Event::Start(Tag::CodeBlock(_)))
-            })
-        };
 
-        let own_line = text!("a directive must be on its own line");
-        let inline = inline.into_iter().filter(|(_, span)| !is_in_code(span));
-        let with_reason = |(kind, span)| match kind {
-            Kind::Invalid(reason) => (span, reason),
-            _ => (span, own_line.clone()),
-        };
-        let mut misplaced: Vec<_> = inline.map(with_reason).collect();
-        let mut found = markdown_blocks(text, &events, &alone);
-        for (kind, span) in alone {
-            let is_secret =
-                matches!(kind, Kind::Directive(Directive::Solution | Directive::Notes | Directive::Text(_)));
-            if !is_in_code(&span) {
+        let mut misplaced = misplaced_inline(inline, &events);
+        let mut found = markdown_blocks(text, &events, &standalone);
+        for (kind, span) in standalone {
+            if !is_in_code(&events, &span) {
                 found.push((kind, span));
-            } else if is_secret && let Some(line) = unclosed_fence(&markdown, &events) {
-                misplaced.push((
-                    span,
-                    text!("this directive is read as code; close the code block that begins in line {line}"),
-                ));
+            } else if hides_content(&kind)
+                && let Some(line) = unclosed_fence(&markdown, &events)
+            {
+                let message =
+                    text!("this directive is read as code; close the code block that begins in line {line}");
+                misplaced.push((span, message));
             }
         }
 
-        let mut blocks = cover(text, mark.end, found);
-        for index in 0..blocks.len() {
-            if let Err(message) = extend_scope(&mut blocks, index) {
-                // A comment in HTML contains no blocks that a directive could apply to.
-                let is_in_html =
-                    is_inside(&events, &blocks[index].scope, |event| *event == Event::Start(Tag::HtmlBlock));
-                blocks[index].kind = if is_in_html { Kind::Prose } else { Kind::Invalid(message) };
-            }
-        }
+        let mut blocks = cover(text, content_start, found);
+        extend_scopes(&mut blocks, &events);
         Page { text, blocks, links: links::find(text, &events, parser.reference_definitions()), misplaced }
+    }
+}
+
+fn is_own_line(text: &str, span: &Range<usize>) -> bool {
+    text[whole_lines(text, span)].trim_start_matches(BYTE_ORDER_MARK).trim() == &text[span.clone()]
+}
+
+/// Overwrites the byte order mark and the directives with spaces, which keeps all offsets valid.
+fn blanked(text: &str, content_start: usize, directives: &[Spanned<Kind<'_>>]) -> String {
+    let mut markdown = text.to_owned();
+    for (_, span) in directives {
+        markdown.replace_range(span.clone(), &" ".repeat(span.len()));
+    }
+    markdown.replace_range(..content_start, &" ".repeat(content_start));
+    markdown
+}
+
+/// Returns a message for each directive that shares its line with other text, unless it is in code.
+fn misplaced_inline(
+    inline: Vec<Spanned<Kind<'_>>>,
+    events: &[Spanned<Event<'_>>],
+) -> Vec<(Range<usize>, Text)> {
+    let mut misplaced = Vec::new();
+    for (kind, span) in inline {
+        if is_in_code(events, &span) {
+            continue;
+        }
+        let message = match kind {
+            Kind::Invalid(reason) => reason,
+            _ => text!("a directive must be on its own line"),
+        };
+        misplaced.push((span, message));
+    }
+    misplaced
+}
+
+/// Whether a directive keeps text from students, so that overlooking it would publish that text.
+fn hides_content(kind: &Kind<'_>) -> bool {
+    matches!(kind, Kind::Directive(Directive::Solution | Directive::Notes | Directive::Text(_)))
+}
+
+fn is_in_code(events: &[Spanned<Event<'_>>], span: &Range<usize>) -> bool {
+    is_inside(events, span, |event| matches!(event, Event::Code(_) | Event::Start(Tag::CodeBlock(_))))
+}
+
+/// Extends the scope of each directive. One that lacks the blocks that it needs becomes invalid.
+fn extend_scopes(blocks: &mut [Block<'_>], events: &[Spanned<Event<'_>>]) {
+    for index in 0..blocks.len() {
+        if let Err(message) = extend_scope(blocks, index) {
+            // A comment in HTML contains no blocks that a directive could apply to.
+            let is_in_html =
+                is_inside(events, &blocks[index].scope, |event| *event == Event::Start(Tag::HtmlBlock));
+            blocks[index].kind = if is_in_html { Kind::Prose } else { Kind::Invalid(message) };
+        }
     }
 }
 
@@ -122,27 +152,17 @@ fn markdown_blocks<'a>(
                 None
             }
             Event::Start(Tag::Heading { level, .. }) if depth == 0 => {
-                let words = inner(events, index);
-                let words = words.first().zip(words.last()).map(|(first, last)| first.1.start..last.1.end);
-                Some(Kind::Heading { level: *level as usize, text: &text[words.unwrap_or_default()] })
+                Some(Kind::Heading { level: *level as usize, text: heading_text(text, inner(events, index)) })
             }
             Event::Start(Tag::CodeBlock(kind)) => {
-                // The parser may have skipped the beginning of a blanked line as indentation.
-                let piece = |(_, piece): &Spanned<Event<'_>>| {
-                    let line = blanked.iter().find(|(_, line)| line.contains(&piece.start));
-                    &text[line.map_or(piece.start, |(_, line)| line.start)..piece.end]
-                };
                 let language = match kind {
                     CodeBlockKind::Fenced(language) => Some(language.to_string()),
                     CodeBlockKind::Indented => None,
                 };
-                Some(Kind::Code { language, code: inner(events, index).iter().map(piece).collect() })
+                Some(Kind::Code { language, code: code_text(text, inner(events, index), blanked) })
             }
             Event::Start(Tag::Table(columns)) => {
-                let cells =
-                    inner(events, index).iter().filter(|(event, _)| *event == Event::Start(Tag::TableCell));
-                let cells: Vec<&str> = cells.map(|(_, cell)| text[cell.clone()].trim()).collect();
-                Some(Kind::Table(cells.chunks(columns.len()).map(<[_]>::to_vec).collect()))
+                Some(Kind::Table(table_rows(text, inner(events, index), columns.len())))
             }
             _ => None,
         };
@@ -156,6 +176,29 @@ fn markdown_blocks<'a>(
         }
     }
     found
+}
+
+fn heading_text<'a>(text: &'a str, content: &[Spanned<Event<'_>>]) -> &'a str {
+    let (Some((_, first)), Some((_, last))) = (content.first(), content.last()) else { return "" };
+    &text[first.start..last.end]
+}
+
+/// Returns the content of a code block, including the directives that were blanked in it.
+fn code_text(text: &str, content: &[Spanned<Event<'_>>], blanked: &[Spanned<Kind<'_>>]) -> String {
+    let mut code = String::new();
+    for (_, piece) in content {
+        // The parser may have skipped the beginning of a blanked line as indentation.
+        let directive = blanked.iter().find(|(_, span)| span.contains(&piece.start));
+        let start = directive.map_or(piece.start, |(_, span)| span.start);
+        code += &text[start..piece.end];
+    }
+    code
+}
+
+fn table_rows<'a>(text: &'a str, content: &[Spanned<Event<'_>>], column_count: usize) -> Vec<Vec<&'a str>> {
+    let cell_starts = content.iter().filter(|(event, _)| *event == Event::Start(Tag::TableCell));
+    let cells: Vec<&str> = cell_starts.map(|(_, span)| text[span.clone()].trim()).collect();
+    cells.chunks(column_count).map(<[_]>::to_vec).collect()
 }
 
 /// Returns the line number of the first fence that is not closed.
@@ -272,10 +315,8 @@ fn extend_scope(blocks: &mut [Block<'_>], index: usize) -> Result<(), Text> {
             after.iter().take_while(|block| level(block).is_none_or(|level| level > section)).count()
         }
         Some(Directive::Fold) => folded_length(after)?,
-        Some(directive @ (Directive::Quiz | Directive::Notes)) => {
-            let name = if directive == Directive::Quiz { "quiz" } else { "notes" };
-            mark_quotation(after, name)?
-        }
+        Some(Directive::Quiz) => mark_quotation(after, "quiz")?,
+        Some(Directive::Notes) => mark_quotation(after, "notes")?,
         Some(Directive::Text(_) | Directive::Question(_) | Directive::Only(_)) => paragraph_length(after)?,
         _ => 0,
     };

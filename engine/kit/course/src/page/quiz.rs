@@ -105,19 +105,21 @@ impl TryFrom<String> for QuizId {
 }
 
 impl Quiz {
-    /// `blocks` are those after the directive.
+    /// Reads a quiz from the blocks after its directive. Fails if it has options, but no right one.
     pub fn new(blocks: &[Block<'_>]) -> Result<Quiz, Text> {
         let mut question = String::new();
         let mut options = Vec::new();
         let mut outcome = String::new();
         for block in blocks {
-            match (block.option(), options.last_mut()) {
-                _ if block.kind == Kind::Quote => outcome.push_str(block.unquoted()),
-                (Some((is_right, text)), _) => options.push(QuizOption { text: text.to_owned(), is_right }),
-                (None, Some(QuizOption { text, .. })) => {
-                    *text = format!("{text} {}", block.source.trim()).trim_end().to_owned()
-                }
-                (None, None) => question.push_str(&block.source),
+            if block.kind == Kind::Quote {
+                outcome.push_str(block.unquoted());
+            } else if let Some((is_right, text)) = block.option() {
+                options.push(QuizOption { text: text.to_owned(), is_right });
+            } else if let Some(option) = options.last_mut() {
+                // The line continues the last option.
+                option.text = format!("{} {}", option.text, block.source.trim()).trim_end().to_owned();
+            } else {
+                question.push_str(&block.source);
             }
         }
         if !options.is_empty() && !options.iter().any(|option| option.is_right) {

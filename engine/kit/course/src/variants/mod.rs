@@ -20,6 +20,10 @@ use unicode_normalization::UnicodeNormalization;
 pub(crate) use templates::{is_template_of, uses_variant};
 pub use templates::{template_names, template_values};
 
+/// Validation tries at least both ends of each range, and not all choices of a very long list.
+const SAMPLES_MIN: usize = 2;
+const SAMPLES_MAX: usize = 32;
+
 /// A pseudorandom value, derived from the names of the lab and the student.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
@@ -41,6 +45,7 @@ pub struct Variant {
 }
 
 impl Variant {
+    /// Returns a fixed value for validation: the ends of a range in turn, or each choice in turn.
     fn sample_value(&self, index: usize) -> Value {
         let end = index % 2;
         if let Some(lengths) = self.word {
@@ -75,7 +80,7 @@ impl Variant {
     }
 }
 
-/// Consonants and vowels take turns, so that the word can be pronounced.
+/// Generates a word from a seed. Consonants and vowels take turns, so that it can be pronounced.
 fn invent_word(length: u64, seed: u64) -> String {
     let letter = |index: u64| {
         let letters: &[u8] = if index.is_multiple_of(2) { b"bdfgklmnprstvz" } else { b"aeiou" };
@@ -109,7 +114,7 @@ pub fn draw(variants: &BTreeMap<String, Variant>, lab: &str, seed: Seed) -> BTre
 pub(crate) fn samples(variants: &BTreeMap<String, Variant>) -> Vec<BTreeMap<String, Value>> {
     let choices =
         variants.values().filter_map(|variant| variant.choice.as_ref()).map(Vec::len).max().unwrap_or(0);
-    let count = if variants.is_empty() { 1 } else { choices.clamp(2, 32) };
+    let count = if variants.is_empty() { 1 } else { choices.clamp(SAMPLES_MIN, SAMPLES_MAX) };
     let sample = |index: usize| {
         variants.iter().map(|(name, variant)| (name.clone(), variant.sample_value(index))).collect()
     };
@@ -121,6 +126,7 @@ pub(crate) fn parse_valid(lab: &Value) -> BTreeMap<String, Variant> {
     parse_field(lab, "inputs").into_iter().chain(parse_field(lab, "variants")).collect()
 }
 
+/// Reads `variants` or `inputs`. Invalid entries are skipped, because the schema reports them.
 pub(crate) fn parse_field(lab: &Value, field: &str) -> BTreeMap<String, Variant> {
     let variants = lab.get(field).and_then(Value::as_object);
     let read =

@@ -31,7 +31,7 @@ pub fn renamed_copy(
             "lab.yaml" => definition(text, name, built_in),
             "submission.yaml" => with_value(text, "/lab", name),
             _ if path.ends_with(".md") && !path.contains('/') => {
-                let page = moved(text, from, to);
+                let page = with_adjusted_links(text, from, to);
                 let language = split(path).map_or(Language::En, |(_, language)| language);
                 match built_in {
                     Some(course) => Some(course.with_titles(&page, language)),
@@ -47,6 +47,7 @@ pub fn renamed_copy(
     MemoryFiles(files)
 }
 
+/// Returns `lab.yaml` with a new name, and without the number and the earlier versions of the original.
 fn definition(text: &str, name: &str, built_in: Option<&BuiltInCourse>) -> Option<String> {
     let mut lab: Value = parse_lab(text).filter(Value::is_object)?;
     lab["metadata"] = json!({"name": name});
@@ -65,6 +66,7 @@ fn definition(text: &str, name: &str, built_in: Option<&BuiltInCourse>) -> Optio
     Some(if parse_lab(&edited).as_ref() == Some(&lab) { edited } else { to_yaml(&lab) })
 }
 
+/// Replaces the scalar at a JSON pointer in a YAML text. Returns `None` if the text is invalid or has no such value.
 fn with_value(text: &str, pointer: &str, value: &str) -> Option<String> {
     let text = text.trim_start_matches('\u{feff}');
     let document = Document::parse("", text).ok()?;
@@ -74,7 +76,7 @@ fn with_value(text: &str, pointer: &str, value: &str) -> Option<String> {
 }
 
 /// Adjusts the links that lead out of a page's folder.
-fn moved(text: &str, from: &str, to: &str) -> String {
+fn with_adjusted_links(text: &str, from: &str, to: &str) -> String {
     // A link can lead to the manual, which is one level above the course in the book.
     let from = format!("labs/{from}");
     let up = "../".repeat(to.split('/').count());

@@ -24,10 +24,30 @@ pub(super) struct InvalidEntry {
     pub help: Text,
 }
 
+/// Checks that the `tasks` and `points` of an entry can be applied to the files of its lab.
 pub(super) fn check(original: &MemoryFiles, entry: &LabEntry) -> Result<(), InvalidEntry> {
     let mut lab = definition_in(original, "");
+    check_tasks(&lab, entry)?;
+    let Some(points) = entry.points else { return Ok(()) };
+    cut_tasks(&mut lab, entry);
     let name = entry.name();
-    let ids: Vec<_> = list(&lab, "tasks").iter().filter_map(|task| task["id"].as_str()).collect();
+    let count = scoring_checks(&mut lab).len();
+    let stated_points = Regex::new(r"[0-9] points\b").expect("the pattern is valid");
+    let message = if stated_points.is_match(&text_of(original, "README.md")) {
+        text!("the instructions of {name} state its points, so they cannot be changed")
+    } else if (points as usize) < count {
+        text!("{name} needs at least {count} points, one for each check that earns points")
+    } else {
+        return Ok(());
+    };
+    let help = text!("to change how much the lab counts, set its `weight` in the grading policy");
+    Err(InvalidEntry { field: "points".to_owned(), message, help })
+}
+
+/// Checks that the tasks of an entry are the first tasks of its lab, in their order.
+fn check_tasks(lab: &Value, entry: &LabEntry) -> Result<(), InvalidEntry> {
+    let name = entry.name();
+    let ids: Vec<_> = list(lab, "tasks").iter().filter_map(|task| task["id"].as_str()).collect();
     if let Some(index) = entry.tasks.iter().position(|id| !ids.contains(&id.as_str())) {
         let task = &entry.tasks[index];
         let help = suggestion(task, ids.iter().copied());
@@ -44,19 +64,7 @@ pub(super) fn check(original: &MemoryFiles, entry: &LabEntry) -> Result<(), Inva
             text!("write `tasks: [{tasks}]`, or change a copy: labkit new lab NAME --from builtin:{name}");
         return Err(InvalidEntry { field: "tasks".to_owned(), message, help });
     }
-    let Some(points) = entry.points else { return Ok(()) };
-    cut_tasks(&mut lab, entry);
-    let count = scoring_checks(&mut lab).len();
-    let stated = Regex::new(r"[0-9] points\b").expect("the pattern is valid");
-    let message = if stated.is_match(&text_of(original, "README.md")) {
-        text!("the instructions of {name} state its points, so they cannot be changed")
-    } else if (points as usize) < count {
-        text!("{name} needs at least {count} points, one for each check that earns points")
-    } else {
-        return Ok(());
-    };
-    let help = text!("to change how much the lab counts, set its `weight` in the grading policy");
-    Err(InvalidEntry { field: "points".to_owned(), message, help })
+    Ok(())
 }
 
 /// Whether a file or a folder belongs to the changed lab. The other right and wrong solutions need all tasks.
@@ -73,7 +81,7 @@ pub(super) fn file(
 ) -> io::Result<Vec<u8>> {
     let changed = match path {
         _ if !keeps(entry, path) => return Err(io::ErrorKind::NotFound.into()),
-        "lab.yaml" => lab(built_in, original, entry),
+        "lab.yaml" => adapted_lab(built_in, original, entry),
         "start/submission.yaml" | "solution/submission.yaml" if !entry.tasks.is_empty() => {
             let submission = parse_lab(&String::from_utf8_lossy(&original.read(path)?)).unwrap_or_default();
             cut_submission(submission, definition_in(original, ""), entry)
@@ -83,7 +91,8 @@ pub(super) fn file(
     Ok(to_yaml(&changed).into_bytes())
 }
 
-fn lab(built_in: &BuiltInCourse, original: &MemoryFiles, entry: &LabEntry) -> Value {
+/// Returns the content of `lab.yaml` with the entry's tasks, points, title and minutes.
+fn adapted_lab(built_in: &BuiltInCourse, original: &MemoryFiles, entry: &LabEntry) -> Value {
     let mut lab = definition_in(original, "");
     lab["metadata"] = json!({"name": entry.name()});
     let is_cut = cut_tasks(&mut lab, entry);
@@ -132,7 +141,7 @@ pub(super) fn left_out<'a>(lab: &'a Value, entry: &LabEntry) -> &'a [Value] {
     list(lab, "tasks").get(entry.tasks.len()..).unwrap_or_default()
 }
 
-/// Returns whether there were tasks to remove.
+/// Removes the tasks that an entry leaves out. Returns whether there were any.
 fn cut_tasks(lab: &mut Value, entry: &LabEntry) -> bool {
     let is_cut = !left_out(lab, entry).is_empty();
     if is_cut {
@@ -142,22 +151,28 @@ fn cut_tasks(lab: &mut Value, entry: &LabEntry) -> bool {
     is_cut
 }
 
+/// Removes the steps and answers of the tasks that an entry leaves out.
 fn cut_submission(mut submission: Value, mut lab: Value, entry: &LabEntry) -> Value {
     cut_tasks(&mut lab, entry);
     let is_kept =
         |step: &&Value| step["task"].as_str().is_none_or(|id| entry.tasks.iter().any(|kept| kept == id));
     submission["steps"] = list(&submission, "steps").iter().take_while(is_kept).cloned().collect();
-    let checks = || list(&lab, "tasks").iter().flat_map(|task| list(task, "checks"));
+    let checks = list(&lab, "tasks").iter().flat_map(|task| list(task, "checks"));
+    let question_ids: Vec<&Value> = checks.filter_map(question_id).collect();
     if let Some(Value::Object(answers)) = submission.get_mut("answers") {
-        // A question without an id has that of its check.
-        let questions = || checks().filter(|check| check["answer"].is_object());
-        answers
-            .retain(|id, _| questions().any(|check| check["answer"].get("id").unwrap_or(&check["id"]) == id));
+        answers.retain(|id, _| question_ids.iter().any(|question| *question == id));
     }
     remove(Some(&mut submission), &["equivalent"]);
     submission
 }
 
+/// Returns the id of a check's question. A question without an id has that of its check.
+fn question_id(check: &Value) -> Option<&Value> {
+    let question = check["answer"].as_object()?;
+    Some(question.get("id").unwrap_or(&check["id"]))
+}
+
+/// Returns the checks that earn points.
 fn scoring_checks(lab: &mut Value) -> Vec<&mut Value> {
     let checks = items(lab, "tasks").flat_map(|task| items(task, "checks"));
     checks.filter(|check| check["points"].as_u64() > Some(0)).collect()

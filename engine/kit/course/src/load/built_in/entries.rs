@@ -16,26 +16,36 @@ use crate::load::reader::LoadedFile;
 use crate::load::{missing_lab, references};
 use crate::source::{Files, join};
 
+/// The shortest word that is looked for inside the built-in names, in bytes.
+const PARTIAL_NAME_MIN: usize = 4;
+
 /// A course whose entries are all folders.
 pub(super) struct Resolved {
     pub course: Course,
     /// The built-in labs, by name.
     pub labs: BTreeMap<String, ReferredLab>,
-    /// The id of a session, and that of a built-in session whose pages it takes.
-    pub chapters: Vec<(String, String)>,
+    pub chapters: Vec<BorrowedChapter>,
+    /// Whether the course has the entry `builtin:drills`.
     pub has_drills: bool,
 }
 
-/// Returns `None` for a course that refers to nothing built in.
+/// States that a session of the course takes the pages of a built-in session.
+pub(super) struct BorrowedChapter {
+    pub session: String,
+    pub built_in_session: String,
+}
+
+/// Replaces each `builtin:` entry by folders. Returns `None` for a course that refers to nothing built in.
 pub(super) fn resolve(
     own: &dyn Files,
     built_in: &BuiltInCourse,
     written: &LoadedFile<Course>,
 ) -> Result<Option<Resolved>, Vec<Diagnostic>> {
     let course = &written.typed;
-    let is_bare =
-        |entry: &LabEntry| built_in.exact(&entry.lab).is_some() && missing_lab(own, &entry.lab).is_some();
-    if !course.entries().any(|entry| entry.built_in().is_some() || is_bare(entry))
+    let lacks_prefix = |entry: &LabEntry| {
+        built_in.exact_name(&entry.lab).is_some() && missing_lab(own, &entry.lab).is_some()
+    };
+    if !course.entries().any(|entry| entry.built_in().is_some() || lacks_prefix(entry))
         && course.sessions.iter().all(|session| session.chapter.is_none())
     {
         return Ok(None);
@@ -88,7 +98,10 @@ impl Resolver<'_> {
         };
         for source in sources {
             if built_in.session(source).is_some() {
-                self.resolved.chapters.push((session.id.clone(), source.to_owned()));
+                self.resolved.chapters.push(BorrowedChapter {
+                    session: session.id.clone(),
+                    built_in_session: source.to_owned(),
+                });
             }
         }
         if !labs.is_empty() {
@@ -102,9 +115,11 @@ impl Resolver<'_> {
         let course = &self.written.typed;
         let Some(name) = entry.built_in() else {
             if let Some((message, help)) = missing_lab(self.own, &entry.lab) {
-                let exact = built_in.exact(&entry.lab);
-                let exact = exact.map(|name| text!("for the built-in one, write `builtin:{name}`"));
-                self.report(&format!("{at}/lab"), message, exact.unwrap_or(help));
+                let help = match built_in.exact_name(&entry.lab) {
+                    Some(name) => text!("for the built-in one, write `builtin:{name}`"),
+                    None => help,
+                };
+                self.report(&format!("{at}/lab"), message, help);
             }
             return vec![entry.clone()];
         };
@@ -113,16 +128,9 @@ impl Resolver<'_> {
             return Vec::new();
         }
         if let Some(session) = built_in.session(name) {
-            if let Some(field) = entry.changed_field().or(entry.number.as_ref().map(|_| "number")) {
-                let help = text!("to change one lab of the session, add an entry for that lab");
-                self.report(&format!("{at}/{field}"), text!("`{field}` does not apply to `{name}`"), help);
-            }
-            let names = session.labs.iter().map(LabEntry::name);
-            let names = names.filter(|name| course.entries().all(|other| other.name() != *name));
-            let of_lab = |name: &str| LabEntry { lab: format!("{BUILT_IN_PREFIX}{name}"), ..entry.clone() };
-            return names.map(|name| self.add(of_lab(name))).collect();
+            return self.session_entry(at, name, entry, session);
         }
-        if built_in.exact(name) != Some(name) {
+        if built_in.exact_name(name) != Some(name) {
             let message = text!("there is no built-in lab `{name}`");
             self.report(&format!("{at}/lab"), message, built_in.suggestion(name));
             return Vec::new();
@@ -138,6 +146,28 @@ impl Resolver<'_> {
             }
         }
         vec![self.add(entry.clone())]
+    }
+
+    /// Returns the labs of a built-in session, apart from those that have an entry of their own.
+    fn session_entry(
+        &mut self,
+        at: &str,
+        name: &str,
+        entry: &LabEntry,
+        session: &CourseSession,
+    ) -> Vec<LabEntry> {
+        if let Some(field) = entry.changed_field().or(entry.number.as_ref().map(|_| "number")) {
+            let help = text!("to change one lab of the session, add an entry for that lab");
+            self.report(&format!("{at}/{field}"), text!("`{field}` does not apply to `{name}`"), help);
+        }
+        let course = &self.written.typed;
+        let mut folders = Vec::new();
+        for lab in session.labs.iter().map(LabEntry::name) {
+            if course.entries().all(|other| other.name() != lab) {
+                folders.push(self.add(LabEntry { lab: format!("{BUILT_IN_PREFIX}{lab}"), ..entry.clone() }));
+            }
+        }
+        folders
     }
 
     fn drills(&mut self, at: &str, entry: &LabEntry) {
@@ -165,8 +195,8 @@ impl Resolver<'_> {
 }
 
 impl BuiltInCourse {
-    /// Returns the name of what a word certainly means: a name, the path of a lab, or its number.
-    fn exact<'a>(&'a self, word: &'a str) -> Option<&'a str> {
+    /// Returns the built-in name that a word stands for beyond doubt: it is that name, the path of the lab, or its number.
+    fn exact_name<'a>(&'a self, word: &'a str) -> Option<&'a str> {
         let name = word.rsplit('/').next().unwrap_or(word);
         let is_known = self.names().any(|known| known == name) || is_drill(self.files.as_ref(), name);
         is_known.then_some(name).or_else(|| self.name_of(word))
@@ -180,9 +210,12 @@ impl BuiltInCourse {
     /// Suggests how to refer to what an unknown name may mean.
     pub fn suggestion(&self, word: &str) -> Text {
         let drill = format!("drill-{word}");
-        let near =
-            self.exact(word).or_else(|| self.exact(&drill)).or_else(|| did_you_mean(word, self.names()));
-        match near.or_else(|| self.names().find(|name| word.len() > 3 && name.contains(word))) {
+        let near = self
+            .exact_name(word)
+            .or_else(|| self.exact_name(&drill))
+            .or_else(|| did_you_mean(word, self.names()));
+        let contains_word = |name: &&str| word.len() >= PARTIAL_NAME_MIN && name.contains(word);
+        match near.or_else(|| self.names().find(contains_word)) {
             Some(name) => text!("did you mean `builtin:{name}`?"),
             None => text!("to list the built-in labs, run labkit in a folder outside your course"),
         }

@@ -13,6 +13,7 @@ use crate::course::{BUILT_IN_PREFIX, Course, LabEntry};
 use crate::drills;
 use crate::load::parts::with_merged_definitions;
 use crate::load::scalars::parse_lab;
+use crate::load::submissions::is_of_solutions;
 use crate::load::version::remove_presentation;
 use crate::source::{MemoryFiles, files_below};
 
@@ -79,54 +80,79 @@ impl Lock {
     }
 }
 
+/// Hashes the built-in lab, session or drills with this name.
 fn hashes(built_in: &BuiltInCourse, name: &str) -> Hashes {
     let mut grading = Vec::new();
     let mut texts = Vec::new();
-    let MemoryFiles(mut files) = if name == drills::FOLDER || built_in.session(name).is_some() {
-        files_below(built_in.files.as_ref(), name)
-    } else {
-        built_in.lab_files(name).unwrap_or_default()
-    };
     if let Some(session) = built_in.session(name) {
-        files.retain(|path, _| !path.contains('/'));
         grading.extend(session.labs.iter().flat_map(|entry| entry.lab.bytes()));
     }
-    files.retain(|path, _| !super::super::is_of_solutions(path));
-    for (path, bytes) in with_merged_definitions(MemoryFiles(files)).0 {
-        let yaml =
-            if path.ends_with(".yaml") { str::from_utf8(&bytes).ok().and_then(parse_lab) } else { None };
-        match yaml {
-            Some(mut value) => {
-                for pointer in ["/metadata/number", "/minutes", "/submission/continues"] {
-                    if let Some(field) = value.pointer_mut(pointer) {
-                        *field = Value::Null;
-                    }
-                }
-                remove_presentation(&mut value);
-                take_texts(&mut value, &mut texts);
-                grading.extend(value.to_string().bytes());
-            }
-            None if path.ends_with(".md") => texts.extend(bytes),
-            None => grading.extend(bytes),
+    for (path, bytes) in hashed_files(built_in, name).0 {
+        if let Some(mut content) = parse_yaml_file(&path, &bytes) {
+            remove_ungraded_fields(&mut content);
+            take_texts(&mut content, &mut texts);
+            grading.extend(content.to_string().bytes());
+        } else if path.ends_with(".md") {
+            texts.extend(bytes);
+        } else {
+            grading.extend(bytes);
         }
     }
     Hashes { grading: format!("{:016x}", fnv1a(&grading)), texts: format!("{:016x}", fnv1a(&texts)) }
 }
 
-/// Moves the texts for students out of a file's content.
+/// Returns the files behind a built-in name, without solutions. For a session, these are only its own pages.
+fn hashed_files(built_in: &BuiltInCourse, name: &str) -> MemoryFiles {
+    let is_session = built_in.session(name).is_some();
+    let MemoryFiles(mut files) = if is_session || name == drills::FOLDER {
+        files_below(built_in.files.as_ref(), name)
+    } else {
+        // The loader reports an unknown name.
+        built_in.lab_files(name).unwrap_or_default()
+    };
+    if is_session {
+        files.retain(|path, _| !path.contains('/'));
+    }
+    files.retain(|path, _| !is_of_solutions(path));
+    with_merged_definitions(MemoryFiles(files))
+}
+
+fn parse_yaml_file(path: &str, bytes: &[u8]) -> Option<Value> {
+    if !path.ends_with(".yaml") {
+        return None;
+    }
+    parse_lab(str::from_utf8(bytes).ok()?)
+}
+
+/// Blanks the fields that are neither texts nor relevant to a grade. [`take_texts`] then drops the null values.
+fn remove_ungraded_fields(content: &mut Value) {
+    for pointer in ["/metadata/number", "/minutes", "/submission/continues"] {
+        if let Some(field) = content.pointer_mut(pointer) {
+            *field = Value::Null;
+        }
+    }
+    remove_presentation(content);
+}
+
+fn is_text_field(name: &str) -> bool {
+    ["hints", "hint", "says", "explanation", "objectives"].contains(&name)
+        || Language::built_in().any(|language| language.code() == name)
+}
+
+/// Moves the texts for students out of a file's content, and drops its null fields.
 fn take_texts(value: &mut Value, texts: &mut Vec<u8>) {
     match value {
         Value::Array(values) => values.iter_mut().for_each(|value| take_texts(value, texts)),
-        Value::Object(fields) => fields.retain(|name, field| {
-            let is_text = ["hints", "hint", "says", "explanation", "objectives"].contains(&name.as_str())
-                || Language::built_in().any(|language| language.code() == name);
-            if is_text {
-                texts.extend(field.to_string().bytes());
-            } else {
-                take_texts(field, texts);
+        Value::Object(fields) => {
+            for (name, field) in fields.iter_mut() {
+                if is_text_field(name) {
+                    texts.extend(field.take().to_string().bytes());
+                } else {
+                    take_texts(field, texts);
+                }
             }
-            !is_text && !field.is_null()
-        }),
+            fields.retain(|_, field| !field.is_null());
+        }
         _ => {}
     }
 }

@@ -126,28 +126,38 @@ impl ReferredLab {
     }
 }
 
+/// A page of a session that consists of built-in pages.
+struct ChapterPage {
+    language: Language,
+    /// The paths of its parts in the built-in course.
+    sources: Vec<String>,
+}
+
+/// The files of a course, together with the built-in ones that it refers to.
 struct CourseFiles {
     own: Box<dyn Files>,
     built_in: BuiltInCourse,
     resolved: entries::Resolved,
-    /// The pages that sessions take from the built-in course: the language and the sources of each path.
-    chapters: BTreeMap<String, (Language, Vec<String>)>,
+    /// The pages that sessions take from the built-in course, by their paths in this one.
+    chapters: BTreeMap<String, ChapterPage>,
     numbers: OnceCell<BTreeMap<String, String>>,
     /// The files of labs that have been read, which the loader does several times.
     cache: RefCell<BTreeMap<String, Vec<u8>>>,
 }
 
 impl CourseFiles {
-    /// A session's own page, in any language, replaces the built-in one.
-    fn find_chapters(&self) -> BTreeMap<String, (Language, Vec<String>)> {
+    /// Lists the pages that sessions take from the built-in course. A session's own page, in any language, replaces them.
+    fn find_chapters(&self) -> BTreeMap<String, ChapterPage> {
         let mut chapters = BTreeMap::new();
-        for (id, source) in &self.resolved.chapters {
+        for entries::BorrowedChapter { session: id, built_in_session: source } in &self.resolved.chapters {
             let stems = [super::pages::CHAPTER, super::pages::LECTURER].into_iter();
             for stem in stems.filter(|stem| languages_of(self.own.as_ref(), id, stem).is_empty()) {
                 for language in languages_of(self.built_in.files.as_ref(), source, stem) {
                     let file = language.markdown_file(stem);
-                    let (_, sources) = chapters.entry(join(id, &file)).or_insert((language, Vec::new()));
-                    sources.push(join(source, &file));
+                    let page = chapters
+                        .entry(join(id, &file))
+                        .or_insert(ChapterPage { language, sources: Vec::new() });
+                    page.sources.push(join(source, &file));
                 }
             }
         }
@@ -194,7 +204,7 @@ impl Files for CourseFiles {
             return Ok(bytes);
         }
         match self.chapters.get(path) {
-            Some((language, sources)) => {
+            Some(ChapterPage { language, sources }) => {
                 let pages: Vec<String> =
                     sources.iter().map(|source| text_of(self.built_in.files.as_ref(), source)).collect();
                 Ok(self.adapt(&pages.join("\n"), *language, "").into_bytes())

@@ -11,13 +11,14 @@ use crate::page::{Block, Directive, Kind, Page, Renamed, renumber, up_to_next_se
 use crate::source::Files;
 
 impl CourseFiles {
-    /// A lab also gets a page in each further language of the instructor's texts. A language may be repeated.
+    /// Returns the built-in languages and those of the instructor's texts, possibly with duplicates.
     pub(super) fn page_languages(&self, lab: &ReferredLab) -> impl Iterator<Item = Language> + use<> {
         let texts = [&lab.entry.title, &lab.entry.before, &lab.entry.after].into_iter().flatten();
         let languages: Vec<Language> = Language::built_in().chain(texts.flat_map(Text::languages)).collect();
         languages.into_iter()
     }
 
+    /// Returns the README of a built-in lab, with the title, the tasks and the texts of its entry.
     pub(super) fn lab_page(&self, lab: &ReferredLab, language: Language) -> String {
         let entry = &lab.entry;
         let original = lab.original(&self.built_in);
@@ -93,7 +94,7 @@ fn without_tasks(text: &str, kept: &[String]) -> String {
     blocks[..first].iter().chain(&blocks[end..]).map(|block| &*block.source).collect()
 }
 
-/// The links of a text in `course.yaml` are relative to that file.
+/// Adjusts the links of a text in `course.yaml` for a page in `builtin/LAB/`.
 fn from_course_folder(text: &str) -> String {
     let mut changed = text.to_owned();
     for link in Page::parse(text).links.iter().rev().filter(|link| link.file().is_some()) {

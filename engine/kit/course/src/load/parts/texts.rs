@@ -26,7 +26,18 @@ use crate::variants::is_template_of;
 struct Field<'a> {
     task: Option<&'a str>,
     check: Option<&'a str>,
-    name: &'static str,
+    kind: FieldKind,
+}
+
+/// The fields of `lab.yaml` that a page can define. They are merged in this order, which affects the lab's digest.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum FieldKind {
+    Explanation,
+    /// The `hint` of a check.
+    Advice,
+    Hints,
+    Objectives,
+    Title,
 }
 
 /// The text of one directive in one page.
@@ -65,6 +76,7 @@ pub(super) fn read_pages(files: &dyn Files, folder: &str) -> Vec<PageFile> {
     languages_of(files, folder, "README").into_iter().filter_map(read).collect()
 }
 
+/// Adds the texts of a lab's pages to the content of its `lab.yaml`. Returns the problems of those that do not fit.
 pub(super) fn merge(files: &dyn Files, folder: &str, lab: &mut Value) -> Vec<Diagnostic> {
     let sources = read_pages(files, folder);
     let mut problems = Vec::new();
@@ -87,22 +99,33 @@ pub(super) fn merge(files: &dyn Files, folder: &str, lab: &mut Value) -> Vec<Dia
     }
     problems.truncate(PROBLEMS_MAX);
     for (field, paragraphs) in &original.fields {
-        let mut values = paragraphs.iter().enumerate().map(|(index, paragraph)| {
-            let mut value = conditions(paragraph.kind);
-            for page in &pages {
-                if let Some(translated) = page.paragraph(field, index) {
-                    value.insert(page.language.code().to_owned(), json!(translated.text));
-                }
-            }
-            Value::Object(value)
-        });
-        let value = if field.is_list() { Some(values.collect()) } else { values.next() };
+        let mut texts = Vec::new();
+        for (index, paragraph) in paragraphs.iter().enumerate() {
+            texts.push(in_all_languages(&pages, field, index, paragraph.kind));
+        }
+        let value = if field.is_list() { Some(Value::Array(texts)) } else { texts.into_iter().next() };
         if let (Some(owner), Some(value)) = (field.owner(lab), value) {
             let earlier = field.earlier_fields(owner);
-            insert_after(owner, earlier, field.name, value);
+            insert_after(owner, earlier, field.name(), value);
         }
     }
     problems
+}
+
+/// Returns a field's text with this index as `lab.yaml` would have it: a mapping with an entry for each language.
+fn in_all_languages<'a>(
+    pages: &[PageTexts<'a>],
+    field: &Field<'a>,
+    index: usize,
+    kind: LabText<'_>,
+) -> Value {
+    let mut entries = conditions(kind);
+    for page in pages {
+        if let Some(paragraph) = page.paragraph(field, index) {
+            entries.insert(page.language.code().to_owned(), json!(paragraph.text));
+        }
+    }
+    Value::Object(entries)
 }
 
 /// Returns the fields of a hint that say when it is shown.
@@ -115,23 +138,35 @@ fn conditions(kind: LabText<'_>) -> Map<String, Value> {
 impl<'a> Field<'a> {
     /// `task` is the task in whose section the text is.
     fn of(kind: LabText<'a>, task: Option<&'a str>) -> Result<Field<'a>, Text> {
-        let (check, name) = match kind {
-            LabText::Objective => return Ok(Field { task: None, check: None, name: "objectives" }),
-            LabText::Title { check } => (check, "title"),
-            LabText::Hint { .. } => (None, "hints"),
-            LabText::Advice { check } => (Some(check), "hint"),
-            LabText::Explanation => (None, "explanation"),
+        let (check, field_kind) = match kind {
+            LabText::Objective => return Ok(Field { task: None, check: None, kind: FieldKind::Objectives }),
+            LabText::Title { check } => (check, FieldKind::Title),
+            LabText::Hint { .. } => (None, FieldKind::Hints),
+            LabText::Advice { check } => (Some(check), FieldKind::Advice),
+            LabText::Explanation => (None, FieldKind::Explanation),
         };
         if task.is_none() {
             return Err(text!("this text belongs to a task; move it below that task's {{{{task ID}}}}"));
         }
-        Ok(Field { task, check, name })
+        Ok(Field { task, check, kind: field_kind })
+    }
+
+    /// The key in `lab.yaml`.
+    fn name(self) -> &'static str {
+        match self.kind {
+            FieldKind::Explanation => "explanation",
+            FieldKind::Advice => "hint",
+            FieldKind::Hints => "hints",
+            FieldKind::Objectives => "objectives",
+            FieldKind::Title => "title",
+        }
     }
 
     fn is_list(self) -> bool {
-        matches!(self.name, "objectives" | "hints")
+        matches!(self.kind, FieldKind::Objectives | FieldKind::Hints)
     }
 
+    /// Returns the lab, the task or the check that has this field.
     fn owner(self, lab: &mut Value) -> Option<&mut Value> {
         let Some(task) = self.task else { return Some(lab) };
         let task = item_by_id(lab, "tasks", task)?;
@@ -144,13 +179,13 @@ impl<'a> Field<'a> {
     /// Returns the fields that usually precede this one in `lab.yaml`.
     fn earlier_fields(self, owner: &Value) -> &'static [&'static str] {
         let has_setup = owner.get("setup").is_some();
-        match self.name {
-            "objectives" => &["title", "minutes", "picture", "anyOrder"],
-            "title" => &["id"],
-            "hint" => &["id", "title", "points", "after"],
+        match self.kind {
+            FieldKind::Objectives => &["title", "minutes", "picture", "anyOrder"],
+            FieldKind::Title => &["id"],
+            FieldKind::Advice => &["id", "title", "points", "after"],
             // The explanation is merged first, so the hints precede it.
-            _ if has_setup => &["setup", "hints"],
-            _ => &["id", "title", "mayChange", "hints"],
+            FieldKind::Explanation | FieldKind::Hints if has_setup => &["setup", "hints"],
+            FieldKind::Explanation | FieldKind::Hints => &["id", "title", "mayChange", "hints"],
         }
     }
 }
@@ -163,8 +198,7 @@ impl<'a> PageTexts<'a> {
         for block in &page.blocks {
             task = block.task().or(task);
             let Some(Directive::Text(kind)) = block.directive() else { continue };
-            let end = block.start + block.source.trim_end().len();
-            let span = end - block.source.trim().len()..end;
+            let span = block.trimmed_span();
             let paragraph =
                 Paragraph { kind, directive: &text[span.clone()], span, text: page.paragraph_of(block) };
             if let Err(problem) = self.add(paragraph, task, lab)
@@ -188,10 +222,10 @@ impl<'a> PageTexts<'a> {
             let Some(task) = item_by_id(lab, "tasks", id) else { return Ok(()) };
             validate_checks(paragraph.kind, task).map_err(problem)?;
         }
-        if field.owner(lab).is_some_and(|owner| owner.get(field.name).is_some()) {
+        if field.owner(lab).is_some_and(|owner| owner.get(field.name()).is_some()) {
             let message = text!(
                 "lab.yaml already has `{name}` here; keep it in one of the two files",
-                name = field.name
+                name = field.name()
             );
             return Err(problem(message).into());
         }
@@ -201,18 +235,25 @@ impl<'a> PageTexts<'a> {
             let line = self.problem(first, Text::default()).line;
             return Err(problem(text!("this text is already defined on line {line}")).into());
         }
+        self.validate_templates(&paragraph, lab)?;
+        self.fields.entry(field).or_default().push(paragraph);
+        Ok(())
+    }
+
+    /// Fails if a paragraph has a template that is not one of the lab's variants.
+    fn validate_templates(&self, paragraph: &Paragraph<'_>, lab: &Value) -> Result<(), Box<Diagnostic>> {
         let variants: Vec<_> =
             lab["variants"].as_object().into_iter().flat_map(Map::keys).map(String::as_str).collect();
+        // A text with an unclosed `${` has no templates.
         for piece in pieces(&paragraph.text).unwrap_or_default() {
             if let Piece::Expression(expression) = piece
                 && !variants.iter().any(|name| is_template_of(&expression, name))
             {
                 let help = suggestion(&expression, variants.iter().copied());
-                let problem = problem(text!("unknown variant `{expression}`; {help}"));
+                let problem = self.problem(paragraph, text!("unknown variant `{expression}`; {help}"));
                 return Err(with_escape_help(problem, &expression).into());
             }
         }
-        self.fields.entry(field).or_default().push(paragraph);
         Ok(())
     }
 
