@@ -18,8 +18,10 @@ const ENTRIES_MAX: usize = 20_000;
 /// Folders that tools write.
 const OUTPUT_FOLDERS: [&str; 3] = ["labkit-book", "node_modules", "target"];
 
-/// Changes whenever a file below a folder does. A folder without any solution may be a handout, in which a student saves
-/// own files, so there only the definitions and the pages count.
+/// A hash of the names, sizes and modification times of the files below a folder.
+///
+/// A folder without any solution may be a handout, in which a student saves their own files. There, only the definitions
+/// and the pages count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Stamp(u64);
 
@@ -53,6 +55,7 @@ fn is_definition(path: &Path) -> bool {
         || (name.starts_with("README.") && name.ends_with(".md"))
 }
 
+/// Lists the files below a folder. Entries that cannot be read are skipped, because an editor may be replacing them.
 fn files_below(folder: &Path) -> Vec<(PathBuf, Metadata)> {
     let mut files = Vec::new();
     let mut folders = vec![folder.to_owned()];

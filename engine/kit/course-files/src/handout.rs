@@ -33,14 +33,13 @@ pub fn require_free(folder: &Path) -> Result<(), Failure> {
         .next(text!("choose another folder with --out")))
 }
 
-/// Writes nothing unless the whole archive is acceptable.
+/// Writes the files of a ZIP archive into a folder. Writes nothing unless the whole archive is acceptable.
 pub fn unpack(screen: &Screen, archive: Vec<u8>, folder: &Path) -> Result<(), Failure> {
     let files = read(archive).map_err(|error| {
         Failure::failed(text!("cannot use the handout: {error}", error = Text::of_io_error(&error)))
             .next(text!("tell your instructor"))
     })?;
-    let earlier = fs::read(folder.join(DIGESTS)).unwrap_or_default();
-    let earlier: BTreeMap<String, u64> = serde_json::from_slice(&earlier).unwrap_or_default();
+    let earlier = read_digests(folder);
     // An interrupted first attempt must not leave a folder that is refused.
     if earlier.is_empty() {
         write_file(&folder.join(DIGESTS), "{}")?;
@@ -48,22 +47,53 @@ pub fn unpack(screen: &Screen, archive: Vec<u8>, folder: &Path) -> Result<(), Fa
     let mut digests = earlier.clone();
     for (name, bytes) in files {
         let path = folder.join(&name);
-        let new = fnv1a(&bytes);
-        let old = earlier.get(&name).copied();
-        match fs::read(&path).ok().map(|present| fnv1a(&present)) {
-            Some(present) if present == new || old == Some(new) => {}
-            Some(present) if old != Some(present) => {
+        let digest = fnv1a(&bytes);
+        match Update::decide(&path, earlier.get(&name).copied(), digest) {
+            Update::Unneeded => {}
+            Update::Write => write_file(&path, bytes)?,
+            Update::Conflict => {
                 let file = path.display();
                 screen.warn(text!("{file} is not updated, because you have changed it; to get the new version, delete it and run labkit join --update"));
                 continue;
             }
-            _ => write_file(&path, bytes)?,
         }
-        digests.insert(name, new);
+        digests.insert(name, digest);
     }
     write_file(&folder.join(DIGESTS), serde_json::to_vec(&digests).expect("digests are plain data"))
 }
 
+/// What happens to one file of a handout.
+enum Update {
+    /// The file is up to date, or only the student has changed it.
+    Unneeded,
+    Write,
+    /// Both the student and the instructor have changed it.
+    Conflict,
+}
+
+impl Update {
+    /// Compares a file on the disk with its digests in the previous handout and in the new one.
+    fn decide(path: &Path, old: Option<u64>, new: u64) -> Update {
+        // If the file is unreadable instead of missing, the write reports what is wrong with it.
+        let Ok(bytes) = fs::read(path) else { return Update::Write };
+        let on_disk = fnv1a(&bytes);
+        if on_disk == new || old == Some(new) {
+            Update::Unneeded
+        } else if old == Some(on_disk) {
+            Update::Write
+        } else {
+            Update::Conflict
+        }
+    }
+}
+
+/// Reads the digests of the previous handout. Losing them is harmless: every file that differs then counts as changed.
+fn read_digests(folder: &Path) -> BTreeMap<String, u64> {
+    let json = fs::read(folder.join(DIGESTS)).unwrap_or_default();
+    serde_json::from_slice(&json).unwrap_or_default()
+}
+
+/// Returns the files of a ZIP archive by their paths. Fails if it is too large or has an unsafe path.
 fn read(archive: Vec<u8>) -> io::Result<BTreeMap<String, Vec<u8>>> {
     let too_large = || text!("it is too large").into_io_error(ErrorKind::FileTooLarge);
     let mut zip = ZipArchive::new(Cursor::new(archive))?;

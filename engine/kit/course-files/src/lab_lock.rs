@@ -16,7 +16,7 @@ use crate::selected_lab::read_lab;
 struct EarlierVersion {
     lab: String,
     version: String,
-    /// A submission does not have it.
+    /// `None` if the version was read from a submission, which records no digest.
     digest: Option<u64>,
 }
 
@@ -50,10 +50,8 @@ pub fn record(folder: &Path, earlier: &Path, waived: &[String]) -> Result<PathBu
     }
     if waived.is_empty() {
         let Some(digest) = earlier.digest else {
-            let failure = Failure::usage(text!("a submission can only be used with --waive"));
-            return Err(
-                failure.next(text!("to continue saved work, name the lab's folder as the students have it"))
-            );
+            let help = text!("to continue saved work, name the lab's folder as the students have it");
+            return Err(Failure::usage(text!("a submission can only be used with --waive")).next(help));
         };
         lock.add_digest(digest);
     }

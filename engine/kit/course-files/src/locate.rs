@@ -42,8 +42,7 @@ fn relative(here: &Path, folder: PathBuf) -> PathBuf {
     }
 }
 
-/// Installs the catalogues of the course that is named, else of the one around the working folder. Their problems are
-/// left to the commands that load the course.
+/// Installs the translations of the course that is named, or else of the one around the working folder.
 pub fn use_catalogues(named: Option<&Path>) {
     let start = match named {
         Some(named) => named.canonicalize(),
@@ -52,6 +51,7 @@ pub fn use_catalogues(named: Option<&Path>) {
     if let Ok(start) = start
         && let Some(folder) = course_above(&start)
     {
+        // The command that loads the course reports an invalid catalogue.
         let _ = install_catalogues(&FolderFiles::new(&folder));
     }
 }

@@ -166,16 +166,16 @@ impl Outline {
 
 /// Loads the course in the named folder, else the one in the nearest parent folder, else the built-in one.
 pub fn open_course(named: Option<&Path>) -> Result<OpenCourse, Failure> {
-    let (mut loaded, place) = load(named, load_course)?;
+    let (mut loaded, folder) = load(named, load_course)?;
     for lab in loaded.labs.values_mut() {
         locate_problems(named, lab)?;
     }
-    Ok(OpenCourse::new(loaded, place))
+    Ok(OpenCourse::new(loaded, folder))
 }
 
 /// Like [`open_course`], but faster. The labs can only be listed.
 pub fn course_outline(named: Option<&Path>) -> Result<Outline, Failure> {
-    load(named, load_outline).map(|((course, labs), place)| Outline::new(course, &labs, place))
+    load(named, load_outline).map(|((course, labs), folder)| Outline::new(course, &labs, folder))
 }
 
 /// Returns the names of the labs in the course that [`open_course`] would load.
@@ -190,18 +190,22 @@ pub fn course_drills(named: Option<&Path>) -> Result<Option<Drills>, Failure> {
 
 /// Returns the key of the course that [`open_course`] would load.
 pub fn course_key(named: Option<&Path>) -> Result<CourseKey, Failure> {
-    load(named, load_course_file).map(|(course, place)| key(&course, place))
+    load(named, load_course_file).map(|(course, folder)| key(&course, folder))
 }
 
 /// Says which labs [`OpenCourse::for_students`] has left out.
 pub fn report_withheld(screen: &Screen, withheld: &[LabEntry]) {
     for entry in withheld {
         let name = entry.name();
-        screen.print_prose(match entry.released.as_ref().and_then(|released| released.as_str()) {
-            _ if entry.exam => text!("Left out {name}, which is an exam."),
-            Some(time) => text!("Left out {name}, which is not released until {time}."),
-            None => text!("Left out {name}, which is not released yet."),
-        });
+        let release_time = entry.released.as_ref().and_then(|released| released.as_str());
+        let message = if entry.exam {
+            text!("Left out {name}, which is an exam.")
+        } else if let Some(time) = release_time {
+            text!("Left out {name}, which is not released until {time}.")
+        } else {
+            text!("Left out {name}, which is not released yet.")
+        };
+        screen.print_prose(message);
     }
     if !withheld.is_empty() {
         screen.print_prose(how_to_include());

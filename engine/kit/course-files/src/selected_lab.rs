@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use labkit_course::{Files, LabFolder, load_lab, load_lab_by_name};
+use labkit_course::{LabFolder, load_lab, load_lab_by_name};
 use labkit_notation::diagnostic::Diagnostic;
 use labkit_screen::Failure;
 use labkit_storage::files::cannot_read;
@@ -39,49 +39,63 @@ impl SelectedLab {
     /// Identifies the lab's saved work. A lab that was selected by its path belongs to the course that lists it.
     /// Without one, it is a course of its own.
     pub fn owner(&self) -> Owner {
-        let listed = |path: &Path| {
-            let folder = course_above(path)?.canonicalize().ok()?;
-            let (course, lab) = load_lab_by_name(&FolderFiles::new(&folder), self.folder.name()).ok()??;
-            (folder.join(lab.dir).canonicalize().ok()? == path).then(|| key(&course, Some(folder)))
-        };
-        let alone = || CourseKey::new(None, format!("(lab) {}", self.folder.lab.title.en), self.path.clone());
         let course = match &self.path {
-            Some(path) => listed(path).unwrap_or_else(alone),
+            Some(path) => self.listing_course(path).unwrap_or_else(|| self.own_course(path)),
             None => self.course.clone(),
         };
         Owner { course, mode: self.folder.lab.mode() }
     }
+
+    /// Returns the course above the lab's folder, if it lists this very folder. One that does not load lists nothing.
+    fn listing_course(&self, path: &Path) -> Option<CourseKey> {
+        let root = course_above(path)?.canonicalize().ok()?;
+        let (course, lab) = load_lab_by_name(&FolderFiles::new(&root), self.folder.name()).ok()??;
+        let listed_path = root.join(lab.dir).canonicalize().ok()?;
+        (listed_path == path).then(|| key(&course, Some(root)))
+    }
+
+    fn own_course(&self, path: &Path) -> CourseKey {
+        CourseKey::new(None, format!("(lab) {}", self.folder.lab.title.en), Some(path.to_owned()))
+    }
 }
 
-/// Loads several labs of the course in the `named` folder. The outline of the course is loaded only if an argument is neither a path nor a name.
+/// Loads the labs that the arguments of a command select. `named` is the folder of `--course`.
 pub fn find_labs(named: Option<&Path>, labs: &[String]) -> Result<Vec<SelectedLab>, Failure> {
-    let mut course = None;
+    // Loading the outline reads every lab, so it waits for an argument that is neither a path nor a name.
+    let mut outline = None;
     let mut found = Vec::new();
-    for lab in labs {
-        if let Some(path) = as_path(lab) {
-            let folder = read_lab(&path)?;
-            let path = path.canonicalize().ok();
-            found.push(SelectedLab { folder, course: CourseKey::of_labs_by_path(), path });
-            continue;
-        }
-        let by_name = |files: &dyn Files| load_lab_by_name(files, lab);
-        if course.is_none()
-            && let (Some((definition, mut folder)), place) = load(named, by_name)?
-        {
-            locate_problems(named, &mut folder)?;
-            found.push(SelectedLab { folder, course: key(&definition, place), path: None });
-            continue;
-        }
-        let course: &Outline = match &course {
-            Some(course) => course,
-            None => course.insert(course_outline(named)?),
+    for argument in labs {
+        let lab = if let Some(path) = as_path(argument) {
+            find_by_path(&path)?
+        } else if let Some(outline) = &outline {
+            find_in_outline(named, outline, argument)?
+        } else if let Some(lab) = find_by_name(named, argument)? {
+            lab
+        } else {
+            find_in_outline(named, outline.insert(course_outline(named)?), argument)?
         };
-        let path = &course.lab(lab)?.path;
-        let (mut folder, _) = load(named, |files| load_lab(files, path))?;
-        locate_problems(named, &mut folder)?;
-        found.push(SelectedLab { folder, course: course.key(), path: None });
+        found.push(lab);
     }
     Ok(found)
+}
+
+fn find_by_path(path: &Path) -> Result<SelectedLab, Failure> {
+    let folder = read_lab(path)?;
+    Ok(SelectedLab { folder, course: CourseKey::of_labs_by_path(), path: path.canonicalize().ok() })
+}
+
+fn find_by_name(named: Option<&Path>, name: &str) -> Result<Option<SelectedLab>, Failure> {
+    let (found, course_folder) = load(named, |files| load_lab_by_name(files, name))?;
+    let Some((course, mut folder)) = found else { return Ok(None) };
+    locate_problems(named, &mut folder)?;
+    Ok(Some(SelectedLab { folder, course: key(&course, course_folder), path: None }))
+}
+
+fn find_in_outline(named: Option<&Path>, outline: &Outline, wanted: &str) -> Result<SelectedLab, Failure> {
+    let path = &outline.lab(wanted)?.path;
+    let (mut folder, _) = load(named, |files| load_lab(files, path))?;
+    locate_problems(named, &mut folder)?;
+    Ok(SelectedLab { folder, course: outline.key(), path: None })
 }
 
 /// An argument is a path if it contains a slash, names a folder with a lab.yaml, or is the path of a lab.yaml.

@@ -15,51 +15,69 @@ use crate::folder_files::FolderFiles;
 use crate::locate::with_folder;
 use crate::selected_lab::SelectedLab;
 
-/// Loads a student's submission from a folder, a ZIP file or a single file.
+/// Loads a student's submission from a folder, a ZIP file or a single file. It may consist of the sources of programs, of
+/// manifests, or of a submission.yaml.
 pub fn read_submission(screen: &Screen, path: &Path, found: &SelectedLab) -> Result<Submission, Failure> {
+    let lab = &found.folder;
     let shown = path.display();
-    let Ok(whole) = path.canonicalize() else {
+    let Ok(canonical) = path.canonicalize() else {
         let message = text!("there is no folder {shown}");
         return Err(Failure::usage(message).next(submission_help()));
     };
-    if let Some(Ok(controller)) = find_command(&whole, &[], &found.folder) {
-        let file = controller.command.file;
-        let command = controller.command.run.join(" ");
-        let failure = Failure::usage(text!("{file} runs in real time, so it is not replayed"));
-        return Err(failure.next(format!("labkit trial --lab {} -- {command}", found.folder.name())));
-    }
-    if let Some(sources) = find_sources(&whole, &[], &found.folder) {
+    refuse_real_time_program(&canonical, lab)?;
+    if let Some(sources) = find_sources(&canonical, &[], lab) {
         let (submission, notes) = sources.map_err(|problem| Failure::usage(text!("{shown}: {problem}")))?;
         for note in &notes {
             screen.print_error(note);
         }
         return Ok(submission);
     }
-    if let Some(found) = FoundHomework::find(&whole, &[], &found.folder) {
-        for note in found.notes() {
+    if let Some(manifests) = FoundHomework::find(&canonical, &[], lab) {
+        for note in manifests.notes() {
             screen.warn(note);
         }
-        if found.homework.submission.steps.is_empty() {
+        if manifests.homework.submission.steps.is_empty() {
             return Err(Failure::usage(text!("{shown} has no manifest that can be applied")));
         }
-        return Ok(found.homework.submission);
+        return Ok(manifests.homework.submission);
     }
-    let is_archive = whole.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
-    let files = if whole.is_dir() || is_archive {
-        SubmissionFiles::find(&whole, found.folder.name())
+    read_submission_file(screen, path, &canonical, lab)
+}
+
+/// Fails if the submission is a program that runs as a process of its own, which only `labkit trial` can grade.
+fn refuse_real_time_program(canonical: &Path, lab: &LabFolder) -> Result<(), Failure> {
+    let Some(Ok(controller)) = find_command(canonical, &[], lab) else { return Ok(()) };
+    let file = controller.command.file;
+    let command = controller.command.run.join(" ");
+    let failure = Failure::usage(text!("{file} runs in real time, so it is not replayed"));
+    Err(failure.next(format!("labkit trial --lab {} -- {command}", lab.name())))
+}
+
+/// Loads a submission.yaml. Messages name it by `path`, as the user has typed it.
+fn read_submission_file(
+    screen: &Screen,
+    path: &Path,
+    canonical: &Path,
+    lab: &LabFolder,
+) -> Result<Submission, Failure> {
+    let shown = path.display();
+    let is_archive = canonical.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"));
+    let is_container = canonical.is_dir() || is_archive;
+    let files = if is_container {
+        SubmissionFiles::find(canonical, lab.name())
     } else {
-        SubmissionFiles::file(&whole)
+        SubmissionFiles::file(canonical)
     };
     let files =
         files.map_err(|problem| Failure::usage(text!("{shown}: {problem}")).next(submission_help()))?;
     for note in &files.notes {
         screen.print_error(note);
     }
-    let folder = if whole.is_dir() || is_archive { path } else { path.parent().unwrap_or(Path::new("")) };
-    let read = match lab_around(&whole) {
-        Some(lab_folder) => load_submission_in_lab(&files, &FolderFiles::new(lab_folder), &found.folder.lab),
-        None => labkit_grader::counted_submission(&files, &found.folder)
-            .unwrap_or_else(|| load_submission(&files, "", &found.folder.lab)),
+    let folder = if is_container { path } else { path.parent().unwrap_or(Path::new("")) };
+    let read = match lab_around(canonical) {
+        Some(lab_folder) => load_submission_in_lab(&files, &FolderFiles::new(lab_folder), &lab.lab),
+        None => labkit_grader::counted_submission(&files, lab)
+            .unwrap_or_else(|| load_submission(&files, "", &lab.lab)),
     };
     read.map_err(|problems| Failure::diagnostics(with_folder(folder, files.with_found_paths(problems))))
 }
