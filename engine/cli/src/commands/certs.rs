@@ -9,8 +9,8 @@ use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::LabState;
 use labkit_storage::running::select_cluster;
 use labkit_text::text;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use crate::control::{ask, block_on};
 
@@ -42,11 +42,30 @@ pub enum CertsVerb {
 }
 
 /// The output of `kubeadm certs check-expiration -o json`. The lists are passed on unchanged.
-#[derive(Default, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 struct Expiration {
     certificates: Value,
     certificate_authorities: Value,
+}
+
+#[derive(Serialize)]
+struct JsonOutput<'a> {
+    nodes: Vec<NodeResult<'a>>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum NodeResult<'a> {
+    Renewal {
+        node: &'a str,
+        output: String,
+    },
+    Expiration {
+        node: &'a str,
+        #[serde(flatten)]
+        expiration: Expiration,
+    },
 }
 
 pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
@@ -64,19 +83,15 @@ pub fn run(screen: &Screen, arguments: &CertsArguments) -> Outcome {
         if !screen.json {
             screen.print(format!("{}\n{printed}", screen.paint(Style::Bold, node)));
         } else if is_renewal {
-            results.push(json!({"node": node, "output": printed}));
+            results.push(NodeResult::Renewal { node, output: printed });
         } else {
             let expiration: Expiration = serde_json::from_str(&printed)
                 .map_err(|error| Failure::bug(format!("kubeadm's JSON: {error}")))?;
-            results.push(json!({
-                "node": node,
-                "certificates": expiration.certificates,
-                "certificateAuthorities": expiration.certificate_authorities,
-            }));
+            results.push(NodeResult::Expiration { node, expiration });
         }
     }
     if screen.json {
-        screen.print_json(&json!({"nodes": results}));
+        screen.print_json(&JsonOutput { nodes: results });
     } else if is_renewal {
         screen.print(text!("Restart the components so that they load the new certificates:"));
         for node in &nodes {

@@ -3,14 +3,14 @@
 use labkit_course_files::Outline;
 use labkit_live::protocol::requests;
 use labkit_notation::shell_words::shell_quoted;
-use labkit_practice::today::Today;
+use labkit_practice::today::{ReviewView, Today, TopicView};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::environment::variable;
 use labkit_storage::unfinished::describe_end;
 use labkit_storage::{LAB_VARIABLE, State};
-use labkit_text::text;
+use labkit_text::{Text, text};
 use labkit_today::{RunningLab, StudentProgress, Study, lab_list, open_lab, overview};
-use serde_json::json;
+use serde::Serialize;
 
 use super::drill;
 use crate::arguments::Global;
@@ -24,7 +24,7 @@ const PROMPT_LINES: usize = 2;
 pub fn run(screen: &Screen, global: &Global, lists_labs: bool) -> Outcome {
     let course = course::outline(global)?;
     let student = StudentProgress::of(&course)?;
-    let next = next(screen, &course, &student);
+    let next = next_command(screen, &course, &student);
     let study = Study::of(course)?;
     if let Some(warning) = &study.warning {
         screen.warn(warning);
@@ -55,28 +55,49 @@ pub fn run(screen: &Screen, global: &Global, lists_labs: bool) -> Outcome {
     Ok(Exit::Passed)
 }
 
-fn print_json(screen: &Screen, course: &Outline, student: &StudentProgress, today: &Today<'_>, next: &str) {
-    let labs = course.labs().map(|(number, lab)| {
-        json!({
-            "name": lab.name(),
-            "number": number,
-            "title": lab.lab.title,
-            "minutes": lab.lab.minutes,
-            "points": student.points(lab),
-            "pointsMax": lab.lab.points_max(),
-            "running": student.is_running(lab),
-            "unfinished": student.is_unfinished(lab),
-        })
-    });
-    screen.print_json(&json!({
-        "course": course.course.title,
-        "labs": labs.collect::<Vec<_>>(),
-        "next": next,
-        "review": today.review.view(screen.language),
-        "topics": today.topics.iter().map(|topic| topic.view(screen.language)).collect::<Vec<_>>(),
-    }));
+#[derive(Serialize)]
+struct JsonOutput<'a> {
+    course: &'a Text,
+    labs: Vec<LabJson<'a>>,
+    next: &'a str,
+    review: ReviewView,
+    topics: Vec<TopicView>,
 }
 
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct LabJson<'a> {
+    name: &'a str,
+    number: &'a str,
+    title: &'a Text,
+    minutes: u32,
+    points: Option<u32>,
+    points_max: u32,
+    running: bool,
+    unfinished: bool,
+}
+
+fn print_json(screen: &Screen, course: &Outline, student: &StudentProgress, today: &Today<'_>, next: &str) {
+    let labs = course.labs().map(|(number, lab)| LabJson {
+        name: lab.name(),
+        number,
+        title: &lab.lab.title,
+        minutes: lab.lab.minutes,
+        points: student.points(lab),
+        points_max: lab.lab.points_max(),
+        running: student.is_running(lab),
+        unfinished: student.is_unfinished(lab),
+    });
+    screen.print_json(&JsonOutput {
+        course: &course.course.title,
+        labs: labs.collect(),
+        next,
+        review: today.review.view(screen.language),
+        topics: today.topics.iter().map(|topic| topic.view(screen.language)).collect(),
+    });
+}
+
+/// Returns the last lines of the page: reminders of unfinished work, and the next command.
 fn footer(screen: &Screen, student: &StudentProgress, next: &str) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(reminder) = drill::exam::reminder() {
@@ -109,7 +130,7 @@ pub(super) fn has_full_marks(screen: &Screen, name: &str) -> bool {
 }
 
 /// Returns the command that the student needs next. The advice in JSON is for a script, so it opens no shell.
-fn next(screen: &Screen, course: &Outline, student: &StudentProgress) -> String {
+fn next_command(screen: &Screen, course: &Outline, student: &StudentProgress) -> String {
     let terminals_lab = variable(LAB_VARIABLE);
     let of_terminal = student.running.iter().find(|lab| Some(&lab.name) == terminals_lab.as_ref());
     if let Some(RunningLab { name, .. }) = of_terminal.or(student.running.first()) {

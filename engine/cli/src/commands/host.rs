@@ -23,6 +23,10 @@ use super::schema::schema;
 use crate::arguments::Global;
 use crate::control::Connection;
 
+/// The permissions of an ordinary file, before the umask, and of one that only its owner can read.
+const SHARED_MODE: u32 = 0o666;
+const PRIVATE_MODE: u32 = 0o600;
+
 pub struct ThisComputer<'a> {
     pub screen: &'a Screen,
     pub global: &'a Global,
@@ -53,7 +57,7 @@ impl CommandHost for ThisComputer<'_> {
     }
 
     fn write_file(&self, file: &Path, text: &str) -> Result<(), Failure> {
-        write(file, text, 0o666)
+        write(file, text, SHARED_MODE)
     }
 
     fn is_typed(&self) -> bool {
@@ -78,6 +82,7 @@ impl CommandHost for ThisComputer<'_> {
     }
 }
 
+/// A lab's saved work, as the store of its snapshots and submissions.
 pub struct Disk(pub SavedWork);
 
 impl Store for Disk {
@@ -99,6 +104,7 @@ impl Store for Disk {
     }
 
     fn read_folder(&self, folder: &Path) -> Vec<(String, Vec<u8>)> {
+        // The folder does not exist before the first snapshot. Unreadable files cannot be restored, so they are skipped.
         let entries = fs::read_dir(folder).into_iter().flatten().flatten();
         entries
             .filter_map(|entry| entry.file_name().into_string().ok().zip(fs::read(entry.path()).ok()))
@@ -106,7 +112,7 @@ impl Store for Disk {
     }
 
     fn write_private(&self, file: &Path, text: &str) -> Result<(), Failure> {
-        write(file, text, 0o600)
+        write(file, text, PRIVATE_MODE)
     }
 
     fn write_submission(&self, file: &Path, text: &str) -> Result<(), Failure> {
@@ -119,9 +125,9 @@ pub(super) fn write_submission(file: &Path, text: &str) -> Result<(), Failure> {
     if file.ends_with(submit::FILE)
         && let Some(header) = schema("submission", file)
     {
-        return write(file, &format!("{header}\n{text}"), 0o666);
+        return write(file, &format!("{header}\n{text}"), SHARED_MODE);
     }
-    write(file, text, 0o666)
+    write(file, text, SHARED_MODE)
 }
 
 fn write(file: &Path, text: &str, mode: u32) -> Result<(), Failure> {

@@ -1,6 +1,6 @@
 //! `labkit pack`: writes a copy of the course for students, for practice or for an exam.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use labkit_course::{LabEntry, LabFolder};
@@ -9,7 +9,7 @@ use labkit_handout::{Handout, Packed, only_exam, pack};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::write_file;
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
 
 use crate::arguments::Global;
 use crate::course;
@@ -33,6 +33,16 @@ pub struct PackArguments {
     pub out: PathBuf,
 }
 
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonOutput<'a> {
+    out: &'a Path,
+    labs: Vec<&'a str>,
+    files: usize,
+    left_out: &'a [String],
+    withheld: Vec<&'a str>,
+}
+
 pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outcome {
     let whole = course::open(global)?;
     let wanted = if arguments.exam && arguments.labs.is_empty() {
@@ -42,7 +52,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
     };
     let (open_course, withheld) =
         if wanted.is_empty() { whole.for_students()? } else { (whole.with_drills(&wanted)?, Vec::new()) };
-    let chosen = chosen(&open_course, &wanted)?;
+    let chosen = select_labs(&open_course, &wanted)?;
     require_submissions(chosen.iter().copied(), |name| name == "start")?;
     let out = &arguments.out;
     if out.symlink_metadata().is_ok() {
@@ -63,12 +73,13 @@ pub fn run(screen: &Screen, global: &Global, arguments: &PackArguments) -> Outco
         screen.warn(warning);
     }
     if screen.json {
-        let names: Vec<&str> = chosen.iter().map(|lab| lab.name()).collect();
-        let count = files.0.len() + schemas.len();
-        let withheld: Vec<_> = withheld.iter().map(LabEntry::name).collect();
-        screen.print_json(
-            &json!({"out": out, "labs": names, "files": count, "leftOut": left_out, "withheld": withheld}),
-        );
+        screen.print_json(&JsonOutput {
+            out,
+            labs: chosen.iter().map(|lab| lab.name()).collect(),
+            files: files.0.len() + schemas.len(),
+            left_out: &left_out,
+            withheld: withheld.iter().map(LabEntry::name).collect(),
+        });
         return Ok(Exit::Passed);
     }
     screen.print_prose(summary(arguments, &chosen));
@@ -99,7 +110,7 @@ fn summary(arguments: &PackArguments, chosen: &[&LabFolder]) -> Text {
 }
 
 /// Returns the named labs in the order of the course, or all if none is named.
-fn chosen<'a>(open_course: &'a OpenCourse, wanted: &[String]) -> Result<Vec<&'a LabFolder>, Failure> {
+fn select_labs<'a>(open_course: &'a OpenCourse, wanted: &[String]) -> Result<Vec<&'a LabFolder>, Failure> {
     for word in wanted {
         open_course.lab(word)?;
     }

@@ -18,7 +18,7 @@ use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::LabState;
 use labkit_storage::running::select_lab;
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
 
 use super::draft;
 use super::host::write_submission;
@@ -73,13 +73,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     };
     let target = role.folder(&lab)?;
     let path = folder.join(&target).join(submit::FILE);
-    // The recording would take the place of a solution that consists of manifests.
-    let has_manifests = !manifest_files(&FolderFiles::new(&folder), "", &target.to_string_lossy()).is_empty();
-    if (path.exists() || has_manifests) && !arguments.force {
-        let existing = if path.exists() { path } else { folder.join(&target) };
-        let shown = existing.display();
-        let message = text!("{shown} already exists");
-        return Err(Failure::usage(message).next(text!("replace it with --force")));
+    if !arguments.force {
+        require_no_submission(&folder, &target)?;
     }
     let submitted = ask(screen, &running, requests::SubmitCurrent {})?;
     let snapshot = ask(screen, &running, requests::Snapshot { name: None })?;
@@ -104,6 +99,21 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RecordArguments) -> Out
     write_submission(&path, &to_compact_yaml(&submission))?;
     print(screen, &path, &recorded, &warnings);
     Ok(Exit::Passed)
+}
+
+/// Fails if the subfolder `target` of a lab has a recorded submission, or manifests that a recording would override.
+fn require_no_submission(lab_folder: &Path, target: &Path) -> Result<(), Failure> {
+    let folder = lab_folder.join(target);
+    let file = folder.join(submit::FILE);
+    let existing = if file.exists() {
+        file
+    } else if manifest_files(&FolderFiles::new(lab_folder), "", &target.to_string_lossy()).is_empty() {
+        return Ok(());
+    } else {
+        folder
+    };
+    let shown = existing.display();
+    Err(Failure::usage(text!("{shown} already exists")).next(text!("replace it with --force")))
 }
 
 /// Begins a task of the demonstration, or writes its lab.
@@ -147,22 +157,35 @@ fn find_folder(global: &Global, name: &str) -> Result<PathBuf, Failure> {
     }
 }
 
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonOutput<'a> {
+    lab: &'a str,
+    file: &'a Path,
+    steps: usize,
+    answers: usize,
+    points: u32,
+    points_max: u32,
+    fails: Vec<String>,
+    warnings: &'a [Text],
+}
+
 fn print(screen: &Screen, path: &Path, Recorded { submission, report, .. }: &Recorded, warnings: &[Text]) {
     let steps = submission.steps.len();
     let answers = submission.answers.len();
     let points = report.points;
     let most = report.points_max;
     if screen.json {
-        return screen.print_json(&json!({
-            "lab": report.lab,
-            "file": path,
-            "steps": steps,
-            "answers": answers,
-            "points": points,
-            "pointsMax": most,
-            "fails": report.failed(),
-            "warnings": warnings,
-        }));
+        return screen.print_json(&JsonOutput {
+            lab: &report.lab,
+            file: path,
+            steps,
+            answers,
+            points,
+            points_max: most,
+            fails: report.failed(),
+            warnings,
+        });
     }
     let file = path.display();
     let counts = steps_and_answers(steps, answers);

@@ -25,6 +25,9 @@ use crate::progress_bar::Progress;
 use crate::real_cluster::BuildArguments;
 use crate::{course, parallel, real_cluster};
 
+/// Width of a text report in a file.
+const FILE_WIDTH: usize = 80;
+
 #[derive(Debug, Args)]
 pub struct RunArguments {
     /// Labs to grade, by name, number (such as 2.4) or path.
@@ -71,43 +74,46 @@ pub fn run(screen: &Screen, global: &Global, arguments: &RunArguments) -> Outcom
         let message = text!("--submission takes one lab, but {count} were given");
         return Err(Failure::usage(message).next("labkit run LAB --submission DIR"));
     }
-    let found = course::find_all(global, &arguments.labs)?;
+    let labs = course::find_all(global, &arguments.labs)?;
     let mut jobs = Vec::new();
-    for found in &found {
-        require_checks(&found.folder)?;
-        jobs.push((found, GradedSubmission::choose(screen, arguments, found)?));
+    for lab in &labs {
+        require_checks(&lab.folder)?;
+        jobs.push(Job::new(screen, arguments, lab)?);
     }
-    if let Some(context) = &arguments.cluster {
-        let reports = grade_on_cluster(screen, arguments, context, &jobs)?;
-        show(screen, arguments, &reports)?;
-        return Ok(exit(&reports));
-    }
-    let bar = Progress::of_steps(screen, jobs.len() as u64);
-    let started = jobs.iter().enumerate().inspect(|(_, (found, _))| {
-        if jobs.len() > 1 {
-            bar.set_message(&found.folder.lab.metadata.name);
-        }
-    });
-    let graded = parallel::map(started, |(index, (found, submission))| {
-        let is_last = index + 1 == jobs.len();
-        let graded = submission.grade(found, arguments, is_last);
-        bar.step();
-        graded
-    });
-    let (reports, mut histories): (Vec<Report>, Vec<_>) = graded.into_iter().unzip();
-    let history = histories.pop().flatten();
-    drop(bar);
-    for ((found, submission), report) in jobs.iter().zip(&reports) {
-        if submission.is_students {
-            let best = BestScore::new(report.points, report.points_max);
-            progress::record(screen, &found.course, &report.lab, best);
-        }
-    }
-    if let Some(history) = history {
-        last_run::store(&history.report, history.store.as_ref());
-    }
+    let reports = match &arguments.cluster {
+        Some(context) => grade_on_cluster(screen, arguments, context, &jobs)?,
+        None => grade_in_simulation(screen, arguments, &jobs),
+    };
     show(screen, arguments, &reports)?;
     Ok(exit(&reports))
+}
+
+/// Grades the labs in parallel. Records a student's points, and keeps the last run for `labkit timeline`.
+fn grade_in_simulation(screen: &Screen, arguments: &RunArguments, jobs: &[Job<'_>]) -> Vec<Report> {
+    let bar = Progress::of_steps(screen, jobs.len() as u64);
+    let queue = jobs.iter().enumerate().inspect(|(_, job)| {
+        if jobs.len() > 1 {
+            bar.set_message(&job.lab.folder.lab.metadata.name);
+        }
+    });
+    let results = parallel::map(queue, |(index, job)| {
+        let is_last = index + 1 == jobs.len();
+        let result = job.grade(arguments, is_last);
+        bar.step();
+        result
+    });
+    drop(bar);
+    let (reports, mut histories): (Vec<Report>, Vec<_>) = results.into_iter().unzip();
+    for (job, report) in jobs.iter().zip(&reports) {
+        if job.is_students {
+            let best = BestScore::new(report.points, report.points_max);
+            progress::record(screen, &job.lab.course, &report.lab, best);
+        }
+    }
+    if let Some(history) = histories.pop().flatten() {
+        last_run::store(&history.report, history.store.as_ref());
+    }
+    reports
 }
 
 /// Grades one lab after the other. Nothing is applied unless all of them are portable.
@@ -115,26 +121,26 @@ fn grade_on_cluster(
     screen: &Screen,
     arguments: &RunArguments,
     context: &str,
-    jobs: &[(&SelectedLab, GradedSubmission)],
+    jobs: &[Job<'_>],
 ) -> Result<Vec<Report>, Failure> {
-    for (found, graded) in jobs {
-        real_cluster::require_portable(found)?;
-        require_portable_steps(&graded.submission).map_err(Failure::usage)?;
+    for job in jobs {
+        real_cluster::require_portable(job.lab)?;
+        require_portable_steps(&job.submission).map_err(Failure::usage)?;
     }
     let clusters = arguments.build.with_contexts(&[context.to_owned()]);
     real_cluster::prepare(&clusters)?;
-    for (found, _) in jobs {
-        real_cluster::warn_about_build(screen, &clusters, found);
+    for job in jobs {
+        real_cluster::warn_about_build(screen, &clusters, job.lab);
     }
     let interrupted = install_interrupt_flag()?;
     let bar = Progress::of_steps(screen, jobs.len() as u64);
     let notify = |notice| bar.suspend(|| screen.print_error(notice));
     let mut reports = Vec::new();
-    for (found, graded) in jobs {
-        bar.set_message(&found.folder.lab.metadata.name);
-        let lab = LabOnClusters::new(found, &clusters, &interrupted, &notify)?;
-        let options = graded.options(found, arguments);
-        reports.push(lab.grade(&graded.submission, &options, arguments.submission.as_deref())?);
+    for job in jobs {
+        bar.set_message(&job.lab.folder.lab.metadata.name);
+        let lab = LabOnClusters::new(job.lab, &clusters, &interrupted, &notify)?;
+        let options = job.options(arguments);
+        reports.push(lab.grade(&job.submission, &options, arguments.submission.as_deref())?);
         bar.step();
     }
     Ok(reports)
@@ -151,19 +157,19 @@ pub fn exit(reports: &[Report]) -> Exit {
     }
 }
 
-/// The submission to grade for a lab.
-struct GradedSubmission {
+/// A lab, and the submission to grade in it.
+struct Job<'a> {
+    lab: &'a SelectedLab,
     submission: Submission,
+    /// The name of the submission in the report.
     name: String,
+    /// Whether the submission is a student's, and not one of the lab's own.
     is_students: bool,
 }
 
-impl GradedSubmission {
-    fn choose(
-        screen: &Screen,
-        arguments: &RunArguments,
-        found: &SelectedLab,
-    ) -> Result<GradedSubmission, Failure> {
+impl<'a> Job<'a> {
+    /// Selects the submission that the arguments name.
+    fn new(screen: &Screen, arguments: &RunArguments, found: &'a SelectedLab) -> Result<Job<'a>, Failure> {
         if let Some(folder) = &arguments.submission {
             let submission = read_submission(screen, folder, found)?;
             if submission.script.is_some() {
@@ -176,7 +182,8 @@ impl GradedSubmission {
                 ));
             }
             let name = folder.file_name().map(|name| name.to_string_lossy().into_owned());
-            return Ok(GradedSubmission {
+            return Ok(Job {
+                lab: found,
                 is_students: !is_authors(folder, &submission, &found.folder),
                 submission,
                 name: name.unwrap_or_else(|| "submission".to_owned()),
@@ -193,11 +200,11 @@ impl GradedSubmission {
             (&found.folder.start, "start")
         };
         require_submissions([&found.folder], |submission| submission == name)?;
-        Ok(GradedSubmission { submission: submission.clone(), name: name.to_owned(), is_students: false })
+        Ok(Job { lab: found, submission: submission.clone(), name: name.to_owned(), is_students: false })
     }
 
-    fn options(&self, found: &SelectedLab, arguments: &RunArguments) -> GradeOptions {
-        let lab = &found.folder;
+    fn options(&self, arguments: &RunArguments) -> GradeOptions {
+        let lab = &self.lab.folder;
         let student = arguments.student.as_deref();
         let mut seed = arguments.seed;
         // A named student's own seed replaces the one that the submission has recorded.
@@ -216,15 +223,11 @@ impl GradedSubmission {
         }
     }
 
-    fn grade(
-        &self,
-        found: &SelectedLab,
-        arguments: &RunArguments,
-        with_history: bool,
-    ) -> (Report, Option<RunHistory>) {
-        let lab = &found.folder;
+    /// Grades the submission in the simulation. A named student's work is graded as `labkit grade` would.
+    fn grade(&self, arguments: &RunArguments, with_history: bool) -> (Report, Option<RunHistory>) {
+        let lab = &self.lab.folder;
         let student = arguments.student.as_deref();
-        let options = self.options(found, arguments);
+        let options = self.options(arguments);
         let replay = |options: &GradeOptions| {
             if with_history {
                 let (report, history) =
@@ -247,6 +250,7 @@ impl GradedSubmission {
     }
 }
 
+/// Prints the reports, and writes the file of `--report`. `--format` applies to the file if there is one.
 fn show(screen: &Screen, arguments: &RunArguments, reports: &[Report]) -> Result<(), Failure> {
     if let Some(file) = &arguments.report {
         let text = render(screen, reports, arguments.format.unwrap_or(Format::Json));
@@ -279,7 +283,7 @@ fn write(file: &Path, text: &str) -> Result<(), Failure> {
 /// Formats one report as a document, and several as a list.
 fn render(screen: &Screen, reports: &[Report], format: Format) -> String {
     let render_one = |report: &Report| match format {
-        Format::Text => report.to_text(screen.language, 80),
+        Format::Text => report.to_text(screen.language, FILE_WIDTH),
         Format::Json => report.to_json(),
         Format::Junit => report.to_junit(),
         Format::Markdown => report.to_markdown(screen.language),
@@ -298,6 +302,7 @@ fn render(screen: &Screen, reports: &[Report], format: Format) -> String {
         Format::Junit => {
             let suites = reports.iter().map(|report| {
                 let suite = render_one(report);
+                // The first line is the XML declaration.
                 suite.split_once('\n').map_or(suite.clone(), |(_, suite)| suite.to_owned())
             });
             let suites: String = suites.collect();

@@ -17,8 +17,7 @@ use labkit_storage::running::select_lab;
 use labkit_storage::unfinished::select_ended;
 use labkit_storage::{BestWork, CourseKey, Owner, SavedWork, State, progress};
 use labkit_text::text;
-
-use serde_json::json;
+use serde::Serialize;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
@@ -29,6 +28,16 @@ use crate::arguments::Global;
 use crate::control::{ask, block_on};
 use crate::course;
 
+/// The output of `--all --json`.
+#[derive(Serialize)]
+struct JsonOutput<'a> {
+    file: &'a str,
+    student: Option<&'a str>,
+    labs: Vec<&'a str>,
+    points: BTreeMap<&'a str, Option<u32>>,
+}
+
+/// Submits the work in one lab or in all. A lab that has ended is started for the submission, and stopped again.
 pub fn run(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
     if arguments.all {
         return pack_all(screen, global, arguments);
@@ -83,13 +92,14 @@ fn report_class(screen: &Screen, course: &CourseKey, folders: &[SavedWork]) {
     }
 }
 
-fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
-    let course = course::outline(global)?;
-    let exams = Membership::of(&course.key())
-        .map(|class| join::fetched_exams(screen, global, &class))
-        .unwrap_or_default();
+/// Returns the student's best work in each lab of a course and of its exams. Fails if there is none.
+fn work_to_submit<'a>(
+    screen: &Screen,
+    course: &'a Outline,
+    exams: &'a [Outline],
+) -> Result<Vec<BestWork<'a>>, Failure> {
     let mut chosen: Vec<BestWork<'_>> = Vec::new();
-    for outline in std::iter::once(&course).chain(&exams) {
+    for outline in std::iter::once(course).chain(exams) {
         let found = find_best_work(screen, outline)?;
         // An exam takes the place of the practice in its lab.
         chosen.retain(|earlier| found.iter().all(|work| work.lab.name() != earlier.lab.name()));
@@ -102,8 +112,17 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
         ))
         .next(text!("run this command in the folder of your course")));
     }
-    let in_work = || chosen.iter().find_map(|work| work.loaded.work.student().map(str::to_owned));
-    let student = progress::remembered_student(&course.key()).or_else(in_work);
+    Ok(chosen)
+}
+
+/// `labkit submit --all`: writes one ZIP file, named after the student.
+fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Outcome {
+    let course = course::outline(global)?;
+    let class = Membership::of(&course.key());
+    let exams = class.map(|class| join::fetched_exams(screen, global, &class)).unwrap_or_default();
+    let chosen = work_to_submit(screen, &course, &exams)?;
+    let id_in_work = || chosen.iter().find_map(|work| work.loaded.work.student().map(str::to_owned));
+    let student = progress::remembered_student(&course.key()).or_else(id_in_work);
     let name = student.as_deref().unwrap_or("work").trim_start_matches('.').replace('/', "-");
     let path = arguments.out.as_deref().unwrap_or(Path::new("")).join(format!("{name}.zip"));
     let file = path.display().to_string();
@@ -111,24 +130,25 @@ fn pack_all(screen: &Screen, global: &Global, arguments: &SubmitArguments) -> Ou
         return Err(submit::already_exists(&file));
     }
     let exports = chosen.iter().map(|work| work.export(student.as_deref())).collect::<Result<Vec<_>, _>>()?;
-    let written = pack(&exports)
-        .and_then(|zip| create_parent(&path).and_then(|()| write_atomically(&path, &zip, 0o666)));
-    written.map_err(|error| cannot_write(&path, &error))?;
-    if screen.json {
-        let labs: Vec<_> = chosen.iter().map(|work| work.lab.name()).collect();
-        let points: BTreeMap<_, _> = chosen.iter().map(|work| (work.lab.name(), work.points())).collect();
-        screen.print_json(&json!({"file": file, "student": student, "labs": labs, "points": points}));
-    } else {
-        let counts = text!("{count} lab" | "{count} labs", count = chosen.len());
-        screen.print_prose(text!("Wrote {file}: {counts}."));
-        for work in &chosen {
-            screen.print_indented("  ", format!("{}: {}", work.lab.name(), screen.localize(work.describe())));
-        }
-    }
+    write_zip(&path, &exports).map_err(|error| cannot_write(&path, &error))?;
+    print_packed(screen, &file, &chosen, student.as_deref());
     warn_about_ids(screen, &chosen, student.as_deref());
     let folders: Vec<_> = chosen.into_iter().map(|work| work.saved).collect();
     report_class(screen, &course.key(), &folders);
     Ok(Exit::Passed)
+}
+
+fn print_packed(screen: &Screen, file: &str, chosen: &[BestWork<'_>], student: Option<&str>) {
+    if screen.json {
+        let labs = chosen.iter().map(|work| work.lab.name()).collect();
+        let points = chosen.iter().map(|work| (work.lab.name(), work.points())).collect();
+        return screen.print_json(&JsonOutput { file, student, labs, points });
+    }
+    let counts = text!("{count} lab" | "{count} labs", count = chosen.len());
+    screen.print_prose(text!("Wrote {file}: {counts}."));
+    for work in chosen {
+        screen.print_indented("  ", format!("{}: {}", work.lab.name(), screen.localize(work.describe())));
+    }
 }
 
 /// Warns if the student has no ID, or if some of the work has another one.
@@ -150,6 +170,7 @@ fn warn_about_ids(screen: &Screen, chosen: &[BestWork<'_>], student: Option<&str
     }
 }
 
+/// Finds the student's best work in each lab of one course, and warns about work that is damaged or left out.
 fn find_best_work<'a>(screen: &Screen, course: &'a Outline) -> Result<Vec<BestWork<'a>>, Failure> {
     let state = State::open()?;
     let all = SavedWork::all(&state);
@@ -183,11 +204,13 @@ fn find_best_work<'a>(screen: &Screen, course: &'a Outline) -> Result<Vec<BestWo
     Ok(chosen)
 }
 
-fn pack(files: &[(String, String)]) -> io::Result<Vec<u8>> {
+fn write_zip(path: &Path, files: &[(String, String)]) -> io::Result<()> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in files {
         zip.start_file(name, SimpleFileOptions::default())?;
         zip.write_all(content.as_bytes())?;
     }
-    Ok(zip.finish()?.into_inner())
+    let bytes = zip.finish()?.into_inner();
+    create_parent(path)?;
+    write_atomically(path, &bytes, 0o666)
 }

@@ -21,7 +21,11 @@ pub fn run(screen: &Screen, arguments: &TimelineArguments) -> Outcome {
         for warning in &report.warnings {
             screen.warn(warning);
         }
-        return Ok(super::book::print_run(screen, &report, format == TimelineFormat::Html));
+        screen.print(match format {
+            TimelineFormat::Html => labkit_book::page_of_run(&report, screen.language),
+            _ => labkit_book::diagram_of_run(&report, screen.language),
+        });
+        return Ok(labkit_screen::Exit::Passed);
     }
     block_on(timeline::run(screen, lab, arguments))
 }

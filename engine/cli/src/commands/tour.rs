@@ -25,6 +25,9 @@ const SEED: u64 = 1;
 /// Pause after a paragraph or a command, so that it can be read.
 const PAUSE: Duration = Duration::from_secs(3);
 
+/// Room that the purpose of a command needs in order to stand beside it.
+const PURPOSE_WIDTH: usize = 40;
+
 #[derive(Debug, Args)]
 pub struct TourArguments {
     /// Print everything at once, without pauses.
@@ -47,12 +50,14 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TourArguments) -> Outco
     let report = grade(&lab, &lab.start, &options);
     if screen.json {
         screen.print(report.to_json());
-        return Ok(if report.bugs.is_empty() { Exit::Passed } else { Exit::Bug });
+    } else {
+        let tour = Tour { screen, pauses: screen.is_terminal && !arguments.fast };
+        tour.narrate(&lab, &report);
+        tour.show_checks(&report);
+        // The tour also works in a course that does not load.
+        let labs = course::lab_names(global).unwrap_or_default();
+        tour.next_steps(labs.first().map_or("LAB", String::as_str));
     }
-    let tour = Tour { screen, pauses: screen.is_terminal && !arguments.fast };
-    tour.narrate(&lab, &report);
-    tour.show_checks(&report);
-    tour.next_steps(course::lab_names(global).unwrap_or_default().first().map_or("LAB", String::as_str));
     Ok(if report.bugs.is_empty() { Exit::Passed } else { Exit::Bug })
 }
 
@@ -132,7 +137,7 @@ impl Tour<'_> {
         for (command, what) in lines {
             let command = screen.paint(Style::Cyan, pad(command, start.len()));
             let what = screen.paint(Style::Dim, &what);
-            if screen.width < start.len() + 40 {
+            if screen.width < start.len() + PURPOSE_WIDTH {
                 screen.print(format!("  {}\n    {what}", command.trim_end()));
             } else {
                 screen.print(format!("  {command}  {what}"));

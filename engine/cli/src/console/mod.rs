@@ -36,6 +36,7 @@ pub struct Console<'a> {
     is_unconfirmed: bool,
 }
 
+/// The writing side of the connection to the node.
 struct Sender {
     stream: UnixStream,
     /// The size that was sent last. A lab of an older labkit does not ask for one.
@@ -78,7 +79,7 @@ impl<'a> Console<'a> {
         }
     }
 
-    /// Returns the new content in base64.
+    /// Opens a copy of a node's file in the student's editor. Returns the new content in base64.
     fn edit(&mut self, program: &str, file: &str, content: &[u8]) -> Result<String, Text> {
         let copy = EditedFile::create(file, content)?;
         let edited = copy.edit(program);
@@ -115,10 +116,13 @@ impl Sender {
         let _ = self.stream.write_all(&json_line(message));
     }
 
+    /// Sends the size of the terminal if it has changed.
     fn send_size(&mut self) {
-        let size = terminal_size::terminal_size().map_or((0, 0), |(width, height)| (width.0, height.0));
-        if self.size.replace(size) != Some(size) {
-            self.send(&NodeInput::Resize { width: size.0, height: size.1 });
+        let (width, height) =
+            terminal_size::terminal_size().map_or((0, 0), |(width, height)| (width.0, height.0));
+        if self.size != Some((width, height)) {
+            self.size = Some((width, height));
+            self.send(&NodeInput::Resize { width, height });
         }
     }
 }
@@ -127,16 +131,11 @@ impl Sender {
 fn forward_stdin(keyboard: &Mutex<()>, sender: &Mutex<Sender>) {
     let stdin = stdin();
     let mut buffer = [0; 4096];
-    let is_readable = |timeout: PollTimeout| {
-        !matches!(
-            poll(&mut [PollFd::new(stdin.as_fd(), PollFlags::POLLIN)], timeout),
-            Ok(0) | Err(Errno::EINTR)
-        )
-    };
     loop {
-        is_readable(PollTimeout::NONE);
+        // Wait without the lock, so that an editor can take it. The editor may then have consumed the input.
+        wait_for_input(PollTimeout::NONE);
         let locked = keyboard.lock();
-        if !is_readable(PollTimeout::ZERO) {
+        if !wait_for_input(PollTimeout::ZERO) {
             continue;
         }
         let read = nix::unistd::read(&stdin, &mut buffer);
@@ -151,6 +150,13 @@ fn forward_stdin(keyboard: &Mutex<()>, sender: &Mutex<Sender>) {
             Ok(length) => sender.send(&NodeInput::Stdin(STANDARD.encode(&buffer[..length]))),
         }
     }
+}
+
+/// Waits until reading the standard input would not block, and returns whether that is so. A read reports any error.
+fn wait_for_input(timeout: PollTimeout) -> bool {
+    let stdin = stdin();
+    let mut descriptors = [PollFd::new(stdin.as_fd(), PollFlags::POLLIN)];
+    !matches!(poll(&mut descriptors, timeout), Ok(0) | Err(Errno::EINTR))
 }
 
 /// The terminal in raw mode: the node's shell edits lines itself. Dropping this restores the previous mode.

@@ -19,6 +19,10 @@ use super::typed;
 
 const FILE: &str = "demonstration.json";
 
+/// The folder with a copy of the last draft, which shows what the author has edited since.
+const LAST_DRAFT: &str = "written";
+
+/// The temporary lab in which an author demonstrates a new lab, with what has been recorded so far.
 #[derive(Debug)]
 pub struct Stage {
     folder: PathBuf,
@@ -41,6 +45,7 @@ impl Stage {
             .filter(|stage| target.canonicalize().is_ok_and(|whole| whole == stage.plan.target))
     }
 
+    /// Continues the demonstration that writes the folder `target`, or begins a new one.
     pub fn open_or_create(
         screen: &Screen,
         name: &str,
@@ -49,24 +54,11 @@ impl Stage {
     ) -> Result<Stage, Failure> {
         if let Some(mut stage) = Stage::of_target(name, target) {
             stage.plan.cluster = cluster.or(stage.plan.cluster);
-            return stage.write_lab().map(|()| stage);
+            stage.write_lab()?;
+            return Ok(stage);
         }
         let state = State::open()?;
-        let running = state.lab(&Plan::stage_name(name));
-        if running.is_running() {
-            let name = &running.name;
-            return Err(
-                Failure::failed(text!("{name} is already running")).next(format!("labkit stop --lab {name}"))
-            );
-        }
-        let other =
-            Stage::of_lab(&running.name).filter(|other| other.plan.has_tasks() && other.target().exists());
-        if let Some(other) = other {
-            let folder = other.target().display();
-            let parent = other.target().parent().unwrap_or(other.target()).display();
-            return Err(Failure::usage(text!("the demonstration of {name} belongs to {folder}"))
-                .next(text!("to continue it, add --dir {parent}; for a new lab, choose another name")));
-        }
+        Stage::require_unused(&state, name)?;
         let folder = state.demonstrations().join(name);
         if folder.exists() {
             fs::remove_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
@@ -75,7 +67,27 @@ impl Stage {
         let target = target.canonicalize().map_err(|error| cannot_read(target, &error))?;
         let plan = Plan::new(name, target, screen.language, cluster);
         let stage = Stage { folder, plan, is_new: true };
-        stage.write_lab().map(|()| stage)
+        stage.write_lab()?;
+        Ok(stage)
+    }
+
+    /// Fails if a demonstration of this name is running, or has tasks for a lab in another folder.
+    fn require_unused(state: &State, name: &str) -> Result<(), Failure> {
+        let running = state.lab(&Plan::stage_name(name));
+        if running.is_running() {
+            let name = &running.name;
+            return Err(
+                Failure::failed(text!("{name} is already running")).next(format!("labkit stop --lab {name}"))
+            );
+        }
+        let Some(other) = Stage::of_lab(&running.name) else { return Ok(()) };
+        if !other.plan.has_tasks() || !other.target().exists() {
+            return Ok(());
+        }
+        let folder = other.target().display();
+        let parent = other.target().parent().unwrap_or(other.target()).display();
+        Err(Failure::usage(text!("the demonstration of {name} belongs to {folder}"))
+            .next(text!("to continue it, add --dir {parent}; for a new lab, choose another name")))
     }
 
     pub fn name(&self) -> &str {
@@ -112,7 +124,7 @@ impl Stage {
         Ok(observed_steps(&read_lab(&self.lab_folder())?, snapshot))
     }
 
-    /// Returns the number of the task.
+    /// Begins a task at the state of the snapshot, and returns its number.
     pub fn begin_task(
         &mut self,
         title: &str,
@@ -122,7 +134,8 @@ impl Stage {
     ) -> Result<usize, Failure> {
         let number = self.plan.begin_task(title, instructions, &self.steps(snapshot)?);
         self.replace_folder(&attachments_of(number), attachments)?;
-        self.save().map(|()| number)
+        self.save()?;
+        Ok(number)
     }
 
     /// Ends the last task now, and returns all work.
@@ -133,16 +146,17 @@ impl Stage {
             return Err(Failure::usage(text!("no task has begun, so all work so far is the setup"))
                 .next(text!("run labkit record --task TITLE, and then solve the task")));
         };
-        self.save().map(|()| demonstration)
+        self.save()?;
+        Ok(demonstration)
     }
 
     /// The files of the last draft, as labkit wrote them.
     pub fn written(&self) -> LabFiles {
-        files_in(&self.folder, "written")
+        files_in(&self.folder, LAST_DRAFT)
     }
 
     pub fn keep_written(&self, files: &LabFiles) -> Result<(), Failure> {
-        self.replace_folder("written", files)
+        self.replace_folder(LAST_DRAFT, files)
     }
 
     fn replace_folder(&self, name: &str, files: &LabFiles) -> Result<(), Failure> {

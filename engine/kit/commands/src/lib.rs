@@ -4,7 +4,8 @@
 //! - `list`: all commands, whose doc comments clap prints as help. Each has a module of its name, with its arguments.
 //! - [`CommandHost`]: what they need from the computer on which they run.
 //! - [`arguments`]: the options that they share. [`help`]: parses a command line, and prints its help.
-//! - [`watch`] and [`exam_report`]: the output of `labkit watch` and of a practice exam, which only a terminal runs.
+//! - [`watch`], [`exam_report`] and [`solutions`]: the output of `labkit watch`, of a practice exam and of
+//!   `labkit book build`, which only a terminal runs.
 //!
 //! Invariant: a command does no I/O itself, so it is the same on the student's computer and on the simulated workstation.
 
@@ -36,6 +37,7 @@ mod reset;
 pub mod restore;
 mod skeleton;
 mod snapshot;
+pub mod solutions;
 pub mod status;
 pub mod student;
 pub mod submit;

@@ -14,20 +14,34 @@ const COLUMN_MIN: usize = 46;
 
 const SEPARATOR: &str = " │ ";
 
+/// The space between two keys in the footer.
+const KEY_GAP: &str = "   ";
+
+/// The page takes at least this many rows, however small the terminal is.
+const ROWS_MIN: usize = 4;
+
+/// Below the checks, the task's text is left out unless this many of its rows fit.
+const TEXT_ROWS_MIN: usize = 3;
+
+/// Limits of the progress bar's width.
+const BAR_WIDTH_MIN: usize = 8;
+const BAR_WIDTH_MAX: usize = 30;
+
 /// The state of the page.
 pub struct Page {
     pub screen: Screen,
-    pub update: Option<CheckUpdate>,
+    update: Option<CheckUpdate>,
     /// The failure of a real cluster. It hides the checks.
     pub outage: Option<Text>,
-    pub has_keys: bool,
+    has_keys: bool,
     /// A text that was opened with a key. It hides the checks.
-    pub overlay: Option<Vec<String>>,
+    overlay: Option<Vec<String>>,
     /// First visible row of the overlay, or of the task's text.
-    pub top: usize,
+    top: usize,
+    /// A message above the list of keys.
     pub note: Option<Text>,
-    /// The task that ends if the key is pressed again.
-    pub confirms: Option<String>,
+    /// The ID of the task that ends if the student presses `n` again.
+    task_to_confirm: Option<String>,
 }
 
 impl Page {
@@ -40,30 +54,84 @@ impl Page {
             overlay: None,
             top: 0,
             note: None,
-            confirms: None,
+            task_to_confirm: None,
         }
+    }
+
+    /// Takes new results. The text of a new task is shown from its beginning.
+    pub fn set_results(&mut self, update: CheckUpdate) {
+        let task = update.checked.current_task;
+        let is_same_task = self.update.as_ref().is_some_and(|last| last.checked.current_task == task);
+        if !is_same_task && self.overlay.is_none() {
+            self.top = 0;
+        }
+        self.outage = None;
+        self.update = Some(update);
+    }
+
+    pub fn has_overlay(&self) -> bool {
+        self.overlay.is_some()
+    }
+
+    pub fn open_overlay(&mut self, rows: Vec<String>) {
+        self.overlay = Some(rows);
+        self.top = 0;
+        self.dismiss_note();
+    }
+
+    /// Returns to the checks, and removes the note.
+    pub fn close_overlay(&mut self) {
+        if self.has_overlay() {
+            self.overlay = None;
+            self.top = 0;
+        }
+        self.dismiss_note();
+    }
+
+    pub fn scroll(&mut self, rows: isize) {
+        self.top = self.top.saturating_add_signed(rows);
+    }
+
+    /// Asks the student to press `n` again in order to end a task.
+    pub fn ask_to_confirm(&mut self, task: String, question: Text) {
+        self.overlay = None;
+        self.task_to_confirm = Some(task);
+        self.note = Some(question);
+    }
+
+    /// Removes the note. Returns the task whose end it has asked the student to confirm, if any.
+    pub fn take_task_to_confirm(&mut self) -> Option<String> {
+        self.note = None;
+        self.task_to_confirm.take()
+    }
+
+    fn dismiss_note(&mut self) {
+        self.note = None;
+        self.task_to_confirm = None;
     }
 
     /// Returns the rows to draw. The footer is always complete.
     pub fn rows(&mut self) -> Vec<String> {
         let screen = &self.screen;
         let mut footer = self.footer();
-        let rows_max = screen.height.saturating_sub(1).max(4);
+        let rows_max = screen.height.saturating_sub(1).max(ROWS_MIN);
         // If there is hardly any room, the empty row above the footer is omitted.
         if rows_max < footer.len() + 2 {
             footer.remove(0);
         }
         let room = rows_max.saturating_sub(footer.len());
         let mut rows = match (&self.overlay, &self.update) {
-            (Some(overlay), _) => window(screen, overlay, &mut self.top, room),
-            (None, _) if let Some(outage) = &self.outage => shortened(screen, screen.wrap("", outage), room),
+            (Some(overlay), _) => scrolled_rows(screen, overlay, &mut self.top, room),
+            (None, _) if let Some(outage) = &self.outage => {
+                truncate_rows(screen, screen.wrap("", outage), room)
+            }
             (None, Some(update)) => {
                 let mut rows = header(screen, update);
                 let checked = &update.checked;
                 let left = room.saturating_sub(height(screen, &rows));
                 let body = side_by_side(screen, checked, &mut self.top, left);
                 rows.extend(body.unwrap_or_else(|| stacked(screen, checked, &mut self.top, left)));
-                shortened(screen, rows, room)
+                truncate_rows(screen, rows, room)
             }
             (None, None) => return Vec::new(),
         };
@@ -93,8 +161,8 @@ fn keys_in_rows<'a>(screen: &Screen, keys: impl Iterator<Item = &'a str>) -> Vec
     let mut rows: Vec<String> = Vec::new();
     for key in keys {
         match rows.last_mut() {
-            Some(row) if columns(row) + 3 + columns(key) <= screen.prose_width() => {
-                *row += &format!("   {key}")
+            Some(row) if columns(row) + KEY_GAP.len() + columns(key) <= screen.prose_width() => {
+                *row += &format!("{KEY_GAP}{key}")
             }
             _ => rows.push(key.to_owned()),
         }
@@ -107,7 +175,7 @@ fn header(screen: &Screen, update: &CheckUpdate) -> Vec<String> {
     let mut rows = screen.wrap("", screen.paint(Style::Bold, &checked.title));
     let points = check::points(screen, checked);
     rows.push(if checked.mode().shows_results() {
-        format!("{} {points}", bar(screen, checked))
+        format!("{} {points}", progress_bar(screen, checked))
     } else {
         points
     });
@@ -120,8 +188,8 @@ fn header(screen: &Screen, update: &CheckUpdate) -> Vec<String> {
 }
 
 /// Draws a progress bar.
-fn bar(screen: &Screen, checked: &CheckResults) -> String {
-    let length = (screen.prose_width() / 3).clamp(8, 30) as u32;
+fn progress_bar(screen: &Screen, checked: &CheckResults) -> String {
+    let length = (screen.prose_width() / 3).clamp(BAR_WIDTH_MIN, BAR_WIDTH_MAX) as u32;
     let done = (checked.points * length).checked_div(checked.points_max).unwrap_or(0);
     let filled = "█".repeat(done as usize);
     let empty = "░".repeat((length - done) as usize);
@@ -142,18 +210,18 @@ fn check_rows(screen: &Screen, checked: &CheckResults, room: usize) -> Vec<Strin
     if !questions.is_empty() {
         questions.insert(0, String::new());
     }
-    let mut news = check::setback(screen, checked.setback.as_ref());
+    let mut notices = check::setback(screen, checked.setback.as_ref());
     if let Some(pending) = checked.pending() {
-        news.extend(screen.wrap("", pending).iter().map(|row| screen.paint(Style::Cyan, row)));
+        notices.extend(screen.wrap("", pending).iter().map(|row| screen.paint(Style::Cyan, row)));
     }
-    news.extend(check::missing_steps(screen, &checked.missing_steps, checked.has_task_ended()));
+    notices.extend(check::missing_steps(screen, &checked.missing_steps, checked.has_task_ended()));
     if checked.is_waiting && checked.missing_steps.is_empty() {
         let done = text!("This task is done. Press n to open the next one.");
-        news.extend(screen.wrap("", screen.paint(Style::Green, done)));
+        notices.extend(screen.wrap("", screen.paint(Style::Green, done)));
     }
     let rows_with = |detail, questions: &[String]| {
         [
-            news.clone(),
+            notices.clone(),
             check::tasks(screen, checked, detail),
             questions.to_vec(),
             check::bugs(screen, checked),
@@ -161,30 +229,31 @@ fn check_rows(screen: &Screen, checked: &CheckResults, room: usize) -> Vec<Strin
         .concat()
     };
     let details = [Detail::CurrentTask, Detail::FirstFailure, Detail::Minimal];
-    let mut attempts = details.into_iter().map(|detail| rows_with(detail, &questions));
-    attempts.find(|rows| height(screen, rows) <= room).unwrap_or_else(|| rows_with(Detail::Minimal, &[]))
+    let mut layouts = details.into_iter().map(|detail| rows_with(detail, &questions));
+    layouts.find(|rows| height(screen, rows) <= room).unwrap_or_else(|| rows_with(Detail::Minimal, &[]))
 }
 
-/// Returns `None` if the terminal is too narrow. A column is never narrower than its longest command.
+/// Lays out the task's text beside the checks. Returns `None` if the terminal is too narrow, because a column is never
+/// narrower than its longest command.
 fn side_by_side(
     screen: &Screen,
     checked: &CheckResults,
     top: &mut usize,
     room: usize,
 ) -> Option<Vec<String>> {
-    let of_width = |width| Screen { width, ..screen.clone() };
-    let needed = |rows: Vec<String>| rows.iter().map(|row| columns(row)).fold(COLUMN_MIN, usize::max);
-    let text_min = needed(task_rows(&of_width(COLUMN_MIN), checked));
-    let checks_min = needed(check_rows(&of_width(COLUMN_MIN), checked, usize::MAX));
+    let with_width = |width| Screen { width, ..screen.clone() };
+    let widest_row = |rows: Vec<String>| rows.iter().map(|row| columns(row)).fold(COLUMN_MIN, usize::max);
+    let text_min = widest_row(task_rows(&with_width(COLUMN_MIN), checked));
+    let checks_min = widest_row(check_rows(&with_width(COLUMN_MIN), checked, usize::MAX));
     let available = screen.width.saturating_sub(columns(SEPARATOR) + 1);
     if available < text_min + checks_min {
         return None;
     }
-    let width = of_width(available / 2).prose_width().clamp(text_min, available - checks_min);
-    let left = of_width(width);
-    let right = of_width(available - width);
-    let text = window(&left, &task_rows(&left, checked), top, room);
-    let checks = shortened(&right, check_rows(&right, checked, room), room);
+    let width = with_width(available / 2).prose_width().clamp(text_min, available - checks_min);
+    let left = with_width(width);
+    let right = with_width(available - width);
+    let text = scrolled_rows(&left, &task_rows(&left, checked), top, room);
+    let checks = truncate_rows(&right, check_rows(&right, checked, room), room);
     let separator = screen.paint(Style::Dim, SEPARATOR);
     let row = |index| {
         let [text, check] = [&text, &checks].map(|rows| rows.get(index).map_or("", String::as_str));
@@ -193,56 +262,61 @@ fn side_by_side(
     Some((0..text.len().max(checks.len())).map(row).collect())
 }
 
-/// The checks give up detail to leave half of the room to the text.
+/// Lays out the task's text below the checks, which give up detail to leave it half of the room.
 fn stacked(screen: &Screen, checked: &CheckResults, top: &mut usize, room: usize) -> Vec<String> {
     let text = task_rows(screen, checked);
     let mut rows = check_rows(screen, checked, room - (height(screen, &text) + 1).min(room / 2));
     let left = room.saturating_sub(height(screen, &rows) + 1);
-    if left >= text.len().min(3) {
+    if left >= text.len().min(TEXT_ROWS_MIN) {
         rows.push(String::new());
-        rows.extend(window(screen, &text, top, left));
+        rows.extend(scrolled_rows(screen, &text, top, left));
     }
     rows
 }
 
 /// Returns the part of a text that begins at `top` and fits into `room` rows. Limits `top`, so that scrolling stops at the end.
-fn window(screen: &Screen, rows: &[String], top: &mut usize, room: usize) -> Vec<String> {
+fn scrolled_rows(screen: &Screen, rows: &[String], top: &mut usize, room: usize) -> Vec<String> {
     if height(screen, rows) <= room {
         *top = 0;
         return rows.to_vec();
     }
     let room = room.saturating_sub(1);
-    let last_top = rows.len() - fitting(screen, rows.iter().rev(), room);
+    let last_top = rows.len() - count_fitting(screen, rows.iter().rev(), room);
     *top = last_top.min(*top);
-    let mut shown = rows[*top..][..fitting(screen, rows[*top..].iter(), room)].to_vec();
+    let mut shown = rows[*top..][..count_fitting(screen, rows[*top..].iter(), room)].to_vec();
     let more = if *top < last_top { text!("↓ j: more") } else { text!("↑ k: back") };
     shown.push(screen.paint(Style::Dim, more));
     shown
 }
 
-fn shortened(screen: &Screen, mut rows: Vec<String>, room: usize) -> Vec<String> {
+/// Replaces the rows that do not fit with an ellipsis.
+fn truncate_rows(screen: &Screen, mut rows: Vec<String>, room: usize) -> Vec<String> {
     if height(screen, &rows) > room {
-        rows.truncate(fitting(screen, rows.iter(), room.saturating_sub(1)));
+        rows.truncate(count_fitting(screen, rows.iter(), room.saturating_sub(1)));
         rows.push(screen.paint(Style::Dim, "…"));
     }
     rows
 }
 
 /// Returns how many of the first rows fit into `room` rows of the terminal.
-fn fitting<'a>(screen: &Screen, rows: impl Iterator<Item = &'a String>, room: usize) -> usize {
-    let mut taken = 0;
-    rows.take_while(|row| {
-        taken += row_height(screen, row);
-        taken <= room
-    })
-    .count()
+fn count_fitting<'a>(screen: &Screen, rows: impl Iterator<Item = &'a String>, room: usize) -> usize {
+    let mut used = 0;
+    let mut count = 0;
+    for row in rows {
+        used += row_height(screen, row);
+        if used > room {
+            break;
+        }
+        count += 1;
+    }
+    count
 }
 
 fn height(screen: &Screen, rows: &[String]) -> usize {
     rows.iter().map(|row| row_height(screen, row)).sum()
 }
 
-/// The terminal wraps long commands, so they take several rows.
+/// Returns the number of terminal rows that a row takes. The terminal wraps long commands.
 fn row_height(screen: &Screen, row: &str) -> usize {
     columns(row).div_ceil(screen.width).max(1)
 }

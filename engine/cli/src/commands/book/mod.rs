@@ -12,25 +12,26 @@ mod source;
 
 use std::collections::BTreeMap;
 use std::io::{self, Read};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use clap::{Args, Subcommand};
 use labkit_book::{Audience, BookError, BuildOptions, ReferenceRun};
 use labkit_commands::help::examples;
+use labkit_commands::solutions::{self, SolutionSummary};
 use labkit_course::{LabEntry, LabFolder, LoadedCourse};
 use labkit_course_files::{OpenCourse, report_withheld, require_submissions};
 use labkit_handout::Handout;
 use labkit_lint::lint_languages;
 use labkit_replay::{GradeOptions, Grading, Keep};
 use labkit_reports::report::Report;
-use labkit_screen::layout::{format_duration, truncate};
-use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
+use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::{Language, text};
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use crate::arguments::Global;
+use crate::commands::grade::INTERRUPTED;
 use crate::commands::run::exit;
 use crate::progress_bar::Progress;
 use crate::{course, parallel};
@@ -89,26 +90,13 @@ pub enum PreprocessQuestion {
     Supports { renderer: String },
 }
 
-/// Prints a run as a Mermaid diagram, or as a page.
-pub(super) fn print_run(screen: &Screen, report: &Report, as_page: bool) -> Exit {
-    screen.print(if as_page {
-        labkit_book::page_of_run(report, screen.language)
-    } else {
-        labkit_book::diagram_of_run(report, screen.language)
-    });
-    Exit::Passed
-}
-
 /// Seed of the runs that the book shows.
 const SEED: u64 = 1;
-
-/// Exit code of a process that Ctrl-C has ended, as shells report it.
-const INTERRUPTED: i32 = 130;
 
 pub fn run(screen: &Screen, global: &Global, command: BookCommand) -> Outcome {
     match command {
         BookCommand::Build(arguments) => {
-            let built = build(screen, global, &arguments, &mut Runs::new(), &hold_interrupts)?;
+            let built = build(screen, global, &arguments, &mut RunCache::new(), &hold_interrupts)?;
             built.show(screen);
             if !built.has_engine && !screen.json {
                 screen.print_prose(engine::missing_module());
@@ -125,7 +113,8 @@ pub fn run(screen: &Screen, global: &Global, command: BookCommand) -> Outcome {
     }
 }
 
-struct Built {
+/// A book that has been written.
+struct BuiltBook {
     index: PathBuf,
     has_engine: bool,
     reports: Vec<Report>,
@@ -139,17 +128,29 @@ struct Built {
     invalid: Option<Failure>,
 }
 
-/// The run of each lab's solution, with the lab as it was then.
-type Runs = BTreeMap<String, (LabFolder, ReferenceRun)>;
+/// The runs of the solutions by lab, which a later build reuses.
+type RunCache = BTreeMap<String, CachedRun>;
 
-/// `runs` has those of an earlier build, and gets the new ones.
+struct CachedRun {
+    /// The lab as it was graded.
+    lab: LabFolder,
+    run: ReferenceRun,
+}
+
+impl CachedRun {
+    fn is_valid_for(&self, lab: &LabFolder) -> bool {
+        self.lab.digest() == lab.digest() && self.lab.solution == lab.solution
+    }
+}
+
+/// Grades the solutions that are not in the cache, and writes the book. `hold_interrupts` is called before the first write.
 fn build(
     screen: &Screen,
     global: &Global,
     arguments: &BookBuildArguments,
-    runs: &mut Runs,
+    cache: &mut RunCache,
     hold_interrupts: &dyn Fn() -> Result<Arc<AtomicBool>, Failure>,
-) -> Result<Built, Failure> {
+) -> Result<BuiltBook, Failure> {
     let module = module::find(arguments.engine.as_deref())?;
     let course = course::open(global)?;
     let invalid = require_submissions(course.loaded.labs.values(), is_shown).err();
@@ -169,7 +170,7 @@ fn build(
     if !has_engine && !screen.json {
         screen.warn(text!("labs will run in this book only with labkit book serve; to add the engine for browsers, run ./scripts/install in labkit's repository"));
     }
-    let runs = grade_solutions(screen, &course, runs);
+    let runs = grade_solutions(screen, &course, cache);
     let out = arguments.out.clone().unwrap_or_else(|| source.out.clone());
     let interrupted = hold_interrupts()?;
     let progress = Progress::spinning(screen);
@@ -183,7 +184,7 @@ fn build(
         engine,
         audience: if arguments.for_students { Audience::Students } else { Audience::Everyone },
         runs: by_lab(&runs),
-        program: &|language| program(screen, language),
+        program: &|language| command_line(screen, language),
     });
     drop(progress);
     if interrupted.load(Ordering::Relaxed) {
@@ -192,7 +193,15 @@ fn build(
     }
     let reports = runs.into_iter().map(|run| run.report).collect();
     let labs = course.labs().map(|(_, lab)| lab.name().to_owned()).collect();
-    Ok(Built { index: built.map_err(failure)?, has_engine, reports, labs, withheld, interrupted, invalid })
+    Ok(BuiltBook {
+        index: built.map_err(failure)?,
+        has_engine,
+        reports,
+        labs,
+        withheld,
+        interrupted,
+        invalid,
+    })
 }
 
 /// Whether the book shows one of a lab's own submissions.
@@ -200,40 +209,42 @@ fn is_shown(name: &str) -> bool {
     matches!(name, "start" | "solution")
 }
 
-/// Grades each lab's reference solution, unless it is among the `known` runs.
-fn grade_solutions(screen: &Screen, course: &OpenCourse, known: &mut Runs) -> Vec<ReferenceRun> {
+/// Returns the run of each lab's reference solution, and grades those that are not in the cache.
+fn grade_solutions(screen: &Screen, course: &OpenCourse, cache: &mut RunCache) -> Vec<ReferenceRun> {
     // A student's copy and a draft have no solution, so their pages show no run.
     let has_solution = |lab: &LabFolder| !lab.is_students_copy && !lab.invalid.contains_key("solution");
-    let solved: Vec<_> = course.labs().filter(|(_, lab)| has_solution(lab)).collect();
-    let is_known = |lab: &LabFolder| {
-        known
-            .get(lab.name())
-            .is_some_and(|(old, _)| old.digest() == lab.digest() && old.solution == lab.solution)
-    };
-    let labs: Vec<_> = solved.iter().copied().filter(|(_, lab)| !is_known(lab)).collect();
-    let progress = Progress::of_steps(screen, labs.len() as u64);
-    let labs = labs.into_iter().inspect(|(number, lab)| {
+    let labs: Vec<_> = course.labs().filter(|(_, lab)| has_solution(lab)).collect();
+    let is_cached = |lab: &LabFolder| cache.get(lab.name()).is_some_and(|cached| cached.is_valid_for(lab));
+    let outdated: Vec<_> = labs.iter().copied().filter(|(_, lab)| !is_cached(lab)).collect();
+    let progress = Progress::of_steps(screen, outdated.len() as u64);
+    let jobs = outdated.into_iter().inspect(|(number, lab)| {
         progress.set_message(format!("{number} {}", lab.lab.title.for_language(screen.language)));
     });
-    known.extend(parallel::map(labs, |(_, lab)| {
-        let options = GradeOptions {
-            seed: SEED,
-            trusted: true,
-            submission: "solution".to_owned(),
-            reveal_answers: true,
-            live_seeds_only: false,
-            skips_timeline: false,
-            student: None,
-        };
-        let (report, excerpt) =
-            Grading::of(lab, &lab.solution, &options).run(Keep::Picture).into_excerpt(lab, &options);
+    cache.extend(parallel::map(jobs, |(_, lab)| {
+        let run = grade_solution(lab);
         progress.step();
-        (lab.name().to_owned(), (lab.clone(), ReferenceRun { report, excerpt: excerpt.into() }))
+        (lab.name().to_owned(), CachedRun { lab: lab.clone(), run })
     }));
-    solved.iter().map(|(_, lab)| known[lab.name()].1.clone()).collect()
+    labs.iter().map(|(_, lab)| cache[lab.name()].run.clone()).collect()
 }
 
-fn program(screen: &Screen, language: Language) -> clap::Command {
+fn grade_solution(lab: &LabFolder) -> ReferenceRun {
+    let options = GradeOptions {
+        seed: SEED,
+        trusted: true,
+        submission: "solution".to_owned(),
+        reveal_answers: true,
+        live_seeds_only: false,
+        skips_timeline: false,
+        student: None,
+    };
+    let (report, excerpt) =
+        Grading::of(lab, &lab.solution, &options).run(Keep::Picture).into_excerpt(lab, &options);
+    ReferenceRun { report, excerpt: excerpt.into() }
+}
+
+/// Returns labkit's command line in a language, from which the book generates its reference pages.
+fn command_line(screen: &Screen, language: Language) -> clap::Command {
     super::clap_command(&Screen::new(screen.terminal.clone(), language))
 }
 
@@ -262,64 +273,34 @@ fn failure(error: BookError) -> Failure {
     }
 }
 
-impl Built {
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonOutput<'a> {
+    index: &'a Path,
+    has_engine: bool,
+    labs: Vec<SolutionSummary<'a>>,
+    withheld: Vec<&'a str>,
+}
+
+impl BuiltBook {
     fn show(&self, screen: &Screen) {
         if let Some(failure) = &self.invalid {
             failure.report(&screen.with_json(false));
         }
         if screen.json {
-            let labs: Vec<_> = self.reports.iter().map(summary_json).collect();
-            let withheld: Vec<_> = self.withheld.iter().map(LabEntry::name).collect();
-            screen.print_json(&json!({
-                "index": self.index,
-                "hasEngine": self.has_engine,
-                "labs": labs,
-                "withheld": withheld,
-            }));
+            screen.print_json(&JsonOutput {
+                index: &self.index,
+                has_engine: self.has_engine,
+                labs: self.reports.iter().map(SolutionSummary::of).collect(),
+                withheld: self.withheld.iter().map(LabEntry::name).collect(),
+            });
             return;
         }
-        print_table(screen, &self.reports);
+        solutions::print_table(screen, &self.reports);
         report_withheld(screen, &self.withheld);
         let index = self.index.display();
         screen.print_prose(text!("The book is in {index}"));
     }
-}
-
-fn summary_json(report: &Report) -> Value {
-    json!({
-        "lab": report.lab,
-        "points": report.points,
-        "pointsMax": report.points_max,
-        "passed": report.passed(),
-        "virtualMs": report.virtual_ms,
-        "bugs": report.bugs,
-    })
-}
-
-/// Prints the results with one row per lab. A narrow terminal gets names instead of titles, and no times.
-fn print_table(screen: &Screen, reports: &[Report]) {
-    let is_wide = screen.width >= 60;
-    let header = [text!("Lab"), text!("Result"), text!("Solution"), text!("Virtual time")];
-    let header = &header[..if is_wide { 4 } else { 3 }];
-    let rows = reports.iter().map(|report| {
-        let result = if !report.bugs.is_empty() {
-            screen.paint(Style::Red, text!("engine bug"))
-        } else if report.passed() {
-            screen.paint(Style::Green, text!("✓ full marks"))
-        } else {
-            screen.paint(Style::Red, text!("✗ lost points"))
-        };
-        let title = report.title.for_language(screen.language);
-        let lab = if is_wide { truncate(title, screen.prose_width() - 38) } else { report.lab.clone() };
-        let cells = [
-            lab,
-            result,
-            format!("{}/{}", report.points, report.points_max),
-            format_duration(report.virtual_ms),
-        ];
-        cells[..header.len()].to_vec()
-    });
-    screen.print_table("", header, rows.collect(), 2);
 }
 
 /// Completes the book that mdBook sends on stdin.
@@ -334,14 +315,14 @@ fn preprocess(screen: &Screen, global: &Global) -> Outcome {
         }
         error => failure(error),
     })?;
-    let beside =
+    let course_beside_book =
         root.parent().map(|root| root.join("labs")).filter(|labs| labs.join("course.yaml").is_file());
-    let global = Global { course: global.course.clone().or(beside), ..global.clone() };
+    let global = Global { course: global.course.clone().or(course_beside_book), ..global.clone() };
     let course = course::open(&global)?;
     require_submissions(course.loaded.labs.values(), is_shown)?;
-    let runs = grade_solutions(&screen.with_json(true), &course, &mut Runs::new());
+    let runs = grade_solutions(&screen.with_json(true), &course, &mut RunCache::new());
     let loaded: &LoadedCourse = &course.loaded;
-    let program = |language| program(screen, language);
+    let program = |language| command_line(screen, language);
     screen.print(&labkit_book::preprocess(&input, loaded, &by_lab(&runs), &program).map_err(failure)?);
     Ok(Exit::Passed)
 }

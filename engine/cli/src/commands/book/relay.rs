@@ -44,54 +44,68 @@ impl Terminal for NoTerminal {
     }
 }
 
+/// A lab that a page can connect to.
+struct RunningLab {
+    place: LabState,
+    /// Messages about its start, which the page shows once.
+    notes: Vec<Text>,
+}
+
+/// Why a connection to a lab has ended without an I/O error.
+enum Disconnect {
+    /// The lab closes its connections when it restarts or ends.
+    Closed,
+    /// A lab of an older version does not serve pages.
+    Refused(Failure),
+}
+
 impl Labs {
-    /// Waits for the page's `start`, and serves it.
+    /// Serves one connection. The page's first message says what it wants.
     pub async fn serve(self: Arc<Self>, mut channel: Channel) {
         let Some(first) = channel.from_page.recv().await else { return };
         if page::is_question(&first) {
-            let _ = channel.to_page.send(page::answer(&first));
-            return;
-        }
-        if let Some(kind) = page::ExamMessage::of(&first) {
+            send(&channel, page::answer(&first));
+        } else if let Some(kind) = page::ExamMessage::of(&first) {
             let serve = move || serve_practice_exam(kind, &first, self.global.course.as_deref(), channel);
+            // If no thread can be started, the channel is dropped, which disconnects the page.
             let _ = std::thread::Builder::new().stack_size(EXAM_STACK_BYTES).spawn(serve);
-            return;
-        }
-        if let Some(request) = TodayRequest::parse(&first) {
+        } else if let Some(request) = TodayRequest::parse(&first) {
             let answer =
                 move || labkit_today::page::answer(self.global.course.as_deref(), &request, random_seed());
+            // A panic has already been printed.
             if let Ok(reply) = tokio::task::spawn_blocking(answer).await {
-                let _ = channel.to_page.send(reply);
+                send(&channel, reply);
             }
-            return;
+        } else {
+            match Start::parse(&first) {
+                Ok(start) => self.serve_lab(start, channel).await,
+                Err(failure) => send(&channel, page::stopped(&failure, Language::En)),
+            }
         }
-        let start = match Start::parse(&first) {
-            Ok(start) => start,
-            Err(failure) => {
-                let _ = channel.to_page.send(page::stopped(&failure, Language::En));
-                return;
-            }
-        };
+    }
+
+    /// Starts a lab or a playground, and connects the page to it until it ends.
+    async fn serve_lab(self: Arc<Self>, start: Start, mut channel: Channel) {
         let Some(name) = start.lab.clone() else {
-            // A world needs a thread of its own, which must not keep the server from exiting.
+            // A world needs a thread of its own, which must not keep the server from exiting. As above, a failure
+            // disconnects the page.
             let _ = std::thread::Builder::new().spawn(move || labkit_daemon::run_playground(start, channel));
             return;
         };
         let language = start.language;
         let started = tokio::task::spawn_blocking(move || self.start(&name, start)).await;
-        let failure = match started.unwrap_or_else(|error| Err(Failure::bug(error.to_string()))) {
-            Ok((lab, notes)) => relay(&lab, language, notes, &mut channel).await,
-            Err(failure) => Some(failure),
+        let ended = match started.unwrap_or_else(|error| Err(Failure::bug(error.to_string()))) {
+            Ok(lab) => relay(lab, language, &mut channel).await,
+            Err(failure) => Err(failure),
         };
-        let last_message = match failure {
-            Some(failure) => page::stopped(&failure, language),
-            None => page::ended(),
-        };
-        let _ = channel.to_page.send(last_message);
+        match ended {
+            Ok(()) => send(&channel, page::ended()),
+            Err(failure) => send(&channel, page::stopped(&failure, language)),
+        }
     }
 
-    /// Starts or continues a lab, unless it is running. Returns it with the notes for the page.
-    fn start(&self, name: &str, start: Start) -> Result<(LabState, Vec<Text>), Failure> {
+    /// Starts or continues a lab, unless it is running.
+    fn start(&self, name: &str, start: Start) -> Result<RunningLab, Failure> {
         if !self.book.lock().labs.iter().any(|lab| lab == name) && !labkit_course::drills::is_drawn(name) {
             return Err(Failure::usage(text!("this book has no lab {name}")));
         }
@@ -111,7 +125,7 @@ impl Labs {
                 notes.push(refusal.message);
                 notes.extend(refusal.next);
             }
-            return Ok((place, notes));
+            return Ok(RunningLab { place, notes });
         }
         let arguments = StartArguments {
             lab: name.to_owned(),
@@ -120,42 +134,41 @@ impl Labs {
             ..Default::default()
         };
         match start::continue_or_start(&screen, &self.global, &arguments, found?, &place) {
-            Ok(started) => Ok((place, started.into_messages())),
+            Ok(started) => Ok(RunningLab { place, notes: started.into_messages() }),
             // Another page has started it at the same time.
-            Err(_) if place.is_running() => Ok((place, Vec::new())),
+            Err(_) if place.is_running() => Ok(RunningLab { place, notes: Vec::new() }),
             Err(failure) => Err(failure),
         }
     }
 }
 
-/// Passes messages between the page and the lab until the lab ends. The lab closes its connections when it restarts.
-async fn relay(
-    lab: &LabState,
-    language: Language,
-    mut notes: Vec<Text>,
-    channel: &mut Channel,
-) -> Option<Failure> {
+/// Passes messages between the page and the lab until either ends. Reconnects when the lab restarts.
+async fn relay(lab: RunningLab, language: Language, channel: &mut Channel) -> Result<(), Failure> {
+    let RunningLab { place, mut notes } = lab;
     loop {
         let request = Request::Page(requests::Page { language, notes: std::mem::take(&mut notes) });
-        match relay_to_world(lab, &request, channel).await {
-            Ok(None) => drop(channel.to_page.send(page::restarting())),
-            Ok(Some(refusal)) => return Some(refusal),
-            Err(_) => {
-                // The page may start the lab again as soon as it gets `stopped`.
-                let lab = lab.clone();
-                let _ = tokio::task::spawn_blocking(move || lab.wait_until_ended(END_TIMEOUT)).await;
-                return None;
-            }
+        match relay_one_connection(&place, &request, channel).await {
+            Ok(Disconnect::Closed) => send(channel, page::restarting()),
+            Ok(Disconnect::Refused(refusal)) => return Err(refusal),
+            Err(_) => break,
         }
     }
+    // The page may start the lab again as soon as it learns of the end, so the process gets time to exit.
+    let _ = tokio::task::spawn_blocking(move || place.wait_until_ended(END_TIMEOUT)).await;
+    Ok(())
 }
 
-/// Fails if the lab has ended. A lab of an older version refuses the request.
-async fn relay_to_world(
+/// Sends a message to the page. A page that has been closed needs none.
+fn send(channel: &Channel, message: String) {
+    let _ = channel.to_page.send(message);
+}
+
+/// Passes messages over one connection to the lab. Fails if the lab or the page has gone.
+async fn relay_one_connection(
     lab: &LabState,
     request: &Request,
     channel: &mut Channel,
-) -> io::Result<Option<Failure>> {
+) -> io::Result<Disconnect> {
     let stream = connect(lab).await?;
     stream.set_nonblocking(true)?;
     let (read, mut write) = UnixStream::from_std(stream)?.into_split();
@@ -163,13 +176,14 @@ async fn relay_to_world(
     let mut lines = BufReader::new(read).lines();
     let started = lines.next_line().await?.ok_or(io::ErrorKind::UnexpectedEof)?;
     if let Ok(Reply::Failed(refusal)) = serde_json::from_str(&started) {
-        return Ok(Some(refusal.into()));
+        return Ok(Disconnect::Refused(refusal.into()));
     }
     // These messages were meant for the previous world.
     while channel.from_page.try_recv().is_ok() {}
-    let _ = channel.to_page.send(started);
+    send(channel, started);
     let receiving = async {
         while let Ok(Some(line)) = lines.next_line().await {
+            // If the page has gone, `sending` ends.
             let _ = channel.to_page.send(line);
         }
     };
@@ -181,7 +195,7 @@ async fn relay_to_world(
     };
     tokio::select! {
         biased;
-        () = receiving => Ok(None),
+        () = receiving => Ok(Disconnect::Closed),
         () = sending => Err(io::ErrorKind::BrokenPipe.into()),
     }
 }

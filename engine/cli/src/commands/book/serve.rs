@@ -15,7 +15,7 @@ use warp::Filter;
 
 use super::edits::{self, ServedBook, SharedBook};
 use super::{
-    BookBuildArguments, BookServeArguments, Runs, access, build, hold_interrupts, live, relay, socket,
+    BookBuildArguments, BookServeArguments, RunCache, access, build, hold_interrupts, live, relay, socket,
 };
 use crate::arguments::Global;
 use crate::control::block_on;
@@ -23,20 +23,12 @@ use crate::course;
 
 pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArguments) -> Outcome {
     // Bind first: a port that is in use should be reported before the book is built.
-    let address = SocketAddr::from((Ipv4Addr::LOCALHOST, arguments.port));
-    let listener = std::net::TcpListener::bind(address).and_then(|listener| {
-        listener.set_nonblocking(true)?;
-        Ok(listener)
-    });
-    let listener = listener.map_err(|error| {
-        let message = text!("cannot listen on {address}: {error}");
-        Failure::usage(message).next("labkit book serve --port 0")
-    })?;
+    let listener = bind(arguments.port)?;
     let course = course::folder(global)?.and_then(|folder| folder.canonicalize().ok());
     // A page that connects to a lab may change the current directory for a moment.
     let global = &Global { course: course.clone(), ..global.clone() };
     let watched = course.map(|folder| (Stamp::of(&folder), folder));
-    let mut runs = Runs::new();
+    let mut runs = RunCache::new();
     let built = build(screen, global, &arguments.build, &mut runs, &hold_interrupts)?;
     built.show(screen);
     let folder = built.index.parent().unwrap_or(Path::new("."));
@@ -62,12 +54,23 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &BookServeArgumen
     })
 }
 
-/// After an error, the last book stays.
+/// Opens a port of this computer, in the mode that Tokio needs.
+fn bind(port: u16) -> Result<std::net::TcpListener, Failure> {
+    let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
+    let cannot_listen = |error: io::Error| {
+        Failure::usage(text!("cannot listen on {address}: {error}")).next("labkit book serve --port 0")
+    };
+    let listener = std::net::TcpListener::bind(address).map_err(cannot_listen)?;
+    listener.set_nonblocking(true).map_err(cannot_listen)?;
+    Ok(listener)
+}
+
+/// Builds the book after an edit, and reports the result. After an error, the last book stays.
 fn build_again(
     screen: &Screen,
     global: &Global,
     arguments: &BookBuildArguments,
-    runs: &mut Runs,
+    runs: &mut RunCache,
     book: &SharedBook,
 ) {
     let built = build(&screen.with_json(true), global, arguments, runs, &|| Ok(Arc::default()));
@@ -90,6 +93,7 @@ struct Site<'a> {
     follows_edits: bool,
 }
 
+/// Serves the book and its labs until Ctrl-C or SIGTERM.
 fn serve_site(screen: &Screen, site: Site<'_>, has_signal: &AtomicBool) -> Outcome {
     let Site { global, listener, folder, book, follows_edits } = site;
     let token = access::Token::generate()?;

@@ -13,7 +13,7 @@ use labkit_course_files::{FolderFiles, OpenCourse, course_files};
 use labkit_screen::{Exit, Failure, Screen};
 use labkit_sim::seed::fnv1a;
 use labkit_storage::files::{cannot_write, executable};
-use labkit_text::{Text, text};
+use labkit_text::{Language, Text, text};
 use labkit_work::Release;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
@@ -62,6 +62,7 @@ pub fn check_output(output: io::Result<Output>) -> Result<(), Text> {
     }
 }
 
+/// Builds the books of a class by running labkit in child processes.
 pub struct Books {
     pub labkit: Labkit,
     pub folder: Folder,
@@ -69,7 +70,7 @@ pub struct Books {
 }
 
 impl Books {
-    /// The earlier books are served until the new ones are complete.
+    /// Builds the books unless they are up to date. The earlier ones are served until the new ones are complete.
     pub fn build(&self, screen: &Screen, course: &OpenCourse, edition: &str) -> Result<(), Failure> {
         let version =
             |path: &Path| path.metadata().map(|metadata| (metadata.len(), metadata.modified().ok())).ok();
@@ -87,6 +88,7 @@ impl Books {
         let new = site.with_extension("new");
         let old = site.with_extension("old");
         let unwritable = |error| cannot_write(&site, &error);
+        // Only an interrupted build leaves these folders behind, so they usually do not exist.
         for leftover in [&new, &old] {
             let _ = fs::remove_dir_all(leftover);
         }
@@ -96,38 +98,40 @@ impl Books {
             fs::rename(&site, &old).map_err(unwritable)?;
         }
         fs::rename(&new, &site).map_err(unwritable)?;
+        // If this fails, the next build tries again.
         let _ = fs::remove_dir_all(old);
         Ok(())
     }
 
+    /// Writes the book and the handout of the course, and those of each exam, into `site`.
     fn write(&self, screen: &Screen, course: &OpenCourse, site: &Path) -> Result<(), Failure> {
         let unwritable = |error| cannot_write(site, &error);
         let labkit = &self.labkit;
         let book = site.join("book");
         let exams = site.join("exams");
         fs::create_dir_all(&exams).map_err(unwritable)?;
-        let run = |mut command: Command, words: &[&str], out: &Path| {
-            command.args(["--lang", screen.language.code()]).args(words).arg("--out").arg(out);
-            if words[0] == "book"
-                && let Some(engine) = &self.engine
-            {
-                command.arg("--engine").arg(engine);
-            }
-            check_output(command.output()).map_err(Failure::usage)
-        };
+        let language = screen.language;
         let handouts = tempfile::tempdir_in(site).map_err(unwritable)?;
         let practice = handouts.path().join(".practice");
-        run(labkit.with_course(), &["book", "build", "--student"], &book)?;
-        run(labkit.with_course(), &["pack", "--student"], &practice)?;
-        pack(&practice, &book.join("class/handout.zip")).map_err(unwritable)?;
+        self.build_book(labkit.with_course(), language, &book)?;
+        write_handout(labkit.with_course(), language, &["--student"], &practice)?;
+        zip_folder(&practice, &book.join("class/handout.zip")).map_err(unwritable)?;
         for exam in course.loaded.course.entries().filter(|entry| entry.exam).map(LabEntry::name) {
             let handout = handouts.path().join(exam);
             let book = exams.join(exam);
-            run(labkit.with_course(), &["pack", "--exam", exam], &handout)?;
-            run(labkit.with(Some(&handout.join("labs"))), &["book", "build", "--student"], &book)?;
-            pack(&handout, &book.join("handout.zip")).map_err(unwritable)?;
+            write_handout(labkit.with_course(), language, &["--exam", exam], &handout)?;
+            self.build_book(labkit.with(Some(&handout.join("labs"))), language, &book)?;
+            zip_folder(&handout, &book.join("handout.zip")).map_err(unwritable)?;
         }
         Ok(())
+    }
+
+    fn build_book(&self, mut labkit: Command, language: Language, out: &Path) -> Result<(), Failure> {
+        labkit.args(["--lang", language.code(), "book", "build", "--student", "--out"]).arg(out);
+        if let Some(engine) = &self.engine {
+            labkit.arg("--engine").arg(engine);
+        }
+        check_output(labkit.output()).map_err(Failure::usage)
     }
 
     /// Returns a digest of the course's files, and of which labs are released now.
@@ -145,6 +149,17 @@ impl Books {
         inputs.extend(Release::current().to_string().into_bytes());
         format!("{:016x}", fnv1a(&inputs))
     }
+}
+
+/// Runs `labkit pack` with these options.
+fn write_handout(
+    mut labkit: Command,
+    language: Language,
+    options: &[&str],
+    out: &Path,
+) -> Result<(), Failure> {
+    labkit.args(["--lang", language.code(), "pack"]).args(options).arg("--out").arg(out);
+    check_output(labkit.output()).map_err(Failure::usage)
 }
 
 /// Returns the files of the labs and the pages. Others do not count, because the class's folder may be inside the course's.
@@ -166,14 +181,14 @@ fn book_inputs(source: &dyn Files, course: &OpenCourse) -> Vec<(String, Vec<u8>)
     files
 }
 
-/// An instructor keeps the roster, the policy and logs beside `course.yaml`, too.
+/// Whether a file beside `course.yaml` can affect the book. An instructor also keeps the roster, the policy and logs there.
 fn is_for_the_book(name: &str, bytes: &[u8]) -> bool {
     let ending = name.rsplit_once('.').map(|(_, ending)| ending.to_lowercase()).unwrap_or_default();
     let is_policy = ending != "md" && String::from_utf8_lossy(bytes).contains("GradingPolicy");
     ENDINGS_OF_PAGES.contains(&ending.as_str()) && !name.starts_with('.') && !is_policy
 }
 
-fn pack(folder: &Path, out: &Path) -> io::Result<()> {
+fn zip_folder(folder: &Path, out: &Path) -> io::Result<()> {
     fs::create_dir_all(out.parent().unwrap_or(out))?;
     let mut zip = ZipWriter::new(File::create(out)?);
     for (path, bytes) in files_below(&FolderFiles::new(folder), "").0 {

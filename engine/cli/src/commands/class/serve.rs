@@ -12,7 +12,7 @@ use labkit_grader::run::{read_policy, read_rosters};
 use labkit_screen::{Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_create, cannot_read, cannot_write, check_release};
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
 
 use super::host::ClassHost;
 use crate::arguments::Global;
@@ -63,7 +63,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     let cannot_serve =
         |error| Failure::failed(text!("cannot serve: {error}", error = Text::of_io_error(&error)));
     let address = listener.address().map_err(cannot_serve)?;
-    let url = url(arguments, address)?;
+    let url = public_url(arguments, address)?;
     let folder = Folder::create(dir).map_err(|error| cannot_create(dir, &error))?;
     let lock = folder.lock().map_err(|error| cannot_write(dir, &error))?;
     let _lock =
@@ -77,17 +77,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ServeArguments) -> Outc
     let links = folder.links();
     let room = Room::open(folder, Box::new(host), course, &url, screen.language);
     let room = room.map_err(|error| cannot_write(dir, &error))?;
-    if screen.json {
-        let wall = room.wall_link();
-        let join = room.workshop_link();
-        let short = room.short_link();
-        screen.print(
-            json!({"address": address, "wall": wall, "join": join, "shortLink": short, "links": links})
-                .to_string(),
-        );
-    } else {
-        print_links(screen, &room, &links);
-    }
+    print_links(screen, &room, address, &links);
     if address.ip().is_loopback() && arguments.url.is_none() {
         screen.print_error(text!("Only this computer can connect. For a room, add --listen 0.0.0.0:8080."));
     } else if url.starts_with("http:") {
@@ -117,7 +107,7 @@ fn listen(arguments: &ServeArguments) -> Result<Listener, Failure> {
 }
 
 /// Returns the address of the book, with a last slash.
-fn url(arguments: &ServeArguments, address: SocketAddr) -> Result<String, Failure> {
+fn public_url(arguments: &ServeArguments, address: SocketAddr) -> Result<String, Failure> {
     let Some(url) = &arguments.url else {
         let scheme = if arguments.tls_cert.is_some() { "https" } else { "http" };
         let ip = if address.ip().is_unspecified() { local_address() } else { address.ip() };
@@ -148,6 +138,7 @@ fn check_policy(arguments: &ServeArguments, course: &OpenCourse, folder: &Folder
         return Ok(());
     };
     let labs: Vec<_> = course.labs().map(|(number, lab)| KnownLab::new(number, lab)).collect();
+    // Mistakes in the roster were reported above, or will be shown on the wall.
     let mut roster = read_rosters(&arguments.roster).unwrap_or_default();
     enrolled(folder.path(), &mut roster).map_err(|error| cannot_read(folder.path(), &error))?;
     read_policy(&path, &labs, &roster)?;
@@ -172,7 +163,27 @@ fn link_files(screen: &Screen, arguments: &ServeArguments, folder: &Folder) -> s
     Ok(())
 }
 
-fn print_links(screen: &Screen, room: &Room, links: &Path) {
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonOutput<'a> {
+    address: SocketAddr,
+    wall: String,
+    join: Option<String>,
+    short_link: Option<String>,
+    links: &'a Path,
+}
+
+/// Prints the links to the class. `links` is the file with those of the students.
+fn print_links(screen: &Screen, room: &Room, address: SocketAddr, links: &Path) {
+    if screen.json {
+        return screen.print_json_line(&JsonOutput {
+            address,
+            wall: room.wall_link(),
+            join: room.workshop_link(),
+            short_link: room.short_link(),
+            links,
+        });
+    }
     let wall = screen.paint(Style::Cyan, room.wall_link());
     screen.print(text!("Your wall (do not share this link): {wall}"));
     match room.workshop_link() {

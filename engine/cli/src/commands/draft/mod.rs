@@ -19,7 +19,8 @@ use labkit_storage::LabState;
 use labkit_storage::files::cannot_read;
 use labkit_submission_files::manifests::FoundManifests;
 use labkit_text::text;
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 
 use crate::control::ask;
 use crate::demonstration::Stage;
@@ -51,7 +52,7 @@ fn parse_cluster(yaml: &str) -> Result<Value, serde_yaml::Error> {
     serde_yaml::from_str(yaml)
 }
 
-/// `labkit new lab NAME --solution PATH`
+/// `labkit new lab NAME --solution PATH`: writes a lab with one task from a model solution.
 pub fn of_solution(
     screen: &Screen,
     name: &str,
@@ -81,7 +82,13 @@ pub fn of_solution(
     write(screen, demonstration, folder, &LabFiles::new()).map(|_| Exit::Passed)
 }
 
-/// `labkit record --task TITLE`
+#[derive(Serialize)]
+struct TaskJson<'a> {
+    lab: &'a str,
+    task: usize,
+}
+
+/// `labkit record --task TITLE`: begins a task of a demonstration.
 pub fn begin_task(
     screen: &Screen,
     running: &LabState,
@@ -93,14 +100,14 @@ pub fn begin_task(
     let linked = instructions.map(attachments).transpose()?.unwrap_or_default();
     let number = stage.begin_task(title, instructions.map(read_text).transpose()?, &linked, &snapshot)?;
     if screen.json {
-        screen.print_json(&json!({"lab": stage.name(), "task": number}));
+        screen.print_json(&TaskJson { lab: stage.name(), task: number });
     } else {
         screen.print_prose(text!("Task {number} begins here. Solve it. Then run labkit record to write the lab, or labkit record --task TITLE for another task."));
     }
     Ok(Exit::Passed)
 }
 
-/// `labkit record`
+/// `labkit record`: writes the lab of a demonstration.
 pub fn finish(screen: &Screen, running: &LabState, mut stage: Stage) -> Outcome {
     let snapshot = ask(screen, running, requests::Snapshot { name: None })?;
     let demonstration = stage.demonstration(&snapshot)?;
@@ -109,7 +116,7 @@ pub fn finish(screen: &Screen, running: &LabState, mut stage: Stage) -> Outcome 
     Ok(Exit::Passed)
 }
 
-/// `earlier` are the files of the last draft. Returns what the next one has to be merged with.
+/// Drafts a lab and writes it to `folder`. `earlier` are the files of the last draft. Returns those of this one.
 fn write(
     screen: &Screen,
     demonstration: Demonstration,
@@ -126,6 +133,7 @@ fn write(
     output::write(screen, &drafted?, folder, earlier)
 }
 
+/// Reads the files that an assignment links to.
 fn attachments(assignment: &Path) -> Result<LabFiles, Failure> {
     let folder = FolderFiles::new(assignment.parent().unwrap_or(assignment));
     Ok(linked_files(&read_text(assignment)?, &folder))
@@ -138,7 +146,7 @@ fn read_text(path: &Path) -> Result<String, Failure> {
     Ok(text.replace("\r\n", "\n"))
 }
 
-/// The files of `other` are left out, because the solution may be in a folder of the setup, or the reverse.
+/// Reads the manifests at a path, without those in `other`. The solution may be inside the setup's folder, or the reverse.
 fn manifests(screen: &Screen, path: &Path, other: Option<&Path>) -> Result<Work, Failure> {
     let whole = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
     let inner = other.and_then(|other| other.canonicalize().ok()).filter(|other| other.starts_with(&whole));

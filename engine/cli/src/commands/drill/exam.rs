@@ -2,6 +2,8 @@
 //! hints, and its saved work is separate from practice. Whenever the student leaves it, it is graded with the original
 //! lab. [`SavedExam`] stores it.
 
+use std::path::Path;
+
 use labkit_commands::arguments::LabSelector;
 use labkit_commands::{CommandHost, exam_report};
 use labkit_course::{LabFolder, MemoryFiles, load_lab};
@@ -13,7 +15,7 @@ use labkit_screen::layout::{format_duration, millis};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::files::{cannot_write, write_atomically};
 use labkit_storage::running::select_lab;
-use labkit_storage::{SavedExam, State, progress, real_time, record};
+use labkit_storage::{LabState, SavedExam, State, progress, real_time, record};
 use labkit_text::{Text, text};
 use labkit_work::{HomeFiles, Journal, JournalHeader};
 
@@ -35,16 +37,20 @@ pub(super) fn run(screen: &Screen, global: &Global, arguments: &DrillArguments) 
     if let Some(number) = &arguments.question {
         return explain(screen, number);
     }
-    match SavedExam::in_progress() {
-        Ok(Some(saved)) if arguments.finish => finish(screen, global, saved),
-        Ok(Some(saved)) if arguments.flag => toggle_flag(screen, saved),
-        Ok(Some(saved)) if arguments.list => Ok(print_list(screen, &saved)),
-        Ok(Some(saved)) if !arguments.fresh => proceed(screen, global, saved),
-        Ok(None) if arguments.list => Ok(print_report(screen, &SavedExam::last_ended()?)),
-        Ok(None) if arguments.finish || arguments.flag => Err(no_exam()),
-        Err(failure) if !arguments.fresh => Err(failure),
-        Ok(earlier) => begin(screen, global, arguments.level.into(), earlier),
-        Err(_) => begin(screen, global, arguments.level.into(), None),
+    let in_progress = match SavedExam::in_progress() {
+        Ok(exam) => exam,
+        // `--fresh` is the way out of an exam that cannot be read.
+        Err(_) if arguments.fresh => None,
+        Err(failure) => return Err(failure),
+    };
+    match in_progress {
+        Some(saved) if arguments.finish => finish(screen, global, saved),
+        Some(saved) if arguments.flag => toggle_flag(screen, saved),
+        Some(saved) if arguments.list => Ok(print_list(screen, &saved)),
+        Some(saved) if !arguments.fresh => proceed(screen, global, saved),
+        None if arguments.list => Ok(print_report(screen, &SavedExam::last_ended()?)),
+        None if arguments.finish || arguments.flag => Err(no_exam()),
+        earlier => begin(screen, global, arguments.level.into(), earlier),
     }
 }
 
@@ -193,6 +199,7 @@ fn proceed(screen: &Screen, global: &Global, saved: SavedExam) -> Outcome {
     shell::run(screen, global, &ShellArguments { lab, fresh, ..Default::default() })
 }
 
+/// Ends the exam, and prints its report.
 fn finish(screen: &Screen, global: &Global, mut saved: SavedExam) -> Outcome {
     grade_current(screen, global, &mut saved)?;
     if saved.is_time_up() && !screen.json {
@@ -211,7 +218,7 @@ fn print_report(screen: &Screen, saved: &SavedExam) -> Exit {
     exam_report::print(screen, &saved.exam, |index| describe(saved, index))
 }
 
-/// A question that has left the course keeps its score, and has no description.
+/// Describes a question for the report. One that is no longer in the course keeps its score, and has no description.
 fn describe(saved: &SavedExam, index: usize) -> Option<Description> {
     let lab = load_original(saved, index).ok()?;
     Some(Description::of(&lab, saved.exam.attempt))
@@ -225,6 +232,14 @@ fn load_original(saved: &SavedExam, index: usize) -> Result<LabFolder, Failure> 
 
 fn invalid_question(problems: Vec<Diagnostic>) -> Failure {
     Failure::diagnostics(problems).next(SavedExam::start_over_advice())
+}
+
+/// Saves the state of a running question, so that `--review` can reopen it after the exam.
+fn save_for_review(screen: &Screen, place: &LabState, lab: &LabFolder, file: &Path) -> Result<(), Failure> {
+    let snapshot = ask(screen, place, requests::Snapshot { name: None })?;
+    let journal = Journal { header: JournalHeader::default(), snapshot, files: HomeFiles::default() };
+    write_atomically(file, for_review(journal, lab).as_bytes(), 0o600)
+        .map_err(|error| cannot_write(file, &error))
 }
 
 /// Grades and stops the current question, if it has begun.
@@ -243,11 +258,7 @@ fn grade_current(screen: &Screen, global: &Global, saved: &mut SavedExam) -> Res
 
     // `Submit` would prefer the work of an earlier exam to a question that was left untouched.
     let submitted = ask(screen, &place, requests::SubmitCurrent {})?;
-    let snapshot = ask(screen, &place, requests::Snapshot { name: None })?;
-    let journal = Journal { header: JournalHeader::default(), snapshot, files: HomeFiles::default() };
-    let file = saved.snapshot_file(index);
-    write_atomically(&file, for_review(journal, &lab).as_bytes(), 0o600)
-        .map_err(|error| cannot_write(&file, &error))?;
+    save_for_review(screen, &place, &lab, &saved.snapshot_file(index))?;
 
     let spinner = Progress::spinning(screen);
     spinner.set_message(text!("grading {name}", name = lab.name()));

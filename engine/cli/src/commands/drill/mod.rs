@@ -14,9 +14,9 @@ use labkit_live::protocol::requests;
 use labkit_practice::{DrillFilter, History, choose_drill, find_drill};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_storage::{CourseKey, State, progress};
-use labkit_text::text;
+use labkit_text::{Text, text};
 use labkit_today::{drill_history, latest_scores};
-use serde_json::json;
+use serde::Serialize;
 
 use super::shell::{self, ShellArguments};
 use crate::arguments::Global;
@@ -103,6 +103,15 @@ fn load(global: &Global) -> Result<(Drills, CourseKey), Failure> {
     Ok((drills, course::key_of(global)?))
 }
 
+#[derive(Serialize)]
+struct ExplanationJson<'a> {
+    lab: &'a str,
+    level: usize,
+    causes: Vec<&'a str>,
+    explanation: Text,
+}
+
+/// Prints the causes of a drill. For a student who has started it, this counts as giving up.
 fn explain(screen: &Screen, course: &CourseKey, history: &History<'_>, drill: &Drill<'_>) -> Outcome {
     let name = drill.name();
     if exam::includes(&name) {
@@ -118,10 +127,13 @@ fn explain(screen: &Screen, course: &CourseKey, history: &History<'_>, drill: &D
         progress::record(screen, course, &name, BestScore { gave_up: true, ..BestScore::new(0, points_max) });
     }
     if screen.json {
-        let causes: Vec<_> = drill.causes.iter().map(|(name, _)| name).collect();
-        screen.print_json(
-            &json!({"lab": name, "level": drill.level, "causes": causes, "explanation": drill.explanation()}),
-        );
+        let causes = drill.causes.iter().map(|(name, _)| name.as_str()).collect();
+        screen.print_json(&ExplanationJson {
+            lab: &name,
+            level: drill.level,
+            causes,
+            explanation: drill.explanation(),
+        });
     } else {
         screen.print(format!("{name}\n"));
         screen.print_prose(drill.explanation());

@@ -1,7 +1,7 @@
 //! `labkit keep`: saves a student's submission as a right or a wrong solution of the lab.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use labkit_correction::{Example, StudentWork};
@@ -10,7 +10,7 @@ use labkit_grader::LocatedSubmission;
 use labkit_lint::own_submission::Role;
 use labkit_screen::{Exit, Failure, Outcome, Screen};
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
 
 use crate::arguments::Global;
 use crate::commands::host::write_submission;
@@ -38,6 +38,16 @@ pub struct KeepArguments {
     /// Replace an existing submission.
     #[arg(long)]
     force: bool,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonOutput<'a> {
+    lab: &'a str,
+    folder: &'a Path,
+    points: u32,
+    points_max: u32,
+    fails: Vec<String>,
 }
 
 pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outcome {
@@ -82,13 +92,8 @@ pub fn keep(screen: &Screen, global: &Global, arguments: &KeepArguments) -> Outc
     let points = report.points;
     let most = report.points_max;
     if screen.json {
-        screen.print_json(&json!({
-            "lab": report.lab,
-            "folder": folder,
-            "points": points,
-            "pointsMax": most,
-            "fails": report.failed(),
-        }));
+        let fails = report.failed();
+        screen.print_json(&JsonOutput { lab: &report.lab, folder: &folder, points, points_max: most, fails });
     } else {
         screen.print_prose(text!(
             "Wrote {shown}: {points} of {most} points. To test the lab with it, run labkit lint."

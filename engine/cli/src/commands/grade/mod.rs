@@ -28,6 +28,9 @@ use host::GradeHost;
 pub use arguments::{GradeArguments, WorkerArguments};
 pub use keep::{KeepArguments, keep};
 
+/// Exit code of a process that Ctrl-C has ended, as shells report it.
+pub(super) const INTERRUPTED: i32 = 130;
+
 pub fn run(screen: &Screen, global: &Global, arguments: &GradeArguments) -> Outcome {
     let options = arguments.options(global, screen.language);
     let graded = catch_unwind(AssertUnwindSafe(|| grade(screen, global, arguments, &options)));
@@ -110,11 +113,12 @@ fn grade(
         print_course(screen, format, &run, &course);
     }
     let exit = course.exit();
-    let written = course.written.and(course.report).and(course.lowered).map_err(Failure::from);
-    Ok(written.and(finished).and(Ok(exit)))
+    let saved = course.written.and(course.report).and(course.lowered).map_err(Failure::from);
+    Ok(saved.and(finished).and(Ok(exit)))
 }
 
-/// Each file is replaced atomically, so the run can end at any moment. Other systems let it finish.
+/// Makes Linux kill this process when the class server ends. That is safe, because each file is replaced atomically. On
+/// other systems, or if the call fails, the run finishes.
 fn end_with_parent() {
     #[cfg(target_os = "linux")]
     let _ = nix::sys::prctl::set_pdeathsig(nix::sys::signal::Signal::SIGKILL);
@@ -171,7 +175,7 @@ pub(super) fn install_interrupt_flag() -> Result<Arc<AtomicBool>, Failure> {
     let interrupted = Arc::new(AtomicBool::new(false));
     let cannot_listen = |error| Failure::failed(text!("cannot listen for Ctrl-C: {error}"));
     for signal in [SIGINT, SIGTERM, SIGHUP] {
-        signal_hook::flag::register_conditional_shutdown(signal, 130, interrupted.clone())
+        signal_hook::flag::register_conditional_shutdown(signal, INTERRUPTED, interrupted.clone())
             .map_err(cannot_listen)?;
         signal_hook::flag::register(signal, interrupted.clone()).map_err(cannot_listen)?;
     }

@@ -17,43 +17,34 @@ use crate::commands::{start, stop};
 use crate::course;
 use crate::terminal::{has_person, print_raw};
 
+/// Maximum number of characters in the name of a course's folder.
+const FOLDER_NAME_MAX: usize = 60;
+
 pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArguments) -> Outcome {
     let mut server = Server::of_link(link, screen.language)?;
     let known = Membership::all()?;
-    server.authority_pem = match &arguments.ca_cert {
-        Some(file) => std::fs::read_to_string(file).map_err(|error| cannot_read(file, &error))?,
-        None => {
-            let same = known.iter().find(|class| class.server.url == server.url);
-            same.map(|class| class.server.authority_pem.clone()).unwrap_or_default()
-        }
-    };
+    server.authority_pem = trusted_certificates(arguments.ca_cert.as_deref(), &server, &known)?;
     let welcome = server.join(None)?;
     let title = welcome.course;
-    let url = server.url.clone();
     // The address of a lecturer's laptop can change. A server of an earlier release is recognized by its title.
     let is_same = |class: &&Membership| class.class.is_some() && class.class == welcome.class;
     let earlier = known.iter().find(is_same).or_else(|| known.iter().find(|class| class.title == title));
-    let before = earlier.map(|class| folder(class).to_owned()).filter(|folder| folder.join("labs").is_dir());
-    let out = arguments.out.clone().or(before).unwrap_or_else(|| folder_name(&title));
+    let earlier_folder =
+        earlier.map(|class| folder(class).to_owned()).filter(|folder| folder.join("labs").is_dir());
+    let out = arguments.out.clone().or(earlier_folder).unwrap_or_else(|| folder_name(&title));
     handout::require_free(&out)?;
-    let notice = text!(
-        "labkit will send the following to {url}: your name, the lab that you have open, and your work in the labs of this course, including earlier work. Work consists of your requests to their clusters, your answers, the hints that you used, and the files and commands of their workstations. Your instructor can see all of it. To stop, run labkit join --leave."
-    );
-    if screen.json {
-        screen.print_error(notice)
-    } else {
-        screen.print_prose(notice)
-    }
+    print_privacy_notice(screen, &server.url);
     let course = fetch_course(screen, global, &server, &out)?;
     let enrollment = match welcome.enrollment {
         Some(enrollment) => enrollment,
         None => {
             // A token is sent only to the class that has issued it.
             let issued_here = earlier.filter(|class| is_same(class) || class.server.url == server.url);
-            take_seat(screen, &server, issued_here, arguments.name.as_deref())?
+            join_workshop(screen, &server, issued_here, arguments.name.as_deref())?
         }
     };
     let server = Server { token: enrollment.token, ..server };
+    // The edition only serves to announce updates of the course, so joining does not fail without it.
     let edition = server.pulse(None, None).ok().and_then(|pulse| pulse.edition);
     let class = Membership {
         server,
@@ -77,6 +68,31 @@ pub fn run(screen: &Screen, global: &Global, link: &str, arguments: &JoinArgumen
     let command = format!("  cd {} && labkit", shell_quoted(&out.to_string_lossy()));
     screen.print(screen.paint(Style::Cyan, command));
     Ok(exit)
+}
+
+/// Reads the certificates of `--ca-cert`, or else returns those that were given for this server before.
+fn trusted_certificates(
+    file: Option<&Path>,
+    server: &Server,
+    known: &[Membership],
+) -> Result<String, Failure> {
+    if let Some(file) = file {
+        return std::fs::read_to_string(file).map_err(|error| cannot_read(file, &error));
+    }
+    let earlier = known.iter().find(|class| class.server.url == server.url);
+    Ok(earlier.map(|class| class.server.authority_pem.clone()).unwrap_or_default())
+}
+
+/// Tells the student what the class server will receive.
+fn print_privacy_notice(screen: &Screen, url: &str) {
+    let notice = text!(
+        "labkit will send the following to {url}: your name, the lab that you have open, and your work in the labs of this course, including earlier work. Work consists of your requests to their clusters, your answers, the hints that you used, and the files and commands of their workstations. Your instructor can see all of it. To stop, run labkit join --leave."
+    );
+    if screen.json {
+        screen.print_error(notice);
+    } else {
+        screen.print_prose(notice);
+    }
 }
 
 /// Makes a student the one who works in the course on this computer. Labs with another student's work are stopped.
@@ -125,7 +141,7 @@ pub fn fetch_course(
 }
 
 /// Joins a workshop. A participant who uses its link again stays enrolled, unless the name is another one.
-fn take_seat(
+fn join_workshop(
     screen: &Screen,
     server: &Server,
     earlier: Option<&Membership>,
@@ -159,6 +175,6 @@ fn ask_name(screen: &Screen) -> Option<String> {
 fn folder_name(title: &Text) -> PathBuf {
     let title = printable(&title.en).to_lowercase();
     let words = title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
-    let name: String = words.collect::<Vec<_>>().join("-").chars().take(60).collect();
+    let name: String = words.collect::<Vec<_>>().join("-").chars().take(FOLDER_NAME_MAX).collect();
     PathBuf::from(if name.is_empty() { "class" } else { &name })
 }

@@ -11,8 +11,8 @@ use clap::{ArgGroup, Args};
 use labkit_class_client::{ExamState, Membership, printable, send_rest};
 use labkit_course_files::{Outline, handout};
 use labkit_screen::{Exit, Failure, Outcome, Screen};
-use labkit_text::text;
-use serde_json::json;
+use labkit_text::{Text, text};
+use serde::Serialize;
 
 use super::shell::{self, ShellArguments};
 use crate::arguments::Global;
@@ -63,41 +63,69 @@ pub struct JoinArguments {
     leave: bool,
 }
 
-/// It does not show the link.
+/// Omits the fields, because the link contains the student's token.
 impl std::fmt::Debug for JoinArguments {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         formatter.debug_struct("JoinArguments").finish_non_exhaustive()
     }
 }
 
+#[derive(Serialize)]
+struct LinkJson<'a> {
+    link: &'a str,
+}
+
+#[derive(Serialize)]
+struct LeftJson<'a> {
+    left: &'a Text,
+}
+
+/// Runs the action of the command line. clap allows at most one.
 pub fn run(screen: &Screen, global: &Global, arguments: &JoinArguments) -> Outcome {
     if let Some(link) = &arguments.link {
         return enter::run(screen, global, link, arguments);
     }
     let mut class = select(global)?;
     if let Some(lab) = &arguments.exam {
-        return take_exam(screen, global, &class, lab);
+        take_exam(screen, global, &class, lab)
     } else if arguments.leave {
-        return leave(screen, &class);
+        leave(screen, &class)
     } else if arguments.grades {
-        return grades::run(screen, &class);
+        grades::run(screen, &class)
     } else if arguments.show_link {
         let link = class.server.link();
-        screen.print(if screen.json { json!({ "link": link }).to_string() } else { link });
-        return Ok(Exit::Passed);
-    } else if arguments.update {
+        if screen.json {
+            screen.print_json_line(&LinkJson { link: &link });
+        } else {
+            screen.print(link);
+        }
+        Ok(Exit::Passed)
+    } else {
+        apply_change(screen, global, arguments, &mut class)?;
+        overview::run(screen, &class)
+    }
+}
+
+/// Runs an action that has no output of its own, if the command line has one.
+fn apply_change(
+    screen: &Screen,
+    global: &Global,
+    arguments: &JoinArguments,
+    class: &mut Membership,
+) -> Result<(), Failure> {
+    if arguments.update {
         class.edition = class.server.pulse(None, None)?.edition;
-        class.course = enter::fetch_course(screen, global, &class.server, folder(&class))?;
-        enter::remember(&class)?;
+        class.course = enter::fetch_course(screen, global, &class.server, folder(class))?;
+        enter::remember(class)?;
     } else if arguments.hand {
         let is_raised = class.server.pulse(None, None)?.hand;
         class.server.pulse(None, Some(!is_raised))?;
     } else if let Some(lab) = &arguments.keep_local {
-        keep::run(screen, global, &class, lab, Side::Local)?;
+        keep::run(screen, global, class, lab, Side::Local)?;
     } else if let Some(lab) = &arguments.keep_server {
-        keep::run(screen, global, &class, lab, Side::Server)?;
+        keep::run(screen, global, class, lab, Side::Server)?;
     }
-    overview::run(screen, &class)
+    Ok(())
 }
 
 /// Returns the class of the course here, else the only one.
@@ -123,6 +151,7 @@ fn folder(class: &Membership) -> &Path {
     class.course.folder.as_deref().and_then(Path::parent).unwrap_or(Path::new("."))
 }
 
+/// Returns the global options with the course in `folder`.
 fn in_folder(global: &Global, folder: &Path) -> Global {
     Global { course: Some(folder.to_owned()), ..global.clone() }
 }
@@ -174,7 +203,7 @@ fn leave(screen: &Screen, class: &Membership) -> Outcome {
     Membership::change(|all| all.retain(|joined| !joined.is_for(&class.course)))?;
     labkit_storage::progress::remember_student(&class.course, "")?;
     if screen.json {
-        screen.print_json(&json!({"left": class.title}));
+        screen.print_json(&LeftJson { left: &class.title });
     } else {
         let title = printable(&screen.localize(&class.title));
         screen.print_prose(text!("You have left {title}, and nothing more is sent. Your work stays on this computer, and the class server keeps what it has received."));

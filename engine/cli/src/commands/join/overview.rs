@@ -1,17 +1,32 @@
 //! `labkit join` without a link: sends the work that is waiting, and shows the state of the class.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
-use labkit_class_client::{Exam, ExamState, Membership, Pulse, Standing, Standings, printable};
+use labkit_class_client::{Announcement, Exam, ExamState, Membership, Pulse, Standing, Standings, printable};
 use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::layout::format_duration;
 use labkit_screen::{Exit, Outcome, Screen, Style};
 use labkit_text::{Text, text};
-use serde_json::json;
+use serde::Serialize;
 
 use super::folder;
 
-/// Fails after the overview if the work cannot be sent.
+#[derive(Serialize)]
+struct JsonOutput<'a> {
+    course: &'a Text,
+    url: &'a str,
+    id: &'a str,
+    name: &'a str,
+    folder: &'a Path,
+    online: bool,
+    work: BTreeMap<&'a str, &'a str>,
+    hand: Option<bool>,
+    exams: Option<&'a [Exam]>,
+    announcements: Option<&'a [Announcement]>,
+}
+
+/// Sends the waiting work, and prints the overview. If the server cannot be reached, it fails only after printing.
 pub fn run(screen: &Screen, class: &Membership) -> Outcome {
     let reached = class.server.pulse(None, None);
     let pulse = reached.as_ref().ok();
@@ -21,20 +36,18 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
     };
     let labs = standings(class, of_folders, pulse);
     if screen.json {
-        let work: BTreeMap<_, _> =
-            labs.iter().map(|(lab, standing)| (lab, standing.describe(lab).0)).collect();
-        screen.print_json(&json!({
-            "course": class.title,
-            "url": class.server.url,
-            "id": class.id,
-            "name": class.name,
-            "folder": folder(class),
-            "online": pulse.is_some(),
-            "work": work,
-            "hand": pulse.map(|pulse| pulse.hand),
-            "exams": pulse.map(|pulse| &pulse.exams),
-            "announcements": pulse.map(|pulse| &pulse.announcements),
-        }));
+        screen.print_json(&JsonOutput {
+            course: &class.title,
+            url: &class.server.url,
+            id: &class.id,
+            name: &class.name,
+            folder: folder(class),
+            online: pulse.is_some(),
+            work: labs.iter().map(|(lab, standing)| (lab.as_str(), standing.describe(lab).0)).collect(),
+            hand: pulse.map(|pulse| pulse.hand),
+            exams: pulse.map(|pulse| pulse.exams.as_slice()),
+            announcements: pulse.map(|pulse| pulse.announcements.as_slice()),
+        });
     } else {
         print(screen, class, &labs, pulse);
     }
@@ -50,6 +63,7 @@ pub fn run(screen: &Screen, class: &Membership) -> Outcome {
     Ok(Exit::Passed)
 }
 
+/// Returns whether the server has the work, by lab instead of by folder.
 fn standings(
     class: &Membership,
     mut of_folders: Standings,

@@ -18,7 +18,7 @@ use labkit_sim::Pace;
 use labkit_text::{Text, text};
 use labkit_workbench::{follow_text, paste};
 
-use self::selection::{catalogues, is_course, labs, portable_labs};
+use self::selection::{PortableLabs, SelectedDrills, catalogues, is_course, labs, portable_labs};
 use super::grade::install_interrupt_flag;
 use crate::arguments::Global;
 use crate::progress_bar::Progress;
@@ -81,17 +81,8 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
     } else {
         labs.iter().map(|lab| lint(lab, &on_all_cores)).collect()
     };
-    for (catalogue, cause) in &catalogues {
-        progress.set_message(drills::FOLDER);
-        let (causes, drawn) = match cause {
-            Some(cause) => (vec![cause.as_str()], 0),
-            None => (catalogue.causes.keys().map(String::as_str).collect(), arguments.seeds),
-        };
-        let executor = reporting(&on_all_cores, |done, count| {
-            progress.set_detail(text!("{stage}: {done} of {count}", stage = drills::FOLDER));
-        });
-        results.push(lint_drills(catalogue, &causes, drawn.try_into().unwrap_or(u32::MAX), &executor));
-        progress.step();
+    for selected in &catalogues {
+        results.push(lint_catalogue(selected, arguments.seeds, &progress));
     }
     drop(progress);
     let has_passed = results.iter().all(|result| result.problems.is_empty());
@@ -101,15 +92,38 @@ pub fn run(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outco
         let listing = if arguments.free { FreeListing::All } else { FreeListing::MostTelling };
         print_results(screen, &results, listing);
     }
-    let named = arguments.labs.iter().find(|path| is_course(path)).cloned();
-    if named.is_some() || arguments.labs.is_empty() || arguments.accept {
-        let global = Global { course: named.or_else(|| global.course.clone()), ..global.clone() };
-        if let Some(folder) = course::folder(&global)? {
-            let on_change = if arguments.accept { OnChange::Accept } else { OnChange::Report };
-            course_lock::compare(screen, &folder, on_change);
-        }
-    }
+    check_course_lock(screen, global, arguments)?;
     Ok(if has_passed { Exit::Passed } else { Exit::Failed })
+}
+
+/// Tests the causes of an application's drills. Unless only one is selected, also tests `seeds` random drills.
+fn lint_catalogue(selected: &SelectedDrills, seeds: u64, progress: &Progress) -> LintResult {
+    let SelectedDrills { catalogue, cause } = selected;
+    progress.set_message(drills::FOLDER);
+    let (causes, drawn) = match cause {
+        Some(cause) => (vec![cause.as_str()], 0),
+        None => (catalogue.causes.keys().map(String::as_str).collect(), seeds),
+    };
+    let executor = reporting(&on_all_cores, |done, count| {
+        progress.set_detail(text!("{stage}: {done} of {count}", stage = drills::FOLDER));
+    });
+    let result = lint_drills(catalogue, &causes, drawn.try_into().unwrap_or(u32::MAX), &executor);
+    progress.step();
+    result
+}
+
+/// Reports or accepts the changes of a course's built-in labs. A test of single labs does so only with `--accept`.
+fn check_course_lock(screen: &Screen, global: &Global, arguments: &LintArguments) -> Result<(), Failure> {
+    let named = arguments.labs.iter().find(|path| is_course(path)).cloned();
+    if named.is_none() && !arguments.labs.is_empty() && !arguments.accept {
+        return Ok(());
+    }
+    let global = Global { course: named.or_else(|| global.course.clone()), ..global.clone() };
+    if let Some(folder) = course::folder(&global)? {
+        let on_change = if arguments.accept { OnChange::Accept } else { OnChange::Report };
+        course_lock::compare(screen, &folder, on_change);
+    }
+    Ok(())
 }
 
 /// Grades the lab's own submissions and their variations, and then follows the commands of its page.
@@ -143,8 +157,9 @@ fn lint_lab(
     result
 }
 
+/// `--cluster`: compares the verdicts in the simulation with those on real clusters.
 fn compare_with_clusters(screen: &Screen, global: &Global, arguments: &LintArguments) -> Outcome {
-    let (labs, simulated) = portable_labs(global, arguments)?;
+    let PortableLabs { labs, skipped: simulated } = portable_labs(global, arguments)?;
     require_submissions(labs.iter().map(|found| &found.folder), |_| true)?;
     let clusters = arguments.build.with_contexts(&arguments.cluster);
     real_cluster::prepare(&clusters)?;
@@ -182,6 +197,7 @@ fn compare_with_clusters(screen: &Screen, global: &Global, arguments: &LintArgum
     Ok(if comparisons.iter().all(ClusterComparison::agrees) { Exit::Passed } else { Exit::Failed })
 }
 
+/// `--earlier`: records an earlier version of a lab in its `lab.lock`.
 fn record_version(
     screen: &Screen,
     global: &Global,

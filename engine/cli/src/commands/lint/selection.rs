@@ -51,11 +51,22 @@ fn one_lab(screen: &Screen, global: &Global, word: &str) -> Result<LabFolder, Fa
     Ok(lab)
 }
 
-/// Loads the drills that the arguments name, each with the only cause to test, if one is named.
-pub fn catalogues(
-    global: &Global,
-    arguments: &LintArguments,
-) -> Result<Vec<(Catalogue, Option<String>)>, Failure> {
+/// The drills of one application.
+pub struct SelectedDrills {
+    pub catalogue: Catalogue,
+    /// The only cause to test, if the arguments name one.
+    pub cause: Option<String>,
+}
+
+/// The labs that can be compared with a real cluster.
+pub struct PortableLabs {
+    pub labs: Vec<SelectedLab>,
+    /// The number of labs in the selected courses that need the simulation.
+    pub skipped: usize,
+}
+
+/// Loads the drills that the arguments name.
+pub fn catalogues(global: &Global, arguments: &LintArguments) -> Result<Vec<SelectedDrills>, Failure> {
     let mut selections = Vec::new();
     if arguments.labs.is_empty() {
         selections.push((global.course.clone(), DrillSelection::default()));
@@ -79,11 +90,14 @@ pub fn catalogues(
             Some(name) => vec![labkit_practice::find_application(&drills, name)?.clone()],
             None => drills.catalogues,
         };
-        catalogues.extend(selected.into_iter().map(|catalogue| (catalogue, part.cause.clone())));
+        catalogues.extend(
+            selected.into_iter().map(|catalogue| SelectedDrills { catalogue, cause: part.cause.clone() }),
+        );
     }
     Ok(catalogues)
 }
 
+/// If a path is inside a course's drills, returns the course's folder and the drills that the path selects.
 fn in_catalogue(path: &Path) -> Option<(PathBuf, DrillSelection)> {
     let path = path.canonicalize().ok()?;
     DrillSelection::of_path(&path, Path::is_dir).map(|(course, part)| (course.to_owned(), part))
@@ -124,28 +138,25 @@ pub fn is_course(path: &Path) -> bool {
     path.join("course.yaml").is_file() || path.join("labs/course.yaml").is_file()
 }
 
-/// Returns the named labs, which must be portable, and the portable labs of courses. Counts the other labs of these.
-pub fn portable_labs(
-    global: &Global,
-    arguments: &LintArguments,
-) -> Result<(Vec<SelectedLab>, usize), Failure> {
+/// Returns the named labs, which must be portable, and the portable labs of the named courses.
+pub fn portable_labs(global: &Global, arguments: &LintArguments) -> Result<PortableLabs, Failure> {
     let (courses, named): (Vec<&PathBuf>, Vec<&PathBuf>) =
         arguments.labs.iter().partition(|path| is_course(path));
     let named: Vec<_> = named.iter().map(|path| path.to_string_lossy().into_owned()).collect();
     let mut labs = course::find_all(global, &named)?;
     labs.iter().try_for_each(real_cluster::require_portable)?;
-    let whole = arguments.labs.is_empty().then(|| global.course.clone());
-    let mut simulated = 0;
-    for course in courses.into_iter().cloned().map(Some).chain(whole) {
+    let default_course = arguments.labs.is_empty().then(|| global.course.clone());
+    let mut skipped = 0;
+    for course in courses.into_iter().cloned().map(Some).chain(default_course) {
         let global = Global { course, ..global.clone() };
         let open = course::open(&global)?;
         for folder in open.labs().map(|(_, lab)| lab.clone()).chain(questions(&global)?) {
             if labkit_real_cluster::obstacles_to_grading(&folder).is_empty() {
                 labs.push(SelectedLab { folder, course: course::key_of(&global)?, path: None });
             } else {
-                simulated += 1;
+                skipped += 1;
             }
         }
     }
-    Ok((labs, simulated))
+    Ok(PortableLabs { labs, skipped })
 }

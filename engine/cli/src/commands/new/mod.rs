@@ -19,7 +19,7 @@ use labkit_draft::{is_name, suggested_name};
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::files::{cannot_read, write_file};
 use labkit_text::{Language, Text, text};
-use serde_json::json;
+use serde::Serialize;
 
 use super::course_file::add_to_course;
 use super::draft::{self, DraftArguments};
@@ -88,6 +88,23 @@ pub struct NewLabArguments {
     pub draft: DraftArguments,
 }
 
+/// A lab's place in the course whose folder contains it.
+struct PlaceInCourse {
+    course_file: PathBuf,
+    /// The lab's folder, relative to the course.
+    path: PathBuf,
+    /// `None` if the lab could not be added to a session.
+    session: Option<String>,
+}
+
+#[derive(Serialize)]
+struct JsonOutput<'a> {
+    lab: &'a str,
+    folder: &'a Path,
+    files: &'a [PathBuf],
+    session: Option<&'a str>,
+}
+
 /// Begins or continues the demonstration of a lab.
 pub fn demonstration(screen: &Screen, arguments: &NewLabArguments) -> Result<Stage, Failure> {
     let name = &arguments.new_name;
@@ -98,9 +115,9 @@ pub fn demonstration(screen: &Screen, arguments: &NewLabArguments) -> Result<Sta
     Stage::open_or_create(screen, name, &folder, arguments.draft.cluster.clone())
 }
 
+/// Creates a lab from a scenario, a model solution, another lab or a template.
 pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Outcome {
     let name = &arguments.new_name;
-    let parent = arguments.dir.as_deref().unwrap_or(Path::new("."));
     let folder = new_folder("lab", name, arguments.dir.as_deref())?;
     if let Some(scenario) = &arguments.scenario {
         return scenario::import(screen, name, &folder, scenario);
@@ -111,38 +128,54 @@ pub fn lab(screen: &Screen, global: &Global, arguments: &NewLabArguments) -> Out
     if arguments.draft.cluster.is_some() {
         return Err(Failure::usage(text!("--cluster needs --demonstrate or --solution")));
     }
-    let whole = std::path::absolute(parent).map_err(|error| cannot_read(parent, &error))?;
-    let course = course_above(&whole);
+    let written = write_lab(global, arguments, &folder)?;
+    let place = add_to_enclosing_course(&folder)?;
+    if screen.json {
+        let session = place.as_ref().and_then(|place| place.session.as_deref());
+        screen.print_json(&JsonOutput { lab: name, folder: &folder, files: &written, session });
+        return Ok(Exit::Passed);
+    }
+    print_next_steps(screen, &folder, &written);
+    screen.print("");
+    screen.print_prose(describe_place(place.as_ref()));
+    screen.print_prose(text!("Run labkit schema to generate the schemas for autocompletion in your editor."));
+    Ok(Exit::Passed)
+}
+
+/// Copies another lab or a template into `folder`. Returns the paths of the new files.
+fn write_lab(global: &Global, arguments: &NewLabArguments, folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let name = &arguments.new_name;
+    let parent = arguments.dir.as_deref().unwrap_or(Path::new("."));
+    let parent = std::path::absolute(parent).map_err(|error| cannot_read(parent, &error))?;
+    let course = course_above(&parent);
     let values = TemplateValues {
         names: &[("@@NAME@@", name)],
         languages: &languages(course.as_deref()),
-        schemas: &nearest(&whole),
+        schemas: &nearest(&parent),
     };
     let mut written = match &arguments.from {
         Some(lab) => {
-            let inside = course.as_deref().and_then(|course| whole.strip_prefix(course).ok());
-            copy::write(global, lab, &folder, &inside.unwrap_or(Path::new("")).join(name), values.schemas)?
+            let inside = course.as_deref().and_then(|course| parent.strip_prefix(course).ok());
+            copy::write(global, lab, folder, &inside.unwrap_or(Path::new("")).join(name), values.schemas)?
         }
-        None => write(if arguments.program { &PROGRAM_LAB } else { &LAB }, &folder, &values)?,
+        None => write(if arguments.program { &PROGRAM_LAB } else { &LAB }, folder, &values)?,
     };
     let types = folder.join("labkit.d.ts");
     if !types.exists() && written.iter().any(|path| path.extension().is_some_and(|ending| ending == "js")) {
         write_file(&types, TYPES)?;
         written.push(types);
     }
-    let lab = folder.canonicalize().map_err(|error| cannot_read(&folder, &error))?;
-    let in_course = course_above(&lab)
-        .and_then(|course| Some((course.join("course.yaml"), lab.strip_prefix(course).ok()?)));
-    let session = in_course.as_ref().and_then(|(file, path)| add_to_course(file, path));
-    if screen.json {
-        screen.print_json(&json!({ "lab": name, "folder": folder, "files": written, "session": session }));
-        return Ok(Exit::Passed);
-    }
-    print_next_steps(screen, &folder, &written);
-    screen.print("");
-    screen.print_prose(describe_place(in_course, session.as_deref()));
-    screen.print_prose(text!("Run labkit schema to generate the schemas for autocompletion in your editor."));
-    Ok(Exit::Passed)
+    Ok(written)
+}
+
+/// Adds a lab to `course.yaml`, if its folder is inside a course.
+fn add_to_enclosing_course(folder: &Path) -> Result<Option<PlaceInCourse>, Failure> {
+    let lab = folder.canonicalize().map_err(|error| cannot_read(folder, &error))?;
+    let Some(course) = course_above(&lab) else { return Ok(None) };
+    let Ok(path) = lab.strip_prefix(&course) else { return Ok(None) };
+    let course_file = course.join("course.yaml");
+    let session = add_to_course(&course_file, path);
+    Ok(Some(PlaceInCourse { course_file, path: path.to_owned(), session }))
 }
 
 /// Returns the path of a new folder. Fails if the name is invalid or the folder exists.
@@ -201,13 +234,13 @@ fn steps(screen: &Screen, steps: &[(String, Text)]) {
 }
 
 /// Reports the lab's place in its course, or explains how to add it to one.
-fn describe_place(in_course: Option<(PathBuf, &Path)>, session: Option<&str>) -> Text {
-    let Some((file, path)) = in_course else {
+fn describe_place(place: Option<&PlaceInCourse>) -> Text {
+    let Some(PlaceInCourse { course_file, path, session }) = place else {
         return text!(
             "To make it part of a course, add its folder to the `labs:` of a session in course.yaml."
         );
     };
-    let file = file.display();
+    let file = course_file.display();
     let path = path.display();
     match session {
         Some(session) => text!("Added `{path}` to the session `{session}` in {file}."),

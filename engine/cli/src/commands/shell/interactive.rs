@@ -25,10 +25,20 @@ use crate::commands::completion;
 use crate::control::block_on;
 use labkit_storage::shell_link;
 
+/// A shell reports a process that a signal has ended with this code plus the signal's number.
+const SIGNAL_EXIT_BASE: i32 = 128;
+
 /// The program in `SHELL`.
 pub struct UserShell {
     program: PathBuf,
     kind: Option<Shell>,
+}
+
+/// How an interactive shell has ended.
+pub struct ShellExit {
+    pub code: i32,
+    /// The lab that the shell was connected to last.
+    pub last_lab: LabState,
 }
 
 impl UserShell {
@@ -50,14 +60,14 @@ impl UserShell {
         command
     }
 
-    /// Runs the shell until it exits. Returns its exit code, and the lab that it was connected to last.
+    /// Runs the shell until it exits.
     pub fn open(
         &self,
         screen: &Screen,
         global: &Global,
         environment: &Environment,
         place: &LabState,
-    ) -> Result<(i32, LabState), Failure> {
+    ) -> Result<ShellExit, Failure> {
         let folder = tempfile::Builder::new()
             .prefix("labkit-shell-")
             .permissions(Permissions::from_mode(0o700))
@@ -77,10 +87,10 @@ impl UserShell {
             add_start_up_file(&mut command, kind, folder.path(), &values, &completion)?;
         }
         let code = block_on(self.wait_for(command))?;
-        Ok((code, shell_link::target(&link).unwrap_or_else(|| place.clone())))
+        Ok(ShellExit { code, last_lab: shell_link::target(&link).unwrap_or_else(|| place.clone()) })
     }
 
-    /// This process outlives the shell in order to delete its files, so it passes on the signals that end it.
+    /// Runs the shell, and returns its exit code. This process must outlive it to delete its files, so it passes on signals.
     async fn wait_for(&self, command: Command) -> Result<i32, Failure> {
         let cannot_run = |error: std::io::Error| {
             let program = self.program.display();
@@ -95,11 +105,13 @@ impl UserShell {
                 biased;
                 status = shell.wait() => {
                     let status = status.map_err(cannot_run)?;
-                    return Ok(status.code().unwrap_or_else(|| 128 + status.signal().unwrap_or_default()));
+                    let signal = status.signal().unwrap_or_default();
+                    return Ok(status.code().unwrap_or(SIGNAL_EXIT_BASE + signal));
                 }
                 signal = signals.first() => {
                     // An interactive shell ignores SIGTERM, and it gets Ctrl-C from the terminal.
                     if signal != SignalKind::interrupt() && let Some(process) = process {
+                        // This fails only if the shell has just ended.
                         let _ = kill(process, Signal::SIGHUP);
                     }
                 }

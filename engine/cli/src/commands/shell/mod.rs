@@ -31,8 +31,12 @@ use crate::control::ask;
 use crate::course;
 use crate::terminal::has_person;
 use environment::Environment;
-use interactive::UserShell;
+use interactive::{ShellExit, UserShell};
 use labkit_storage::shell_link;
+
+/// The exit codes with which a shell reports a command that it cannot run.
+const NOT_EXECUTABLE: i32 = 126;
+const NOT_FOUND: i32 = 127;
 
 #[derive(Debug, Default, Args)]
 pub struct ShellArguments {
@@ -86,9 +90,9 @@ pub fn run(screen: &Screen, global: &Global, arguments: &ShellArguments) -> Outc
     if has_switched {
         return Ok(Exit::Passed);
     }
-    let (code, last) = shell.open(screen, global, &environment, &place)?;
-    if last.is_running() && !screen.json {
-        let name = &last.name;
+    let ShellExit { code, last_lab } = shell.open(screen, global, &environment, &place)?;
+    if last_lab.is_running() && !screen.json {
+        let name = &last_lab.name;
         screen.print_prose(text!(
             "{name} is still running. To return: labkit shell {name}. To stop it: labkit stop --lab {name}."
         ));
@@ -105,7 +109,8 @@ fn find_or_start(
 ) -> Result<(LabState, Option<Started>), Failure> {
     let join = |place| {
         check_course(screen, global, arguments, &place)?;
-        check_flags(screen, arguments, &place).map(|()| (place, None))
+        check_flags(screen, arguments, &place)?;
+        Ok((place, None))
     };
     let state = State::open()?;
     let wanted = match &arguments.lab {
@@ -207,6 +212,7 @@ fn find_intended_lab(
 fn print_position(screen: &Screen, place: &LabState, status: &Status) {
     screen.print_prose(screen.paint(Style::Bold, &status.title));
     let request = requests::Task { task: None, commands: false, title_only: true };
+    // The request fails if the lab has no current task.
     if let Ok(current) = ask(screen, place, request) {
         screen.print_lines(task::page(screen, (current.number, current.count), &current.title, ""));
     }
@@ -230,6 +236,5 @@ fn run_command(
     let error = command.exec();
     let program = command.get_program().display();
     Failure::failed(text!("cannot run {program}: {error}")).report(screen);
-    // These are the exit codes of a shell.
-    std::process::exit(if error.kind() == ErrorKind::NotFound { 127 } else { 126 })
+    std::process::exit(if error.kind() == ErrorKind::NotFound { NOT_FOUND } else { NOT_EXECUTABLE })
 }

@@ -87,18 +87,18 @@ pub fn run(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outc
     if let Some(context) = &arguments.cluster {
         return in_place::start(screen, global, arguments, &found, context);
     }
-    let start = plan(screen, arguments, &found, arguments.continues())?;
-    start.confirm_author(screen, global, &found)?;
+    let plan = plan_start(screen, arguments, &found, arguments.continues())?;
+    plan.confirm_author(screen, global, &found)?;
     if arguments.foreground {
         let course = found.owner().course;
         // An exam may have asked for the ID, which selects the saved work.
-        let arguments = StartArguments { student: start.student, ..arguments.clone() };
-        let outcome = foreground(screen, &arguments, found);
+        let arguments = StartArguments { student: plan.student, ..arguments.clone() };
+        let outcome = run_in_foreground(screen, &arguments, found);
         send_rest(screen, &course);
         return outcome;
     }
-    let ready = background(screen, global, arguments, &found.folder, &place, &start)?;
-    print_started(screen, global, &place, &Started::new(&found.folder, ready, start))?;
+    let ready = start_in_background(screen, global, arguments, &found.folder, &place, &plan)?;
+    print_started(screen, global, &place, &Started::new(&found.folder, ready, plan))?;
     Ok(Exit::Passed)
 }
 
@@ -131,14 +131,14 @@ pub(super) fn continue_or_start(
     place: &LabState,
 ) -> Result<Started, Failure> {
     let continues = if arguments.fresh { Continues::Nothing } else { Continues::Any };
-    let start = plan(screen, arguments, &found, continues)?;
+    let plan = plan_start(screen, arguments, &found, continues)?;
     let lab = found.folder;
-    let ready = background(screen, global, arguments, &lab, place, &start)?;
-    Ok(Started::new(&lab, ready, start))
+    let ready = start_in_background(screen, global, arguments, &lab, place, &plan)?;
+    Ok(Started::new(&lab, ready, plan))
 }
 
 /// Merges the class server's work, and decides where the lab begins.
-fn plan(
+fn plan_start(
     screen: &Screen,
     arguments: &StartArguments,
     found: &SelectedLab,
@@ -214,16 +214,16 @@ fn claim(place: &LabState) -> Result<RunLock, Failure> {
     claimed.ok_or_else(|| running_already(place))
 }
 
-fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -> Outcome {
-    let (running, start) = prepare(screen, arguments, &found)?;
+fn run_in_foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -> Outcome {
+    let (running, plan) = prepare(screen, arguments, &found)?;
     let lab = found.folder.clone();
     let place = running.lab().clone();
-    let options = start.clone().options(screen, found, place.clone(), true)?;
+    let options = plan.clone().options(screen, found, place.clone(), true)?;
     let progress = Progress::spinning(screen);
-    progress.set_message(booting(&lab, &start));
+    progress.set_message(boot_message(&lab, &plan));
     labkit_daemon::run(options, running, |ready| {
         drop(progress);
-        Started::new(&lab, ready.clone(), start).print_with_components(screen);
+        Started::new(&lab, ready.clone(), plan).print_with_components(screen);
         if !screen.json {
             banner::print_how_to_connect(screen, &place, ready.exam.as_ref());
             screen.print(screen.paint(Style::Dim, text!("Press Ctrl-C to stop the lab.")));
@@ -232,28 +232,29 @@ fn foreground(screen: &Screen, arguments: &StartArguments, found: SelectedLab) -
     })
 }
 
-fn booting(lab: &LabFolder, start: &StartPlan) -> Text {
+fn boot_message(lab: &LabFolder, plan: &StartPlan) -> Text {
     let title = &lab.lab.title;
-    match start.resumed() {
+    match plan.resumed() {
         None => text!("booting {title}"),
         Some(_) => text!("booting {title} and replaying your work"),
     }
 }
 
 /// Starts `labkit daemon` and waits until the lab is ready.
-fn background(
+fn start_in_background(
     screen: &Screen,
     global: &Global,
     arguments: &StartArguments,
     lab: &LabFolder,
     place: &LabState,
-    start: &StartPlan,
+    plan: &StartPlan,
 ) -> Result<Ready, Failure> {
-    let mut command = daemon_command(screen, global, arguments, start.student.as_deref())?;
-    command.args(start.flags());
-    await_daemon(screen, command, place, booting(lab, start), start.resumed().map(|_| lab.name()))
+    let mut command = daemon_command(screen, global, arguments, plan.student.as_deref())?;
+    command.args(plan.flags());
+    await_daemon(screen, command, place, boot_message(lab, plan), plan.resumed().map(|_| lab.name()))
 }
 
+/// Returns the `labkit daemon` command that runs a lab with these arguments.
 fn daemon_command(
     screen: &Screen,
     global: &Global,
@@ -277,7 +278,7 @@ fn daemon_command(
     Ok(command)
 }
 
-/// `resumed` is the name of the lab if it continues saved work.
+/// Starts a lab's process, and shows `activity` until the lab is ready. `resumed` is its name if it continues saved work.
 fn await_daemon(
     screen: &Screen,
     mut command: Command,
@@ -295,18 +296,23 @@ fn await_daemon(
         match announcement {
             Announcement::Notice(notice) => progress.suspend(|| screen.print_error(&notice)),
             Announcement::Ready(ready) => {
-                // `labkit book serve` outlives the lab, whose process would remain a zombie.
+                // Reap the process, because `labkit book serve` outlives the lab. A failure only leaves a zombie.
                 let _ = std::thread::Builder::new().spawn(move || child.wait());
                 return Ok(ready);
             }
             Announcement::Failed(error) => {
-                // Wait until the process has deleted its files.
+                // Wait until the process has deleted its files. Its exit status adds nothing to the error.
                 let _ = child.wait();
                 return Err(error.into());
             }
         }
     }
     let _ = child.wait();
+    Err(early_exit(place, resumed))
+}
+
+/// Returns the error for a process that has ended without an announcement. The last line of its log gives the reason.
+fn early_exit(place: &LabState, resumed: Option<&str>) -> Failure {
     let log = fs::read_to_string(place.log()).unwrap_or_default();
     let why = log.lines().rfind(|line| !line.trim().is_empty());
     let why = why.map_or_else(|| text!("no reason given"), Text::plain);
@@ -316,14 +322,14 @@ fn await_daemon(
         // Replaying the saved work may be what fails. `--fresh` avoids it.
         Some(name) => text!("labkit start {name} --fresh; {see_log}"),
     };
-    Err(Failure::bug(text!("the lab exited before it was ready: {why}")).next(next))
+    Failure::bug(text!("the lab exited before it was ready: {why}")).next(next)
 }
 
 /// `labkit daemon`: runs the lab in the background process.
 pub fn daemon(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
-    // In its own session the process gets no SIGHUP when the terminal closes.
+    // In its own session the process gets no SIGHUP when the terminal closes. This fails only if it leads its group.
     let _ = nix::unistd::setsid();
-    let outcome = detached(screen, global, arguments);
+    let outcome = run_detached(screen, global, arguments);
     if let Err(failure) = &outcome {
         // The error is also written to the log, in case the terminal has gone.
         let _ = announce(&Announcement::Failed(ErrorReply::of(failure, screen.language)));
@@ -331,13 +337,13 @@ pub fn daemon(screen: &Screen, global: &Global, arguments: &StartArguments) -> O
     outcome
 }
 
-fn detached(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
+fn run_detached(screen: &Screen, global: &Global, arguments: &StartArguments) -> Outcome {
     let found = course::find(global, &arguments.lab)?;
     if let Some(context) = &arguments.cluster {
         return in_place::detached(screen, arguments, &found, context);
     }
-    let (running, start) = prepare(screen, arguments, &found)?;
+    let (running, plan) = prepare(screen, arguments, &found)?;
     let place = running.lab().clone();
-    let options = start.options(screen, found, place.clone(), false)?;
+    let options = plan.options(screen, found, place.clone(), false)?;
     labkit_daemon::run(options, running, |ready| detach(&place, ready))
 }

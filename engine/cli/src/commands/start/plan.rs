@@ -32,6 +32,7 @@ pub struct StartPlan {
 }
 
 impl StartPlan {
+    /// Decides where a lab begins. Before an exam, it may ask for the student's ID.
     pub fn of(
         screen: &Screen,
         arguments: &StartArguments,

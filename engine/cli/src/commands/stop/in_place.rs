@@ -8,7 +8,7 @@ use labkit_storage::{ClusterRecord, LabState};
 use labkit_text::text;
 use nix::sys::signal::Signal;
 
-use super::{END_TIMEOUT, Force, send};
+use super::{END_TIMEOUT, Force, send_signal};
 use crate::progress_bar::Progress;
 
 /// The lab's own attempt to clean up ends earlier than this.
@@ -25,11 +25,11 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: Force) -> Result<Optio
     let progress = Progress::spinning(screen);
     progress.set_message(text!("removing the objects of {name} from the cluster {context}", name = lab.name));
     if lab.is_on_real_cluster() {
-        send(lab, Signal::SIGCONT);
+        send_signal(lab, Signal::SIGCONT);
         // Unlike a request, a signal also ends a lab that is still being set up.
-        send(lab, Signal::SIGTERM);
+        send_signal(lab, Signal::SIGTERM);
         if !lab.wait_until_ended(CLEANUP_TIMEOUT) {
-            send(lab, Signal::SIGKILL);
+            send_signal(lab, Signal::SIGKILL);
             lab.wait_until_ended(END_TIMEOUT);
         }
     }

@@ -12,12 +12,12 @@ use labkit_notation::shell_words::shell_quoted;
 use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_storage::running::find_cluster;
 use labkit_storage::unfinished::describe_progress;
-use labkit_storage::{LabState, SavedWork, State};
+use labkit_storage::{ClusterRecord, LabState, SavedWork, State};
 use labkit_text::text;
 use labkit_work::EndReason;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::control::ask;
 
@@ -45,42 +45,67 @@ pub enum Force {
     No,
 }
 
+#[derive(Serialize)]
+struct JsonOutput<'a> {
+    stopped: &'a [&'a str],
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    clusters: Vec<ClusterJson<'a>>,
+}
+
+/// A real cluster that was cleaned up, with the student's objects that remain in it.
+#[derive(Serialize)]
+struct ClusterJson<'a> {
+    context: &'a str,
+    kept: Option<&'a [String]>,
+}
+
 pub fn run(screen: &Screen, arguments: StopArguments) -> Outcome {
     let force = if arguments.force { Force::Yes } else { Force::No };
-    let (on_real_clusters, labs): (Vec<_>, Vec<_>) = select(&arguments)?
-        .into_iter()
-        .partition(|lab| lab.is_on_real_cluster() || (!lab.is_running() && lab.cluster_record().is_some()));
-    let saved = labs.iter().map(LabState::saved_work).collect::<Result<Vec<_>, _>>()?;
-    let mut courses: Vec<_> =
-        labs.iter().filter_map(LabState::occupant).map(|occupant| occupant.owner.course).collect();
+    let (real, simulated): (Vec<_>, Vec<_>) = select(&arguments)?.into_iter().partition(uses_real_cluster);
+    let saved = simulated.iter().map(LabState::saved_work).collect::<Result<Vec<_>, _>>()?;
+    let occupants = simulated.iter().filter_map(LabState::occupant);
+    let mut courses: Vec<_> = occupants.map(|occupant| occupant.owner.course).collect();
     courses.dedup();
+
     // These come first, because their cluster can be one of `labkit up`. A failure must not keep the others running.
-    let ended: Vec<_> = on_real_clusters.iter().map(|lab| in_place::end(screen, lab, force)).collect();
-    for lab in &labs {
+    let cleanups: Vec<_> = real.iter().map(|lab| in_place::end(screen, lab, force)).collect();
+    for lab in &simulated {
         end(screen, lab, force)?;
     }
-    let cleaned = ended.into_iter().filter_map(Result::transpose).collect::<Result<Vec<_>, _>>()?;
-    let names: Vec<&str> = labs.iter().chain(&on_real_clusters).map(|lab| lab.name.as_str()).collect();
-    if screen.json && !cleaned.is_empty() {
-        let clusters: Vec<_> =
-            cleaned.iter().map(|record| json!({"context": record.context, "kept": record.kept})).collect();
-        screen.print_json(&json!({"stopped": names, "clusters": clusters}));
-    } else if screen.json {
-        screen.print_json(&json!({ "stopped": names }));
+    let mut clusters = Vec::new();
+    for cleanup in cleanups {
+        clusters.extend(cleanup?);
+    }
+
+    let names: Vec<&str> = simulated.iter().chain(&real).map(|lab| lab.name.as_str()).collect();
+    print_stopped(screen, &names, &saved, &clusters);
+    for course in &courses {
+        send_rest(screen, course);
+    }
+    Ok(Exit::Passed)
+}
+
+/// Whether a lab runs on a real cluster, or has ended and left objects in one.
+fn uses_real_cluster(lab: &LabState) -> bool {
+    lab.is_on_real_cluster() || (!lab.is_running() && lab.cluster_record().is_some())
+}
+
+fn print_stopped(screen: &Screen, names: &[&str], saved: &[SavedWork], clusters: &[ClusterRecord]) {
+    if screen.json {
+        let clusters = clusters
+            .iter()
+            .map(|record| ClusterJson { context: &record.context, kept: record.kept.as_deref() });
+        screen.print_json(&JsonOutput { stopped: names, clusters: clusters.collect() });
     } else if names.is_empty() {
         screen.print(text!("No lab was running."));
     } else {
         let names = names.join(", ");
         screen.print(text!("Stopped: {names}"));
-        print_saved_work(screen, &saved);
-        for record in &cleaned {
+        print_saved_work(screen, saved);
+        for record in clusters {
             print_cleanup(screen, record);
         }
     }
-    for course in &courses {
-        send_rest(screen, course);
-    }
-    Ok(Exit::Passed)
 }
 
 /// Returns the running labs that are meant, and those whose process has left objects in a real cluster.
@@ -99,7 +124,7 @@ fn select(arguments: &StopArguments) -> Result<Vec<LabState>, Failure> {
     }
 }
 
-/// Prints how to continue each lab that has saved work.
+/// Prints how to continue each lab that has saved work. Unreadable work is reported when its lab starts.
 fn print_saved_work(screen: &Screen, saved: &[SavedWork]) {
     for found in saved.iter().filter_map(|saved| saved.read().ok()?.attempts().next()) {
         let progress = describe_progress(&found);
@@ -117,15 +142,16 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: Force) -> Result<(), F
     }
     let saved = lab.saved_work()?;
     // A suspended lab must continue in order to save its work.
-    send(lab, Signal::SIGCONT);
+    send_signal(lab, Signal::SIGCONT);
     match ask(screen, lab, requests::Stop {}) {
         Ok(()) if lab.wait_until_ended(END_TIMEOUT) => return Ok(()),
         Err(refusal) if refusal.exit == Exit::Usage && force == Force::No => return Err(refusal),
         Err(refusal) if refusal.exit == Exit::Usage => screen.warn(refusal.message),
-        _ => {}
+        // The lab does not answer or does not end, so it gets the signals.
+        Ok(()) | Err(_) => {}
     }
     for signal in [Signal::SIGTERM, Signal::SIGKILL] {
-        send(lab, signal);
+        send_signal(lab, signal);
         if lab.wait_until_ended(END_TIMEOUT) {
             break;
         }
@@ -134,7 +160,12 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: Force) -> Result<(), F
         let name = &lab.name;
         return Err(Failure::failed(text!("cannot stop {name}")));
     }
-    // A killed process has neither deleted its files nor recorded that it was stopped.
+    clean_up_after_kill(screen, lab, &saved)
+}
+
+/// Does what a killed process could not: deletes its files, and records that it was stopped.
+fn clean_up_after_kill(screen: &Screen, lab: &LabState, saved: &SavedWork) -> Result<(), Failure> {
+    // Listing the running labs deletes the files of those that have ended.
     State::open()?.running();
     if let Ok(Some(_running)) = lab.claim() {
         let mut loaded = saved.read()?;
@@ -146,7 +177,7 @@ pub(super) fn end(screen: &Screen, lab: &LabState, force: Force) -> Result<(), F
     Ok(())
 }
 
-fn send(lab: &LabState, signal: Signal) {
+fn send_signal(lab: &LabState, signal: Signal) {
     if let Some(pid) = lab.process_id()
         && lab.is_running()
         && let Ok(process) = i32::try_from(pid)

@@ -2,7 +2,7 @@
 
 mod last;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -25,7 +25,7 @@ use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::Seed;
 use labkit_storage::files::{cannot_read, write_file};
 use labkit_storage::running::find_lab;
-use labkit_text::text;
+use labkit_text::{Text, text};
 
 use super::grade::install_interrupt_flag;
 use crate::arguments::Global;
@@ -33,6 +33,7 @@ use crate::control::block_on;
 use crate::course;
 use crate::progress_bar::Progress;
 
+/// The default of `--settle`.
 const SETTLE_SECONDS: u64 = 10;
 
 pub fn run(screen: &Screen, global: &Global, arguments: &TrialArguments) -> Outcome {
@@ -55,7 +56,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TrialArguments) -> Outc
     let announce =
         || progress.set_message(text!("The trials run in real time, which can take a few minutes."));
     let mut findings = if options.samples.is_empty() {
-        let (lab, _) = lab(global, arguments)?.draw_variants(Seed(1));
+        let (lab, _) = select_lab(global, arguments)?.draw_variants(Seed(1));
         let selection = Selection {
             trial: arguments.trial.as_deref(),
             seeds: LIVE_SEEDS,
@@ -63,7 +64,7 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TrialArguments) -> Outc
             program: None,
         };
         announce();
-        try_lab(&bench, &lab, selection).map_err(|why| Failure::usage(why).next(without_lab()))?
+        try_lab(&bench, &lab, selection).map_err(|why| Failure::usage(why).next(advice_without_lab()))?
     } else {
         let scenario = scenario(screen, options)?;
         announce();
@@ -88,17 +89,17 @@ pub fn run(screen: &Screen, global: &Global, arguments: &TrialArguments) -> Outc
     Ok(if has_problems { Exit::Failed } else { Exit::Passed })
 }
 
-fn without_lab() -> labkit_text::Text {
+fn advice_without_lab() -> Text {
     text!(
         "name a lab, as in --lab 8.1, or test without one: labkit trial --definitions FILE --samples FILE -- COMMAND"
     )
 }
 
-/// The lab need not be running.
-fn lab(global: &Global, arguments: &TrialArguments) -> Result<LabFolder, Failure> {
+/// Loads the lab that `--lab` names, which need not be running, or else the running one.
+fn select_lab(global: &Global, arguments: &TrialArguments) -> Result<LabFolder, Failure> {
     let name = match &arguments.selector.name {
         Some(name) => name.clone(),
-        None => find_lab(&arguments.selector).map_err(|failure| failure.next(without_lab()))?.name,
+        None => find_lab(&arguments.selector).map_err(|failure| failure.next(advice_without_lab()))?.name,
     };
     let lab = course::find(global, &name)?.folder;
     require_checks(&lab)?;
@@ -106,8 +107,9 @@ fn lab(global: &Global, arguments: &TrialArguments) -> Result<LabFolder, Failure
 }
 
 fn scenario(screen: &Screen, options: &CommandArguments) -> Result<Scenario, Failure> {
-    let read_all =
-        |paths: &[PathBuf]| paths.iter().map(|path| read(screen, path)).collect::<Result<Vec<_>, _>>();
+    let read_all = |paths: &[PathBuf]| {
+        paths.iter().map(|path| read_samples(screen, path)).collect::<Result<Vec<_>, _>>()
+    };
     let settling_time = Duration::from_secs(options.settle.unwrap_or(SETTLE_SECONDS));
     Ok(Scenario::new(
         &read_all(&options.definitions)?,
@@ -117,7 +119,7 @@ fn scenario(screen: &Screen, options: &CommandArguments) -> Result<Scenario, Fai
     ))
 }
 
-fn read(screen: &Screen, path: &std::path::Path) -> Result<Samples, Failure> {
+fn read_samples(screen: &Screen, path: &Path) -> Result<Samples, Failure> {
     let whole = path.canonicalize().map_err(|error| cannot_read(path, &error))?;
     let folder = whole.parent().unwrap_or(&whole);
     let name = whole.file_name().unwrap_or_default().to_string_lossy();
@@ -136,36 +138,66 @@ fn read(screen: &Screen, path: &std::path::Path) -> Result<Samples, Failure> {
     Ok(Samples { path, objects: objects.into_iter().map(|object| object.value).collect() })
 }
 
+/// The symbol before a trial in the report.
+#[derive(Clone, Copy, PartialEq)]
+enum Mark {
+    Undecided,
+    Skipped,
+    Passed,
+    Failed,
+}
+
+impl Mark {
+    fn of(finding: &Finding, verdict: Verdict) -> Mark {
+        match finding {
+            Finding::Undecided(_) => Mark::Undecided,
+            _ if verdict == Verdict::Skipped => Mark::Skipped,
+            _ if finding.has_passed() => Mark::Passed,
+            _ => Mark::Failed,
+        }
+    }
+
+    fn paint(self, screen: &Screen) -> String {
+        match self {
+            Mark::Undecided => screen.paint(Style::Yellow, "?"),
+            Mark::Skipped => screen.paint(Style::Dim, "-"),
+            Mark::Passed => screen.paint(Style::Green, "✓"),
+            Mark::Failed => screen.paint(Style::Red, "✗"),
+        }
+    }
+}
+
+/// Cuts each note that was already printed to its first line, and adds the others to `printed`. A command that does not
+/// start fails all trials with the same long note.
+fn shorten_repeated(notes: &mut [Text], printed: &mut Vec<Text>) {
+    for note in notes {
+        if printed.contains(note) {
+            *note = note.map(|note| note.lines().next().unwrap_or(note).to_owned());
+        } else {
+            printed.push(note.clone());
+        }
+    }
+}
+
 fn print(screen: &Screen, Findings { report, trials }: &Findings, shows_points: bool) {
     screen.print_prose(screen.paint(Style::Bold, &report.title));
-    let mut reported = Vec::new();
+    let mut printed_notes = Vec::new();
     for ((_, check), trial) in report.checks().zip(trials) {
-        let (mark, style) = match (&trial.finding, check.verdict) {
-            (Finding::Undecided(_), _) => ("?", Style::Yellow),
-            (_, Verdict::Skipped) => ("-", Style::Dim),
-            (finding, _) if finding.has_passed() => ("✓", Style::Green),
-            _ => ("✗", Style::Red),
-        };
+        let mark = Mark::of(&trial.finding, check.verdict);
         let title = screen.localize(&check.title);
         let id = screen.paint(Style::Dim, format!("({})", check.id));
-        screen.print(format!("  {} {title} {id}", screen.paint(style, mark)));
+        screen.print(format!("  {} {title} {id}", mark.paint(screen)));
         if trial.finding.has_passed() {
             continue;
         }
-        // A command that does not start fails all trials with the same note, whose first line says enough after that.
-        let mut finding = check.finding.clone().unwrap_or_default();
-        for note in &mut finding.notes {
-            if reported.contains(note) {
-                *note = note.map(|note| note.lines().next().unwrap_or(note).to_owned());
-            } else {
-                reported.push(note.clone());
+        match check.finding.clone() {
+            Some(mut finding) => {
+                shorten_repeated(&mut finding.notes, &mut printed_notes);
+                screen.print_lines(finding_lines(screen, &finding, "      "));
             }
-        }
-        match &check.finding {
-            Some(_) => screen.print_lines(finding_lines(screen, &finding, "      ")),
             None => screen.print_indented("      ", screen.localize(check.actual_text())),
         }
-        if mark == "✗" {
+        if mark == Mark::Failed {
             let command = format!("labkit trial --last {}", shell_quoted(&check.id));
             screen.print(format!("      {}", screen.paint(Style::Cyan, command)));
         }

@@ -15,7 +15,7 @@ use labkit_screen::{Exit, Failure, Outcome, Screen, Style};
 use labkit_sim::{Pace, World};
 use labkit_storage::{LabState, State};
 use labkit_text::text;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::progress_bar::Progress;
 use crate::random::random_seed;
@@ -109,6 +109,17 @@ async fn boot(
     Ok((cluster, served))
 }
 
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct JsonOutput<'a> {
+    lab: &'a str,
+    api_server: &'a str,
+    kubeconfig: &'a str,
+    components: &'a [String],
+    boot_ms: u64,
+    env: BTreeMap<&'a str, &'a str>,
+}
+
 fn print_ready(
     screen: &Screen,
     place: &LabState,
@@ -122,15 +133,15 @@ fn print_ready(
     let url = served.api_server_url.as_deref().unwrap_or_default();
     let components = components(cluster, true);
     if screen.json {
-        let env: BTreeMap<&str, &str> = public_variables(env).collect();
-        return screen.print_json(&json!({
-            "lab": name,
-            "apiServer": url,
-            "kubeconfig": kubeconfig,
-            "components": components,
-            "bootMs": boot_ms,
-            "env": env,
-        }));
+        let env = public_variables(env).collect();
+        return screen.print_json(&JsonOutput {
+            lab: name,
+            api_server: url,
+            kubeconfig: &kubeconfig,
+            components: &components,
+            boot_ms,
+            env,
+        });
     }
     let components = components.join(", ");
     screen.print_prose(text!("Ready in {boot_ms} ms: {components}"));

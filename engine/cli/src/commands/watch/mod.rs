@@ -6,7 +6,7 @@ mod view;
 use std::time::Duration;
 
 use labkit_commands::arguments::LabSelector;
-use labkit_commands::watch::task_rows;
+use labkit_commands::watch::{Page, task_rows};
 use labkit_commands::{check, hint, lesson};
 use labkit_daemon::ask_if_running;
 use labkit_live::protocol::replies::{CheckResults, CheckUpdate};
@@ -52,6 +52,7 @@ pub fn run(screen: &Screen, global: &Global, selector: &LabSelector) -> Outcome 
         };
         let reason = watch.run(&mut input).await?;
         let Watch { view, last, .. } = watch;
+        // Restore the terminal before the summary is printed.
         drop((view, input));
         let screen = resized(screen);
         let mut closing = Vec::new();
@@ -97,7 +98,7 @@ impl Watch<'_> {
             };
             let reason = tokio::select! {
                 biased;
-                event = input.next_event() => self.handle_event(event, input).await?,
+                event = input.next_event() => self.handle_event(event, input).await,
                 reply = reply => match reply {
                     Err(failure) if self.lab.is_on_real_cluster() => {
                         self.handle_outage(&failure);
@@ -140,55 +141,44 @@ impl Watch<'_> {
         is_done.then_some(ExitReason::AllDone)
     }
 
-    async fn handle_event(
-        &mut self,
-        event: InputEvent,
-        input: &mut TerminalInput,
-    ) -> Result<Option<ExitReason>, Failure> {
+    async fn handle_event(&mut self, event: InputEvent, input: &mut TerminalInput) -> Option<ExitReason> {
         match event {
-            InputEvent::Quit => return Ok(Some(ExitReason::Quit)),
+            InputEvent::Quit => return Some(ExitReason::Quit),
             InputEvent::Resized => self.view.redraw(),
             InputEvent::Suspend => {
                 self.view.leave();
                 input.suspend();
                 self.view.enter();
             }
-            InputEvent::Key(Key::Quit) if !self.view.close_overlay() => return Ok(Some(ExitReason::Quit)),
+            InputEvent::Key(Key::Quit) if !self.view.has_overlay() => return Some(ExitReason::Quit),
             InputEvent::Key(key) => {
-                let pressed = self.handle_key(key);
                 tokio::select! {
                     biased;
                     // Ctrl-C works even if the lab does not answer.
-                    () = wait_for_quit(input) => return Ok(Some(ExitReason::Quit)),
-                    pressed = pressed => pressed?,
+                    () = wait_for_quit(input) => return Some(ExitReason::Quit),
+                    () = self.handle_key(key) => {}
                 }
             }
         }
-        Ok(None)
+        None
     }
 
-    async fn handle_key(&mut self, key: Key) -> Result<(), Failure> {
+    async fn handle_key(&mut self, key: Key) {
         match key {
-            Key::Up => self.view.scroll(-1),
-            Key::Down => self.view.scroll(1),
-            Key::Quit | Key::Other => drop(self.view.close_overlay()),
+            Key::Up => self.view.change_page(|page| page.scroll(-1)),
+            Key::Down => self.view.change_page(|page| page.scroll(1)),
+            Key::Quit | Key::Other => self.view.change_page(Page::close_overlay),
             Key::Check => {
-                self.view.close_overlay();
+                self.view.change_page(Page::close_overlay);
                 self.check_now();
             }
-            Key::Task => self.open(Ok(self.last.clone()), |screen, checked| task_rows(screen, &checked)),
-            Key::Hint => {
-                let hints = ask_if_running(self.lab, requests::Hint {}).await;
-                self.open(hints, |screen, hints| hint::page(screen, &hints));
-            }
-            Key::Labs => {
-                let global = self.global;
-                let rows = self.view.screen().map(|screen| home::labs(screen, global));
-                self.open(rows.transpose(), |_, rows| rows);
-            }
-            Key::Next => self.next().await,
+            Key::Task | Key::Hint | Key::Labs => match self.overlay_rows(key).await {
+                Ok(Some(rows)) => self.view.change_page(|page| page.open_overlay(rows)),
+                Ok(None) => {}
+                Err(failure) => self.view.show_note(failure.message),
+            },
+            Key::Next => self.next_task().await,
         }
-        Ok(())
     }
 
     /// Makes the next check start at once, even without a change.
@@ -199,13 +189,14 @@ impl Watch<'_> {
 
     /// Begins the next task. If the current one has no full marks, the key must be pressed twice, and the first press
     /// explains what it costs.
-    async fn next(&mut self) {
+    async fn next_task(&mut self) {
         let Some(checked) = &self.last else { return };
         let Some(task) = checked.current_task.map(|index| &checked.tasks[index]) else { return };
         let (points, points_max) = task.points();
         // For the last task, the lab replies that there is no next one.
         let is_last = task.id == checked.tasks[checked.tasks.len() - 1].id;
-        if !self.view.confirms(&task.id) && !is_last && !checked.is_waiting {
+        let is_confirmed = self.view.take_task_to_confirm().as_ref() == Some(&task.id);
+        if !is_confirmed && !is_last && !checked.is_waiting {
             let text = match checked.exam {
                 Some(_) => text!("Press n again to begin the next task. You cannot return to this one."),
                 None => text!(
@@ -213,25 +204,26 @@ impl Watch<'_> {
                 ),
             };
             let id = task.id.clone();
-            return self.view.ask_to_confirm(id, text);
+            return self.view.change_page(|page| page.ask_to_confirm(id, text));
         }
         match ask_if_running(self.lab, requests::Next {}).await {
             Ok(_) => self.check_now(),
-            Err(failure) => self.view.note(failure.message),
+            Err(failure) => self.view.show_note(failure.message),
         }
     }
 
-    /// Shows the requested text in an overlay, or the error as a note.
-    fn open<T>(&mut self, reply: Result<Option<T>, Failure>, rows: impl FnOnce(&Screen, T) -> Vec<String>) {
-        match reply {
-            Ok(Some(content)) => {
-                let Some(screen) = self.view.screen() else { return };
-                let rows = rows(screen, content);
-                self.view.open_overlay(rows);
+    /// Returns the text that a key opens, or `None` if there is nothing to show now.
+    async fn overlay_rows(&self, key: Key) -> Result<Option<Vec<String>>, Failure> {
+        let Some(screen) = self.view.screen() else { return Ok(None) };
+        Ok(match key {
+            Key::Task => self.last.as_ref().map(|checked| task_rows(screen, checked)),
+            Key::Hint => {
+                let hints = ask_if_running(self.lab, requests::Hint {}).await?;
+                hints.map(|hints| hint::page(screen, &hints))
             }
-            Ok(None) => {}
-            Err(failure) => self.view.note(failure.message),
-        }
+            Key::Labs => Some(home::labs(screen, self.global)?),
+            _ => None,
+        })
     }
 }
 
@@ -240,6 +232,7 @@ async fn wait_for_quit(input: &mut TerminalInput) {
     while !matches!(input.next_event().await, InputEvent::Quit | InputEvent::Key(Key::Quit)) {}
 }
 
+/// Prints the points and the next step. `closing` is the lab's closing section, if the student has earned it.
 fn print_summary(
     screen: &Screen,
     reason: &ExitReason,

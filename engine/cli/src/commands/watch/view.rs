@@ -17,6 +17,11 @@ const ENTER: &str = "\u{1b}[?1049h\u{1b}[?25l\u{1b}[H\u{1b}[J";
 /// Clears the page first. After a resize, tmux would otherwise move its first rows into the restored screen.
 const LEAVE: &str = "\u{1b}[H\u{1b}[J\u{1b}[?25h\u{1b}[?1049l";
 
+const CURSOR_HOME: &str = "\u{1b}[H";
+const CLEAR_REST_OF_ROW: &str = "\u{1b}[K";
+const CLEAR_BELOW: &str = "\u{1b}[J";
+
+/// A form of output. Each remembers what it has printed, so that it prints only changes.
 pub(super) enum View<'a> {
     Page { page: Box<Page>, drawn: String },
     Lines { screen: &'a Screen, shown: BTreeMap<String, Verdict>, task: Option<usize> },
@@ -42,13 +47,7 @@ impl<'a> View<'a> {
 
     pub fn show(&mut self, update: &CheckUpdate) {
         match self {
-            View::Page { .. } => self.change(|page| {
-                page.outage = None;
-                let before = page.update.replace(update.clone()).map(|before| before.checked.current_task);
-                if before != Some(update.checked.current_task) && page.overlay.is_none() {
-                    page.top = 0;
-                }
-            }),
+            View::Page { .. } => self.change_page(|page| page.set_results(update.clone())),
             View::Lines { screen, shown, task } => print_changes(screen, shown, task, &update.checked),
             View::Json { screen, printed } => {
                 if printed.as_ref().is_none_or(|before| differs(before, &update.checked)) {
@@ -70,7 +69,7 @@ impl<'a> View<'a> {
         if let View::Page { drawn, .. } = self {
             drawn.clear();
         }
-        self.change(|page| page.screen = resized(&page.screen));
+        self.change_page(|page| page.screen = resized(&page.screen));
     }
 
     /// Restores the terminal's previous content.
@@ -88,67 +87,36 @@ impl<'a> View<'a> {
         self.redraw();
     }
 
-    pub fn open_overlay(&mut self, rows: Vec<String>) {
-        self.change(|page| {
-            page.overlay = Some(rows);
-            page.top = 0;
-            page.note = None;
-            page.confirms = None;
-        });
+    pub fn has_overlay(&self) -> bool {
+        matches!(self, View::Page { page, .. } if page.has_overlay())
     }
 
-    /// Returns whether an overlay was open.
-    pub fn close_overlay(&mut self) -> bool {
-        let mut was_open = false;
-        self.change(|page| {
-            was_open = page.overlay.take().is_some();
-            if was_open {
-                page.top = 0;
-            }
-            page.note = None;
-            page.confirms = None;
-        });
-        was_open
-    }
-
-    pub fn scroll(&mut self, by: isize) {
-        self.change(|page| page.top = page.top.saturating_add_signed(by));
-    }
-
-    pub fn note(&mut self, text: Text) {
-        self.change(|page| page.note = Some(text));
+    pub fn show_note(&mut self, text: Text) {
+        self.change_page(|page| page.note = Some(text));
     }
 
     /// Shows why there are no results, in place of the last ones.
     pub fn show_outage(&mut self, text: Text) {
         match self {
-            View::Page { .. } => self.change(|page| page.outage = Some(text)),
+            View::Page { .. } => self.change_page(|page| page.outage = Some(text)),
             View::Lines { screen, .. } | View::Json { screen, .. } => screen.warn(text),
         }
     }
 
-    /// Whether the student was asked to confirm the end of this task with the last key.
-    pub fn confirms(&mut self, task: &str) -> bool {
-        let View::Page { page, .. } = self else { return false };
-        page.note = None;
-        page.confirms.take().is_some_and(|confirms| confirms == task)
+    /// Returns the task whose end the student was asked to confirm, and withdraws the question.
+    pub fn take_task_to_confirm(&mut self) -> Option<String> {
+        let View::Page { page, .. } = self else { return None };
+        page.take_task_to_confirm()
     }
 
-    pub fn ask_to_confirm(&mut self, task: String, text: Text) {
-        self.change(|page| {
-            page.overlay = None;
-            page.confirms = Some(task);
-            page.note = Some(text);
-        });
-    }
-
-    fn change(&mut self, change: impl FnOnce(&mut Page)) {
+    /// Changes the page, and draws it if it looks different. The other views have no page.
+    pub fn change_page(&mut self, change: impl FnOnce(&mut Page)) {
         let View::Page { page, drawn } = self else { return };
         change(page);
-        let rows: String = page.rows().iter().map(|row| format!("{row}\u{1b}[K\n")).collect();
+        let rows: String = page.rows().iter().map(|row| format!("{row}{CLEAR_REST_OF_ROW}\n")).collect();
         if *drawn != rows {
             // Overwriting the old page instead of clearing it first avoids flicker.
-            print_raw(&format!("\u{1b}[H{rows}\u{1b}[J"));
+            print_raw(&format!("{CURSOR_HOME}{rows}{CLEAR_BELOW}"));
             *drawn = rows;
         }
     }
