@@ -77,7 +77,7 @@ fn in_a_week_misses_return_and_right_answers_return_later() {
     let line = "labkit quiz 1 a; labkit etcdctl put door ajar; labkit hint; labkit etcdctl put door open; labkit check";
     home.run(&["shell", "1.1", "-c", line]).exits_with(0).out_has(&["Use put."]);
     home.run(&["stop"]).exits_with(0);
-    home.run(&[]).out_has(&["2 items tomorrow", "2 need work"]);
+    home.run(&[]).out_has(&["2 items tomorrow", "Needs work, 2 to review"]);
 
     pass_days(&home, 1);
     home.run(&["review"]).out_has(&[

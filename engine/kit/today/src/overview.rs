@@ -160,7 +160,7 @@ fn topic_rows(screen: &Screen, topics: &[Topic<'_>], rows_max: usize) -> Vec<Str
     } else {
         text!("What you know ({shown} of {total} topics)", shown = shown.len(), total = topics.len())
     };
-    let states: Vec<String> = shown.iter().map(|topic| describe_state(screen, topic.counts)).collect();
+    let states: Vec<String> = shown.iter().map(|topic| screen.localize(describe_state(topic))).collect();
     let state_columns = states.iter().map(|state| columns(state)).max().unwrap_or(0);
     let room =
         screen.prose_width().saturating_sub(BAR_COLUMNS + state_columns + SPACING_COLUMNS).max(BAR_COLUMNS);
@@ -184,14 +184,14 @@ fn drop_rank(state: TopicState) -> u8 {
     }
 }
 
-fn describe_state(screen: &Screen, counts: Counts) -> String {
-    match counts.state() {
-        TopicState::New => String::new(),
-        TopicState::Weak => {
-            screen.localize(text!("{count} needs work" | "{count} need work", count = counts.weak))
-        }
-        TopicState::Improving => screen.localize(text!("{count} improving", count = counts.improving)),
-        TopicState::Good => screen.localize(text!("{count} known", count = counts.known)),
+/// Uses the words and the number of the page "Today".
+fn describe_state(topic: &Topic<'_>) -> Text {
+    let to_review = text!("{count} to review" | "{count} to review", count = topic.misses.len());
+    match topic.counts.state() {
+        TopicState::New => Text::default(),
+        TopicState::Weak => Text::joined(&[text!("Needs work"), to_review], ", "),
+        TopicState::Improving => Text::joined(&[text!("Improving"), to_review], ", "),
+        TopicState::Good => text!("{count} known", count = topic.counts.known),
     }
 }
 
