@@ -58,7 +58,9 @@ impl<'a> Knowledge<'a> {
         } else {
             self.reason_for(schedule.miss)
         };
-        Some(Item { exercise, title, reason, minutes, section: self.section_of(subject, schedule.miss) })
+        // An exercise that stands in for a lab need not be about the task that was missed.
+        let section = self.section_of(&asked, schedule.miss);
+        Some(Item { exercise, title, reason, minutes, section })
     }
 
     /// A lab is too long to repeat. In its place, a review asks a question or a drill that it teaches, or else a quiz of it.

@@ -23,6 +23,7 @@ pub(super) enum Subject {
 }
 
 /// The state of every subject, after all events of a student's record.
+#[derive(Clone)]
 pub(super) struct Knowledge<'a> {
     pub syllabus: &'a Syllabus,
     pub drills: Option<&'a Drills>,
@@ -67,6 +68,11 @@ impl<'a> Knowledge<'a> {
             knowledge.apply(event, calendar.day_of(event.at));
         }
         knowledge
+    }
+
+    /// Returns the same schedules as they are seen on a later day.
+    pub fn on(&self, day: Day) -> Knowledge<'a> {
+        Knowledge { today: day, ..self.clone() }
     }
 
     /// Updates the subjects that an event is about.

@@ -1,6 +1,8 @@
 //! Draws a review from the subjects that are due. A review has no state: an answer moves its subject to another day, and the
 //! same record gives the same items until then.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use labkit_course::page::QuizId;
 use labkit_course::syllabus::Lesson;
@@ -10,7 +12,7 @@ use serde::Serialize;
 
 use super::describe::Section;
 use super::knowledge::{Knowledge, Subject};
-use super::schedule::{Calendar, Schedule};
+use super::schedule::{Calendar, Day, Schedule};
 use crate::record::Fact;
 
 /// A quiz or a reading takes about a minute.
@@ -102,12 +104,7 @@ impl<'a> Review<'a> {
             pending.retain(|(_, schedule)| !schedule.is_answered);
         }
         pending.sort_by_key(|(_, schedule)| (schedule.due_day(today), schedule.miss.at));
-        let mut all: Vec<Item<'a>> = Vec::new();
-        for (subject, schedule) in &pending {
-            if let Some(item) = knowledge.item_for(subject, schedule) {
-                add_once(&mut all, item);
-            }
-        }
+        let mut all = items_for(knowledge, &pending);
         all.sort_by_key(|item| match &item.exercise {
             Exercise::Quiz { id, .. } => knowledge.skipped.get(id).copied(),
             Exercise::Lab { .. } | Exercise::Reading { .. } => None,
@@ -126,6 +123,17 @@ impl<'a> Review<'a> {
     pub fn minutes(&self) -> u32 {
         self.items.iter().map(|item| item.minutes).sum()
     }
+}
+
+/// Returns the items that ask about these subjects. There can be fewer items than subjects.
+fn items_for<'a>(knowledge: &Knowledge<'a>, subjects: &[(&Subject, &Schedule<'a>)]) -> Vec<Item<'a>> {
+    let mut items = Vec::new();
+    for (subject, schedule) in subjects {
+        if let Some(item) = knowledge.item_for(subject, schedule) {
+            add_once(&mut items, item);
+        }
+    }
+    items
 }
 
 /// Adds an item, unless its exercise is already listed. One exercise can serve both a lab and a question or a quiz of
@@ -159,10 +167,22 @@ fn fit_into_review(all: Vec<Item<'_>>) -> (Vec<Item<'_>>, Vec<Item<'_>>) {
     (items, waiting)
 }
 
+/// Finds the next day on which items become due, and counts them as the review of that day will.
 fn next_review(knowledge: &Knowledge<'_>, calendar: Calendar) -> Option<NextReview> {
     let today = knowledge.today;
-    let due_days = knowledge.schedules.values().filter_map(|schedule| schedule.due_day(today));
-    let day = due_days.clone().filter(|day| *day > today).min()?;
-    let count = due_days.filter(|due| *due == day).count();
-    Some(NextReview { due: calendar.midnight_before(day), days: day - today, count })
+    let mut subjects_by_day: BTreeMap<Day, Vec<_>> = BTreeMap::new();
+    for (subject, schedule) in &knowledge.schedules {
+        if let Some(day) = schedule.due_day(today)
+            && day > today
+        {
+            subjects_by_day.entry(day).or_default().push((subject, schedule));
+        }
+    }
+    for (day, subjects) in subjects_by_day {
+        let count = items_for(&knowledge.on(day), &subjects).len();
+        if count > 0 {
+            return Some(NextReview { due: calendar.midnight_before(day), days: day - today, count });
+        }
+    }
+    None
 }

@@ -152,10 +152,6 @@ fn in_a_week_misses_return_and_right_answers_return_later() {
 
     assert_eq!(student.due_on(1), ["quiz 1", "review-1-q-key"]);
     assert_eq!(student.today().review.items[1].reason.en, "You used a hint in lab 1.2.");
-    assert_eq!(
-        student.today().review.items[1].section.as_ref().unwrap().href(),
-        "labs/locks/index.html#task-one"
-    );
     student.answer(true);
     student.answer(false);
     assert_eq!(student.due(), NOTHING);
@@ -338,4 +334,25 @@ fn a_question_that_was_solved_with_a_hint_returns_tomorrow_and_names_the_hint() 
     let today = student.today();
     let miss = today.topics.iter().flat_map(|topic| &topic.misses).next().unwrap();
     assert_eq!((miss.hint_in, miss.days), (Some("review-1-q-fence"), 1));
+}
+
+#[test]
+fn the_next_review_is_announced_with_the_number_of_its_items() {
+    let mut student = Student::new();
+    student.predict(1, false);
+    student.use_hint("doors");
+    student.use_hint("locks");
+    student.end("q-key", Outcome::Missed);
+    assert_eq!(student.today().review.next.unwrap().count, 2, "each lab shares an item with another miss");
+    assert_eq!(student.due_on(1), ["quiz 2", "review-1-q-key"]);
+}
+
+#[test]
+fn a_question_that_stands_in_for_a_lab_is_not_said_to_be_taught_in_the_missed_task() {
+    let mut student = Student::new();
+    student.use_hint("locks");
+    assert_eq!(student.due_on(1), ["review-1-q-key"]);
+    let today = student.today();
+    assert_eq!(today.review.items[0].section.as_ref().unwrap().href(), "labs/locks/index.html");
+    assert_eq!(today.topics[0].misses[0].section.as_ref().unwrap().href(), "labs/locks/index.html#task-one");
 }
