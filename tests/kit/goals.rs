@@ -167,6 +167,7 @@ fn a_container_matches_by_what_it_means() {
                 "runs: {of: pod/app, envFrom: {HOSTNAME: secret/db}}",
                 "$HOSTNAME comes from: nothing (wanted secret/db)",
             ),
+            ("runs: {of: pod/app, container: {name: other}}", "[{name: app}, {name: web}] (wanted an item"),
             ("runs: {of: pod/app, shares: /logs}", ""),
             ("runs: {of: pod/app, shares: /own}", "volume shared at: /logs, /in (wanted /own)"),
             ("runs: {of: pod/app, envFrom: {PASSWORD: secret/db}}", ""),

@@ -225,10 +225,8 @@ impl PodTraits<'_> {
         let mut differences = Vec::new();
         if let Some(pattern) = self.container {
             let containers =
-                self.containers(&pod.spec).flat_map(|container| forms(container, &pod.spec)).collect();
-            let found =
-                PodTemplateSpec { metadata: None, spec: Some(PodSpec { containers, ..PodSpec::default() }) };
-            differences = compare(&json!({"spec": {"containers": [pattern]}}), &found.to_value()).differences;
+                self.containers(&pod.spec).map(|container| closest_form(pattern, container, &pod.spec));
+            differences = compare_containers(pattern, containers.collect());
         }
         differences.extend(self.fields.iter().flat_map(|pattern| compare(pattern, &pod.json).differences));
         differences
@@ -441,4 +439,16 @@ fn is_image(wanted: &str, found: &str) -> bool {
     let has_tag = wanted.rsplit('/').next().is_some_and(|name| name.contains([':', '@']));
     let (Ok(wanted), Ok(found)) = (ImageName::parse(wanted), ImageName::parse(found)) else { return false };
     if has_tag { wanted == found } else { wanted.repository == found.repository }
+}
+
+/// Returns the form of a container that differs least from a pattern, so that a finding lists the container once.
+fn closest_form(pattern: &Value, container: &Container, spec: &PodSpec) -> Container {
+    let distance = |form: &Container| compare_containers(pattern, vec![form.clone()]).len();
+    forms(container, spec).into_iter().min_by_key(distance).expect("a container has two forms")
+}
+
+/// Returns no differences if one of the containers matches the pattern.
+fn compare_containers(pattern: &Value, containers: Vec<Container>) -> Vec<Difference> {
+    let found = PodTemplateSpec { metadata: None, spec: Some(PodSpec { containers, ..PodSpec::default() }) };
+    compare(&json!({"spec": {"containers": [pattern]}}), &found.to_value()).differences
 }
