@@ -179,6 +179,7 @@ fn a_practice_exam_survives_interruptions_and_ends_with_a_report() {
     {
         home.run(refused).exits_with(2).err_has(&["an exam"]);
     }
+    home.run(&["check"]).out_has(&["An exam shows no checks before it ends."]);
     home.run(&["next"]).exits_with(0).out_has(&["question 2 of 3"]);
     home.run(&["goto", "4"]).exits_with(2).err_has(&["from 1 to 3"]);
     let first = home.run(&["goto", "back"]).exits_with(0).out_has(&["question 1 of 3"]);

@@ -33,6 +33,9 @@ pub async fn run(screen: &Screen, lab: &dyn Client) -> Outcome {
         return Ok(checked.exit());
     }
     let mut closing = Vec::new();
+    if checked.exam.is_some() {
+        closing = screen.wrap("", text!("An exam shows no checks before it ends."));
+    }
     // A lab of an earlier version has no such request.
     if checked.is_last_task_solved()
         && checked.lost.is_empty()
