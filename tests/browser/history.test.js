@@ -113,6 +113,7 @@ test("the lab answers while Submit is grading, and a notice offers the result", 
   release();
   await student.press("Open");
   await student.sees(".lab-score", "1 / 10");
+  await student.sees("dialog", /You have not started \d tasks\./);
 });
 
 test("the playground survives a reload, and has undo", THOROUGH, async (context) => {

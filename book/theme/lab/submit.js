@@ -1,6 +1,6 @@
 // The button and the dialog that grade the reader's work and download the submission. Counterpart: `labkit submit`.
 
-import { localized, localizedValues, t } from "../book/messages.js";
+import { localized, localizedValues, plural, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { questionOfReview } from "../engine/edition.js";
 import { button, download, messageOf, openDialog, prose } from "./controls.js";
@@ -106,7 +106,9 @@ function warnings({ lost = [], leftOut = {}, studentAdvice, tasksLeft, exam }) {
     .filter((verb) => verb !== "fastForward")
     .join(", ");
   if (verbs) texts.push(t("Not included in the submission: {verbs}.", { verbs }));
-  if (tasksLeft > 0) texts.push(t("Tasks that you have not started: {count}.", { count: tasksLeft }));
+  if (tasksLeft > 0) {
+    texts.push(plural("You have not started {count} task.", "You have not started {count} tasks.", tasksLeft));
+  }
   if (exam?.secondsLeft === 0) texts.push(t("The time is up. The submission contains only what you did in time."));
   if (studentAdvice) texts.push(localized(studentAdvice));
   return texts;
