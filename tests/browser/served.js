@@ -89,7 +89,7 @@ async function endlessOutputCanBeInterrupted() {
   await student.enter("while true; do seq 1000; done");
   await student.reads(/^\d+\s*$/);
   await student.pressInTask("Hint");
-  await student.sees(".lab-hints", "No more hints");
+  await student.sees(".lab-hints", /No more hints|There are no hints/);
   await page.getByRole("tab", { name: "Terminal 1" }).click();
   await page.keyboard.press("Control+c");
   await student.waitForPrompt();

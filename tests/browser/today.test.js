@@ -159,6 +159,23 @@ test("the drills that release 02971a1e has stored still count, and a failed one 
   await student.sees(".review-results", "Skipped");
 });
 
+test("a question without hints says so, and can be given up", THOROUGH, async (context) => {
+  const student = await newStudent(context);
+  const { page } = student;
+  await page.goto(site.url + TODAY);
+  const seen = { "q-app-settings": { isFull: false, at: Date.now() - 2 * DAY_MS } };
+  await seed(student, { "labkit:/course/:practice-exam-seen": JSON.stringify(seen) });
+  await page.reload();
+  await follow(student, "Start the review");
+  await page.locator(".review-actions a[href$='q-app-settings']").click();
+  await student.waitForPrompt();
+  await student.pressInTask("Hint");
+  await student.sees(".lab-hints", /There are no hints.*choose Give up/);
+  await student.pressInTask("Give up");
+  await student.press("Show the explanation");
+  await page.locator(".drill-explanation").waitFor();
+});
+
 test("a skipped question does not keep the others waiting", async (context) => {
   const student = await newStudent(context);
   const { page } = student;

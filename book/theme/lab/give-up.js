@@ -1,9 +1,9 @@
-// The button that gives up a drill and shows its explanation.
+// The button that gives up a drill or a question of a review, and shows its explanation.
 
 import { localized, t } from "../book/messages.js";
 import { element } from "../book/page.js";
 import { progressOf, recordProgress } from "../book/progress.js";
-import { isDrill } from "../engine/edition.js";
+import { isDrill, isExercise } from "../engine/edition.js";
 import { button, openDialog, prose } from "./controls.js";
 
 /** @import { CheckResults } from "./protocol" */
@@ -25,7 +25,7 @@ export class GiveUp {
   /** @param {CheckResults} results */
   update(results) {
     this.#results = results;
-    this.button.hidden = !isDrill(results.lab) || results.currentTask === null || Boolean(results.exam);
+    this.button.hidden = !isExercise(results.lab) || results.currentTask === null || Boolean(results.exam);
     this.button.lastElementChild?.replaceChildren(this.#hasGivenUp() ? t("Explanation") : t("Give up"));
   }
 
@@ -34,7 +34,9 @@ export class GiveUp {
   }
 
   #confirm() {
-    const text = t("You will see the causes. The drill counts as failed, even if you repair it afterwards.");
+    const text = isDrill(this.#results?.lab ?? "")
+      ? t("You will see the causes. The drill counts as failed, even if you repair it afterwards.")
+      : t("You will see the solution. The question returns in your review, even if you solve it afterwards.");
     const keep = button(t("Keep trying"), () => {});
     const show = button(t("Show the explanation"), () => this.#explain(), "primary");
     const choices = element("div", { class: "lab-actions" }, keep, show);

@@ -695,6 +695,8 @@ export type Hints = {
   /** The number of a task that the student has left unfinished. */
   taskToRetry?: number | null;
   isOnRealCluster?: boolean;
+  /** The student can give up, and read the explanation. */
+  canGiveUp?: boolean;
   /** A mistake that the hints do not allow for. */
   setback?: SetbackView | null;
 };

@@ -50,13 +50,14 @@ export class TaskPanel {
   }
 
   /** @param {Hints} hints @param {string | undefined} taskId */
-  showHints({ given, left }, taskId) {
+  showHints({ given, left, canGiveUp }, taskId) {
     const hints = given.filter(({ task }) => task === taskId);
     const rows = hints.map(({ text }) =>
       element("p", { class: "hint" }, icon("hint"), element("span", {}, ...prose(localized(text)))),
     );
-    const rest = left > 0 ? t("Hints left: {left}", { left }) : t("No more hints for now.");
-    this.#hints.replaceChildren(...rows, element("p", { class: "muted" }, rest));
+    const notes = [describeHintsLeft(hints.length, left)];
+    if (left === 0 && canGiveUp) notes.push(t("If you are stuck, choose Give up to read the solution."));
+    this.#hints.replaceChildren(...rows, element("p", { class: "muted" }, notes.join(" ")));
     rows.at(-1)?.scrollIntoView({ block: "nearest" });
     this.footer.scrollIntoView({ block: "nearest" });
   }
@@ -100,6 +101,12 @@ export class TaskPanel {
       mainAction(step, this.#actions),
     ];
   }
+}
+
+/** @param {number} given @param {number} left */
+function describeHintsLeft(given, left) {
+  if (left > 0) return t("Hints left: {left}", { left });
+  return given > 0 ? t("No more hints for now.") : t("There are no hints for the remaining checks.");
 }
 
 /** Shows what the task needs, or the steps that are left after its checks. @param {Step} step */

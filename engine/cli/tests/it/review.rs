@@ -115,6 +115,20 @@ fn in_a_week_misses_return_and_right_answers_return_later() {
 }
 
 #[test]
+fn a_question_without_hints_says_so_and_offers_to_give_up() {
+    let home = course();
+    home.write(
+        "drills/questions/safe/README.md",
+        "# Safe\n\n{{task question}}\n\nStore x${code} as code.\n\n{{explanation}}\nUse put.\n",
+    );
+    home.run(&["shell", "review-1-safe", "-c", "labkit hint && labkit give-up && labkit stop"])
+        .exits_with(0)
+        .out_has(&["There are no hints", "labkit give-up shows the solution", "Use put."]);
+    let in_lab = home.run(&["shell", "1.1", "-c", "labkit hint && labkit stop"]).exits_with(0);
+    assert!(!in_lab.out.contains("give-up"), "{in_lab:?}");
+}
+
+#[test]
 fn a_damaged_record_is_repaired_and_a_removed_lab_is_ignored() {
     let home = course();
     home.run(&["shell", "1.1", "-c", "labkit quiz 1 a; labkit stop"]).exits_with(0);

@@ -53,5 +53,8 @@ pub fn page(screen: &Screen, hints: &Hints) -> Vec<String> {
         (_, count) => text!("{count} more hint: labkit hint" | "{count} more hints: labkit hint"),
     };
     page.extend(screen.wrap("", more));
+    if hints.left == 0 && hints.can_give_up {
+        page.extend(screen.wrap("", text!("If you are stuck, labkit give-up shows the solution.")));
+    }
     page
 }

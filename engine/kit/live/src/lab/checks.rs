@@ -208,15 +208,19 @@ pub(super) async fn open_next(live: &LiveLab) -> Result<CheckResults, Failure> {
     live.with_host_timeout(check(live, NewTask::Shown)).await
 }
 
+/// Returns the explanation that a student gets by giving up. Only a drill or a question of a review has one.
+fn explanation_for_giving_up(live: &LiveLab) -> Option<Text> {
+    if !drills::is_drawn(live.options.lab.name()) {
+        return None;
+    }
+    live.session.task().explanation.clone()
+}
+
 /// Returns the explanation of a drill, and records that the student has given up.
 pub(super) async fn give_up(live: &LiveLab) -> Result<Text, Failure> {
-    let is_drill = drills::is_drawn(live.options.lab.name());
-    let explanation = match &live.session.task().explanation {
-        Some(explanation) if is_drill => explanation.clone(),
-        _ => {
-            let advice = text!("run labkit hint for a hint, or labkit next to skip the task");
-            return Err(Failure::usage(text!("only a drill can be given up")).next(advice));
-        }
+    let Some(explanation) = explanation_for_giving_up(live) else {
+        let advice = text!("run labkit hint for a hint, or labkit next to skip the task");
+        return Err(Failure::usage(text!("only a drill can be given up")).next(advice));
     };
     // The student's last command may have repaired it.
     let score = BestScore::new(points(live).await.unwrap_or(0), live.session.lab().points_max());
@@ -251,6 +255,7 @@ pub(super) async fn hint(live: &LiveLab) -> Hints {
         missing_steps: missing_steps_briefly(live).await.unwrap_or_default(),
         task_to_retry: checked.as_ref().and_then(CheckResults::task_to_retry),
         is_on_real_cluster: !live.session.is_simulated(),
+        can_give_up: !hints.is_complete && explanation_for_giving_up(live).is_some(),
         setback: checked.and_then(|checked| checked.setback),
     }
 }

@@ -397,6 +397,9 @@ pub struct Hints {
     pub task_to_retry: Option<usize>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_on_real_cluster: bool,
+    /// The student can give up, and read the explanation.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub can_give_up: bool,
     /// A mistake that the hints do not allow for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub setback: Option<SetbackView>,
