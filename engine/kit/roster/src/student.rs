@@ -64,6 +64,7 @@ pub enum Column {
 }
 
 impl Student {
+    /// Returns the fields that a roster can fill, each with its column.
     pub fn cells(&mut self) -> [(Column, &mut String); 8] {
         [
             (Column::Name, &mut self.name),
@@ -96,7 +97,7 @@ impl Student {
         self.former_ids.iter().any(|former| id_key(former) == id_key(id))
     }
 
-    /// Moodle lists a student's groups in one cell.
+    /// Returns the student's sections. Moodle lists several in one cell.
     pub fn sections(&self) -> impl Iterator<Item = &str> {
         self.section.split(", ").filter(|section| !section.is_empty())
     }
@@ -169,6 +170,7 @@ pub fn contains_name(label: &str, name: &str) -> bool {
     plain_words(name).iter().all(|word| label.contains(word))
 }
 
+/// Splits a name into words in lower case, without accents.
 fn plain_words(name: &str) -> Vec<String> {
     let plain = name.nfkd().filter(|c| !is_combining_mark(*c)).collect::<String>().to_lowercase();
     plain.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_owned).collect()
@@ -179,8 +181,7 @@ pub fn is_same_alias(a: &str, b: &str) -> bool {
     // `2021-12` and `12-2021` are different students.
     let is_name = |text: &str| !text.contains(|c: char| c.is_ascii_digit());
     let without_hyphens = |text: &str| id_key(&text.replace('-', ""));
-    without_hyphens(a) == without_hyphens(b)
-        || (is_name(a) && is_name(b) && !name_keys(a).is_disjoint(&name_keys(b)))
+    without_hyphens(a) == without_hyphens(b) || (is_name(a) && is_name(b) && is_same_name(a, b))
 }
 
 #[cfg(test)]

@@ -17,6 +17,10 @@ pub const TABLE_BYTES_MAX: u64 = 32 << 20;
 /// Maximum number of rows.
 pub const ROWS_MAX: usize = 50_000;
 
+/// The first bytes of Excel's own formats.
+const XLSX_SIGNATURE: &[u8] = b"PK\x03\x04";
+const XLS_SIGNATURE: &[u8] = b"\xd0\xcf\x11\xe0";
+
 /// The text of a CSV file.
 pub struct Table<'a> {
     file: &'a str,
@@ -39,8 +43,9 @@ impl Record {
 }
 
 impl<'a> Table<'a> {
+    /// Decodes the content of a file, whose name is for diagnostics.
     pub fn decode(file: &'a str, bytes: &[u8]) -> Result<Table<'a>, Diagnostic> {
-        if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
+        if bytes.starts_with(XLSX_SIGNATURE) || bytes.starts_with(XLS_SIGNATURE) {
             let message = text!("this is a workbook, not a CSV file");
             let help = text!("save it as \"CSV UTF-8\"");
             return Err(Diagnostic::of_file(file, message).with_help(help));

@@ -31,8 +31,8 @@ pub struct Archive {
 struct PackedEntry {
     index: usize,
     kind: EntryKind,
-    /// The size and the checksum.
-    content: (u64, u32),
+    size: u64,
+    checksum: u32,
 }
 
 impl fmt::Debug for Archive {
@@ -61,7 +61,7 @@ impl Archive {
             };
             entries.insert(
                 normalize_path(raw),
-                PackedEntry { index, kind, content: (entry.size(), entry.crc32()) },
+                PackedEntry { index, kind, size: entry.size(), checksum: entry.crc32() },
             );
         }
         Ok(Archive { zip: RefCell::new(zip), entries })
@@ -73,11 +73,13 @@ impl Archive {
         let below = self.entries.range(prefix.clone()..).take_while(|(path, _)| path.starts_with(&prefix));
         let mut found: BTreeMap<&str, EntryKind> = BTreeMap::new();
         for (path, packed) in below {
-            match path[prefix.len()..].split_once('/') {
-                Some((name, _)) => found.insert(name, EntryKind::Folder),
-                None if path.len() == prefix.len() => None,
-                None => found.insert(&path[prefix.len()..], packed.kind),
-            };
+            let relative = &path[prefix.len()..];
+            // An archive need not have entries for its folders.
+            if let Some((subfolder, _)) = relative.split_once('/') {
+                found.insert(subfolder, EntryKind::Folder);
+            } else if !relative.is_empty() {
+                found.insert(relative, packed.kind);
+            }
         }
         found.into_iter().map(|(name, kind)| Entry { name: name.into(), kind }).collect()
     }
@@ -88,7 +90,7 @@ impl Archive {
         for (name, packed) in self.entries.range(path.to_owned()..) {
             let Some(rest) = name.strip_prefix(path) else { break };
             if rest.is_empty() || rest.starts_with('/') {
-                description += &format!("{name}\0{:?}\n", packed.content);
+                description += &format!("{name}\0({}, {})\n", packed.size, packed.checksum);
             }
         }
         description
@@ -118,15 +120,23 @@ impl Archive {
 /// Normalizes a path to `/` as separator. An absolute path gets a leading `..`, so that it is refused like other paths
 /// that lead out of the archive.
 fn normalize_path(raw: &[u8]) -> String {
-    // Older Windows programs write names in the local code page without declaring it.
-    let korean = || EUC_KR.decode_without_bom_handling_and_without_replacement(raw).map(String::from);
-    let name = std::str::from_utf8(raw).map(str::to_owned).ok().or_else(korean);
-    let name = name.unwrap_or_else(|| String::from_utf8_lossy(raw).into_owned()).replace('\\', "/");
+    let name = decode_name(raw).replace('\\', "/");
     let root = name.starts_with('/').then_some("..");
     let parts = name.split('/').filter(|part| !part.is_empty() && *part != ".");
     root.into_iter().chain(parts).collect::<Vec<_>>().join("/")
 }
 
+/// Decodes the name of an entry. Older Windows programs write it in the local code page without declaring that, so Korean
+/// is tried after UTF-8.
+fn decode_name(raw: &[u8]) -> String {
+    if let Ok(name) = std::str::from_utf8(raw) {
+        return name.to_owned();
+    }
+    let korean = EUC_KR.decode_without_bom_handling_and_without_replacement(raw);
+    korean.unwrap_or_else(|| String::from_utf8_lossy(raw)).into_owned()
+}
+
+/// Converts an error to one whose message a student can understand.
 fn io_error(error: ZipError) -> io::Error {
     let reason = match error {
         ZipError::Io(error) => return error,

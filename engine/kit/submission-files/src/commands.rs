@@ -18,6 +18,7 @@ use crate::survey::survey;
 const FILE_BYTES_MAX: u64 = 1 << 20;
 const OTHER_FILES_MAX: usize = 50;
 
+/// A submitted controller, with the lab's command that runs it.
 #[derive(Debug)]
 pub struct FoundCommand {
     pub program: String,
@@ -27,7 +28,8 @@ pub struct FoundCommand {
     pub notes: Vec<Text>,
 }
 
-/// Returns `None` if there is no such file, or if the student has also submitted work in JavaScript or from a running lab.
+/// Finds the controller in an upload. An unchanged skeleton does not count. Returns `None` if there is no such file,
+/// or if the student has also submitted work in JavaScript or from a running lab.
 pub fn find_command(path: &Path, beside: &[OsString], lab: &LabFolder) -> Option<Result<FoundCommand, Text>> {
     let (program, command) =
         lab.lab.cluster.programs.iter().find_map(|(name, spec)| Some((name, spec.command.as_ref()?)))?;
@@ -67,28 +69,25 @@ fn candidates<'a>(all: &'a [Located], wanted: &str) -> Vec<&'a Located> {
     if named.is_empty() && of_language.len() == 1 { of_language } else { named }
 }
 
+/// Whether the upload has a changed JavaScript program, or a submission for this lab.
 fn has_other_work(path: &Path, beside: &[OsString], lab: &LabFolder) -> bool {
     let is_changed = |source: &String| lab.skeletons.values().all(|skeleton| skeleton != source);
-    let sources =
-        find_sources(path, beside, lab).and_then(Result::ok).map(|(submission, _)| submission.steps);
-    let mut sources = sources.iter().flatten().filter_map(|step| step.program.as_ref()?.source.as_ref());
-    sources.any(is_changed) || survey(path, beside).iter().any(|outline| outline.is_work_for(lab.name()))
+    let has_changed_source = match find_sources(path, beside, lab) {
+        Some(Ok((submission, _))) => {
+            submission.steps.iter().filter_map(|step| step.program.as_ref()?.source.as_ref()).any(is_changed)
+        }
+        Some(Err(_)) | None => false,
+    };
+    has_changed_source || survey(path, beside).iter().any(|outline| outline.is_work_for(lab.name()))
 }
 
 /// Returns the modules and the manifests in the folder of the main file and below it, and notes about those that are left out.
 fn files_beside(all: &[Located], main: &Located) -> (BTreeMap<String, String>, Vec<Text>) {
     let folder = &main.file.path[..main.file.path.len() - main.file.name().len()];
-    let is_wanted = |path: &&str| {
-        let is_plain =
-            path.split('/').all(|part| !part.is_empty() && !part.starts_with('.') && part != "site-packages");
-        let ending = extension(path);
-        is_plain
-            && (ending == extension(main.file.name())
-                || ending.is_some_and(|ending| ["json", "yaml", "yml"].contains(&&*ending)))
-    };
-    let others = all.iter().filter(|found| found.file != main.file);
-    let mut others =
-        others.filter_map(|found| Some((found.file.path.strip_prefix(folder).filter(is_wanted)?, found)));
+    let mut others = all.iter().filter(|found| found.file != main.file).filter_map(|found| {
+        let path = found.file.path.strip_prefix(folder)?;
+        is_module_or_manifest(path, main.file.name()).then_some((path, found))
+    });
     let mut files = BTreeMap::new();
     let mut notes = Vec::new();
     for (path, found) in others.by_ref().take(OTHER_FILES_MAX) {
@@ -105,6 +104,16 @@ fn files_beside(all: &[Located], main: &Located) -> (BTreeMap<String, String>, V
     (files, notes)
 }
 
+/// Whether a file is in the language of the main file or is a manifest, and is neither hidden nor an installed package.
+fn is_module_or_manifest(path: &str, main_name: &str) -> bool {
+    if path.split('/').any(|part| part.is_empty() || part.starts_with('.') || part == "site-packages") {
+        return false;
+    }
+    let ending = extension(path);
+    ending == extension(main_name) || matches!(ending.as_deref(), Some("json" | "yaml" | "yml"))
+}
+
+/// Reads a file as text. An error names the file.
 fn read(Located { tree, file, .. }: &Located) -> Result<String, Text> {
     let name = display_path(&file.path);
     let text = match tree.read(&file.at, FILE_BYTES_MAX + 1) {

@@ -22,6 +22,7 @@ const INNER_ARCHIVE_MAX: u64 = 32 << 20;
 /// Maximum number of entries that are read from a folder.
 const ENTRIES_MAX: usize = 100_000;
 
+/// A folder on disk or the content of a ZIP file. The paths that its methods take are relative to its root.
 #[derive(Debug)]
 pub enum FileTree {
     Folder(PathBuf),
@@ -69,6 +70,7 @@ impl FileTree {
             }
             Err(error) => error,
         };
+        // The path is not on the disk, but one of its ancestors may be a ZIP file.
         let Some(file) = path.ancestors().find(|ancestor| ancestor.is_file()) else { return Err(error) };
         let archive = open_class_archive(file)?;
         let inside = path.strip_prefix(file).unwrap_or(path).to_owned();
@@ -84,6 +86,7 @@ impl FileTree {
         Ok(entries)
     }
 
+    /// Lists a folder like [`FileTree::entries`], including the names that start with a dot.
     pub(crate) fn entries_with_hidden(&self, folder: &Path) -> io::Result<Vec<Entry>> {
         let mut entries = match self {
             FileTree::Archive(archive) => archive.entries(&archive_path(folder)?),

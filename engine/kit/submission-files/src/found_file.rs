@@ -15,7 +15,18 @@ use crate::printable::readable;
 /// Maximum number of files that an error message names.
 const NAMES_LISTED_MAX: usize = 5;
 
-/// A file that was found.
+/// Maximum number of characters of a path in a message.
+const PATH_LENGTH_MAX: usize = 80;
+
+/// The files of a student's upload.
+pub(crate) struct Listing {
+    pub tree: FileTree,
+    pub files: Vec<FoundFile>,
+    /// Whether the upload itself is a folder or a file.
+    pub kind: EntryKind,
+}
+
+/// A file in a student's upload.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct FoundFile {
     /// Normalized path with `/` as separator, for matching and for messages.
@@ -60,10 +71,7 @@ pub(crate) fn walk(tree: &FileTree, root: &Path) -> io::Result<Vec<FoundFile>> {
 }
 
 /// Lists the files of a student, under the names that the student gave them.
-pub(crate) fn list_files(
-    path: &Path,
-    beside: &[OsString],
-) -> Result<(FileTree, Vec<FoundFile>, EntryKind), Text> {
+pub(crate) fn list_files(path: &Path, beside: &[OsString]) -> Result<Listing, Text> {
     let Location { tree, inside, kind } = FileTree::locate(path).map_err(|error| unreadable(&error))?;
     let found = |at: PathBuf| {
         let name = to_nfc(at.file_name().unwrap_or_default());
@@ -80,7 +88,7 @@ pub(crate) fn list_files(
             [inside.clone()].into_iter().chain(others).map(found).collect()
         }
     };
-    Ok((tree, files, kind))
+    Ok(Listing { tree, files, kind })
 }
 
 pub(crate) fn is_archive(file: &FoundFile) -> bool {
@@ -91,6 +99,7 @@ pub(crate) fn unreadable(error: &io::Error) -> Text {
     text!("cannot be read: {error}", error = Text::of_io_error(error))
 }
 
+/// Lists the first few files for a message.
 pub(crate) fn list_paths<'a>(files: impl IntoIterator<Item = &'a FoundFile>) -> String {
     let mut names: Vec<String> =
         files.into_iter().take(NAMES_LISTED_MAX + 1).map(|file| display_path(&file.path)).collect();
@@ -103,7 +112,10 @@ pub(crate) fn list_paths<'a>(files: impl IntoIterator<Item = &'a FoundFile>) -> 
 /// Shortens a path and escapes unprintable characters, for messages.
 pub(crate) fn display_path(path: &str) -> String {
     let path = readable(path.as_ref());
-    path.char_indices().nth(80).map_or_else(|| path.clone(), |(end, _)| format!("{}…", &path[..end]))
+    match path.char_indices().nth(PATH_LENGTH_MAX) {
+        Some((end, _)) => format!("{}…", &path[..end]),
+        None => path,
+    }
 }
 
 pub(crate) fn join(folder: &str, name: &str) -> String {

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
+/// The copy of a submission, in the form in which a worker sends it to the grader.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Kept {
     /// In Base64.
@@ -33,7 +34,7 @@ impl Kept {
         Kept::of(&BTreeMap::from([(name.to_owned(), file)]))
     }
 
-    /// The keys of `files` are their paths in the submission.
+    /// Keeps several files. The keys of `files` are their paths in the submission.
     pub fn of(files: &BTreeMap<String, KeptFile>) -> Kept {
         let plain = files.iter().map(|(name, file)| (name.trim_start_matches("./"), file.content.as_slice()));
         let paths = files.values().map(|file| file.path.to_string_lossy().into_owned());

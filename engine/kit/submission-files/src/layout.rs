@@ -39,13 +39,17 @@ pub fn is_submission(tree: &FileTree, folder: &Path, lab: &str) -> io::Result<bo
 
 /// Whether the submissions directly in a folder name different students, as in a download from Google Classroom.
 pub fn has_several_authors(tree: &FileTree, folder: &Path, entries: &[Entry]) -> bool {
-    let named = entries.iter().filter(|entry| entry.kind == EntryKind::File).filter_map(|entry| {
-        let file = FoundFile { path: to_nfc(&entry.name), at: folder.join(&entry.name) };
-        is_submission_name(file.name()).then(|| survey::outline(tree, &file).student)?
-    });
-    named.take(FILES_READ_MAX).map(|id| id_key(&id)).collect::<BTreeSet<_>>().len() > 1
+    let authors = entries
+        .iter()
+        .filter(|entry| entry.kind == EntryKind::File)
+        .map(|entry| FoundFile { path: to_nfc(&entry.name), at: folder.join(&entry.name) })
+        .filter(|file| is_submission_name(file.name()))
+        .filter_map(|file| survey::outline(tree, &file).student);
+    let distinct: BTreeSet<String> = authors.take(FILES_READ_MAX).map(|id| id_key(&id)).collect();
+    distinct.len() > 1
 }
 
+/// Returns the `submission.yaml` among the entries of a folder.
 fn own_submission(entries: &[Entry]) -> Option<&Entry> {
     let is_named = |entry: &&Entry| match_name(SUBMISSION, &entry.name.to_string_lossy()).is_some();
     entries.iter().filter(|entry| entry.kind != EntryKind::Folder).find(is_named)

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use crate::file_tree::FileTree;
-use crate::found_file::{FoundFile, is_archive, join, list_files, walk};
+use crate::found_file::{FoundFile, Listing, is_archive, join, list_files, walk};
 use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX};
 
 /// A file whose path begins with the archives that contain it.
@@ -16,15 +16,17 @@ pub(super) struct Located {
     pub is_in_lab: bool,
 }
 
-/// Folders and archives that cannot be read are skipped.
+/// Lists the files whose names are wanted. Folders and archives that cannot be read are skipped.
 pub(super) fn list(path: &Path, beside: &[OsString], is_wanted: fn(&str) -> bool) -> Vec<Located> {
     let mut found = Vec::new();
-    if let Ok((tree, files, _)) = list_files(path, beside) {
+    if let Ok(Listing { tree, files, .. }) = list_files(path, beside) {
         collect(&Rc::new(tree), &files, is_wanted, "", ARCHIVE_DEPTH_MAX, &mut found);
     }
     found
 }
 
+/// Adds the wanted files to `found`, and searches `depth` more levels of archives. `outer` is the path of the archive
+/// that `tree` is.
 fn collect(
     tree: &Rc<FileTree>,
     files: &[FoundFile],

@@ -64,12 +64,13 @@ pub(crate) fn is_system_file(name: &OsStr) -> bool {
 }
 
 impl<'a> PlatformName<'a> {
+    /// Parses the name that any platform has given to a file.
     pub fn of_file(name: &'a str) -> Option<PlatformName<'a>> {
         let of_canvas = || CANVAS_ANONYMOUS.captures(name).or_else(|| CANVAS.captures(name));
         PlatformName::of_folder(name).or_else(|| Some(PlatformName::new(Platform::Canvas, &of_canvas()?)))
     }
 
-    /// Canvas creates no folders.
+    /// Parses the name that Moodle or Brightspace has given to a folder. Canvas creates no folders.
     pub fn of_folder(name: &'a str) -> Option<PlatformName<'a>> {
         let of_moodle = MOODLE.captures(name).map(|parts| PlatformName::new(Platform::Moodle, &parts));
         of_moodle.or_else(|| Some(PlatformName::new(Platform::Brightspace, &BRIGHTSPACE.captures(name)?)))
@@ -97,16 +98,15 @@ impl<'a> PlatformName<'a> {
 /// Returns the student's name from a file such as `kim.yaml`, or `kim (1).zip` after a second download.
 pub fn student_of_file(name: &str) -> &str {
     let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
-    let numbered = stem.strip_suffix(')').and_then(|stem| stem.rsplit_once('('));
-    let stem = match numbered {
-        Some((stem, number))
-            if !stem.trim().is_empty() && number.bytes().all(|byte| byte.is_ascii_digit()) =>
-        {
-            stem.trim_end()
-        }
-        _ => stem,
-    };
+    let stem = without_copy_number(stem).unwrap_or(stem);
     stem.strip_suffix(".labkit").unwrap_or(stem)
+}
+
+/// Removes the number that a browser adds to a second download, as in `kim (1)`.
+fn without_copy_number(stem: &str) -> Option<&str> {
+    let (name, number) = stem.strip_suffix(')')?.rsplit_once('(')?;
+    let is_number = number.bytes().all(|byte| byte.is_ascii_digit());
+    (is_number && !name.trim().is_empty()).then(|| name.trim_end())
 }
 
 /// Normalizes an identifier. Leading zeros are ignored, because spreadsheets remove them.

@@ -11,7 +11,7 @@ use labkit_notation::manifests::is_left_by_tool;
 use labkit_text::{Text, text};
 
 use crate::file_tree::{EntryKind, FileTree, Location};
-use crate::found_file::{FoundFile, display_path, is_archive, join, list_files};
+use crate::found_file::{FoundFile, Listing, display_path, is_archive, join, list_files};
 use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX};
 use crate::located::Located;
 use crate::names::to_nfc;
@@ -22,6 +22,7 @@ const ENTRIES_MAX: usize = 50_000;
 /// Maximum depth of the folders that are listed.
 const DEPTH_MAX: usize = 32;
 
+/// All files of an upload, including those in its ZIP files.
 #[derive(Default)]
 pub(crate) struct Repository {
     /// Those of outer folders first. The path of a file in a ZIP file begins with that file.
@@ -31,18 +32,20 @@ pub(crate) struct Repository {
 }
 
 impl Repository {
-    /// An upload that cannot be read has no files. The search for a `submission.yaml` reports the reason.
+    /// Lists an upload. An upload that cannot be read has no files. The search for a `submission.yaml` reports the
+    /// reason.
     pub fn list(path: &Path, beside: &[OsString]) -> Repository {
         let mut repository = Repository::default();
         if let Ok(Location { tree, inside, kind: EntryKind::Folder }) = FileTree::locate(path) {
             let Ok(files) = repository.walk(&tree, &inside, "") else { return Repository::default() };
             repository.add(tree, files, ARCHIVE_DEPTH_MAX);
-        } else if let Ok((tree, files, _)) = list_files(path, beside) {
+        } else if let Ok(Listing { tree, files, .. }) = list_files(path, beside) {
             repository.add(tree, files, ARCHIVE_DEPTH_MAX);
         }
         repository
     }
 
+    /// Adds files, and the content of those that are ZIP files, down to `archive_depth` levels.
     fn add(&mut self, tree: FileTree, files: Vec<FoundFile>, archive_depth: usize) {
         let tree = Rc::new(tree);
         let (archives, others): (Vec<FoundFile>, Vec<FoundFile>) = files.into_iter().partition(is_archive);

@@ -12,7 +12,7 @@ use labkit_text::{Text, text};
 
 use crate::choice::{choose_submission, not_found};
 use crate::file_tree::{EntryKind, FileTree, Location};
-use crate::found_file::{FoundFile, display_path, is_archive, join, list_files, unreadable, walk};
+use crate::found_file::{FoundFile, Listing, display_path, is_archive, join, list_files, unreadable, walk};
 use crate::kept::KeptFile;
 use crate::limits::{ARCHIVE_DEPTH_MAX, ARCHIVES_MAX, FILE_BYTES_MAX, SUBMISSION_BYTES_MAX};
 use crate::names::{match_name, to_nfc};
@@ -45,7 +45,7 @@ impl SubmissionFiles {
     /// Like [`SubmissionFiles::find`], for a platform that saves the files of all students in one folder. `beside`
     /// names the student's other files.
     pub fn find_with(path: &Path, beside: &[OsString], lab: &str) -> Result<SubmissionFiles, Text> {
-        let (tree, files, kind) = list_files(path, beside)?;
+        let Listing { tree, files, kind } = list_files(path, beside)?;
         let found = find_among(tree, files, lab, ARCHIVE_DEPTH_MAX)?;
         Ok(SubmissionFiles { owns_folder: found.owns_folder || kind == EntryKind::Folder, ..found })
     }

@@ -9,7 +9,7 @@ use labkit_sim::seed::fnv1a;
 use serde::Deserialize;
 
 use crate::file_tree::FileTree;
-use crate::found_file::{FoundFile, is_archive, list_files, walk};
+use crate::found_file::{FoundFile, Listing, is_archive, list_files, walk};
 use crate::limits::ARCHIVE_DEPTH_MAX;
 use crate::recognition::{RECORDS_START, candidates, read_submission};
 
@@ -44,12 +44,13 @@ struct Export {
 pub fn survey(path: &Path, beside: &[OsString]) -> Vec<Outline> {
     let mut outlines = Vec::new();
     let mut archives_left = ARCHIVES_READ_MAX;
-    if let Ok((tree, files, _)) = list_files(path, beside) {
+    if let Ok(Listing { tree, files, .. }) = list_files(path, beside) {
         collect(&tree, &files, ARCHIVE_DEPTH_MAX, &mut archives_left, &mut outlines);
     }
     outlines
 }
 
+/// Adds the outlines of `files` to `found`, and searches `depth` more levels of archives.
 fn collect(
     tree: &FileTree,
     files: &[FoundFile],
@@ -59,16 +60,7 @@ fn collect(
 ) {
     let room = READ_MAX.saturating_sub(found.len());
     let submissions = candidates(tree, files).into_iter().map(|file| outline(tree, file));
-    let labs = files.iter().filter(|file| file.name() == "lab.yaml").map(|file| {
-        let folder = file.folder_name().to_owned();
-        Outline {
-            lab: Some(folder.clone()).filter(|name| !name.is_empty()),
-            folder,
-            student: None,
-            digest: 0,
-            is_handed_out: true,
-        }
-    });
+    let labs = files.iter().filter(|file| file.name() == "lab.yaml").map(outline_of_lab);
     found.extend(submissions.chain(labs).take(room));
     for file in files.iter().filter(|file| depth > 0 && is_archive(file)) {
         let Some(left) = archives_left.checked_sub(1) else { return };
@@ -80,6 +72,14 @@ fn collect(
     }
 }
 
+/// Describes a `lab.yaml` that the student has uploaded with the rest of a handout. Its folder has the lab's name.
+fn outline_of_lab(file: &FoundFile) -> Outline {
+    let folder = file.folder_name().to_owned();
+    let lab = (!folder.is_empty()).then(|| folder.clone());
+    Outline { folder, lab, student: None, digest: 0, is_handed_out: true }
+}
+
+/// Describes a submission in JSON or YAML. One that cannot be read counts as empty: the worker reports the error.
 pub(super) fn outline(tree: &FileTree, file: &FoundFile) -> Outline {
     let bytes = read_submission(tree, &file.at).unwrap_or_default();
     let text = decode("", &bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned());

@@ -31,8 +31,8 @@ pub fn unpack(upload: &Path, beside: &[OsString], scratch: &Path) -> io::Result<
     let mut items = if kind == EntryKind::Folder {
         list(&tree, &inside)?
     } else {
-        let (_, files, _) = list_files(upload, beside).map_err(|why| why.into_io_error(ErrorKind::Other))?;
-        files.into_iter().map(|file| (file, EntryKind::File)).collect()
+        let listing = list_files(upload, beside).map_err(|why| why.into_io_error(ErrorKind::Other))?;
+        listing.files.into_iter().map(|file| (file, EntryKind::File)).collect()
     };
     if let Some(archive) = only_archive(&items) {
         tree = tree.archive(&archive.at)?;
@@ -66,6 +66,7 @@ fn only_archive(items: &[Item]) -> Option<&FoundFile> {
     }
 }
 
+/// Copies from a tree to the disk, and fails when the limits are used up.
 struct Copier<'a> {
     tree: &'a FileTree,
     entries_left: usize,
@@ -94,7 +95,7 @@ impl Copier<'_> {
         Ok(())
     }
 
-    /// Many archives do not record which files are executable, so all become so.
+    /// Copies a file and makes it executable, because many archives do not record which files are.
     fn copy_file(&mut self, source: &Path, target: &Path) -> io::Result<()> {
         let bytes = self.tree.read(source, self.bytes_left + 1)?;
         self.bytes_left = self.bytes_left.checked_sub(bytes.len() as u64).ok_or_else(too_large)?;
