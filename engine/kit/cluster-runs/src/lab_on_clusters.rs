@@ -20,12 +20,19 @@ use tempfile::TempDir;
 
 use crate::comparison::{ClusterComparison, RealRun};
 
-/// A portable lab and its clusters.
+/// A lab that can run outside the simulation, with the real clusters to run it on.
 pub struct LabOnClusters<'a> {
     lab: &'a SelectedLab,
     pool: ClusterPool,
     interrupted: &'a AtomicBool,
     notify: &'a (dyn Fn(Text) + Sync),
+}
+
+/// The folder from which a submission's image is built.
+struct ProgramFolder {
+    path: PathBuf,
+    /// Keeps the temporary files until the run ends.
+    _scratch: TempDir,
 }
 
 impl<'a> LabOnClusters<'a> {
@@ -47,20 +54,32 @@ impl<'a> LabOnClusters<'a> {
         options: &GradeOptions,
         path: Option<&Path>,
     ) -> Result<Report, Failure> {
-        let own_name = path.map_or_else(|| Some(options.submission.clone()), |path| self.own_name(path));
-        let scratch = match own_name.as_deref() {
-            Some(name) => self.own_program(name),
-            None => self.pool.builds().then(|| TempDir::with_prefix("labkit-build-")).transpose(),
+        let program = match path {
+            None => self.own_program_folder(&options.submission)?,
+            Some(path) => match self.own_name(path) {
+                Some(name) => self.own_program_folder(&name)?,
+                None => self.unpack_program(path)?,
+            },
         };
-        let scratch = scratch.map_err(|error| no_scratch(&error))?;
-        let program = match (&scratch, path) {
-            (Some(scratch), Some(path)) if own_name.is_none() => {
-                let unpacked = path.canonicalize().and_then(|path| unpack(&path, &[], scratch.path()));
-                Some(unpacked.map_err(|error| Failure::failed(cannot_unpack(&error)))?)
-            }
-            _ => scratch.as_ref().map(|scratch| scratch.path().to_owned()),
-        };
-        self.pool.grade_once(self.job(submission, options, program.as_deref())).map_err(|why| failure(&why))
+        let folder = program.as_ref().map(|program| program.path.as_path());
+        self.pool.grade_once(self.job(submission, options, folder)).map_err(|why| failure(&why))
+    }
+
+    /// Writes the files of one of the lab's own submissions into a temporary folder, if there is something to build.
+    fn own_program_folder(&self, name: &str) -> Result<Option<ProgramFolder>, Failure> {
+        let scratch = self.own_program(name).map_err(|error| no_scratch(&error))?;
+        Ok(scratch.map(|scratch| ProgramFolder { path: scratch.path().to_owned(), _scratch: scratch }))
+    }
+
+    /// Unpacks the submission at a path, if there is something to build.
+    fn unpack_program(&self, path: &Path) -> Result<Option<ProgramFolder>, Failure> {
+        if !self.pool.builds() {
+            return Ok(None);
+        }
+        let scratch = TempDir::with_prefix("labkit-build-").map_err(|error| no_scratch(&error))?;
+        let unpacked = path.canonicalize().and_then(|path| unpack(&path, &[], scratch.path()));
+        let path = unpacked.map_err(|error| Failure::failed(cannot_unpack(&error)))?;
+        Ok(Some(ProgramFolder { path, _scratch: scratch }))
     }
 
     /// Compares the verdicts of the lab's own submissions with those in the simulation.

@@ -9,7 +9,8 @@ const NAME_LENGTH_MIN: usize = 3;
 
 const REPLACEMENT: &str = "student";
 
-/// Returns `None` if the submission contains none of the names.
+/// Returns a copy of the submission in which the names are replaced. Returns `None` if the submission contains none
+/// of the names.
 pub(crate) fn without_names(submission: &Submission, names: &[String]) -> Option<Submission> {
     let names = names.iter().filter(|name| name.chars().count() >= NAME_LENGTH_MIN);
     let names: Vec<String> = names.map(|name| regex::escape(name)).collect();
@@ -30,6 +31,7 @@ pub(crate) fn without_names(submission: &Submission, names: &[String]) -> Option
     (anonymous != *submission).then_some(anonymous)
 }
 
+/// Replaces the matches in all strings of a value. Keys stay as they are.
 fn replace(value: &mut Value, pattern: &Regex) {
     match value {
         Value::String(text) => *text = pattern.replace_all(text, REPLACEMENT).into_owned(),

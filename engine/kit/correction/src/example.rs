@@ -64,6 +64,7 @@ impl From<ExampleError> for Failure {
 }
 
 impl Example {
+    /// Grades a student's work, checks that it earns the points that its role requires, and converts it to files.
     pub fn of(lab: &LabFolder, work: StudentWork, role: Role<'_>) -> Result<Example, ExampleError> {
         let StudentWork { submission, seed, names } = work;
         if submission.script.is_some() {
@@ -72,9 +73,7 @@ impl Example {
         let options = GradeOptions { seed, skips_timeline: true, ..GradeOptions::default() };
         let report = grade(lab, &submission, &options);
         role.check_points(&report).map_err(ExampleError::Refused)?;
-        // Manifests cannot refer to variants without the search of `record`.
-        let has_only_objects = submission.steps.iter().all(|step| step.found_object().is_some());
-        let is_manifests = lab.lab.variants.is_empty() && !submission.steps.is_empty() && has_only_objects;
+        let is_manifests = fits_in_manifests(lab, &submission);
         let mut submission =
             Submission { steps: submission.steps.iter().map(self_contained).collect(), ..submission };
         let mut warnings = Vec::new();
@@ -104,7 +103,14 @@ impl Example {
     }
 }
 
-/// A loaded step has both the name of its file and the content.
+/// Whether plain manifests can express a submission. In a lab with variants they cannot, because only `record` replaces
+/// the student's values with variables.
+fn fits_in_manifests(lab: &LabFolder, submission: &Submission) -> bool {
+    let has_only_objects = submission.steps.iter().all(|step| step.found_object().is_some());
+    lab.lab.variants.is_empty() && !submission.steps.is_empty() && has_only_objects
+}
+
+/// Returns a step without the name of its file. A loaded step also has the file's content.
 fn self_contained(step: &Step) -> Step {
     let mut written = serde_json::to_value(step).expect("a step is plain data");
     if let Some(Value::Object(fields)) = written.get_mut(step.verb_name())
@@ -115,7 +121,7 @@ fn self_contained(step: &Step) -> Step {
     serde_json::from_value(written).expect("a manifest needs no file")
 }
 
-/// In a lab with several tasks, each has a folder.
+/// Returns the submission's objects as YAML files, by path. In a lab with several tasks, each has a folder.
 fn manifest_files(lab: &LabFolder, submission: &Submission) -> BTreeMap<String, String> {
     let mut files: BTreeMap<String, String> = BTreeMap::new();
     for step in &submission.steps {

@@ -13,6 +13,7 @@ use crate::comparison::compare;
 /// Maximum number of differences for one student.
 const DIFFERENCES_MAX: usize = 40;
 
+/// The objects of a lab's solution, to compare those of students with.
 pub struct SolutionObjects {
     objects: Vec<Value>,
     /// The values of the variants that the solution has run with.
@@ -37,6 +38,7 @@ impl SolutionObjects {
         })
     }
 
+    /// Lists how the objects that a student's run has left differ from the solution's.
     pub fn differences(&self, student: &Observation) -> Vec<Difference> {
         let objects = written_objects(student);
         // Without etcd, the objects are unknown.
@@ -49,7 +51,8 @@ impl SolutionObjects {
     }
 }
 
-/// Helm's record of a release differs in every run.
+/// Returns the objects of a run as a user would write them. Helm's record of a release is left out, because it
+/// differs in every run.
 fn written_objects(observation: &Observation) -> Vec<Value> {
     let objects = observation.objects();
     objects.iter().filter(|object| object["type"] != "helm.sh/release.v1").filter_map(written).collect()

@@ -39,13 +39,8 @@ pub(crate) fn collect(
             list_files(source, &folder, name, &mut unused);
         }
     }
-    // Comments in lab.yaml are not for students, so only its steps count as references.
-    let steps: Vec<_> = lab.lab.setup_steps().collect();
-    let mut texts = vec![serde_json::to_string(&steps).expect("steps are plain data")];
-    // A loaded step has its source instead of its file, so the names come from the document.
-    let definition = rewritten.get("lab.yaml").and_then(|text| parse_lab(text));
-    texts.extend(definition.iter().flat_map(named_files));
-    texts.extend(rewritten.iter().filter(|(name, _)| name.ends_with(".md")).map(|(_, page)| page.clone()));
+    // Each file that is added may refer to further ones, so its text joins those that are left to search.
+    let mut texts = referring_texts(lab, &rewritten);
     let mut files: BTreeMap<String, Vec<u8>> =
         rewritten.into_iter().map(|(name, text)| (path_of(&name), text.into_bytes())).collect();
     let withheld = if matches!(reader, Reader::Exam) { lab.scripts_of_checks() } else { Vec::new() };
@@ -58,12 +53,7 @@ pub(crate) fn collect(
         };
         for name in unused.extract_if(.., is_needed).collect::<Vec<_>>() {
             let path = path_of(&name);
-            let mut bytes = read(source, &path)?;
-            if name.ends_with(".md")
-                && let Ok(page) = str::from_utf8(&bytes)
-            {
-                bytes = Page::parse(page).markdown_for(reader).into_bytes();
-            }
+            let bytes = read_for(reader, source, &path)?;
             texts.extend(String::from_utf8(bytes.clone()).ok());
             files.insert(path, bytes);
         }
@@ -73,6 +63,29 @@ pub(crate) fn collect(
         unused.iter().map(|name| outermost_unused(&files, &folder, name)).collect();
     left_out.dedup();
     Ok(Contents { files, left_out })
+}
+
+/// Returns the texts in which the search for needed files starts: the setup, the file names in `lab.yaml`, and the pages.
+fn referring_texts(lab: &LabFolder, rewritten: &BTreeMap<String, String>) -> Vec<String> {
+    // Comments in lab.yaml are not for students, so only its steps count as references.
+    let steps: Vec<_> = lab.lab.setup_steps().collect();
+    let mut texts = vec![serde_json::to_string(&steps).expect("steps are plain data")];
+    // A loaded step has its source instead of its file, so the names come from the document.
+    let definition = rewritten.get("lab.yaml").and_then(|text| parse_lab(text));
+    texts.extend(definition.iter().flat_map(named_files));
+    texts.extend(rewritten.iter().filter(|(name, _)| name.ends_with(".md")).map(|(_, page)| page.clone()));
+    texts
+}
+
+/// Reads a file. A Markdown page loses the parts that are not meant for the reader.
+fn read_for(reader: Reader, source: &dyn Files, path: &str) -> Result<Vec<u8>, HandoutError> {
+    let bytes = read(source, path)?;
+    if path.ends_with(".md")
+        && let Ok(page) = str::from_utf8(&bytes)
+    {
+        return Ok(Page::parse(page).markdown_for(reader).into_bytes());
+    }
+    Ok(bytes)
 }
 
 /// Resolves the links of a lab's pages that lead to files outside the handout. A file outside the labs, such as a shared
@@ -120,6 +133,7 @@ fn named_files(value: &Value) -> Vec<String> {
     }
 }
 
+/// Returns the path of the file that a link in `folder` leads to.
 fn target(folder: &str, link: &Link) -> Option<String> {
     within(folder, &link.file()?)
 }
@@ -139,6 +153,7 @@ fn list_files(source: &dyn Files, folder: &str, name: String, found: &mut Vec<St
     }
 }
 
+/// Whether a file is a backup or somebody's submission, which a handout never has.
 fn is_leftover(name: &str) -> bool {
     let is_submission = name.rsplit('/').next() == Some("submission.yaml") && name != "start/submission.yaml";
     is_submission || BACKUP_ENDINGS.iter().any(|ending| name.ends_with(ending))
@@ -146,22 +161,27 @@ fn is_leftover(name: &str) -> bool {
 
 /// Whether a text contains the path of a file or of one of its folders, as in `kubectl apply -f manifests`.
 fn mentions(text: &str, file: &str) -> bool {
-    let is_in_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
-    let contains = |path: &str| {
-        text.match_indices(path).any(|(at, _)| {
-            let after = text[at + path.len()..].trim_start_matches('.');
-            !text[..at].ends_with(is_in_name) && !after.starts_with(is_in_name)
-        })
-    };
     let mut folders = file.match_indices('/').map(|(end, _)| &file[..end]);
-    let names_folder = |folder: &str| {
-        let as_argument = ["-f", "-k", "cd"].iter().any(|word| {
-            let argument = format!("{word} {folder}");
-            contains(&argument) && !text.contains(&format!("{argument}/"))
-        });
-        as_argument || contains(&format!("{folder}/"))
-    };
-    contains(file) || folders.any(|folder| text == folder || names_folder(folder))
+    contains_path(text, file) || folders.any(|folder| mentions_folder(text, folder))
+}
+
+/// Whether a text refers to a whole folder. Its bare name may be an ordinary word, so it counts only as the whole text,
+/// as the argument of a command, or with a slash.
+fn mentions_folder(text: &str, folder: &str) -> bool {
+    let is_argument = ["-f", "-k", "cd"].iter().any(|word| {
+        let argument = format!("{word} {folder}");
+        contains_path(text, &argument) && !text.contains(&format!("{argument}/"))
+    });
+    text == folder || is_argument || contains_path(text, &format!("{folder}/"))
+}
+
+/// Whether a text contains a path that is not a part of a longer name. A full stop may follow it.
+fn contains_path(text: &str, path: &str) -> bool {
+    let is_in_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
+    text.match_indices(path).any(|(start, _)| {
+        let after = text[start + path.len()..].trim_start_matches('.');
+        !text[..start].ends_with(is_in_name) && !after.starts_with(is_in_name)
+    })
 }
 
 /// Returns the outermost folder of a file that has nothing in the handout, or else the file.

@@ -94,6 +94,7 @@ pub fn copy_of_lab(
     Ok(files)
 }
 
+/// Returns the files of one lab, before its links are resolved.
 fn of_lab(source: &dyn Files, lab: &LabFolder, handout: Handout) -> Result<Contents, HandoutError> {
     let drill = drill_files(source, &lab.dir.to_string_lossy()).map_err(HandoutError::Invalid)?;
     let source = drill.as_ref().map_or(source, |drill| drill);
@@ -141,9 +142,10 @@ fn course_of(loaded: &LoadedCourse, chosen: &[&LabFolder]) -> Vec<u8> {
     let numbers = loaded.numbers();
     let positions = course.positions();
     for (entry, position) in course.sessions.iter_mut().flat_map(|session| &mut session.labs).zip(positions) {
-        let stated = &loaded.labs[&entry.lab].lab.metadata.number;
-        let number = &numbers[&entry.lab];
-        let number = (stated.as_ref().unwrap_or(&position) != number).then(|| number.clone());
+        // The entry states a number only if the lab would otherwise get a different one in the shorter course.
+        let default_number = loaded.labs[&entry.lab].lab.metadata.number.as_ref().unwrap_or(&position);
+        let original_number = &numbers[&entry.lab];
+        let number = (default_number != original_number).then(|| original_number.clone());
         *entry = LabEntry { number, ..LabEntry::new(&entry.lab) };
     }
     let text = serde_yaml::to_string(&course).expect("a course is plain data");
