@@ -56,7 +56,8 @@ impl Acceptance {
             }
             return Ok(files);
         };
-        let is_listed = grade.and_then(|grade| grade.choice.as_ref()).is_some_and(|choice| {
+        let choice = grade.and_then(|grade| grade.choice.as_ref());
+        let is_listed = choice.is_some_and(|choice| {
             choice.accepted == Some(version) || choice.uncounted.is_some_and(|work| work.version == version)
         });
         if !is_listed {
@@ -68,6 +69,7 @@ impl Acceptance {
         Ok(files)
     }
 
+    /// Describes the decision for the class's log of changes.
     pub fn describe(&self) -> Text {
         match self.version {
             Some(_) => text!("accepted a version that did not count"),
@@ -92,10 +94,12 @@ impl Acceptance {
     }
 }
 
+/// The file for a decision about work in the folder of a class.
 pub(crate) fn path_in_class(student_folder: &Path, lab: &str) -> PathBuf {
     student_folder.join(format!("{lab}.accepted"))
 }
 
+/// The file for a decision about an uploaded file.
 pub(crate) fn path_in_results(lab_folder: &Path, student: &str) -> PathBuf {
     lab_folder.join(ACCEPTED).join(file_name(student))
 }

@@ -32,7 +32,7 @@ struct Program {
 }
 
 impl Clusters {
-    /// Returns `None` when interrupted.
+    /// Builds and grades one submission. Returns `None` when interrupted.
     pub(crate) fn grade(
         &self,
         work: &PortableWork,
@@ -75,6 +75,7 @@ impl Clusters {
         Some(GradeResult::Report(Box::new(replay)))
     }
 
+    /// The result for a submission that the clusters have failed to grade.
     fn pending(&self, why: &NoGrade) -> GradeResult {
         let problems = [why.message().in_language(self.language)].into_iter().chain(why.next_command());
         GradeResult::Failed(why.outcome(), problems.collect())

@@ -41,9 +41,13 @@ pub fn restrict_process(limits: Limits) -> Vec<Text> {
         #[cfg(target_os = "linux")]
         ("PR_SET_PDEATHSIG", end_with_parent()),
     ];
-    let refused =
-        results.into_iter().filter_map(|(name, result)| Some((name, Text::of_io_error(&result.err()?))));
-    refused.map(|(name, problem)| text!("{name}: {problem}")).collect()
+    let mut refusals = Vec::new();
+    for (name, result) in results {
+        if let Err(error) = result {
+            refusals.push(text!("{name}: {problem}", problem = Text::of_io_error(&error)));
+        }
+    }
+    refusals
 }
 
 /// Sets the soft and the hard limit. A lower hard limit stays in force, even for root, and is an error.
@@ -65,8 +69,8 @@ pub fn memory_mib() -> u64 {
 pub fn allow_cpu_seconds(seconds: u64) -> io::Result<()> {
     let usage = getrusage(UsageWho::RUSAGE_SELF)?;
     let until = cpu_limit(usage.user_time(), usage.system_time(), seconds);
-    let (_, most) = getrlimit(Resource::RLIMIT_CPU)?;
-    Ok(setrlimit(Resource::RLIMIT_CPU, until.min(most), most)?)
+    let (_, hard) = getrlimit(Resource::RLIMIT_CPU)?;
+    Ok(setrlimit(Resource::RLIMIT_CPU, until.min(hard), hard)?)
 }
 
 /// Returns the value for RLIMIT_CPU. The limit is in whole seconds, so it is rounded up in favour of the submission.

@@ -20,6 +20,7 @@ pub fn days_late(due: Timestamp, submitted: Timestamp, late: LatePenalty) -> u32
     u32::try_from(minutes.div_ceil(MINUTES_PER_DAY)).unwrap_or(u32::MAX)
 }
 
+/// Returns the share of the points that late work loses, up to the policy's maximum.
 pub fn penalty_percent(days_late: u32, late: LatePenalty) -> f64 {
     rounded((f64::from(days_late) * late.percent_per_day).min(late.percent_max.unwrap_or(100.0)))
 }

@@ -31,6 +31,8 @@ pub struct Terms {
 }
 
 impl Terms {
+    /// Whether the work is graded as an exam. The deadlines on the class server's receipts tell, if there are any;
+    /// otherwise the latest version does.
     pub(crate) fn is_exam(&self, candidates: &[Candidate]) -> bool {
         if candidates.iter().all(|candidate| candidate.receipt.is_none()) {
             return candidates.last().is_some_and(|latest| latest.is_exam);
@@ -39,17 +41,20 @@ impl Terms {
             || candidates.iter().all(|candidate| candidate.is_exam)
     }
 
+    /// Whether the instructor has accepted this version.
     pub(crate) fn accepts(&self, candidate: &Candidate) -> bool {
         self.accepted == Some(candidate.version.entry)
     }
 
-    /// Work that was in time when it arrived stays so, even if the exam is shortened afterwards.
+    /// Returns the end of the exam that applies to a version, if any. Work that was in time when it arrived stays so,
+    /// even if the exam is shortened afterwards.
     pub(crate) fn end_of_exam(&self, candidate: &Candidate) -> Option<Timestamp> {
         let due = candidate.receipt?.due;
         // The class keeps the times of an exam whose lab has become a practice lab.
         if due.is_some() || candidate.is_exam { due.max(self.exam_end) } else { None }
     }
 
+    /// Whether a version has arrived after the end of the exam, and after any extension.
     pub(crate) fn is_after_exam(&self, candidate: &Candidate) -> bool {
         let Some((time, end)) = self.time(candidate).zip(self.end_of_exam(candidate)) else { return false };
         let is_extended = self.extension.is_some_and(|due| days_late(due, time, LatePenalty::default()) == 0);
@@ -62,6 +67,7 @@ impl Terms {
         if !is_exam && self.days_late(candidate) > 0 { share.min(LATE_SHARE_MAX) } else { share }
     }
 
+    /// The penalty for a version. Late work for an exam loses everything, and an accepted version nothing.
     pub(crate) fn penalty_percent(&self, candidate: &Candidate, is_exam: bool) -> f64 {
         if self.accepts(candidate) {
             return 0.0;
@@ -77,6 +83,7 @@ impl Terms {
         due.zip(self.time(candidate)).map_or(0, |(due, time)| days_late(due, time, self.late))
     }
 
+    /// The time at which a version counts as submitted.
     pub(crate) fn time(&self, candidate: &Candidate) -> Option<Timestamp> {
         let submitted = if self.upload_digest.is_none() { self.submitted } else { None };
         submitted.or(candidate.receipt.map(|receipt| receipt.received))

@@ -8,6 +8,7 @@ use labkit_text::{Text, text};
 
 use crate::download::Upload;
 
+/// The student to whom an upload belongs.
 #[derive(Debug)]
 pub(super) enum Owner {
     /// The student's index on the roster.
@@ -42,6 +43,8 @@ pub(super) fn label(upload: &Upload) -> String {
     upload.source.number.as_ref().map_or_else(|| name.clone(), |number| format!("{name} ({number})"))
 }
 
+/// Identifies the student of an upload. `owners` are the instructor's assignments of uploads to ids, which take
+/// precedence.
 pub(super) fn find(upload: &Upload, roster: &Roster, owners: &BTreeMap<String, String>) -> Owner {
     let assigned = [upload.file_name(), label(upload)].into_iter().find_map(|name| owners.get(&name));
     if let Some(index) = assigned.and_then(|id| roster.by_id(id)) {
@@ -67,6 +70,8 @@ pub(super) fn find(upload: &Upload, roster: &Roster, owners: &BTreeMap<String, S
     }
 }
 
+/// Identifies the student by the id in the submitted files. Students can write any id there, so it is trusted only to
+/// choose among `namesakes`, or for an anonymous upload.
 fn by_claim(upload: &Upload, roster: &Roster, namesakes: &[usize]) -> Owner {
     let is_anonymous = upload.is_anonymous && namesakes.is_empty();
     if roster.students().is_empty() || (namesakes.is_empty() && !is_anonymous) {

@@ -26,8 +26,9 @@ struct Settings {
     settled: BTreeSet<String>,
 }
 
-/// Returns the distinct members as they are with the roster, and makes them its students. An empty `roster` is replaced by
-/// the class's own. Also returns warnings about damaged files.
+/// Reads the members of a class, updates them from the roster, and makes them its students. An empty `roster` is
+/// first replaced by the class's own. Returns the members who were not merged into others, and warnings about damaged
+/// files.
 pub fn enrolled(class: &Path, roster: &mut Roster) -> io::Result<(Vec<Member>, Vec<Text>)> {
     let Members { all, damage: mut warnings } = Members::read(class)?;
     if roster.students().is_empty() {
@@ -39,28 +40,38 @@ pub fn enrolled(class: &Path, roster: &mut Roster) -> io::Result<(Vec<Member>, V
             )),
         }
     }
-    let (members, of_rows) = if roster.students().is_empty() {
+    let (members, member_of_row) = if roster.students().is_empty() {
         (all, Vec::new())
     } else {
         let enrolled = follow_roster(all, roster);
         (enrolled.members, enrolled.of_rows)
     };
     let distinct: Vec<_> = members.iter().filter(|member| member.merged_into.is_none()).cloned().collect();
-    let by_id: BTreeMap<&String, usize> =
-        distinct.iter().enumerate().map(|(index, member)| (&member.student.id, index)).collect();
-    let place_of = |index: &usize| match &members[*index].merged_into {
-        Some(key) => distinct.iter().position(|member| member.key() == key),
-        None => by_id.get(&members[*index].student.id).copied(),
+    replace_students(roster, &distinct, member_of_row.iter().map(|index| &members[*index]));
+    Ok((distinct, warnings))
+}
+
+/// Makes `members` the students of the roster. `row_members` has the member for each of the roster's present rows, who
+/// may have been merged into another.
+fn replace_students<'a>(
+    roster: &mut Roster,
+    members: &[Member],
+    row_members: impl Iterator<Item = &'a Member>,
+) {
+    let index_by_id: BTreeMap<&String, usize> =
+        members.iter().enumerate().map(|(index, member)| (&member.student.id, index)).collect();
+    let new_index = |row_member: &Member| match &row_member.merged_into {
+        Some(key) => members.iter().position(|member| member.key() == key),
+        None => index_by_id.get(&row_member.student.id).copied(),
     };
     let student = |member: &Member| Student {
         enrollment: if member.has_left() { Enrollment::ListedEarlier } else { Enrollment::Listed },
         ..member.student.clone()
     };
-    let places: Vec<Option<usize>> = of_rows.iter().map(place_of).collect();
-    roster.replace_students(distinct.iter().map(student), &places);
+    let new_indices: Vec<Option<usize>> = row_members.map(new_index).collect();
+    roster.replace_students(members.iter().map(student), &new_indices);
     roster.member_keys =
-        distinct.iter().map(|member| (member.student.id.clone(), member.key().to_owned())).collect();
-    Ok((distinct, warnings))
+        members.iter().map(|member| (member.student.id.clone(), member.key().to_owned())).collect();
 }
 
 impl CourseDownloads {

@@ -46,6 +46,7 @@ pub struct Members {
 }
 
 impl Member {
+    /// The part of the token that identifies the member, and names the member's folder.
     pub fn key(&self) -> &str {
         self.token.get(..KEY_LENGTH).unwrap_or_default()
     }
@@ -54,7 +55,8 @@ impl Member {
         class.join(WORK).join(self.key())
     }
 
-    /// It never changes, and no other member has it. It also selects the student's variants.
+    /// The ID under which the student's work is kept. It never changes, no other member has it, and it selects the
+    /// student's variants.
     pub fn work_id(&self) -> &str {
         self.work_id.as_deref().unwrap_or(&self.student.id)
     }
@@ -64,7 +66,7 @@ impl Member {
         self.is_dropped || self.student.enrollment == Enrollment::ListedEarlier
     }
 
-    /// Returns `None` if no member has this key.
+    /// Reads a member, from a copy if the file is damaged. Returns `None` if no member has this key.
     pub fn read(class: &Path, key: &str) -> io::Result<Option<Member>> {
         if !is_key(key) {
             return Ok(None);
@@ -73,12 +75,14 @@ impl Member {
             .or_else(|error| Member::recover(class, key).map(Some).ok_or(error))
     }
 
-    /// Earlier releases have written no copy.
+    /// Restores a member whose file is damaged: from its copy, or else from the list of links, because earlier
+    /// releases have written no copy. The caller reports the original error if both fail.
     fn recover(class: &Path, key: &str) -> Option<Member> {
         let copy = read_json(&class.join(WORK).join(key).join(STUDENT_COPY));
         copy.ok().flatten().or_else(|| Member::of_links(class, key))
     }
 
+    /// Restores a member from `links.csv`, which has only the ID, the name, the email address and the token.
     fn of_links(class: &Path, key: &str) -> Option<Member> {
         let bytes = fs::read(class.join(LINKS)).ok()?;
         let table = Table::decode(LINKS, &bytes).ok()?;
@@ -96,7 +100,7 @@ impl Member {
 }
 
 impl Members {
-    /// A damaged file concerns only its student.
+    /// Reads all members. A damaged file affects only its own student.
     pub fn read(class: &Path) -> io::Result<Members> {
         let names = fs::read_dir(class.join(WORK))?
             .flatten()

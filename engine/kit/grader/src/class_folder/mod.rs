@@ -54,7 +54,7 @@ pub fn is_class_folder(path: &Path) -> bool {
     path.join(SETTINGS).is_file() && path.join(WORK).is_dir()
 }
 
-/// `index` counts from 0.
+/// Returns the path of one of the class's rosters. `index` counts from 0.
 pub fn roster_file(class: &Path, index: usize) -> PathBuf {
     class.join(if index == 0 { "roster.csv".to_owned() } else { format!("roster-{}.csv", index + 1) })
 }

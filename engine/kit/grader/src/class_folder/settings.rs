@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 
 use super::{SETTINGS, SETTINGS_COPY, read_json};
 
-/// Also returns a warning if the settings come from the copy.
+/// Reads the settings of a class. Also returns a warning if the settings come from the copy.
 pub fn read_settings<T: DeserializeOwned + Default>(class: &Path) -> io::Result<(T, Option<Text>)> {
     let error = match read_json(&class.join(SETTINGS)) {
         Ok(settings) => return Ok((settings.unwrap_or_default(), None)),

@@ -34,6 +34,7 @@ pub struct LoweredGrade<'a> {
 }
 
 impl<'a> LoweredGrade<'a> {
+    /// Returns `None` unless an upgrade has lowered this grade.
     pub(super) fn of(lab: &'a GradedLab, grade: &Grade) -> Option<LoweredGrade<'a>> {
         if matches!(grade.status, Status::Overridden | Status::Excused) {
             return None;

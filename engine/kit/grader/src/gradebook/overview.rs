@@ -16,6 +16,7 @@ use crate::stored::write_together;
 
 const FILE: &str = ".overview.json";
 
+/// The grades of a class and what needs the instructor's attention, as the class server shows them.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Overview {
     pub labs: Vec<OverviewLab>,
@@ -27,6 +28,7 @@ pub struct Overview {
     pub warnings: Vec<Text>,
 }
 
+/// A lab, with the mistakes that several students have in common.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct OverviewLab {
     pub name: String,
@@ -56,15 +58,8 @@ pub struct Answer {
 }
 
 impl OverviewLab {
-    pub fn points_max(&self) -> u32 {
-        self.points_of_checks + self.instructor_points.unwrap_or(0)
-    }
-}
-
-impl Gradebook {
-    /// `warnings` are those of the run, which the gradebook does not have itself.
-    pub fn write_overview(&self, out: &Path, warnings: &[Text]) -> io::Result<()> {
-        let lab = |lab: &GradedLab| OverviewLab {
+    fn of(lab: &GradedLab) -> OverviewLab {
+        OverviewLab {
             name: lab.class.lab.clone(),
             title: lab.class.title.clone(),
             points_of_checks: lab.class.points_max,
@@ -72,31 +67,48 @@ impl Gradebook {
             is_counted: lab.is_due && lab.weight > 0.0,
             findings: lab.class.findings(),
             differences: lab.class.differences(),
-        };
-        let of_grades = self.grade_concerns().map(|(_, concern)| concern);
-        let of_versions = self.version_concerns().map(|(_, concern)| concern);
-        // The wall has a page of its own for written answers.
-        let concerns = of_versions.chain(of_grades).filter(|concern| concern.remedy != Some(Remedy::Mark));
-        let mut concerns: Vec<Concern> = concerns.chain(self.labs.iter().flat_map(copies)).collect();
-        concerns.sort_by_key(|concern| !concern.affects_grade);
+        }
+    }
+
+    pub fn points_max(&self) -> u32 {
+        self.points_of_checks + self.instructor_points.unwrap_or(0)
+    }
+}
+
+impl Gradebook {
+    /// Writes the overview into the folder of the gradebook. `warnings` are those of the run, which the gradebook
+    /// does not have itself.
+    pub fn write_overview(&self, out: &Path, warnings: &[Text]) -> io::Result<()> {
         let overview = Overview {
-            labs: self.labs.iter().map(lab).collect(),
+            labs: self.labs.iter().map(OverviewLab::of).collect(),
             rows: self.rows.clone(),
-            concerns,
+            concerns: self.overview_concerns(),
             answers: self.labs.iter().enumerate().flat_map(|(index, lab)| self.answers(index, lab)).collect(),
             warnings: [warnings, &self.warnings].concat(),
         };
         write_together(&[(out.join(FILE), serde_json::to_vec(&overview)?)]).map(drop)
     }
 
+    /// Lists what the instructor should review, starting with what affects a grade.
+    fn overview_concerns(&self) -> Vec<Concern> {
+        let of_grades = self.grade_concerns().map(|(_, concern)| concern);
+        let of_versions = self.version_concerns().map(|(_, concern)| concern);
+        let mut concerns: Vec<Concern> = of_versions.chain(of_grades).collect();
+        // The class server has a page of its own for written answers.
+        concerns.retain(|concern| concern.remedy != Some(Remedy::Mark));
+        concerns.extend(self.labs.iter().flat_map(copies));
+        concerns.sort_by_key(|concern| !concern.affects_grade);
+        concerns
+    }
+
+    /// Lists the distinct written answers in a lab. `index` is the lab's position in the gradebook.
     fn answers(&self, index: usize, lab: &GradedLab) -> impl Iterator<Item = Answer> {
         let mut answers = BTreeMap::new();
         for row in &self.rows {
             let grade = &row.grades[index];
             let work = lab.submission(grade).and_then(|graded| graded.work.as_ref());
-            for (mark, answer) in
-                grade.written.iter().zip(work.into_iter().flat_map(|work| work.written.values()))
-            {
+            let Some(work) = work else { continue };
+            for (mark, answer) in grade.written.iter().zip(work.written.values()) {
                 let shared = answers.entry((&mark.question, &mark.key)).or_insert_with(|| Answer {
                     lab: lab.class.lab.clone(),
                     question: mark.question.clone(),
@@ -113,6 +125,7 @@ impl Gradebook {
     }
 }
 
+/// Returns a concern for each group of submissions that may be copies.
 fn copies(lab: &GradedLab) -> impl Iterator<Item = Concern> {
     lab.class.copies().into_iter().map(|finding| {
         let evidence: Vec<_> = finding.evidence.iter().map(|evidence| evidence.text()).collect();
@@ -128,7 +141,7 @@ fn copies(lab: &GradedLab) -> impl Iterator<Item = Concern> {
 }
 
 impl Overview {
-    /// It is empty before the first run.
+    /// Reads the overview in the folder of a gradebook. It is empty before the first run.
     pub fn read(out: &Path) -> io::Result<Overview> {
         Ok(read_json(&out.join(FILE))?.unwrap_or_default())
     }

@@ -17,7 +17,8 @@ pub struct Ungraded<'a> {
 }
 
 impl Gradebook {
-    /// A grade that an override has settled is not included.
+    /// Groups the submissions that the grader has failed on by lab and outcome. A grade that an override has settled
+    /// is not included.
     pub fn ungraded(&self) -> Vec<Ungraded<'_>> {
         let mut groups = BTreeMap::new();
         for (lab, row, graded) in self.unsettled() {
@@ -36,7 +37,7 @@ impl Gradebook {
     }
 }
 
-/// Returns `None` unless the outcome is pending.
+/// Tells the instructor how to get a grade. Returns `None` unless the outcome is pending.
 pub(super) fn remedy(outcome: Outcome) -> Option<Text> {
     Some(match outcome {
         Outcome::OverLimit => {

@@ -15,6 +15,12 @@ const CHECKS_MAX: usize = 5;
 const GROUPS_MAX: usize = 2;
 const DIFFERENCES_MAX: usize = 5;
 
+/// Minimum widths of a name and of a note, however narrow the terminal is.
+const NAME_WIDTH_MIN: usize = 10;
+const NOTE_WIDTH_MIN: usize = 8;
+/// The width that the counts of verdicts take beside the name of a check.
+const COUNTS_WIDTH: usize = 28;
+
 /// The folder that contains the `reports/` of a class.
 #[derive(Debug, Clone, Copy)]
 pub struct OutputFolder<'a> {
@@ -45,37 +51,50 @@ fn print_text(screen: &Screen, class: &ClassReport) {
     let title = format!("{} ({})", class.title.for_language(screen.language), class.lab);
     screen.print(screen.paint(Style::Bold, &title));
     screen.print("");
-    let name_width_max = (screen.width / 3).max(10);
-    let names = class.submissions.iter().map(|graded| truncate(&label(graded), name_width_max));
-    let column = names.clone().map(|name| columns(&name)).max();
-    let shared = class.shared_notes(screen.language);
-    for (graded, name) in class.submissions.iter().zip(names) {
-        let points = format!("{:>3}/{}", graded.points_or_dash(), graded.points_max);
-        let (style, note) = note(screen, graded);
-        let late =
-            if graded.is_marked_late() { screen.localize(text!("late")) + "  " } else { String::new() };
-        let head = format!("  {}  {points}  {late}", pad(&name, column.unwrap_or(0)));
-        let room = screen.width.saturating_sub(columns(&head));
-        screen.print(format!("{head}{}", screen.paint(style, truncate(&note, room.max(8)))).trim_end());
-        for warning in graded.notes(screen.language).filter(|note| !shared.contains_key(note)) {
-            screen.print_indented("    ", text!("warning: {warning}"));
-        }
-    }
-    for (warning, count) in shared {
-        screen.print_indented("  ", text!("warning for {count} submissions: {warning}"));
-    }
-    let verdicts =
-        [Verdict::Passed, Verdict::Failed, Verdict::Skipped].map(|verdict| verdict.word(screen.language));
-    let header: Vec<Text> = [String::new()].into_iter().chain(verdicts).map(Text::plain).collect();
-    let rows = class.statistics().into_iter().map(|row| {
-        let counts = [row.passed, row.failed, row.skipped].map(|count| count.to_string());
-        [truncate(&row.check, screen.width.saturating_sub(28).max(10))].into_iter().chain(counts).collect()
-    });
+    print_students(screen, class);
     screen.print("");
-    screen.print_table("  ", &header, rows.collect(), 4);
+    print_checks(screen, class);
     screen.print("");
     print_groups(screen, class);
     screen.print_prose(summarize(class, screen.language));
+}
+
+/// Prints each student's points and warnings. A warning that many students share is printed once, at the end.
+fn print_students(screen: &Screen, class: &ClassReport) {
+    let name_width_max = (screen.width / 3).max(NAME_WIDTH_MIN);
+    let names: Vec<String> =
+        class.submissions.iter().map(|graded| truncate(&label(graded), name_width_max)).collect();
+    let name_width = names.iter().map(|name| columns(name)).max().unwrap_or(0);
+    let shared_warnings = class.shared_notes(screen.language);
+    for (graded, name) in class.submissions.iter().zip(names) {
+        let points = format!("{:>3}/{}", graded.points_or_dash(), graded.points_max);
+        let late =
+            if graded.is_marked_late() { screen.localize(text!("late")) + "  " } else { String::new() };
+        let head = format!("  {}  {points}  {late}", pad(&name, name_width));
+        let note_width = screen.width.saturating_sub(columns(&head)).max(NOTE_WIDTH_MIN);
+        let (style, note) = note(screen, graded);
+        let note = screen.paint(style, truncate(&note, note_width));
+        screen.print(format!("{head}{note}").trim_end());
+        for warning in graded.notes(screen.language).filter(|note| !shared_warnings.contains_key(note)) {
+            screen.print_indented("    ", text!("warning: {warning}"));
+        }
+    }
+    for (warning, count) in shared_warnings {
+        screen.print_indented("  ", text!("warning for {count} submissions: {warning}"));
+    }
+}
+
+/// Prints how many students have passed, failed and skipped each check.
+fn print_checks(screen: &Screen, class: &ClassReport) {
+    let verdicts =
+        [Verdict::Passed, Verdict::Failed, Verdict::Skipped].map(|verdict| verdict.word(screen.language));
+    let header: Vec<Text> = [String::new()].into_iter().chain(verdicts).map(Text::plain).collect();
+    let name_width = screen.width.saturating_sub(COUNTS_WIDTH).max(NAME_WIDTH_MIN);
+    let rows = class.statistics().into_iter().map(|row| {
+        let name = truncate(&row.check, name_width);
+        vec![name, row.passed.to_string(), row.failed.to_string(), row.skipped.to_string()]
+    });
+    screen.print_table("  ", &header, rows.collect(), header.len());
 }
 
 /// Prints the largest groups of at least two students. The HTML report and the JSON have all.
@@ -128,10 +147,11 @@ fn label(graded: &GradedSubmission) -> String {
 /// Returns the failed checks of a submission, or why it has no grade.
 fn note(screen: &Screen, graded: &GradedSubmission) -> (Style, String) {
     if graded.outcome != GradeOutcome::Graded {
-        let why = graded.problems.first().and_then(|problem| problem.lines().next());
-        let words: Vec<String> =
-            [graded.outcome.word(screen.language)].into_iter().chain(why.map(str::to_owned)).collect();
-        return (Style::Red, words.join(": "));
+        let outcome = graded.outcome.word(screen.language);
+        return match graded.problems.first().and_then(|problem| problem.lines().next()) {
+            Some(why) => (Style::Red, format!("{outcome}: {why}")),
+            None => (Style::Red, outcome),
+        };
     }
     let failed = graded.checks().filter(|(_, check)| check.verdict == Verdict::Failed);
     let failed: Vec<String> = failed.map(|(task, check)| format!("{task}/{}", check.id)).collect();

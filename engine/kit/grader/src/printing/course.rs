@@ -7,7 +7,7 @@ use labkit_screen::{Screen, Style};
 use labkit_text::{Text, text};
 
 use super::class::{OutputFolder, print_class};
-use super::{Format, copies};
+use super::{Format, copies, list_ids};
 use crate::gradebook::{Change, Grade, Gradebook, Review, Status, Ungraded, WrittenFiles};
 use crate::run::{CourseRun, Run};
 
@@ -15,34 +15,63 @@ use crate::run::{CourseRun, Run};
 const NAME_WIDTH_MAX: usize = 28;
 /// Maximum number of reasons to review that are printed, and of the students for each.
 const REVIEWS_MAX: usize = 10;
+/// The width that is left for the columns before a student's notes, and the minimum width of the notes.
+const NOTES_OFFSET: usize = 40;
+const NOTES_WIDTH_MIN: usize = 30;
 
 /// Prints the results on stdout, followed by the changes and the warnings on stderr.
 pub fn print_course(screen: &Screen, format: Format, run: &Run<'_>, course: &CourseRun) {
-    let inputs = run.inputs;
-    match (&run.options.lab, format) {
-        (Some(_), _) => {
-            for class in &course.classes {
-                let folder =
-                    class.folder.as_deref().map(|path| OutputFolder { path, has_summary: class.has_summary });
-                print_class(screen, format, &class.report, folder);
-            }
-        }
-        (None, Format::Json) => {
-            screen.print(course.gradebook.to_json(&inputs.rules, &course.changes, screen.language))
-        }
-        (None, Format::Csv) => screen.print(course.gradebook.to_csv(screen.language)),
-        (None, _) => print_tables(screen, &course.gradebook),
+    print_grades(screen, format, run, course);
+    if format == Format::Text {
+        print_reviews_and_files(screen, course);
     }
-    if let (Format::Text, Ok(Some(files))) = (format, &course.written) {
+    print_copies(screen, format, course);
+    print_changes(screen, &course.changes);
+    let lowered_file = course.lowered.as_ref().ok().and_then(Option::as_deref);
+    print_lowered(screen, &course.gradebook, lowered_file);
+    for warning in &course.warnings(run.inputs) {
+        screen.warn(warning);
+    }
+    print_ungraded(screen, &course.gradebook.ungraded());
+}
+
+/// Prints the results of the selected lab, or else the whole gradebook.
+fn print_grades(screen: &Screen, format: Format, run: &Run<'_>, course: &CourseRun) {
+    if run.options.lab.is_some() {
+        for class in &course.classes {
+            let folder =
+                class.folder.as_deref().map(|path| OutputFolder { path, has_summary: class.has_summary });
+            print_class(screen, format, &class.report, folder);
+        }
+        return;
+    }
+    let gradebook = &course.gradebook;
+    match format {
+        Format::Json => screen.print(gradebook.to_json(&run.inputs.rules, &course.changes, screen.language)),
+        Format::Csv => screen.print(gradebook.to_csv(screen.language)),
+        _ => {
+            print_student_table(screen, gradebook);
+            print_lab_table(screen, gradebook);
+        }
+    }
+}
+
+/// Prints what the instructor should review, and the files that were written. The caller reports those that were not.
+fn print_reviews_and_files(screen: &Screen, course: &CourseRun) {
+    if let Ok(Some(files)) = &course.written {
         print_reviews(screen, &course.gradebook.reviews(screen.language));
         print_files(screen, files);
-    } else if format == Format::Text {
+    } else {
         print_reviews(screen, &course.gradebook.version_reviews(screen.language));
     }
-    if let (Format::Text, Ok(Some(report))) = (format, &course.report) {
+    if let Ok(Some(report)) = &course.report {
         let report = report.display();
         screen.print(text!("HTML report: {report}"));
     }
+}
+
+/// Prints the possible copies in the labs of this run. They go to stderr if stdout is meant for a program.
+fn print_copies(screen: &Screen, format: Format, course: &CourseRun) {
     let labs: Vec<&str> = course.classes.iter().map(|class| class.report.lab.as_str()).collect();
     let findings = copies::lines(screen, &course.gradebook, &labs).join("\n");
     if !findings.is_empty() {
@@ -51,13 +80,6 @@ pub fn print_course(screen: &Screen, format: Format, run: &Run<'_>, course: &Cou
             _ => screen.print_error(findings),
         }
     }
-    print_changes(screen, &course.changes);
-    let list = course.lowered.as_ref().ok().and_then(Option::as_deref);
-    print_lowered(screen, &course.gradebook, list);
-    for warning in &course.warnings(inputs) {
-        screen.warn(warning);
-    }
-    print_ungraded(screen, &course.gradebook.ungraded());
 }
 
 fn print_files(screen: &Screen, files: &WrittenFiles) {
@@ -117,33 +139,31 @@ fn print_ungraded(screen: &Screen, ungraded: &[Ungraded<'_>]) {
 }
 
 fn list_students(screen: &Screen, students: &[impl AsRef<str>]) -> String {
-    let mut names: Vec<String> =
-        students.iter().take(REVIEWS_MAX).map(|id| truncate(id.as_ref(), NAME_WIDTH_MAX)).collect();
-    let more = students.len() - names.len();
-    names.extend((more > 0).then(|| screen.localize(text!("and {more} more", context = "students"))));
-    names.join(", ")
+    list_ids(screen, students, REVIEWS_MAX, NAME_WIDTH_MAX)
 }
 
-/// Prints a line per student and a line per lab.
-fn print_tables(screen: &Screen, gradebook: &Gradebook) {
+/// Prints each student's total, with notes.
+fn print_student_table(screen: &Screen, gradebook: &Gradebook) {
     let header = [text!("student"), text!("name"), text!("total", context = "points"), Text::default()];
     let has_roster = gradebook.has_roster();
+    let notes_width = screen.width.saturating_sub(NOTES_OFFSET).max(NOTES_WIDTH_MIN);
     let students = gradebook.rows.iter().map(|row| {
         let total = row.total_percent.map_or_else(|| "-".to_owned(), |total| format!("{total:.1}%"));
         let name = if row.student.name == row.student.id { "" } else { &row.student.name };
-        let notes = truncate(
-            &gradebook.notes(row, has_roster, screen.language).join("; "),
-            screen.width.saturating_sub(40).max(30),
-        );
+        let notes = gradebook.notes(row, has_roster, screen.language).join("; ");
         vec![
             truncate(&row.student.id, NAME_WIDTH_MAX),
             truncate(name, NAME_WIDTH_MAX),
             format!("{total:>6}"),
-            notes,
+            truncate(&notes, notes_width),
         ]
     });
-    screen.print_table("", &header, students.collect(), 4);
+    screen.print_table("", &header, students.collect(), header.len());
     screen.print("");
+}
+
+/// Prints each lab's weight, its numbers of submissions, and its mean score.
+fn print_lab_table(screen: &Screen, gradebook: &Gradebook) {
     let header = [
         text!("lab"),
         text!("weight"),
@@ -157,8 +177,7 @@ fn print_tables(screen: &Screen, gradebook: &Gradebook) {
         let count =
             |wanted: fn(&Grade) -> bool| grades.clone().filter(|grade| wanted(grade)).count().to_string();
         let scores: Vec<f64> = grades.clone().filter_map(|grade| grade.score).collect();
-        let mean = scores.iter().fold(0.0, |sum, score| sum + score) / scores.len().max(1) as f64;
-        let mean = if scores.is_empty() { "-".to_owned() } else { format!("{mean:.1}") };
+        let mean = format_mean(&scores);
         vec![
             lab.class.lab.clone(),
             if lab.is_due { lab.weight.to_string() } else { Status::NotDue.word(screen.language) },
@@ -170,6 +189,14 @@ fn print_tables(screen: &Screen, gradebook: &Gradebook) {
     });
     screen.print_table("", &header, labs.collect(), 1);
     screen.print("");
+}
+
+fn format_mean(scores: &[f64]) -> String {
+    if scores.is_empty() {
+        return "-".to_owned();
+    }
+    let sum = scores.iter().fold(0.0, |sum, score| sum + score);
+    format!("{:.1}", sum / scores.len() as f64)
 }
 
 fn print_changes(screen: &Screen, changes: &[Change]) {

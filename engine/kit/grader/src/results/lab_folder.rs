@@ -28,36 +28,42 @@ impl ResultsFolder {
     /// Finds or creates the lab's folder. In a course's folder, every new lab gets a subfolder.
     pub fn find(out: &Path, lab: &str, is_of_course: bool) -> io::Result<ResultsFolder> {
         fs::create_dir_all(out)?;
-        let in_out = |claim| ResultsFolder { folder: out.to_owned(), other_lab: None, claim };
-        let inner = out.join(folder_name(lab));
-        let in_subfolder =
-            |other: Option<String>| ResultsFolder { folder: inner.clone(), other_lab: other, claim: None };
+        let subfolder = out.join(folder_name(lab));
         match lab_of(out) {
-            Some(present) if present == lab => return Ok(in_out(None)),
-            _ if is_of_course => return Ok(in_subfolder(None)),
-            Some(other) => return Ok(in_subfolder(Some(other))),
-            None if lab_of(&inner).as_deref() == Some(lab) => return Ok(in_subfolder(None)),
-            None => {}
+            Some(owner) if owner == lab => Ok(ResultsFolder::at(out, None)),
+            _ if is_of_course => Ok(ResultsFolder::at(&subfolder, None)),
+            Some(owner) => Ok(ResultsFolder::at(&subfolder, Some(owner))),
+            None if lab_of(&subfolder).as_deref() == Some(lab) => Ok(ResultsFolder::at(&subfolder, None)),
+            None => ResultsFolder::claim(out, &subfolder, lab),
         }
-        // Another process may be grading another lab into the same new folder. Only one of them can create the claim
-        // file.
-        let mut claim = tempfile::NamedTempFile::new_in(out)?;
-        claim.write_all(lab.as_bytes())?;
-        match claim.persist_noclobber(out.join(CLAIM)) {
-            Ok(_) => Ok(in_out(Some(out.join(CLAIM)))),
-            Err(taken) if taken.error.kind() == io::ErrorKind::AlreadyExists => {
-                let other = lab_of(out).filter(|other| other != lab);
-                Ok(if other.is_some() { in_subfolder(other) } else { in_out(None) })
-            }
+    }
+
+    /// Claims the unused folder `out` for a lab. Another process may be grading another lab into it. Only one of them can
+    /// create the claim file, and the other uses its subfolder.
+    fn claim(out: &Path, subfolder: &Path, lab: &str) -> io::Result<ResultsFolder> {
+        let path = out.join(CLAIM);
+        let mut file = tempfile::NamedTempFile::new_in(out)?;
+        file.write_all(lab.as_bytes())?;
+        Ok(match file.persist_noclobber(&path) {
+            Ok(_) => ResultsFolder { folder: out.to_owned(), other_lab: None, claim: Some(path) },
+            Err(failure) if failure.error.kind() == io::ErrorKind::AlreadyExists => match lab_of(out) {
+                Some(owner) if owner != lab => ResultsFolder::at(subfolder, Some(owner)),
+                _ => ResultsFolder::at(out, None),
+            },
             // The file system may not support this operation. The reports will show which lab uses the folder.
-            Err(_) => Ok(in_out(None)),
-        }
+            Err(_) => ResultsFolder::at(out, None),
+        })
+    }
+
+    fn at(folder: &Path, other_lab: Option<String>) -> ResultsFolder {
+        ResultsFolder { folder: folder.to_owned(), other_lab, claim: None }
     }
 }
 
 impl Drop for ResultsFolder {
     fn drop(&mut self) {
         if let Some(claim) = &self.claim {
+            // A claim that stays only sends other labs to subfolders.
             let _ = fs::remove_file(claim);
         }
     }

@@ -13,6 +13,7 @@ use super::{SUBMISSIONS, StoredReport};
 use crate::result_paths::{file_name, folder_name};
 use crate::stored::read_if_valid;
 
+/// The path of a student's submission, with what is known about the student.
 #[derive(Debug)]
 pub struct LocatedSubmission {
     pub path: PathBuf,
@@ -23,13 +24,14 @@ pub struct LocatedSubmission {
 }
 
 impl LocatedSubmission {
-    /// As in a download, the folder or the file is named after its student.
+    /// Describes the submission at a path. As in a download, the folder or the file is named after its student.
     pub fn at(path: &Path) -> LocatedSubmission {
         let name = readable(path.file_name().unwrap_or_default());
         let student = if path.is_dir() { &name } else { student_of_file(&name) };
         LocatedSubmission { path: path.to_owned(), names: vec![student.to_owned()], seed: None }
     }
 
+    /// Finds the copy of a submission that `labkit grade` has kept in `out`, or in the lab's subfolder of it.
     pub fn in_grades(out: &Path, lab: &str, student: &str) -> Result<LocatedSubmission, Failure> {
         let name = file_name(student);
         for folder in [out.join(folder_name(lab)), out.to_owned()] {

@@ -1,5 +1,5 @@
-//! A failure of the grader never replaces a grade. The submission and its report wait in a folder of their own, from which
-//! each later run grades it again.
+//! Stores the submissions that the grader has failed on. Such a failure never replaces a grade: the submission and its
+//! report wait in a folder of their own, from which each later run grades it again.
 
 use std::io;
 use std::path::PathBuf;

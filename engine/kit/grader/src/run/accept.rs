@@ -11,13 +11,7 @@ use crate::gradebook::GradedLab;
 
 /// Stores the decisions on the command line, unless one of them is invalid.
 pub(super) fn store(host: &dyn Host, options: &RunOptions, inputs: &Inputs) -> Result<(), RunError> {
-    let accepted = options
-        .accept
-        .iter()
-        .map(|value| parse_acceptance(value).ok_or_else(|| malformed(value, "LAB/STUDENT@VERSION")));
-    let withdrawn =
-        options.withdraw.iter().map(|value| parse_work(value).ok_or_else(|| malformed(value, "LAB/STUDENT")));
-    let decisions = withdrawn.chain(accepted).collect::<Result<Vec<_>, _>>()?;
+    let decisions = parse_decisions(options)?;
     if decisions.is_empty() {
         return Ok(());
     }
@@ -44,12 +38,25 @@ pub(super) fn store(host: &dyn Host, options: &RunOptions, inputs: &Inputs) -> R
     Ok(())
 }
 
-/// A student's ID can contain `@`.
+/// Parses the withdrawals and then the acceptances, which is the order in which they apply.
+fn parse_decisions(options: &RunOptions) -> Result<Vec<Acceptance>, RunError> {
+    let mut decisions = Vec::new();
+    for value in &options.withdraw {
+        decisions.push(parse_work(value).ok_or_else(|| malformed(value, "LAB/STUDENT"))?);
+    }
+    for value in &options.accept {
+        decisions.push(parse_acceptance(value).ok_or_else(|| malformed(value, "LAB/STUDENT@VERSION"))?);
+    }
+    Ok(decisions)
+}
+
+/// Parses `LAB/STUDENT@VERSION`. A student's ID can contain `@`.
 fn parse_acceptance(value: &str) -> Option<Acceptance> {
     let (work, version) = value.rsplit_once('@')?;
     Some(Acceptance { version: Some(version.parse().ok()?), ..parse_work(work)? })
 }
 
+/// Parses `LAB/STUDENT` as a withdrawal.
 fn parse_work(value: &str) -> Option<Acceptance> {
     let (lab, student) = value.split_once('/')?;
     Some(Acceptance { lab: lab.to_owned(), student: student.to_owned(), version: None })

@@ -9,12 +9,12 @@ use super::options::RunOptions;
 use crate::clusters::Clusters;
 use crate::pool::Pool;
 
-/// Makes a pool grade on the clusters of the options, with one job for each. `word` selects the lab.
+/// Makes a pool grade on the clusters of the options, with one job for each. `selector` selects the lab.
 pub(super) fn add_to(
     pool: Pool,
     host: &dyn Host,
     options: &RunOptions,
-    word: &str,
+    selector: &str,
     lab: &LabFolder,
 ) -> Result<Pool, RunError> {
     let shards = options.shards.unwrap_or(1);
@@ -24,7 +24,7 @@ pub(super) fn add_to(
     // The first free cluster is used, so those of other shards only replace one that has failed.
     contexts.extend(others);
     let ordered = ClusterOptions { contexts, ..options.clusters.clone() };
-    let source = host.lab_source(word).map_err(RunError::Host)?;
+    let source = host.lab_source(selector).map_err(RunError::Host)?;
     let clusters = ClusterPool::new(lab, source.files.as_ref(), &ordered)
         .map_err(|error| RunError::Write(std::env::temp_dir(), error))?;
     let warning = options.clusters.missing_build(lab);

@@ -57,22 +57,14 @@ impl CourseRun {
                 earlier_labs(out, &labs, inputs).map_err(|error| RunError::Read(out.to_owned(), error))?;
             labs.extend(earlier);
         }
-        let position = |name: &str| inputs.known_labs.iter().position(|known| known.name == name);
-        labs.sort_by_cached_key(|lab| {
-            (position(&lab.class.lab).unwrap_or(usize::MAX), lab.class.lab.clone())
-        });
+        sort_in_course_order(&mut labs, inputs);
         let gradebook = Gradebook::build(labs, &inputs.roster, &inputs.rules, &inputs.context);
         let changes = marks.changes(&gradebook);
         let written = inputs.gradebook_folder.as_ref().map(|out| {
-            let written = gradebook.write(out, &inputs.roster, &inputs.rules, &changes, run.options.language);
-            let written = written.map_err(|error| RunError::NotWritten(out.to_owned(), error))?;
-            if run.options.for_wall {
-                gradebook
-                    .write_overview(out, &inputs.warnings)
-                    .map_err(|error| RunError::NotWritten(out.to_owned(), error))?;
-            }
-            Ok(written)
+            write_gradebook(run, &gradebook, &changes, out)
+                .map_err(|error| RunError::NotWritten(out.to_owned(), error))
         });
+        // Without a gradebook, the remaining files go into the folder of the only lab.
         let own_folder = classes.first().and_then(|class| class.folder.as_ref());
         let folder = inputs.gradebook_folder.as_ref().or(own_folder);
         let lowered = match folder {
@@ -155,6 +147,30 @@ impl CourseRun {
             text!("some submissions ({count}) lose points because they were made with the variants of another id; {advice}")
         })
     }
+}
+
+/// Sorts labs as the course lists them. Those that it does not list come last, by name.
+fn sort_in_course_order(labs: &mut [GradedLab], inputs: &Inputs) {
+    labs.sort_by_cached_key(|lab| {
+        let name = &lab.class.lab;
+        let position = inputs.known_labs.iter().position(|known| known.name == *name);
+        (position.unwrap_or(usize::MAX), name.clone())
+    });
+}
+
+/// Writes the files of a gradebook, and its overview if a class server has started the run.
+fn write_gradebook(
+    run: &Run<'_>,
+    gradebook: &Gradebook,
+    changes: &[Change],
+    out: &Path,
+) -> io::Result<WrittenFiles> {
+    let inputs = run.inputs;
+    let files = gradebook.write(out, &inputs.roster, &inputs.rules, changes, run.options.language)?;
+    if run.options.for_wall {
+        gradebook.write_overview(out, &inputs.warnings)?;
+    }
+    Ok(files)
 }
 
 /// Reads the labs in the folder of a gradebook that this run has not graded.

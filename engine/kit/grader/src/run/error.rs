@@ -18,6 +18,7 @@ use crate::sandbox::SandboxError;
 /// The variable in which an Indexed Job tells a pod its shard.
 pub const SHARD_VARIABLE: &str = "JOB_COMPLETION_INDEX";
 
+/// Why a run of `labkit grade` has failed. It converts to a [`Failure`] with advice.
 #[derive(Debug)]
 pub enum RunError {
     /// The host cannot provide the course or a worker's command.

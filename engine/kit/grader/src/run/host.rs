@@ -11,7 +11,7 @@ use labkit_text::Text;
 use crate::grading::Grading;
 use crate::pool::{Pool, StartError};
 
-/// A parameter `lab` is the name, the number or the path that selects a lab.
+/// The program that runs the grader. In each method, `lab` is the name, the number or the path that selects a lab.
 pub trait Host {
     /// Loads the whole course. Only a run with a gradebook needs it.
     fn course(&self) -> Result<LoadedCourse, Failure>;
@@ -49,7 +49,7 @@ pub struct LabSource {
     pub course_files: Box<dyn Files>,
 }
 
-/// The fields of the same names in [`Pool`].
+/// The command line that starts a worker process. [`Pool`] describes the fields.
 pub struct WorkerCommand {
     pub program: PathBuf,
     pub arguments: Vec<OsString>,

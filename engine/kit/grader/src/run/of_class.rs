@@ -11,7 +11,8 @@ use super::options::RunOptions;
 use crate::class_folder::{GOOD_POLICY, GRADEBOOK, MARKS, POLICY, is_class_folder, lock, shown_path};
 use crate::gradebook::{AnswerSheet, Context};
 
-/// Waits for the server's own run if this one writes the same gradebook.
+/// Locks the output folder if it is the gradebook of a class, which the class server also writes. Waits for the
+/// server's own run to end.
 pub fn lock_gradebook(options: &RunOptions) -> Result<Option<File>, RunError> {
     let Some(out) = options.out.as_ref().and_then(|out| std::path::absolute(out).ok()) else {
         return Ok(None);
@@ -49,7 +50,8 @@ pub(super) fn policy(options: &RunOptions, warnings: &mut Vec<Text>) -> Option<P
     path.is_file().then_some(path)
 }
 
-/// Replaces the sheet of `--out` by the marks of the class, which get its new entries first.
+/// Merges the marks that were entered in the answer sheet of `--out` into those of the class, and makes the run use
+/// the result.
 pub(super) fn share_marks(
     host: &dyn Host,
     class: &Path,

@@ -20,6 +20,7 @@ use crate::results::stamped_files;
 pub const TIME_LIMIT_SECONDS: u64 = 20;
 pub const MEMORY_MIB: u64 = 512;
 
+/// What to grade, where to write the results, and with which resources.
 #[derive(Debug)]
 pub struct RunOptions {
     /// The name, the number or the path of the lab. `None` grades the whole course.
@@ -115,34 +116,33 @@ impl RunOptions {
 
     /// Returns this command with the arguments that affect the grades. Returns `None` without `--out`.
     pub(super) fn repeat_command(&self) -> Option<RepeatCommand> {
+        let out = self.out.as_ref()?;
         let shown = |path: &Path| path.display().to_string();
         let mut words =
             vec![self.lab.clone().unwrap_or_else(|| "--all".to_owned()), shown(&self.submissions)];
-        let rosters = self.rosters.iter().map(|roster| ("--roster", Some(shown(roster))));
-        let contexts = self.clusters.contexts.iter().map(|context| ("--cluster", Some(context.clone())));
-        let build = self.clusters.build.as_ref();
-        let build_seconds =
-            build.map(|build| build.time_max.as_secs()).filter(|seconds| *seconds != BUILD_SECONDS);
-        let options = [
-            ("--build", build.map(|build| build.line.clone())),
-            ("--build-timeout", build_seconds.map(|seconds| seconds.to_string())),
-            ("--policy", self.policy.as_deref().map(shown)),
-            ("--course", self.course.as_deref().map(shown)),
-            ("--student", self.student.clone()),
-            ("--submitters", self.submitters.as_deref().map(shown)),
-            ("--as-of", self.as_of.clone()),
-            (
-                "--time-limit",
-                (self.limits.cpu_seconds != TIME_LIMIT_SECONDS).then(|| self.limits.cpu_seconds.to_string()),
-            ),
-            ("--memory", (self.limits.memory_mib != MEMORY_MIB).then(|| self.limits.memory_mib.to_string())),
-            ("--out", Some(shown(self.out.as_ref()?))),
-        ];
-        for (flag, value) in rosters.chain(contexts).chain(options) {
+        let mut add = |flag: &str, value: Option<String>| {
             if let Some(value) = value {
                 words.extend([flag.to_owned(), value]);
             }
+        };
+        for roster in &self.rosters {
+            add("--roster", Some(shown(roster)));
         }
+        for context in &self.clusters.contexts {
+            add("--cluster", Some(context.clone()));
+        }
+        if let Some(build) = &self.clusters.build {
+            add("--build", Some(build.line.clone()));
+            add("--build-timeout", unless_default(build.time_max.as_secs(), BUILD_SECONDS));
+        }
+        add("--policy", self.policy.as_deref().map(shown));
+        add("--course", self.course.as_deref().map(shown));
+        add("--student", self.student.clone());
+        add("--submitters", self.submitters.as_deref().map(shown));
+        add("--as-of", self.as_of.clone());
+        add("--time-limit", unless_default(self.limits.cpu_seconds, TIME_LIMIT_SECONDS));
+        add("--memory", unless_default(self.limits.memory_mib, MEMORY_MIB));
+        add("--out", Some(shown(out)));
         let switches = [
             ("--allow-scripts", self.allow_scripts),
             ("--unsandboxed-programs", self.unsandboxed_programs),
@@ -156,6 +156,10 @@ impl RunOptions {
             grades_class: is_class_folder(&self.submissions),
         })
     }
+}
+
+fn unless_default(value: u64, default: u64) -> Option<String> {
+    (value != default).then(|| value.to_string())
 }
 
 /// Whether a path is in a folder. The path need not exist yet.

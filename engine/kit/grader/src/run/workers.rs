@@ -16,31 +16,36 @@ use super::options::RunOptions;
 use crate::pool::{Isolation, Pool};
 use crate::sandbox::{Sandbox, SandboxError};
 
+/// By default, a worker may take this multiple of its CPU time to answer, plus a margin, because the machine may be busy.
+const TIMEOUT_FACTOR: u64 = 4;
+const TIMEOUT_MARGIN_SECONDS: u64 = 30;
+
 /// What the sandboxes of a lab are made from.
 struct Sandboxes<'a> {
     host: &'a dyn Host,
     options: &'a RunOptions,
     program: &'a Path,
     /// The name, the number or the path that selects the lab.
-    word: &'a str,
+    selector: &'a str,
     lab: &'a LabFolder,
 }
 
-/// Returns the options for the workers. `word` selects the lab.
+/// Returns the options for the workers. `selector` selects the lab.
 pub(super) fn pool(
     host: &dyn Host,
     options: &RunOptions,
-    word: &str,
+    selector: &str,
     lab: &LabFolder,
 ) -> Result<Pool, RunError> {
-    let command = host.worker_command(word).map_err(RunError::Host)?;
-    let sandboxes = Sandboxes { host, options, program: &command.program, word, lab };
+    let command = host.worker_command(selector).map_err(RunError::Host)?;
+    let sandboxes = Sandboxes { host, options, program: &command.program, selector, lab };
     let sandbox = options.allow_scripts.then(|| sandboxes.for_scripts()).transpose()?;
     let resolve =
         |folder: &PathBuf| folder.canonicalize().map_err(|error| RunError::Read(folder.clone(), error));
     let tools = options.tools.iter().map(resolve).collect::<Result<_, _>>()?;
     let isolation = sandboxes.for_programs()?;
-    let default_timeout = Duration::from_secs(options.limits.cpu_seconds * 4 + 30);
+    let default_timeout =
+        Duration::from_secs(options.limits.cpu_seconds * TIMEOUT_FACTOR + TIMEOUT_MARGIN_SECONDS);
     Ok(Pool {
         program: command.program,
         arguments: command.arguments,
@@ -60,7 +65,7 @@ pub(super) fn pool(
 }
 
 impl Sandboxes<'_> {
-    /// A script gets the lab as `labkit pack --student` writes it.
+    /// Creates the sandbox for scripts. It has the lab as `labkit pack --student` writes it.
     fn for_scripts(&self) -> Result<Sandbox, RunError> {
         self.with_copy(Handout::Practice)?.map_err(RunError::NoSandboxForScripts)
     }
@@ -92,8 +97,8 @@ impl Sandboxes<'_> {
     /// Returns the sandbox for the lab, or why bubblewrap does not work. A lab of the course is below `labs/`, and any other
     /// is in its own folder.
     fn with_copy(&self, handout: Handout) -> Result<Result<Sandbox, SandboxError>, RunError> {
-        let Sandboxes { host, options, program, word, lab } = *self;
-        let source = host.lab_source(word).map_err(RunError::Host)?;
+        let Sandboxes { host, options, program, selector, lab } = *self;
+        let source = host.lab_source(selector).map_err(RunError::Host)?;
         let prefix = if source.lab_folder.is_some() { "" } else { "labs/" };
         let mut files = copy_of_lab(source.files.as_ref(), lab, handout).map_err(RunError::Handout)?.0;
         if matches!(handout, Handout::WithAnswers) {

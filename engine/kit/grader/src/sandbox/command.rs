@@ -17,6 +17,10 @@ const SYSTEM_PATH: [&str; 3] = ["/usr/local/bin", "/usr/bin", "/bin"];
 /// The folder with the kubeconfig and the socket, in the sandbox.
 const ACCESS: &str = "/opt/labkit/access";
 
+/// The home folder and the student's files, in the sandbox.
+const HOME: &str = "/tmp/home";
+const WORK: &str = "/tmp/work";
+
 /// A student's files, and the sandbox for them.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct SandboxedCommand {
@@ -24,6 +28,7 @@ pub struct SandboxedCommand {
     pub labkit: PathBuf,
     /// The folder with the student's files.
     pub work: PathBuf,
+    /// The program and its arguments. It is never empty.
     pub run: Vec<String>,
     /// Further folders that the sandbox shows, such as a virtual environment of Python.
     pub tools: Vec<PathBuf>,
@@ -33,6 +38,7 @@ pub struct SandboxedCommand {
 }
 
 impl SandboxedCommand {
+    /// The folders of `PATH` in the sandbox.
     fn path(&self) -> Vec<PathBuf> {
         self.tools.iter().map(|folder| folder.join("bin")).chain(SYSTEM_PATH.map(PathBuf::from)).collect()
     }
@@ -53,29 +59,36 @@ impl SandboxedCommand {
         fs::write(folder.path().join("kubeconfig"), &access.kubeconfig)?;
         relay::serve(&folder.path().join("socket"), access.server)?;
         let mut command = bubblewrap();
+        self.add_mounts(&mut command, folder.path());
+        self.add_environment(&mut command)?;
+        let socket = format!("{ACCESS}/socket");
+        command.args(["--", LABKIT, "relay", &access.server.to_string(), &socket, "--"]).args(&self.run);
+        start(&without_environment(&command), Surroundings { folder, memory_mib: Some(self.memory_mib) })
+    }
+
+    /// Adds the arguments of bubblewrap that build the file system. Only `/tmp` is writable.
+    fn add_mounts(&self, command: &mut Command, access_folder: &Path) {
         // /tmp is kept in memory, so it may use at most half of the limit.
-        command.args([
-            "--size",
-            &((self.memory_mib << 20) / 2).to_string(),
-            "--tmpfs",
-            "/tmp",
-            "--dir",
-            "/tmp/home",
-        ]);
+        let tmp_bytes = (self.memory_mib << 20) / 2;
+        command.args(["--size", &tmp_bytes.to_string(), "--tmpfs", "/tmp", "--dir", HOME]);
         let interpreters = self.tools.iter().flat_map(|tool| interpreter_of(tool));
         let tools: Vec<_> = interpreters.chain(self.tools.clone()).collect();
         for tool in &tools {
             command.arg("--ro-bind").arg(tool).arg(tool);
         }
-        hide(&mut command, &shown(&self.private, &tools));
-        for (path, inside) in [(&*self.labkit, LABKIT), (&*self.work, "/tmp/work"), (folder.path(), ACCESS)] {
+        hide(command, &shown(&self.private, &tools));
+        for (path, inside) in [(&*self.labkit, LABKIT), (&*self.work, WORK), (access_folder, ACCESS)] {
             command.arg("--ro-bind").arg(path).arg(inside);
         }
-        command.args(["--remount-ro", "/", "--chdir", "/tmp/work"]);
+        command.args(["--remount-ro", "/", "--chdir", WORK]);
+    }
+
+    /// Adds the arguments of bubblewrap that set the controller's environment variables.
+    fn add_environment(&self, command: &mut Command) -> io::Result<()> {
         command.args(["--setenv", "PATH"]).arg(env::join_paths(self.path()).map_err(io::Error::other)?);
         let kubeconfig = format!("{ACCESS}/kubeconfig");
         let variables = [
-            ("HOME", "/tmp/home"),
+            ("HOME", HOME),
             ("KUBECONFIG", &kubeconfig),
             ("LANG", "C.UTF-8"),
             ("PYTHONUNBUFFERED", "1"),
@@ -84,14 +97,12 @@ impl SandboxedCommand {
         for (name, value) in variables {
             command.args(["--setenv", name, value]);
         }
-        command
-            .args(["--", LABKIT, "relay", &access.server.to_string(), &format!("{ACCESS}/socket"), "--"])
-            .args(&self.run);
-        start(&without_environment(&command), Surroundings { folder, memory_mib: Some(self.memory_mib) })
+        Ok(())
     }
 }
 
-/// The sandbox can read the environment of bubblewrap itself in /proc.
+/// Returns the command with no environment variable but `PATH`. The sandbox can read those of bubblewrap itself in
+/// /proc.
 fn without_environment(bubblewrap: &Command) -> Command {
     let mut command = Command::new(bubblewrap.get_program());
     command.args(bubblewrap.get_args());
@@ -101,8 +112,8 @@ fn without_environment(bubblewrap: &Command) -> Command {
     command
 }
 
-/// A virtual environment of Python only links to its interpreter. Returns the folders with that program and its libraries,
-/// but not their parent, which can be the instructor's home.
+/// Returns the folders with the interpreter and the libraries that a virtual environment of Python links to, or none
+/// for another tool. Their parent is not included, because it can be the instructor's home.
 fn interpreter_of(tool: &Path) -> Vec<PathBuf> {
     let settings = fs::read_to_string(tool.join("pyvenv.cfg")).unwrap_or_default();
     let Some(home) = settings.lines().find_map(|line| line.strip_prefix("home = ")) else {
