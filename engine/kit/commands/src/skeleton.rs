@@ -80,14 +80,17 @@ impl Skeleton {
     /// Finds the skeleton that the command line asks for.
     fn select(programs: &Programs, arguments: &SkeletonArguments) -> Result<Skeleton, Failure> {
         let wanted = arguments.program.as_deref();
-        // The lab never runs a file in another language, so `--running` does not apply to it.
         if let Some((file, source)) = wanted.and_then(|file| programs.command_files.get_key_value(file)) {
+            if arguments.running {
+                // The lab never runs a file in another language.
+                return Err(not_running(file));
+            }
             return Ok(Skeleton { program: None, file: file.clone(), source: source.clone() });
         }
         if arguments.running {
             let name = programs.select(wanted)?;
             let Some(source) = programs.sources.get(&name) else {
-                return Err(Failure::usage(text!("no version of {name} is running")));
+                return Err(not_running(&name));
             };
             return Ok(Skeleton::of_program(name, source.clone()));
         }
@@ -137,5 +140,38 @@ impl Skeleton {
         let file = &self.file;
         let name = self.program.as_ref().unwrap_or(file);
         text!("Kept your own {file}. To see the skeleton, run labkit skeleton {name} --print")
+    }
+}
+
+fn not_running(name: &str) -> Failure {
+    Failure::usage(text!("no version of {name} is running"))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+
+    #[test]
+    fn a_file_in_another_language_has_no_running_version() {
+        let programs = Programs {
+            has_tasks: true,
+            names: Vec::new(),
+            skeletons: BTreeMap::new(),
+            command_files: BTreeMap::from([("websites.py".to_owned(), "import kopf".to_owned())]),
+            sources: BTreeMap::new(),
+        };
+        let mut arguments = SkeletonArguments {
+            program: Some("websites.py".to_owned()),
+            print: false,
+            running: false,
+            selector: LabSelector { name: None },
+        };
+        assert_eq!(Skeleton::select(&programs, &arguments).unwrap().source, "import kopf");
+
+        arguments.running = true;
+        let failure = Skeleton::select(&programs, &arguments).err().unwrap();
+        assert_eq!(failure.message.en, "no version of websites.py is running");
     }
 }
